@@ -35,13 +35,13 @@ import { isJoining } from "./unfinished_joins.ts";
 interface Joiners {
   readonly ready: readonly HostNode[];
   readonly toProvision: readonly HostNode[];
-  /** Why the other nodes cannot join. */
+  /** Why the remaining nodes cannot join. */
   readonly refusals: readonly Finding[];
-  /** S12: this many leaving members stay, because the nodes that are to replace them cannot start yet. */
+  /** How many of the leaving members must stay for now, because the nodes that will replace them cannot start yet (S12). */
   readonly reservedPlaces: number;
 }
 
-/** The changes of the membership, the next one first. */
+/** Finds the pending membership changes, in the order in which they should be made. */
 export function findMembership(input: Input): readonly Finding[] {
   const { target, seen } = input;
   const unwanted = seen.members.filter((member) =>
@@ -67,7 +67,7 @@ export function findMembership(input: Input): readonly Finding[] {
   return newNames.length > 0 ? newNames : inSafeOrder(input, leaving, joiners);
 }
 
-/** Pairs each leaving member with a ready node. What is left over is a plain addition or removal. */
+/** Pairs each leaving member with a node that is ready to join. The unpaired ones become plain additions or removals. */
 function inSafeOrder(
   input: Input,
   leaving: readonly Member[],
@@ -91,7 +91,8 @@ function inSafeOrder(
   ];
   if (liveRemovals.length === 0) return findings;
 
-  // `choose` skips a join that is refused or keeps failing, so the order alone would not hold a removal back.
+  // `choose` skips a join that is refused or keeps failing. So listing the join first is not enough to hold back the
+  // removal of a healthy voter.
   const isJoinStuck = refusals.length > 0 || toProvision.length > 0 ||
     ready.some(({ name }) => keepsFailing(input, caseKey("add", name))) ||
     replacements.some((finding) => hasUnsuitableNode(input, finding, [...deadRemovals, ...liveRemovals]));
@@ -103,7 +104,10 @@ function inSafeOrder(
 
 const hasObserver = ({ seen }: Input, node: string): boolean => memberOn(seen, node)?.role === "observer";
 
-/** It counts as a join that is refused, so no healthy voter leaves in its favour. */
+/**
+ * The refusal for a permanent non-voter that is listed under `members:`. It counts as a refused join, so no healthy
+ * voter is removed to make room for it.
+ */
 const listedObserver = ({ name }: HostNode): Refusal => ({
   rule: "S22",
   evidence: `${name} is a permanent non-voter, and \`members:\` lists only voters`,
@@ -135,7 +139,7 @@ function sortJoiners(input: Input, nodes: readonly HostNode[], nextToLeave: Memb
     );
     if (input.judge.unable?.(node) !== undefined || wasProvisioned(input, node)) reservedPlaces++;
   }
-  // A node that the plugin would refuse must not block a replacement by another node.
+  // Put the nodes that the plugin would refuse last, so that they do not block a replacement by another node.
   const rank = (node: HostNode): number => nextToLeave && pluginObjection(input, nextToLeave, node) ? 1 : 0;
   return {
     ready: ready.sort((one, other) => rank(one) - rank(other)),
@@ -151,8 +155,9 @@ function pluginObjection(input: Input, member: Member, successor: HostNode): Obj
 }
 
 /**
- * The plugin objects to the new node of a replacement, and would still do so after these removals. A removal can end an
- * objection: the member may hold the id that the node needs, or run a version that the node cannot join.
+ * Whether the plugin objects to the new node of a replacement, and would still object after these removals. A removal
+ * can clear an objection: the removed member may hold the id that the node needs, or run a version that the node cannot
+ * join.
  */
 function hasUnsuitableNode({ judge, seen }: Input, finding: Finding, removals: readonly Finding[]): boolean {
   if (!isChangeOf(finding, "replace")) return false;
@@ -166,18 +171,27 @@ function hasUnsuitableNode({ judge, seen }: Input, finding: Finding, removals: r
   });
 }
 
-/** The dead member keeps an operator from preparing the node that is to replace it. With spares, no member goes before its replacement is ready. */
+/**
+ * Whether the dead member must be removed before an operator can prepare its replacement node. That never applies with
+ * spares, where no member is removed before its replacement is ready.
+ */
 function blocksSuccessor(input: Input, member: Member, node: HostNode): boolean {
   if (!isDead(member) || input.target.spares?.length) return false;
   return pluginObjection(input, member, node)?.needsRemovalFirst === true;
 }
 
-/** The nodes are not checked at the same instant, so a join by the lock's holder may show here before it shows in the member list. */
+/**
+ * Whether another manager may be adding this node right now. The nodes are not checked at the same instant, so the node
+ * may show its join before the member list does.
+ */
 const mayBeJoining = (input: Input, { name }: HostNode, { reason }: Refusal): boolean =>
   input.seen.nodes[name]?.lock === "held" &&
   (reason?.kind === "answers" || reason?.kind === "runs" || reason?.kind === "holdsData");
 
-/** A member that still runs may be healthy again in a moment. It would then stay until its replacement has joined. */
+/**
+ * Waits before removing an unhealthy member that still runs. If it becomes healthy again, it stays until its
+ * replacement has joined.
+ */
 function mayRecover(input: Input, member: Member): readonly Finding[] {
   const node = hostNode(input, member.node);
   const facts = node === undefined ? undefined : input.seen.nodes[node.name];

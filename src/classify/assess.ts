@@ -42,17 +42,23 @@ import { clientProblems, clientWarnings, shownClientProblems } from "../rules/cl
 
 export { type Background, judgeAdvice as assessAdvice };
 
-/** Assesses a real or an imagined state. `configured` has the target of the config: spares are substituted here. */
+/**
+ * Assesses a real or a hypothetical state. `configured` has the desired members of the config, and this function
+ * substitutes the spares.
+ */
 export function assess(configured: Input, background: Background = {}): Assessment {
   const { input, explained } = withSpares(configured);
   return assessVerdict(input, explained(classify(input)), background);
 }
 
-/** Every objection to a change in a real or an imagined state, the most important one first. */
+/** Every objection to a change in a real or a hypothetical state, the most important one first. */
 export const assessChange = (input: Input, change: Change): readonly Objection[] =>
   objectionsTo(input, change).map((objection) => judgeAdvice(input, objection));
 
-/** Assesses a state whose verdict is known. A run can end with refusals that only a step or a lock has raised. */
+/**
+ * Assesses a state whose verdict is already known. It is passed in, because a run can end with refusals that came from
+ * a step or a lock.
+ */
 export function assessVerdict(input: Input, verdict: Verdict, background: Background = {}): Assessment {
   const { seen, target } = input;
   const decisive = decisiveState(input, verdict);
@@ -76,7 +82,7 @@ export function assessVerdict(input: Input, verdict: Verdict, background: Backgr
   return { ...assessment, severity: severityOf(assessment) };
 }
 
-/** What the plugin knows about the members that have the first problem. */
+/** The causes that the plugin knows for the members with the most urgent problem. */
 export function knownCauses({ seen }: Input, [problem]: readonly Problem[]): Pick<Assessment, "causes"> {
   if (problem === undefined) return {};
   const concerned = Object.entries(seen.nodes).filter(([node]) =>
@@ -89,13 +95,13 @@ export function knownCauses({ seen }: Input, [problem]: readonly Problem[]): Pic
   return { causes: [{ evidence, certainty: "probable", ...known && { unblock: known.cure } }] };
 }
 
-/** The part of the assessment that no verdict changes. A run reports it after each check, for the alerts. */
+/** The problems that exist whatever the verdict is. A run reports them after each check, for the alerts. */
 export const standingProblems = (input: Input): readonly Refusal[] =>
   [...lastingProblems(input.seen), ...clientProblems(input)].map((problem) => judgeAdvice(input, problem));
 
 /**
- * The state whose verdict the operator needs. That is the present one, unless its pending change is known to solve nothing: a
- * restart that has already failed, or the writing of latches. Then the verdict after that change counts.
+ * The state whose verdict is shown to the operator. That is normally the present state. If the pending change is known
+ * to solve nothing (a restart that has already failed, or writing latches), it is the state after that change.
  */
 function decisiveState(
   present: Input,
@@ -166,7 +172,10 @@ function decisiveProblems(input: Input, verdict: Verdict): readonly Problem[] {
   }
 }
 
-/** A verdict names one change, or only what forbids it. So it may not mention every member that is down. */
+/**
+ * Reports all unhealthy members. A verdict may not mention them all, because it names only one change, or what forbids
+ * that change.
+ */
 function unhealthyMembers(input: Input): readonly Problem[] {
   if (input.seen.state !== "held" || input.seen.conflicts.length > 0) return [];
   return findRepairs(input).map((finding) =>
@@ -174,7 +183,10 @@ function unhealthyMembers(input: Input): readonly Problem[] {
   );
 }
 
-/** A blocked path is a warning, unless it lowers the number of failures that the cluster tolerates. */
+/**
+ * Reports blocked paths between voters as a problem if they lower the number of failures that the cluster tolerates.
+ * Otherwise they are only a warning.
+ */
 function blockedVoters({ seen: { state, blocked = [], quorum }, target }: Input): readonly Refusal[] {
   if (state !== "held" || quorum.margin >= quorum.healthy - quorum.needed) return [];
   const nodes = target.desired.map(({ name }) => name);
@@ -182,7 +194,10 @@ function blockedVoters({ seen: { state, blocked = [], quorum }, target }: Input)
   return distinct([joinBlocked(blocked, nodes, nodes)]).map((refusal) => ({ ...refusal, evidence }));
 }
 
-/** S1 says why Quorate does not start the members, but not that they have failed. */
+/**
+ * Reports the members that have failed before the cluster ever had a quorum. The refusal of S1 says only why Quorate
+ * does not start them.
+ */
 function failedBeforeFirstQuorum({ target, seen }: Input, refusals: readonly Refusal[]): readonly Problem[] {
   if (!refusals.some(({ rule }) => rule === "S1")) return [];
   const nodes = failedAmong(seen, target.desired.map(({ name }) => name));

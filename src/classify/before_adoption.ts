@@ -1,5 +1,6 @@
 /**
- * Assesses what an adoption has found: the advice in its remarks, and a cluster that it has refused. Pure.
+ * Assesses the results of adopting an existing cluster: the advice in the adoption's remarks, and a cluster that cannot
+ * be adopted. Pure.
  *
  * @module
  */
@@ -15,10 +16,11 @@ import type { SetupProblem } from "../playbook/contract/adopt.ts";
 import { assess, assessAdvice, knownCauses } from "./assess.ts";
 import type { Input } from "./input.ts";
 
-/** The remark, with its restart judged by the rules. */
+/** Returns the remark after the rules have judged the restart that it advises. */
 export function assessRemark(input: Input, remark: SetupProblem): SetupProblem {
   if (remark.effect === undefined) return remark;
-  // The limit that this restart lifts is no reason against it. Neither is the lack of a name, which the first apply gives.
+  // Ignore two objections of the plugin: the limitation that this very restart removes, and a missing name, which the
+  // first `apply` assigns.
   const lifted = ["unnamed", ...remark.reason?.kind === "unsupported" ? [remark.reason.what] : []];
   const forbids: Input["judge"]["forbids"] = (change, seen) =>
     eachOf(input.judge.forbids(change, seen)).find(({ reason }) =>
@@ -30,18 +32,20 @@ export function assessRemark(input: Input, remark: SetupProblem): SetupProblem {
   return assessAdvice({ ...input, judge: { ...input.judge, forbids } }, { ...remark, effect });
 }
 
-/** A cluster for which no config can be written. No command of Quorate can repair it, so it has no ways out. */
+/** A cluster for which no config can be written. No `quorate` command can repair it, so its assessment has no `ways`. */
 export interface Unmanaged extends Pick<Assessment, "availability" | "problems" | "causes"> {
   /** The problem whose advice is the next action. */
   readonly next: Problem | undefined;
-  /** The obstacles that can wait. */
+  /** The obstacles to the adoption that are less urgent. */
   readonly later: readonly SetupProblem[];
 }
 
 /**
- * Ranks the members that are down before the obstacles. `input` has a provisional config, whose paths may be wrong, so nothing is
- * concluded about data. The check has not found the running members of the nodes in `missed`. `unmet`: the requirements
- * that have failed their tests.
+ * Assesses a cluster that cannot be adopted. Members that are down rank before the obstacles to the adoption.
+ *
+ * @param input Has a provisional config. Its paths may be wrong, so nothing is concluded about data.
+ * @param missed The nodes whose running members the check has not found.
+ * @param unmet The requirements that have failed their tests.
  */
 export function assessUnmanaged(
   obstacles: readonly SetupProblem[],

@@ -48,7 +48,7 @@ export function beforeRejoin(
   return removal(input, member, "its host has no data, and can be prepared only after the removal");
 }
 
-/** The member leaves only if its node may join again. */
+/** Removes the member so that its node can join with a new id. It refuses if the node could not join again. */
 function removalForNewId(input: Input, member: Member, node: HostNode, facts: NodeFacts): Finding {
   const refusal = cannotJoin(input, node) ?? policyObjections(input, { case: "add", node })[0];
   if (refusal !== undefined) return refused(refusal);
@@ -61,7 +61,7 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
 
   const change = { ...found.change, diskMayReturn: true } as const;
   const objection = input.judge.forbids(change, input.seen) ?? objectionToJoin(input, member, node);
-  // The operator may also confirm that the disk is gone. The member then keeps its id.
+  // The refusal also offers the alternative of confirming that the disk is gone, in which case the member keeps its id.
   if (objection !== undefined && !objection.passes) {
     return refused(allObjections([dataFault(input, member, facts), objection]) ?? objection);
   }
@@ -70,11 +70,15 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
   return findNewName(input, node, member.id) ?? due(change);
 }
 
-/** A new member may need more than a repaired one does, such as a location in Ceph's stretch mode. */
+/**
+ * The plugin's objection to adding this node as a new member. A new member may need more than a repaired one, such as a
+ * location in Ceph's stretch mode.
+ */
 function objectionToJoin({ judge, seen }: Input, member: Member, node: HostNode): Objection | undefined {
   const afterRemoval = project(seen, { does: "removes", member: member.id });
   const objection = judge.forbids({ case: "add", node }, afterRemoval);
   if (judge.renaming !== undefined) return objection;
-  // Other objections may end with the removal, which also rewrites static lists.
+  // Keep only the objections of the kind `unsupported`. The others may clear with the removal, which also rewrites
+  // static member lists.
   return allObjections(eachOf(objection).filter(({ reason }) => reason?.kind === "unsupported"));
 }

@@ -32,7 +32,10 @@ export function bootstrapOrRefuse(input: Input): Verdict {
   };
 }
 
-/** The quorum is held, but nodes still have the intent of its bootstrap. The change starts the remaining members, and latches all. */
+/**
+ * Finds a bootstrap that has reached its quorum, but whose intent is still on some nodes. The change starts the
+ * remaining members, and writes all latches.
+ */
 export function findUnfinishedBootstrap(input: Input): readonly Finding[] {
   const unfinished = input.seen.members.flatMap((member) => {
     const node = hostNode(input, member.node);
@@ -54,12 +57,13 @@ export function findUnfinishedBootstrap(input: Input): readonly Finding[] {
 
 function canFinish(input: Input, member: Member, facts: NodeFacts, founders: readonly string[]): boolean {
   if (!isInBootstrap(facts) || !isDesired(input, facts.node)) return false;
-  // A bootstrap creates named voters. Any other member was registered later, and has to join.
+  // A bootstrap creates only named voters. Any other member was added later, and needs a normal join.
   if (member.role !== "voter" || neverStarted(member)) return false;
-  // This member has started and lost its data. As a new member it would forget its votes, so it needs a repair.
+  // This member has started before, and has lost its data. Starting it as a new member would make it forget its votes,
+  // so it needs a repair.
   if (facts.started !== "none" && facts.data.state !== "present") return false;
   if (!neverRan(facts)) return true;
-  // A first start uses the original member list, so that list must still be current.
+  // A first start uses the member list of the bootstrap, so that list must still be current.
   const { members } = input.seen;
   return members.length === founders.length &&
     members.every(({ node }) => node !== undefined && founders.includes(node));

@@ -10,7 +10,10 @@ import { isDead } from "../rules/s05_health.ts";
 import { due, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
 import { objectionsTo, policyObjections } from "./objections.ts";
 
-/** The first change that the rules permit, or else all refusals. A finding that is worth a wait holds back those after it. */
+/**
+ * Returns the first change that the rules permit, or else all refusals. A finding of the kind `wait` blocks the
+ * findings after it.
+ */
 export function choose(input: Input, findings: readonly Finding[]): Verdict {
   const refusals: Refusal[] = [];
   let joinAwaitsApproval = false;
@@ -47,8 +50,8 @@ const removesHealthyVoter = (finding: Finding): boolean =>
   isChangeOf(finding, "remove") && finding.change.member.role === "voter" && !isDead(finding.change.member);
 
 /**
- * A failure ends the run. If runs are further apart than the backoff, a change that keeps failing would block all later changes
- * forever. So such changes come last, and take turns.
+ * Moves the changes that keep failing to the end, where they take turns. A failure ends the run, so if runs are further
+ * apart than the back-off, such a change would otherwise block all later changes forever.
  */
 function failingLast({ memory, target }: Input, findings: readonly Finding[]): readonly Finding[] {
   const lastFailureMs = (finding: Finding): number => {

@@ -31,7 +31,8 @@ export function classify(unconfirmed: Input): Verdict {
     return { kind: "steady" };
   }
 
-  // The nodes of a read-only service get no mark, so the check has already recorded the acceptance.
+  // For a read-only service, no change is needed: its nodes get no mark, and the check has already recorded the
+  // accepted rollback.
   if (request?.do === "acceptRollback" && input.target.policy.readOnly !== undefined) {
     const refusals = input.seen.state === "held" ? clusterObjections(input) : [withoutQuorum(input)];
     return refusals.length === 0 ? { kind: "steady" } : { kind: "refused", refusals };
@@ -47,7 +48,7 @@ export function classify(unconfirmed: Input): Verdict {
 
 const forConfig = (input: Input): Verdict => withAdvice(input, underPolicy(input, byQuorumState(input)));
 
-/** An operator's request is also carried out while the service is paused or has an alarm. */
+/** The verdict for an operator's request. A request is carried out even while the service is paused or has an alarm. */
 function forRequest(input: Input, request: ExclusiveRequest): Verdict {
   const { seen, target } = input;
   if (request.do === "maintain" && seen.accepted !== undefined && isMaintained(input, request)) {
@@ -91,7 +92,7 @@ function fenceOrRestart(input: Input): Verdict {
   return { kind: "refused", refusals: [...verdict.refusals, ...fence.refusals] };
 }
 
-/** Applies a pause, and the rules: a bootstrap or a restart has not passed them yet. */
+/** Applies a pause and the safety rules to a bootstrap or a restart, which have not been checked against them yet. */
 function underPolicy(input: Input, verdict: Verdict): Verdict {
   if (verdict.kind !== "change") return verdict;
   const refusals = pauseObjections(input);
@@ -106,23 +107,28 @@ function underPolicy(input: Input, verdict: Verdict): Verdict {
   return { kind: "quorumLost", lost: stoppedIn(change), refusal };
 }
 
-/** A service with an alarm is repaired like any other, but it is never steady. */
+/** Adds the alarms to a verdict. A service with an alarm is repaired like any other, but it is never reported as steady. */
 function withAlarms(input: Input, verdict: Verdict): Verdict {
   const raised = [servesOldData(input.seen), undeclaredEffect(input) ?? [], alarms(input.seen)].flat();
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
 
   const others = verdict.refusals.filter((refusal) => !raised.map(keyOf).includes(keyOf(refusal)));
-  // While the cluster's identity is in doubt, every command is refused, including one that an alarm recommends.
+  // Put the doubts about the cluster's identity first. They block every command, including the one that an alarm
+  // recommends.
   if (clusterObjections(input).length > 0) return { ...verdict, refusals: inSequence(others, raised) };
-  // Until an operator has chosen the right data, S27 refuses the remedies of the other refusals.
+  // Put the diverged data first. Until an operator has chosen the right data, S27 refuses the remedies of the other
+  // refusals.
   if (input.seen.divergence?.minority.length === 0) {
     return { ...verdict, refusals: inSequence(raised, others) };
   }
   return { ...verdict, refusals: [...raised, ...others] };
 }
 
-/** The `later` refusals lose their remedies, which would be refused until the `first` ones are lifted. */
+/**
+ * Concatenates two lists of refusals. It strips the remedies from the `later` ones, because they would be refused until
+ * the `first` ones are resolved.
+ */
 function inSequence(first: readonly Refusal[], later: readonly Refusal[]): readonly Refusal[] {
   const postpone = (refusal: Refusal): Refusal => {
     const { remedies, ...rest } = refusal;

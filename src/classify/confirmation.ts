@@ -1,6 +1,6 @@
 /**
- * Ends the objections that an operator has answered with `quorate rebuild --yes`. A plugin raises such an objection only if it has no
- * other one, so nothing else is passed with it.
+ * Drops the objections that an operator has overridden with `quorate rebuild --yes`. A plugin raises such an objection
+ * only if it has no other, so dropping it hides nothing else.
  *
  * @module
  */

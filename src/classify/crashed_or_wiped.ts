@@ -50,7 +50,10 @@ function needsRepair(input: Input, member: Member): boolean {
   return !member.diverged || input.seen.nodes[member.node ?? ""]?.process !== "yes";
 }
 
-/** The repair that brings a vote back soonest comes first. A member that is already starting must not delay the others. */
+/**
+ * The order of repairs: the one that restores a voter soonest comes first. A member that is already starting must not
+ * delay the others.
+ */
 const RANKS = { start: 0, copyData: 1, alreadyRunning: 2, wait: 3, refusal: 4 } as const;
 
 function rank({ seen }: Input, finding: Finding): number {
@@ -82,7 +85,8 @@ function repairOf(input: Input, member: Member): Finding {
       : wait(`${memberText(member)} is not seen`, silent);
   }
 
-  // `findStrandedMembers` gives such a node a new id, where the service has new ids.
+  // Refuse data that may be a copy. If the service can assign new ids, `findStrandedMembers` gives such a node a new
+  // one.
   const copy = toRebuild(input.request) === node.name ? undefined : mayBeCopy(input.seen, facts);
   if (copy !== undefined) return refused(copy);
 
@@ -114,21 +118,24 @@ function repairOf(input: Input, member: Member): Finding {
   if (facts.data.state === "damaged") return damaged(input, member, node, facts);
   if (isToStart && owner === member.id) return afterBackoff(input, member, node, "repairCrashed");
   if (isWiped) return afterBackoff(input, member, node, "repairWiped");
-  // A package's default instance is not the member, and proves no more than an empty directory does.
+  // A running default instance of a package is not the member, so treat it like an empty directory.
   if (facts.process === "no" || facts.view?.pristine === "yes") {
     return refused(dataFault(input, member, facts));
   }
-  // The node was registered again with a new id, and its former member still runs.
+  // The node was registered again with a new id, but the process of its former member still runs.
   if (owner !== undefined && owner !== member.id) {
     return wait(`${node.name} runs as another member`, dataFault(input, member, facts));
   }
   return notServing(input, member, node, facts);
 }
 
-/** Quorate also takes over a slow start, because the unit's timeout may keep killing the member while it loads its data. */
+/**
+ * Whether Quorate should start this member. That includes taking over a slow start, because the unit's timeout may keep
+ * killing the member while it loads its data.
+ */
 function needsStart(input: Input, member: Member, facts: NodeFacts): boolean {
   if (facts.process === "no") return true;
-  // After a failed repair, a start that makes no progress is not worth another wait.
+  // If a repair has already failed and this start makes no progress, do not wait for it again.
   if (isStarting(facts) && startHasFailed(input, facts.node) && isStalled(input, facts.node)) return true;
   if (input.mayWait) return false;
   return isStarting(facts) || (member.health === "unhealthy" && input.judge.exchanged?.(facts) === true);
@@ -177,13 +184,17 @@ function afterBackoff(
   });
 }
 
-/** The supervisor has restarted the service several times, and will again. So one more try is unlikely to help. */
+/**
+ * Whether the supervisor has restarted the service several times, and is about to do so again. Waiting for that is
+ * unlikely to help.
+ */
 const keepsExiting = (facts: NodeFacts | undefined): boolean =>
   facts?.process === "no" && facts.unit.active === "activating" && (facts.unit.restarts ?? 0) >= 2;
 
 /**
- * S3: an empty directory proves a loss only if a mark of Quorate says that the data was there. Otherwise the right disk may just
- * not be mounted. A member that exited during its join has no such mark yet, but its ids show that this is its directory.
+ * Whether the member's data is proven to be lost (S3). An empty directory proves that only if one of Quorate's marks
+ * says that the data was there; otherwise the disk may just be unmounted. A member that exited during its join has no
+ * such mark yet, but its ids show that this is its directory.
  */
 function provenWiped(facts: NodeFacts): boolean {
   if (!hasNoData(facts)) return false;

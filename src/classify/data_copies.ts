@@ -12,7 +12,7 @@ import { isAhead, survivorsOf } from "../playbook/survey/survivors.ts";
 import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
 import type { Input } from "./input.ts";
 
-/** The usable copies first, the newest of them first. */
+/** The copies of the data on all nodes. Usable copies come first, starting with the newest. */
 export function copiesOf(
   { target }: Pick<Input, "target">,
   seen: Observation,
@@ -23,7 +23,7 @@ export function copiesOf(
   const [best] = current;
   // Logs of different clusters cannot be compared.
   const isOneCluster = current.every(({ clusterId }) => clusterId === best?.clusterId);
-  // Nor can different histories, or logs that may still be growing.
+  // Logs also cannot be compared if they hold different histories, or may still be growing.
   const isRanked = isOneCluster && divergedOnDisk(seen, Object.keys(seen.nodes)) === undefined &&
     (seen.state !== "unknown" || seen.unseen?.every((node) => !seen.nodes[node]?.reached) === true);
   const rankOf = (log: LogEnd): DataCopy["state"] => {

@@ -67,7 +67,10 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
   return { ...refusal, evidence, reason: { kind: "wrongData", node, member: id, holds } };
 }
 
-/** The process still uses the files below the mount. */
+/**
+ * The refusal if the data disk was mounted over a running default instance of the package. That process still uses the
+ * files underneath the mount.
+ */
 const hiddenDefault = ({ id }: Member, { node, unit }: NodeFacts): Refusal => ({
   rule: "S3",
   evidence:
@@ -93,13 +96,16 @@ function usualAdvice(facts: NodeFacts): string {
 export const dataOwner = ({ data }: NodeFacts): string | undefined =>
   data.state === "present" && typeof data.identity === "object" ? data.identity.memberId : undefined;
 
-/** Set if the plugin has found that only the id beside the data is missing or wrong. */
+/** The plugin's finding that the data is intact, and only the member id stored next to it is missing or wrong. */
 function identityFault(facts: NodeFacts): ReturnType<typeof causesIn> {
   const notices = facts.notices.filter(({ code }) => code === "identity");
   return causesIn({ nodes: { [facts.node]: { ...facts, notices } } });
 }
 
-/** Whether the config names another directory than the node's marks do, or, without marks, than the service uses. */
+/**
+ * Whether the config's data directory differs from the one in the node's marks. Without marks, it is compared with the
+ * directory that the service uses.
+ */
 function hasWrongPath({ data, latch, started }: NodeFacts): boolean {
   if (data.state !== "unknown" || data.identity === "unknown" || data.place === undefined) return false;
   const mark = latch === "none" ? started : latch;

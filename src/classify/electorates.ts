@@ -1,9 +1,9 @@
 /**
  * Estimates who the voters are while no member serves, so that no member list is known to be current.
- *
- * Latches differ if a run ended between a removal and the update of the latches. Nothing shows which latch is the newest, so each
- * gives a possible electorate. It is safe to assume one that is too small. The only consequence is that members start on their own
- * data, and each member knows from its own log how many votes it needs.
+ *  Latches differ if a run ended between a removal and the update of the latches. Nothing shows which latch is the
+ * newest, so each gives a possible set of voters, called an electorate. It is safe to assume an electorate that is too
+ * small. The only consequence is that members start on their own data, and each member knows from its own log how many
+ * votes it needs.
  *
  * @module
  */
@@ -27,7 +27,7 @@ export function electorates(input: Input): readonly [Electorate, ...Electorate[]
   return first === undefined ? [{ nodes: desired, size: desired.length }] : [first, ...others];
 }
 
-/** This list is outdated if its member was cut off while others were removed. */
+/** The voters in a running member's own list. That list is outdated if the member was cut off while others were removed. */
 function fromMemberList({ target, seen }: Input): readonly Electorate[] {
   const listed = voters(seen);
   const nodes = target.nodes.filter(({ name }) => listed.some(({ node }) => node === name));
@@ -41,12 +41,16 @@ function fromLatches(input: Input): readonly Electorate[] {
     everyNamed,
     ...lists,
     everyNamed.filter((node) => !mayHaveLeft(input, node)),
-    // An operator may have removed members before they were latched.
+    // Also try without the nodes that have no latch, because an operator may have removed those members before they got
+    // one.
     everyNamed.filter((node) => input.seen.nodes[node]?.latch !== "none"),
   ].map((names) => electorateOf(input, names));
 }
 
-/** Uses the latches of nodes that have data. The latches of empty nodes count only if there are no others. */
+/**
+ * The voter lists in the latches of the nodes that have data. The latches of empty nodes are used only if there are no
+ * others.
+ */
 function latchedVoterLists({ seen }: Input): readonly (readonly string[])[] {
   const former = formerClusters(seen.nodes);
   const listsOn = (nodes: readonly NodeFacts[]) =>
@@ -60,9 +64,9 @@ function latchedVoterLists({ seen }: Input): readonly (readonly string[])[] {
 
 function mayHaveLeft(input: Input, node: string): boolean {
   const facts = input.seen.nodes[node];
-  // The member was removed to join again, or its host was reinstalled.
+  // A node with neither latch nor data was removed so that it could join again, or its host was reinstalled.
   if (facts?.latch === "none" && hasNoData(facts)) return true;
-  // A removed Ceph monitor has blank data.
+  // A removed Ceph monitor has `blank` data: its ids remain, but its data does not.
   return !isDesired(input, node) && facts?.data.state === "blank";
 }
 
@@ -75,6 +79,9 @@ function electorateOf({ target, seen }: Input, names: readonly string[]): Electo
 
 export const hasNoData = ({ data }: NodeFacts): boolean => data.state === "empty" || data.state === "blank";
 
-/** A node that joined right before the outage has no latch yet, and no other latch names it. */
+/**
+ * Whether the node may have joined right before the outage. It would have no latch yet, and no other latch would name
+ * it.
+ */
 export const mayHaveJustJoined = (facts: NodeFacts | undefined): boolean =>
   facts?.latch === "none" && facts.fenced === "no";

@@ -1,13 +1,13 @@
 /**
- * Chooses which members to restart because they run with expired files. The rolling restart cannot do that: it needs all members
- * healthy, and its undo would put the expired files back.
+ * Chooses which members to restart because they run with expired certificates. The rolling restart cannot do that: it
+ * needs all members healthy, and its undo would put the expired files back.
+ *  An expired member keeps its open connections, and may still vote over them. It can open no new one, and a restarted
+ * member cannot connect to it. So there are two cases:
  *
- * An expired member keeps its open connections, and may still vote over them. It can open no new one, and a restarted member cannot
- * connect to it. So there are two cases:
- *
- * 1. The valid members can hold the quorum. Then one member is restarted at a time, under the rules of any other restart.
- * 2. They cannot, and no order of restarts keeps the quorum. Then all expired members are restarted together, but only if a
- *    majority is known to have valid files afterwards.
+ * 1. The valid members can hold the quorum. Then one member is restarted at a time, under the rules of any other
+ * restart.
+ * 2. They cannot, and no order of restarts keeps the quorum. Then all expired members are restarted together, but only
+ * if a majority is known to have valid files afterwards.
  *
  * @module
  */
@@ -36,9 +36,9 @@ export interface CertificateState {
 }
 
 export interface Restarts {
-  /** To be restarted now, at the same time. */
+  /** The nodes to restart now, all at the same time. */
   readonly nodes: readonly HostNode[];
-  /** They are restarted together, which may interrupt the service. */
+  /** Set if all expired members are restarted together, which may interrupt the service. */
   readonly jointly?: JointRestart;
   readonly refusals: readonly Refusal[];
 }
@@ -48,7 +48,8 @@ const namesOf = (states: readonly CertificateState[]): readonly string[] =>
 
 export function chooseExpiredRestarts(input: RuleInput, states: readonly CertificateState[]): Restarts {
   const { seen, target } = input;
-  // Without valid files, a restart would only end the connections that the member still has.
+  // Restart only members with valid certificate files. For any other, a restart would only close the connections that
+  // it still has.
   const due = states.filter((state) => state.needsRestart && state.isUsable).map(({ node }) => node);
   const obstacleOn = (node: HostNode): Refusal | undefined =>
     nodeObjection(node, seen.nodes[node.name], "start");
@@ -69,7 +70,7 @@ export function chooseExpiredRestarts(input: RuleInput, states: readonly Certifi
   const jointObjection = needsJointRestart ? objectionToRestart({ ...input, jointly }, ready) : undefined;
   if (needsJointRestart && jointObjection === undefined) return { nodes: ready, jointly, refusals: unready };
 
-  // The leader comes first: a restarted follower could not connect to it.
+  // Restart the leader first, because a restarted follower could not connect to a leader with an expired certificate.
   const leader = seen.members.find((member) => member.leader)?.node ?? "";
   const isHealthy = (name: string): boolean => memberOn(seen, name)?.health === "healthy";
   const objectionTo = (node: HostNode): Refusal | undefined => {
@@ -84,7 +85,10 @@ export function chooseExpiredRestarts(input: RuleInput, states: readonly Certifi
   return { nodes: [], refusals: [...unready, notRestarted(readyNames, why)] };
 }
 
-/** With a quorum, the rules judge a task that disturbs each member. Without one, they judge a start of the cluster. */
+/**
+ * Asks the rules about the restart. With a quorum, it is judged as a task that interrupts each member. Without a
+ * quorum, it is judged as a start of the cluster.
+ */
 function objectionToRestart(input: RuleInput, nodes: readonly HostNode[]): Refusal | undefined {
   const { seen } = input;
   const changes: readonly Change[] = seen.state === "held"

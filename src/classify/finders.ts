@@ -35,10 +35,11 @@ const FINDERS: readonly Finder[] = [
   // A second cluster gives clients wrong data, so it is fenced first.
   findImpostors,
   findReplacedClusters,
-  // If a later change loses the quorum, only the latches prove that the data is this service's.
+  // Latches are written early: if a later change loses the quorum, only they prove that the data belongs to this
+  // service.
   findUnfinishedBootstrap,
   findFirstLatches,
-  // These give the cluster more healthy voters, so they come before any change that takes a vote away.
+  // These finders give the cluster more healthy voters, so they come before any change that stops or removes a voter.
   findExpired,
   findGivenUpVoters,
   findKeptDisks,
@@ -49,16 +50,19 @@ const FINDERS: readonly Finder[] = [
   // A node must be cleaned up before it can join again.
   findRetirees,
   findSurplusOfFailedJoins,
-  // The rest is what the config asks for.
+  // The remaining finders apply what the config asks for.
   findLatchesAndSettings,
-  // The last start has to finish before the next change of the members begins.
+  // An unfinished start must complete before the next membership change begins.
   findUnfinishedStarts,
   findMembership,
   findDriftOfLeavingMembers,
   findUpgrades,
 ];
 
-/** A read-only service has no latches and keeps its settings, so only its members count. */
+/**
+ * The finders for a read-only service. It gets no latches and keeps its own settings, so only the state of its members
+ * is checked.
+ */
 const READ_ONLY_FINDERS: readonly Finder[] = [
   findRepairs,
   findUnfinishedJoins,
@@ -81,7 +85,10 @@ export function findAll(input: Input): readonly Finding[] {
   return [...isSettled ? findSurplus(input) : differences, ...findTasks(input, isSettled)];
 }
 
-/** `ordinary`: what differs from the config. A request changes nothing but what it is about. */
+/**
+ * The findings for an exclusive request, which does only the requested work. `ordinary` lists what differs from the
+ * config.
+ */
 function findRequested(
   input: Input,
   request: ExclusiveRequest,

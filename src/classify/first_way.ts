@@ -1,5 +1,6 @@
 /**
- * Decides what comes before the ways that the verdict has led to. No later code changes the first way.
+ * Decides which advice is put ahead of the ways out that follow from the verdict. No later code changes which way is
+ * first.
  *
  * @module
  */
@@ -16,9 +17,9 @@ import { wayOut } from "./way_out/way_out.ts";
 
 /** What a command knows beyond the node checks. */
 export interface Background extends Copies {
-  /** Only the settings of a host name the members, so others may exist. */
+  /** True if the members are known only from one host's settings, so others may exist. */
   readonly areMembersGuessed?: boolean;
-  /** Refusals that may have caused the outage, such as that of a certificate's renewal. */
+  /** Refusals that may have caused the outage, such as a refused renewal of a certificate. */
   readonly causes?: readonly Refusal[];
 }
 
@@ -37,7 +38,10 @@ const WIDER_SEARCH: Way = {
   widensSearch: true,
 };
 
-/** If no member shows that it was ever in a quorum, there is nothing to recover. What is missing is a start that succeeds. */
+/**
+ * The advice for a cluster in which no member has ever been in a quorum. There is nothing to recover, so the failed
+ * starts have to be fixed.
+ */
 function failedFirstStart({ seen, memory }: Input): readonly Way[] {
   if (seen.state !== "lost" || memory.clusterId !== undefined) return [];
   const hasNoHistory = Object.values(seen.nodes).every(({ latch, data, view }) =>
@@ -70,7 +74,8 @@ export function withFirstWay(
     ...failedFirstStart(input),
     ...found,
   ];
-  // The rules know only the hosts of the config, so they may permit a new cluster while other hosts serve.
+  // The rules know only the hosts in the config, so they may permit a new cluster while other hosts serve. If the
+  // members are guessed, advise a wider search.
   const [first, ...others] = ways;
   if (first !== undefined) {
     return areMembersGuessed && first.loses !== null ? [...withSearch(input, first), ...others] : ways;
@@ -81,7 +86,10 @@ export function withFirstWay(
   return [{ rung: "correct", text, instruction: text, preconditions: [], remedies: [], loses: UNKNOWN_LOSS }];
 }
 
-/** The advice to fix a member's error stays first, but a start on empty data could also create a second cluster. */
+/**
+ * Adds the advice to search for further hosts. Advice to fix a member's error stays first, but gets a caution, because
+ * a start on empty data could create a second cluster.
+ */
 function withSearch({ seen }: Input, way: Way): readonly Way[] {
   const toFix = way.preconditions.flatMap((condition) =>
     condition.kind === "serviceWorks" ? condition.node ?? [] : []

@@ -11,10 +11,13 @@ import type { Refusal } from "../model/refusal.ts";
 import { type Finding, type Input, isDesired } from "./input.ts";
 import { runsOutside, stallOf } from "./stalled.ts";
 
-/** Applies if `policy.restartAfter` is off. */
+/** How long the join may make no progress, if `policy.restartAfter` is off. */
 const DEFAULT_LIMIT_MS = 60_000;
 
-/** Undefined unless the node runs outside the member list, and the plugin expects that to pass. */
+/**
+ * The finding for a node that runs the service without being in the member list. Undefined unless the plugin expects
+ * that to be temporary.
+ */
 export function foreignJoin(input: Input, node: HostNode): Exclude<Finding, { kind: "change" }> | undefined {
   const { name } = node;
   const facts = input.seen.nodes[name];

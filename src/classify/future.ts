@@ -17,8 +17,8 @@ const writesLatch = (verdict: Verdict): boolean =>
   verdict.kind === "change" && verdict.change.case === "repairConfig" && verdict.change.latchOnly;
 
 /**
- * The verdict that follows the pending latches, if a member is unhealthy or missing. `apply` latches an adopted cluster before it repairs
- * anything, but the operator needs to know about the repair.
+ * The verdict that follows the pending latches, if a member is unhealthy or missing. `apply` writes the latches of an
+ * adopted cluster before it repairs anything, but the operator needs to know about the repair.
  */
 export function afterLatches(input: Input, verdict: Verdict): Verdict {
   const { members } = input.seen;
@@ -49,7 +49,10 @@ export function restartOfFrozen(input: Input, node: string): Verdict | undefined
   return isRestart ? verdict : undefined;
 }
 
-/** What would refuse the replacement of a dead member. `future` has the spare in its place. Refusals that exist anyway do not count. */
+/**
+ * The refusal that would block the replacement of a dead member. `future` is the state with the spare in that member's
+ * place. Refusals that exist anyway do not count.
+ */
 export function replacementObjection(present: Input, future: Input): Refusal | undefined {
   const refusalsIn = (input: Input): readonly Refusal[] => {
     const verdict = classify({ ...input, request: undefined, mayWait: false });
@@ -66,7 +69,8 @@ export function replacementObjection(present: Input, future: Input): Refusal | u
 /** The state after the pending restart, if a recent run has started the same members and they have failed again. */
 export function afterFailedRestart(input: Input, verdict: Verdict): Input | undefined {
   if (verdict.kind !== "change" || verdict.change.case !== "restart") return undefined;
-  // A member that is merely stopped, or whose settings have changed, may have been fixed since.
+  // Count only the members that still run without a quorum, or are still failed. One that is merely stopped, or whose
+  // settings have changed, may have been fixed since.
   const startedWithoutQuorum = recentFailedStarts(input).flatMap((node) => input.seen.nodes[node] ?? [])
     .filter((facts) => facts.process === "yes" || (hasFailed(facts) && !facts.changedSinceExit)).map((
       { node },

@@ -9,7 +9,10 @@ import { retryBackoff } from "../rules/retry_backoff.ts";
 import { dueUnless, type Finding, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 
-/** Without a quorum, only an impostor that began empty is fenced. Other data may be an operator's restore, and the last copy. */
+/**
+ * Finds the impostors to fence. Without a quorum, that includes only those that started empty, because other data may
+ * be an operator's restore, and the last copy.
+ */
 export const findImpostors = ({ target, seen, memory, wallMs }: Input): readonly Finding[] =>
   target.nodes.flatMap((node) => {
     const facts = seen.nodes[node.name];

@@ -33,13 +33,13 @@ export interface Judge extends
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
   forbids(change: Change, seen: Observation): Objection | undefined;
   readonly joinsAs?: "learner" | "voter";
-  /** Why a node has refused this change in this run (S12). */
+  /** The refusal of this change by a node's preflight earlier in this run (S12). */
   refused?(change: Change): Refusal | undefined;
-  /** Why a node has refused to join in this run (S12). */
+  /** Why a node has failed its join preflight earlier in this run (S12). */
   unable?(node: HostNode): Refusal | undefined;
 }
 
-/** The plugin says that it does not support a command. */
+/** Whether the plugin lacks this optional capability. */
 export const lacks = (judge: Judge & Partial<Pick<Service, Part | "lacks">>, part: Part): boolean =>
   (part in judge && judge[part] === undefined) ||
   (part === "survey" && (judge.lacks?.recover.length ?? 0) > 0);
@@ -50,17 +50,20 @@ export interface Input {
   readonly seen: Observation;
   readonly memory: Memory;
   readonly judge: Judge;
-  /** Wall clock, milliseconds since 1970: only for the backoff between tries, which only ever delays. */
+  /**
+   * The wall-clock time, in milliseconds since 1970. It is used only to delay changes, as in the back-off between
+   * tries.
+   */
   readonly wallMs: number;
   /** A fresh one-time token for a bootstrap. */
   readonly token: string;
   readonly removals: Removals;
   readonly tasks?: readonly ServiceTask[] | undefined;
-  /** False once the longest wait is over: what was worth a wait becomes a refusal. */
+  /** False once the run has waited long enough. A finding of the kind `wait` then becomes a refusal. */
   readonly mayWait: boolean;
-  /** A request to rebuild ends when the member's data is set aside. */
+  /** The operator's request. A request to rebuild is cleared once the member's data is set aside. */
   readonly request?: Request | undefined;
-  /** Nodes on which this run has started the service, and the quorum did not come back in time. */
+  /** The nodes on which this run has started the service without restoring the quorum in time. */
   readonly startedWithoutQuorum?: readonly string[] | undefined;
 }
 
@@ -72,7 +75,7 @@ export type Finding =
 
 export const due = (change: Change): Finding => ({ kind: "change", change });
 export const refused = (refusal: Refusal): Finding => ({ kind: "refusal", refusal });
-/** `refusal` applies once the wait is over. */
+/** A finding that makes the run wait and check again. `refusal` is reported if the wait times out. */
 export const wait = (why: string, refusal: Refusal): Finding => ({ kind: "wait", why, refusal });
 
 /** The change, unless there is a refusal. */

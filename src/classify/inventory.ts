@@ -13,9 +13,9 @@ export const installerId = ({ installerIds }: Naming, member: Member): string =>
   installerIds?.of(member) ?? (member.name || member.id);
 
 /**
- * The inventory of these members and of a node that is `joining`, or why there is none. Learners are left out, because their
- * join may be undone. The order is that of `nodes:`. The joining node comes last, because installers
- * take the CA from the first host, and would create a new one on a bare host.
+ * The inventory of these members and of a `joining` node, or the reason why none can be written. Learners are left out,
+ * because their join may be undone. The order is that of `nodes:`. The joining node comes last, because installers take
+ * the CA from the first host, and would create a new one on a bare host.
  */
 export function inventoryOf(
   { service, target, format }: { service: Naming; target: Target; format: InventoryFormat },

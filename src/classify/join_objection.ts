@@ -35,14 +35,18 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
   }
   if (facts === undefined || !isFullyChecked(facts) || !needsOperator(refusal)) return refusal;
 
-  // The operator learns of all obstacles at once. A former member's data is none, because Quorate sets it aside.
+  // Also report data that is in the way, so that the operator sees all obstacles at once. A former member's data is no
+  // obstacle, because Quorate sets it aside.
   const occupation = occupied(input, node, facts);
   const cluster = occupation?.reason?.kind === "holdsData" ? occupation.reason.cluster : undefined;
   const isOwnData = cluster !== undefined && cluster === input.seen.clusterId;
   return isOwnData ? refusal : allObjections([refusal, occupation]);
 }
 
-/** Hosts that a recovery has given up still have the old cluster's data. If a majority of them returns, that cluster serves again. */
+/**
+ * The advice for an unreachable node. It needs a caution if a recovery has given the host up: such hosts still have the
+ * old cluster's data, and that cluster serves again if a majority of them returns.
+ */
 function toReach({ seen, target }: Input, node: string, { unblock }: Refusal): string {
   const list = target.spares?.some(({ name }) => name === node) ? "`spares:`" : "`members:`";
   if (formerClusters(seen.nodes).size === 0) {
@@ -87,7 +91,8 @@ function hasData(input: Input, node: HostNode, { data, sharesProcess }: NodeFact
   const { memberId: member, clusterId: cluster } = typeof data.identity === "object" ? data.identity : {};
   const isFormerMember = cluster !== undefined && cluster === seen.clusterId &&
     seen.members.every(({ id }) => id !== member);
-  // A process that does other work keeps its data when it leaves, and joins again with that data.
+  // A process with another role, such as a Kafka broker, keeps its data when its member leaves, and joins again with
+  // that data.
   if (isFormerMember && sharesProcess && data.state === "present") return undefined;
   const joining = foreignJoin(input, node);
   if (joining !== undefined) return joining.refusal;

@@ -28,11 +28,15 @@ export function findKeptDisks(input: Input): readonly Finding[] {
   });
 }
 
-/** The unit is disabled, and the member has lost its marks. So the unit is that of a new package, and no operator's hold. */
+/**
+ * Whether the unit is disabled because the package was reinstalled, and not because an operator disabled it. The sign
+ * is that the member has also lost its marks.
+ */
 function hasPackageUnit(seen: Observation, member: Member, facts: NodeFacts): boolean {
   if (facts.process !== "no" || facts.unit.enabled !== "disabled") return false;
   const hasMark = facts.latch !== "none" || facts.started !== "none" || facts.intent !== "none" ||
     facts.joining === true || facts.fenced !== "no";
-  // A member that was already stopped at its adoption has never had a latch.
+  // Require that the member once had a latch. A member that was already stopped when the cluster was adopted never had
+  // one.
   return !hasMark && servedMemberIds(seen).includes(member.id);
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-/** An older process without data has lost it, which no wait changes. */
+/** A process older than this that has no data has lost it, so waiting does not help. */
 const STARTING_MS = 20_000;
 import { type Finding, type Input, isDesired, wait } from "./input.ts";
 

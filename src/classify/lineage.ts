@@ -13,7 +13,7 @@ import { goneButServes, servesOutside } from "../rules/recovery/s19_serves_outsi
 interface Wishes {
   /** The values of `--gone` that name no node of the config. */
   readonly gone: readonly string[];
-  /** Names the new cluster if that is a copy. */
+  /** A random token, from which the new cluster gets its name if it is a copy. */
   readonly token: string;
 }
 
@@ -33,7 +33,8 @@ export function judgeSuccession(old: OldCluster, { gone, token }: Wishes): Linea
     return { ...copy, why: serves ? "serves" : "answers" };
   }
 
-  // The advice for a lost quorum has `--gone NAME` for each voter that was not cloned. So beside clones, a name gives no host up.
+  // If some nodes are clones, only an address in `--gone` gives a host up, not a name. The advice for a lost quorum
+  // itself suggests `--gone NAME` for each voter that was not cloned.
   const givenUp = outside.filter((host) =>
     isGoneByAddress(host) || (gone.includes(host.name) && !old.hasClones)
   );
@@ -50,7 +51,8 @@ export function withLineage(
   { kind, oldId, copyName }: Lineage,
 ): readonly string[] {
   const mark = copyMark(oldId ?? "unknown");
-  // The nodes may have a copy of the cluster that the operator now gives up.
+  // When the new cluster replaces the old one, drop any marker that calls it a copy of that cluster. The nodes may have
+  // held such a copy.
   const entries = kind === "copy"
     ? [...former, mark]
     : [...former.filter((id) => id !== mark), oldId ?? []].flat();

@@ -50,7 +50,8 @@ export function restartOrLost(input: Input): Verdict {
 function restartOwnMembers(input: Input): Verdict {
   const verdict = secondOrLost(input) ?? startOrLost(input, countVoters(input));
   if (isThisService(input, electorates(input)[0])) return verdict;
-  // The manager's memory is enough to report a loss, but not to start members (S4): the cluster may have been replaced since.
+  // The manager's memory is enough to report a lost quorum, but not to start members (S4), because the cluster may have
+  // been replaced since.
   if (verdict.kind !== "change" && isRemembered(input)) return verdict;
   const refusals = signsOfEarlierCluster(input);
   return refusals.length === 0 ? verdict : { kind: "refused", refusals };
@@ -64,7 +65,8 @@ function startOrLost(input: Input, count: VoterCount): Verdict {
   const refusal = lostQuorumRefusal(input, count, reason);
   const quorumLost = { kind: "quorumLost", lost: reason.missing, refusal } as const;
 
-  // S27: members with different histories must not run together. An operator may keep one out, so that a majority can start.
+  // S27: members with different histories must not run together. An operator may keep one of them stopped, so that a
+  // majority can start.
   const returning = able < needed ? electorate.nodes : [...running, ...startable];
   const diverged = divergedOnDisk(seen, namesOf([...returning, ...joiners]));
   if (diverged !== undefined) return { ...quorumLost, refusal: diverged };
@@ -107,7 +109,7 @@ function reasonOf({ electorate, unable, further }: VoterCount): Reason<"quorumLo
   };
 }
 
-/** An older failure may belong to an earlier outage. */
+/** A failed start older than this is ignored, because it may belong to an earlier outage. */
 const RECENT_FAILURE_MS = 15 * 60_000;
 
 /** The nodes that a recent run has started, after which no quorum has formed. */
@@ -127,7 +129,7 @@ function lostQuorumRefusal(
   const { able } = count;
   const running = count.running.flatMap(({ name }) => seen.nodes[name] ?? []);
   const needed = reason.needed === 1 ? "1 is needed" : `${reason.needed} are needed`;
-  // A voter outside the config may well run.
+  // A voter that is not in the config cannot be checked, and may be running.
   const hasUnlisted = count.further.some(({ name }) => seen.nodes[name] === undefined);
   const ableText = hasUnlisted
     ? `Quorate has found ${able} of ${reason.voters} members that can run`

@@ -20,19 +20,22 @@ import { due, type Finding, hostNode, type Input, isChangeOf, isDesired, refused
 import { nodeObjection } from "./objections.ts";
 import { memberOrNone, requestedTask, shutdownBeside } from "./requests.ts";
 
-/** The service does not need this node, whatever state it is in. */
+/** Whether the service does not need this node at all, so that its state does not matter. */
 export function isBystander(input: Input, node: string): boolean {
   const facts = input.seen.nodes[node];
   const isListed = isDesired(input, node) || input.target.spares?.some(({ name }) => name === node) === true;
   if (isListed || memberOn(input.seen, node) !== undefined || input.seen.maintenance?.[node]?.hold) {
     return false;
   }
-  // A process that does other work has no vote to lose, but that work may not allow a stop.
+  // A process with another role, such as a Kafka broker, has no vote to lose, but that role may not allow a stop.
   if (facts?.sharesProcess && facts.process !== "no") return false;
   return input.seen.state === "held" || facts === undefined || facts.process === "no";
 }
 
-/** The member is stopped and marked, as this request asks. With an accepted outage, no quorum is left to confirm that. */
+/**
+ * Whether the member is stopped and marked as this request asks. If the operator has accepted an outage, there is no
+ * quorum left to confirm that.
+ */
 export const isMaintained = (input: Input, { node, token }: Request<"maintain">): boolean =>
   input.seen.nodes[node]?.hold?.token === token && input.seen.nodes[node].process === "no" &&
   isStored(input, node);
@@ -49,7 +52,7 @@ export function findMaintain(input: Input, request: Request<"maintain">): readon
     return [refused(alreadyMarked(node.name, earlier))];
   }
   const isDown = facts.reached ? facts.process === "no" : member?.health === "unhealthy";
-  // A member that has started again keeps running if only the time is extended.
+  // If the request only extends the maintenance, a member that was started again in the meantime keeps running.
   const stops = member !== undefined && !isDown && !(earlier !== undefined && request.extend);
   if (earlier?.token === token && isStored(input, node.name) && !stops) return [];
   const refusal = stops
@@ -80,7 +83,7 @@ export function findUnmark(input: Input, { node: name, token }: Request<"resume"
   return [writeMark(input, node, "end-maintenance", "requested", isStarting ? "await" : "mark")];
 }
 
-/** After the mark is gone, `maintain --done` makes the ordinary repairs of this node only. */
+/** The findings for `maintain --done`: first remove the mark, and then make the ordinary repairs of this node only. */
 export function findResume(
   input: Input,
   request: Request<"resume">,
@@ -95,7 +98,7 @@ export function findResume(
 function nodeToRepair(finding: Finding): string | undefined {
   if (finding.kind === "change") {
     const { change } = finding;
-    // Writing the latch starts the dependent units again.
+    // A change that only writes the latch is included, because it also starts the dependent units again.
     if (change.case === "repairConfig") return change.latchOnly ? change.node.name : undefined;
     return isChangeOf(finding, "repairCrashed", "repairWiped", "rebuild")
       ? finding.change.node.name
@@ -108,13 +111,13 @@ function nodeToRepair(finding: Finding): string | undefined {
 }
 
 /**
- * Ends the marks whose time is over, and those of hosts that the config has replaced. That is a change, so it is in the journal
- * and sends an alert.
+ * Finds the maintenance marks that have expired, or whose host the config has replaced. Removing one is a change, so it
+ * is written to the journal and sends an alert.
  */
 export const findExpired = (input: Input): readonly Finding[] =>
   Object.entries(input.seen.maintenance ?? {}).flatMap(([name, { hold, expired }]) => {
     const node = hostNode(input, name);
-    // The former host of a member is only among the nodes if the edit of the config is a replacement (S17).
+    // A member's former host is in `nodes` only if the edit of the config counts as a replacement (S17).
     const isReplaced = input.target.nodes.some(({ formerName, formerId = "" }) =>
       formerName === name && memberById(input.seen, formerId) !== undefined
     );
@@ -127,7 +130,7 @@ export const findExpired = (input: Input): readonly Finding[] =>
       `${why}: ${holdText(name, hold)}`,
       "mark",
     );
-    // A plan lists it once.
+    // Skip the change if it was completed at this same instant, so that a plan lists it only once.
     return found.kind === "change" && input.memory.done?.[tryKey(found.change)] === input.wallMs
       ? []
       : [found];
@@ -191,7 +194,7 @@ const majority = ({ seen, target }: Input): number =>
 const isStored = (input: Input, node: string): boolean =>
   (input.seen.maintenance?.[node]?.copies ?? 0) >= majority(input);
 
-/** The nodes judge when a mark expires, so its time is by the median of their clocks. */
+/** The current time on the nodes, as the median of their clocks. A mark's expiry is measured on the nodes' clocks. */
 function nodesTime({ seen, wallMs }: Input): number {
   const offsets = holdersIn(seen).flatMap((facts) => facts.clockOffsetMs ?? []).sort((one, other) =>
     one - other

@@ -1,5 +1,5 @@
 /**
- * Refuses the changes in which a node would join that lacks one of its plugin's needs (S12).
+ * Refuses changes that would add a node which does not meet the plugin's requirements (S12).
  *
  * @module
  */
@@ -25,7 +25,7 @@ export function preparedBy(change: Change, seen: Observation): readonly HostNode
   }
 }
 
-/** A judge that knows what each node lacks. */
+/** Wraps `judge` so that it also refuses the nodes with unmet requirements. */
 export const withLacking = (judge: Judge, lacking: Readonly<Record<string, Refusal>> = {}): Judge => ({
   ...judge,
   unable: (node) => judge.unable?.(node) ?? lacking[node.name],
@@ -39,7 +39,7 @@ export const concerns = (refusal: Refusal, node: string): boolean =>
   needsOperator(refusal) && refusal.reason !== undefined && "node" in refusal.reason &&
   refusal.reason.node === node;
 
-/** Adds the refusals that are not among them yet. */
+/** Appends the refusals in `more` that are not in `refusals` yet. */
 export const withMore = (refusals: readonly Refusal[], more: readonly Refusal[]): readonly Refusal[] => [
   ...refusals,
   ...more.filter((one) => refusals.every((known) => keyOf(known) !== keyOf(one))),

@@ -13,7 +13,10 @@ import { FORMER_CLUSTER } from "./way_out/loss.ts";
 const hasNeverJoined = ({ view }: NodeFacts): boolean => view?.neverJoined === true;
 const hasNoMember = ({ data }: NodeFacts): boolean => data.state === "empty" || data.state === "pristine";
 
-/** A member says so itself, and every other voter is known to have no history either. */
+/**
+ * Whether the cluster has never had a quorum: one member reports that, and every other voter is known to have no
+ * history either.
+ */
 export function neverHadQuorum({ seen, memory, target }: Input): boolean {
   if (seen.state !== "lost" || memory.clusterId !== undefined) return false;
   if (seen.members.some(({ node }) => node === undefined)) return false;
@@ -22,7 +25,10 @@ export function neverHadQuorum({ seen, memory, target }: Input): boolean {
     hosts.every((facts) => facts?.latch === "none" && (hasNeverJoined(facts) || hasNoMember(facts)));
 }
 
-/** S1: the members may have been recreated in place of a former cluster, so only an operator completes this one. */
+/**
+ * The refusal for a cluster that has never formed. Its members may have been recreated in place of a former cluster, so
+ * only an operator may complete it (S1).
+ */
 export function notFormed({ seen, target }: Input): Refusal {
   const hosts = target.desired.flatMap(({ name }) => seen.nodes[name] ?? []);
   const started = hosts.filter(hasNeverJoined).map(({ node }) => node);

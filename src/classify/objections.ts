@@ -14,7 +14,7 @@ import { rules } from "../rules/rules.ts";
 export const clusterObjections = (input: RuleInput): readonly Objection[] =>
   askAboutService("cluster", input);
 
-/** Why the operator wants no changes at all. */
+/** The objections if the operator has paused all changes. */
 export const pauseObjections = (input: RuleInput): readonly Objection[] => askAboutService("pause", input);
 
 /** Why Quorate cannot run commands on a node. With `start`, also why no member can be started there. */
@@ -41,7 +41,10 @@ export function objectionsTo(input: RuleInput, change: Change): readonly Objecti
 export const policyObjections = (input: RuleInput, change: Change): readonly Objection[] =>
   askAboutChange("policy", input, change);
 
-/** Asks all rules about a change outside the loop. Returns the objections of the first kind of rule that has any. */
+/**
+ * Evaluates all rules for a change that is made outside the loop of `apply`. Returns the objections of the first kind
+ * of rule that has any.
+ */
 export function objectionsToRunning(input: RuleInput, change: Change): readonly Objection[] {
   const onPath = { ...input, path: pathOf(input, change) };
   const answers = [
@@ -78,7 +81,7 @@ function unacceptedObjections(
 ): readonly Objection[] {
   const objections = eachOf(check(input, change));
   if (risk === undefined) return objections;
-  // An accepted stop is used up when that node stops.
+  // Record the risk as a stop of the node, so that its acceptance is used up when that node stops.
   const isStop = change.case === "task" || change.case === "repairConfig";
   const about = isStop
     ? { name: risk, step: "stop", of: change.node.name }

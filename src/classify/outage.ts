@@ -21,7 +21,7 @@ export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefin
     ? stoppedIn(verdict.change)
     : [];
   const latched = nodes.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters);
-  // Data that is not proven to be this service's says nothing about its quorum.
+  // Data that is not proven to belong to this service says nothing about the service's quorum.
   const mayBeForeign = seen.conflicts.length > 0 || (latched.length === 0 && starts.length === 0) ||
     (verdict.kind === "refused" && verdict.refusals.some(({ rule }) => rule === "S1"));
   if (mayBeForeign) return undefined;

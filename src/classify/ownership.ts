@@ -11,7 +11,7 @@ import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { type Electorate, hasNoData, mayHaveJustJoined } from "./electorates.ts";
 import { type Input, isDesired } from "./input.ts";
 
-/** The same question for a cluster that has a quorum. */
+/** Whether a cluster that has a quorum is this service. */
 export const servesThisService = (target: Target, seen: Observation): boolean =>
   seen.conflicts.length === 0 && unrelatedCluster(target, seen).length === 0;
 
@@ -22,7 +22,8 @@ export function isThisService(input: Input, electorate: Electorate): boolean {
   // An operator has started this cluster with `recover` or `restore` (S19).
   if (desiredFacts.some(({ latch }) => typeof latch === "object" && latch.former !== undefined)) return true;
 
-  // The config states that the cluster exists. A frozen member may identify its data only after its restart.
+  // The config says that the cluster exists, so any trace of it counts. A frozen member may not identify its data until
+  // it is restarted.
   const traced = desiredFacts.filter(hasTrace).map(({ node }) => node);
   if (target.policy.existing && (traced.length > 0 || desiredFacts.some(isFrozen))) return true;
 
@@ -33,7 +34,10 @@ export function isThisService(input: Input, electorate: Electorate): boolean {
   return hasIntactMajority(input, electorate);
 }
 
-/** The cluster was stopped while it grew, or the config has changed since: most of its voters have data, and so has a desired node. */
+/**
+ * Whether a majority of the voters, and at least one desired node, have their data. This covers a cluster that was
+ * stopped while it grew, or whose config has changed since.
+ */
 function hasIntactMajority(input: Input, { nodes, size }: Electorate): boolean {
   const all = factsOf(input, input.target.nodes);
   if (!all.some(hasLatch)) return false;

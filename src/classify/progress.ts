@@ -10,14 +10,23 @@ import type { Member, Policy } from "../model/observation.ts";
 import type { Stall } from "../model/proof.ts";
 import { full } from "../rules/node_fit.ts";
 
-/** Less than a process loads or receives in seconds. */
+/** The smallest growth in size that counts as progress. A process that loads or receives data exceeds it within seconds. */
 const STEP_BYTES = 4 * 1024 ** 2;
-/** 0.5 MB/s: more than elections and the checks themselves cause. */
+/**
+ * The smallest read rate that counts as progress: 0.5 MB/s, which is more than elections and the checks themselves
+ * cause.
+ */
 const READ_BYTES_PER_MS = 500;
-/** What a member reads ends up on its disk or in its memory. A compaction or a second try reads it again, but not more often than this. */
+/**
+ * How many times a member may read the size of its data and still count as making progress. A compaction or a second
+ * try reads the data again, but not more often than this.
+ */
 const MOST_READINGS = 5;
 
-/** `known` if the member has made no progress since, and otherwise a new mark. Undefined if its progress cannot be measured. */
+/**
+ * Returns `known` if the member has made no progress since that measurement, and otherwise a new measurement. Undefined
+ * if its progress cannot be measured.
+ */
 export function progressMark(
   known: Stall | undefined,
   facts: NodeFacts,
@@ -37,7 +46,8 @@ export function progressMark(
     storedBytes: mostOf(last?.storedBytes, storedBytes),
   };
   if (last === undefined) return mark;
-  // A member that cannot store what it receives is busy, but gets nowhere: a learner on a full disk fetches snapshots without end.
+  // A member that cannot store what it receives is busy, but makes no progress. For example, a learner on a full disk
+  // fetches snapshots forever.
   if (member?.writeFault !== undefined || full({ name: facts.node }, facts) !== undefined) return last;
   if (mark.storedBytes > (last.storedBytes ?? 0)) return mark;
   const elapsedMs = nowMs - last.sinceMs;
@@ -52,10 +62,10 @@ export function progressMark(
   return isBusy && busyMs <= joinTimeoutMs ? { ...mark, busyMs, busyBytes } : last;
 }
 
-/** The largest size so far, which rises only in whole steps. */
+/** The peak size so far. It is updated only if the size has grown by at least `STEP_BYTES`. */
 const mostOf = (before = 0, now = 0): number => now - before >= STEP_BYTES ? now : before;
 
-/** Names a start that has no process yet, so that its lack of progress is measured too. */
+/** An id for a start that has no process yet, so that its lack of progress is measured too. */
 function runWithoutProcess({ reached, unit }: NodeFacts): string | undefined {
   if (!reached) return "unreachable";
   return unit.active === "activating" ? `start ${unit.restarts}` : undefined;

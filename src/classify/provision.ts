@@ -18,12 +18,18 @@ import { backoff, due, type Finding, hostNode, type Input, refused } from "./inp
 import { installerId, inventoryOf } from "./inventory.ts";
 import { memberOrNone, requestedTask } from "./requests.ts";
 
-/** A command that has succeeded without supplying what the node lacks would otherwise run with every run of the timer. */
+/**
+ * The pause after a successful `provision` command. Without it, a command that does not supply what the node lacks
+ * would run again in every scheduled run.
+ */
 const PAUSE_MS = 3_600_000;
 
 const keyOf = (node: HostNode): string => caseKey("task", `${PROVISION} on ${node.name}`);
 
-/** The command has prepared the node a moment ago. A host that was reinstalled since has no fence. */
+/**
+ * Whether the `provision` command has prepared this node recently. Its fence must still be there, because a host
+ * without it was reinstalled since.
+ */
 export function wasProvisioned({ memory, seen, wallMs }: Input, node: HostNode): boolean {
   const facts = seen.nodes[node.name];
   return facts?.fenced === "yes" && !facts.provisioning &&
@@ -31,8 +37,9 @@ export function wasProvisioned({ memory, seen, wallMs }: Input, node: HostNode):
 }
 
 /**
- * Why the command is due on a node that is to join; undefined if it is not. It never runs on a node that has data or a process of
- * the service, except a package's default. `failedTest`: what the node's tests have found in this run.
+ * Why the `provision` command has to run on a joining node, or undefined if it does not. It never runs on a node that
+ * has data or a process of the service, except a package's default. `failedTest`: what the node's tests have found in
+ * this run.
  */
 export function provisionReason(
   input: Input,
@@ -57,11 +64,11 @@ export function provisionReason(
   return failedTest?.evidence;
 }
 
-/** The command has failed too recently to be tried again. */
+/** The refusal if the `provision` command has failed too recently to be tried again. */
 export const provisionFailed = (input: Input, node: HostNode): Refusal | undefined =>
   backoff(input, keyOf(node));
 
-/** Adds to the refusal of a node that the command has not helped. */
+/** Adds to a node's refusal that the `provision` command has run, but has not helped. */
 export const despiteProvision = (
   input: Input,
   node: HostNode,
@@ -93,7 +100,8 @@ export function findProvision(
     ? { case: "add", node }
     : { case: "replace", member: replaced, node, dead: isDead(replaced), ...oldNode && { oldNode } };
   const objection = own === undefined ? judge.forbids(join, seen) : undefined;
-  // No software on the new node changes what the quorum can spare.
+  // Do not provision the node if S6 refuses its join, because installing software cannot make that join safe for the
+  // quorum.
   if (objection?.rule === "S6") return refused(objection);
   const id = own === undefined ? idToJoin(input, node, replaced) : installerId(judge, own);
   if (id === undefined) {

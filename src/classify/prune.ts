@@ -9,7 +9,10 @@ import { isCurrent } from "../rules/s14_prune.ts";
 import { backoff, dueUnless, type Finding, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 
-/** Nothing is deleted while the service is paused, or while a member is unhealthy and the old data may still be needed. */
+/**
+ * Finds set-aside data to delete. Nothing is deleted while the service is paused, or while a member is unhealthy and
+ * the old data may still be needed.
+ */
 export function findSurplus(input: Input, nodes = input.target.nodes): readonly Finding[] {
   const { backup, paused } = input.target.policy;
   if (backup === false || paused || input.seen.members.some((member) => member.health !== "healthy")) {
@@ -27,7 +30,10 @@ export function findSurplus(input: Input, nodes = input.target.nodes): readonly 
   });
 }
 
-/** Each failed join sets a copy of the data aside. The join is retried for ever, so these copies would fill the disk. */
+/**
+ * Finds the set-aside data of failed joins. Each failed join sets a copy aside and is retried forever, so these copies
+ * would fill the disk.
+ */
 export const findSurplusOfFailedJoins = (input: Input): readonly Finding[] =>
   findSurplus(
     input,

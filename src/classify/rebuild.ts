@@ -33,7 +33,7 @@ export function damaged(input: Input, member: Member, node: HostNode, facts: Nod
   const isOwn = typeof identity !== "string" && identity.memberId === member.id;
   const unproven = isOwn ? unprovenDamage(input, member, node) : undefined;
   if (unproven !== undefined) {
-    // The error may be that of a host fault which has ended since. Only a start shows that.
+    // The error may come from a fault of the host that has ended since, so try to start the member first.
     const key = caseKey("repairCrashed", node.name);
     const mayStart = facts.data.suspected &&
       backoff(input, key) === undefined;
@@ -52,7 +52,7 @@ export function damaged(input: Input, member: Member, node: HostNode, facts: Nod
   });
 }
 
-/** Nothing runs on the node, and it has no data that a member could start on. */
+/** Whether nothing runs on the node, and it has no data that a member could start on. */
 export const holdsNothing = (facts: NodeFacts): boolean =>
   facts.process === "no" && (facts.data.state === "empty" || facts.data.state === "blank");
 
@@ -61,7 +61,7 @@ export function requestedRebuild(input: Input): Finding | undefined {
   const node = hostNode(input, toRebuild(input.request));
   const facts = node === undefined ? undefined : input.seen.nodes[node.name];
   if (node === undefined || facts === undefined) return undefined;
-  // A reinstalled host gets what it lacks before its repair.
+  // Leave a reinstalled host to `provision`, which has to supply what it lacks before the repair.
   if (holdsNothing(facts) && isDesired(input, node.name) && provisionReason(input, node) !== undefined) {
     return undefined;
   }
@@ -69,7 +69,7 @@ export function requestedRebuild(input: Input): Finding | undefined {
   const refusal = nodeObjection(node, facts, "start");
   if (refusal !== undefined) return refused(refusal);
   if ((holdsNothing(facts) || hasPackageDefault(facts)) && isDesired(input, node.name)) return undefined;
-  // Diverged data holds up all other changes, so it may go even if its member is to leave.
+  // Diverged data blocks all other changes, so it may be set aside even if the config no longer lists its member.
   const isWanted = isDesired(input, node.name) || member?.diverged === true;
   if (member === undefined || !isWanted || member.role === "observer") {
     return refused({

@@ -1,5 +1,5 @@
 /**
- * When a request to rebuild has been carried out, for a run and for its plan.
+ * Decides when a request to rebuild is complete. Runs and plans share this decision.
  *
  * @module
  */
@@ -13,7 +13,7 @@ export function fulfilsRebuild(request: Request | undefined, change: Change, see
   if (request?.do !== "rebuild" || !caseTraits(change.case).renewsData) return false;
   if (!("node" in change) || change.node?.name !== request.node) return false;
   if (change.case !== "rebuild") return true;
-  // The repair that follows still needs the request in two cases: it carries a confirmation, or no latch could be written, so
-  // that only the operator's word shows that the data is gone (S3).
+  // The repair that follows still needs the request in two cases: the request carries the operator's confirmation, or
+  // no latch could be written, so that only the request shows that the data is gone (S3).
   return !request.confirmed && !runsWithoutData(seen.nodes[request.node]);
 }

@@ -1,6 +1,6 @@
 /**
- * The one proposal for a new cluster (S19): its data, its node, and what the rules say against it. `recover` and `restore` ask these
- * functions, and so does the advice to run them.
+ * Builds the proposal for a new cluster (S19): its data, its node, and the objections of the rules. `recover`,
+ * `restore` and the advice to run them all use these functions.
  *
  * @module
  */
@@ -33,7 +33,10 @@ type Disks = Readonly<Record<string, Surveyed>>;
 /** Why the config alone rules out a recovery. It is known before a snapshot is downloaded, or a host is checked. */
 export const recoveryRuledOut = ({ target }: Recovered): Refusal | undefined => readOnly(target);
 
-/** `snapshot`: the newest backup. The operator is warned about disks that may be behind it. */
+/**
+ * Chooses the disk to recover from, or refuses. `snapshot` is the newest backup; the operator is warned if the disks
+ * may be older than it.
+ */
 export function chooseRecovery(
   { target, service }: Recovered,
   seen: Observation,
@@ -44,7 +47,7 @@ export function chooseRecovery(
   return judgeRecovery(target, seen, withSnapshotCaveats(seen, disks, snapshot), wishes, service.withoutData);
 }
 
-/** `byDefault`: set if the operator has named no snapshot. */
+/** Chooses the node to restore on, or refuses. `byDefault` is set if the operator has named no snapshot. */
 export function chooseRestore(
   { target, service }: Recovered,
   seen: Observation,
@@ -94,9 +97,9 @@ export const restoreChange = (
 interface NewClusterFacts {
   readonly surveyed: Disks;
   readonly snapshot?: SnapshotSight | undefined;
-  /** Whether the missing certificates are issued first. Left out: they are if the service has a signer. */
+  /** Whether missing certificates are issued first. Defaults to true if the service has a signer. */
   readonly issuesCertificates?: boolean;
-  /** Prepared data may itself have filled the disk, so the free space is not tested again. */
+  /** Skips the test of the free space, because the prepared data may itself have filled the disk. */
   readonly mayHavePreparedData?: boolean;
 }
 
@@ -127,7 +130,10 @@ export function judgeNewCluster(
 export const lacksCertificate = ({ reason }: Refusal): boolean =>
   reason?.kind === "unsupported" && reason.what === "certificate";
 
-/** The observation after an operator has stopped and disabled these members, which are all that may serve. */
+/**
+ * The observation as it would be after an operator has stopped and disabled these members, which are the only ones that
+ * may be serving.
+ */
 export function afterStopOf(seen: Observation, running: readonly NodeFacts[]): Observation {
   const nodes = { ...seen.nodes };
   for (const facts of running) {
@@ -137,7 +143,10 @@ export function afterStopOf(seen: Observation, running: readonly NodeFacts[]): O
   return { ...seen, nodes, ...seen.state === "held" && { state: "lost" } };
 }
 
-/** A cluster that is first met during its outage has no snapshot. The operator chooses the database, because it lags behind its log. */
+/**
+ * The refusal if there is no snapshot, as for a cluster that was adopted during its outage. The operator must choose a
+ * member's database explicitly, because it lags behind the log.
+ */
 export const onlyDatabase = ({ node, revision, file, recovery }: MemberDatabase): Refusal =>
   recovery ? logIsUsable(node, recovery, file) : ({
     rule: "S19",

@@ -1,6 +1,6 @@
 /**
- * S3: decides from the roster what became of a member whose host has neither its data nor a mark. The argument is in
- * docs/design/machines.md.
+ * S3: decides from the roster (the latches' record of each voter's machine and disks) what happened to a member whose
+ * host has neither its data nor a mark. The argument is in docs/design/machines.md.
  *
  * @module
  */
@@ -16,12 +16,18 @@ import type { Input } from "./input.ts";
 type Reinstallation =
   /** The playbook's `repairWiped` is safe. */
   | { readonly needs: "repair" }
-  /** The old disk may return, and `repairWiped` would keep its id. */
+  /** The member needs a new id, because its old disk may return, and `repairWiped` would keep the old id. */
   | { readonly needs: "newId" }
-  /** `settings`: the disks can be compared only after `provision`, or an operator, has configured the host. */
+  /**
+   * `operator`: an operator has to decide. `settings`: the disks can be compared only after `provision`, or an
+   * operator, has configured the host.
+   */
   | { readonly needs: "operator" | "settings"; readonly why: string; readonly unblock?: string };
 
-/** Undefined if the host has marks or data, or if the roster cannot tell. */
+/**
+ * What the member of a reinstalled host needs. Undefined if the host has marks or data, or if the roster gives no
+ * answer.
+ */
 export function reinstallationOf({ seen, judge, target }: Input, member: Member): Reinstallation | undefined {
   const node = target.nodes.find(({ name }) => name === member.node);
   const facts = node && seen.nodes[node.name];
@@ -29,7 +35,8 @@ export function reinstallationOf({ seen, judge, target }: Input, member: Member)
   const newIds = judge.newIds?.(seen);
   if (!node || !facts || !machine || newIds === undefined) return undefined;
   if (seen.state !== "held" || !isDead(member) || !isUnused(facts)) return undefined;
-  // Latches differ after an interrupted run, and nothing shows which is the newest. So each has to permit the repair.
+  // Latches differ after an interrupted run, and nothing shows which is the newest. So the member's entry in every
+  // latch has to permit the repair.
   const entries = recordedEntries(seen).filter((entry) => entry.member === member.id);
   if (entries.length === 0) return undefined;
 
@@ -56,7 +63,8 @@ export function reinstallationOf({ seen, judge, target }: Input, member: Member)
         "its former disk could return with the same name, and a new name would not use its mount point or link",
     };
   }
-  // Disks from one image share their UUID, so even a file system that looks emptied may be a new one.
+  // Disks from one image share their UUID, so a file system with the recorded UUID may still be a new disk, and the old
+  // disk may return.
   return { needs: newIds === "always" ? "repair" : "newId" };
 }
 
@@ -81,18 +89,21 @@ function otherDiskObstacle(
   return undefined;
 }
 
-/** A renamed member gets a directory beside the old one. That is on another disk if the old one is a mount point or a link. */
+/**
+ * Whether the data directory is neither a mount point nor a link. Otherwise the directory of a renamed member, which is
+ * created next to it, would be on another disk.
+ */
 export const hasPlainDirectory = ({ disks, hasLinkedData }: Machine): boolean =>
   !hasLinkedData && disks.every(({ mount, dataPath }) => pointOf(mount) !== dataPath);
 
-/** The host has only the default instance of a package, to which nothing was written. */
+/** Whether the host has only the default instance of a package, to which nothing was written. */
 export const hasPackageDefault = ({ data, latch }: NodeFacts): boolean =>
   data.state === "pristine" && typeof data.identity === "object" && latch === "none";
 
 function isUnused(facts: NodeFacts): boolean {
   if (facts.volatile !== undefined) return false;
   if (facts.latch !== "none" || facts.started !== "none" || facts.intent !== "none") return false;
-  // Blank data may be an operator's restore.
+  // `blank` data does not count as unused, because it may be an operator's restore.
   return facts.data.state === "pristine" || (facts.process === "no" && facts.data.state === "empty");
 }
 

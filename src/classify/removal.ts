@@ -16,8 +16,8 @@ import { dueUnless, type Finding, hostNode, type Input } from "./input.ts";
 import { whyNotYetReplaced } from "./replaced_line.ts";
 
 /**
- * `why` is given if the config still lists the node, which then joins again. `successor` is a new node that can join only
- * after this member has left.
+ * The finding that removes a member, or refuses to. `why` is given if the config still lists the node, which then joins
+ * again. `successor` is a new node that can join only after this member has left.
  */
 export function removal(input: Input, member: Member, why?: string, successor?: HostNode): Finding {
   const node = hostNode(input, member.node);
@@ -62,7 +62,7 @@ function cannotLeave(
   ]);
   if (refusal !== undefined) return refusal;
 
-  // S9 limits only the removals that take a vote away.
+  // S9 limits only the removal of voters that have run.
   if (role !== "voter" || neverStarted(member)) return undefined;
   const subject = member.node ?? member.id;
   return unlessAccepted(seen, removalLimitReached(removals, subject), {

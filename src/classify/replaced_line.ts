@@ -10,7 +10,7 @@ import { departedEntries, isSameMachine } from "../model/roster.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { isDead } from "../rules/s05_health.ts";
 
-/** The last state in which this manager's config asked for a member. */
+/** The state when this manager's config last listed a member. */
 interface LastListing {
   readonly name: string;
   readonly isSpare?: true;
@@ -28,10 +28,13 @@ interface Situation {
   readonly service: Pick<Service, "claims">;
 }
 
-/** Why the edit of the config is no replacement of this member, as a sentence without a full stop; undefined if it is one. */
+/**
+ * Why the edit of the config does not count as a replacement of this member, as a sentence without a full stop.
+ * Undefined if it does.
+ */
 export function whyNotReplaced(situation: Situation, member: Member, last: LastListing): string | undefined {
   const { target, seen } = situation;
-  // A Ceph monitor keeps its id if it was retired, and another manager has then added it.
+  // The same id can return after a removal: a retired Ceph monitor keeps its id when another manager adds it again.
   if (last.removed !== undefined) {
     return "It has joined again since its removal, so the config may be outdated";
   }
@@ -58,7 +61,10 @@ export function whyNotReplaced(situation: Situation, member: Member, last: LastL
   return whyNameIsTaken(seen, member, last.name);
 }
 
-/** The same for what may change during a run. `successor`: the node that joins in the same change. */
+/**
+ * Like `whyNotReplaced`, for the conditions that may change during a run. `successor` is the node that joins in the
+ * same change.
+ */
 export function whyNotYetReplaced(
   { target, seen }: Pick<Situation, "target" | "seen">,
   member: Member,
@@ -78,7 +84,10 @@ function whyNameIsTaken(seen: Observation, member: Member, name: string): string
   return `The new address of ${name} may be a mistake, so Quorate replaces the old machine only when that is down`;
 }
 
-/** A mistyped address does not lead to a clone of that very member. The data that was set aside proves it until the join. */
+/**
+ * Whether the node is a clone of this member's machine, which rules out a mistyped address. Once its data is set aside,
+ * that data still proves it until the node joins.
+ */
 function isCloneOf({ clusterId }: Observation, member: Member, facts: NodeFacts | undefined): boolean {
   if (facts === undefined || facts.node === member.node) return false;
   // The name of a directory that was set aside has only the letters and digits of the id.
@@ -90,11 +99,12 @@ function isCloneOf({ clusterId }: Observation, member: Member, facts: NodeFacts 
 
 function isHostOf({ seen, service }: Situation, entry: RosterEntry, node: HostNode): boolean {
   if (isSameMachine(seen, entry, seen.nodes[node.name])) return true;
-  // A cloud gives addresses out again, so the address alone is not the old line.
+  // Require the name to match as well as the address, because a cloud provider may assign an old address to a new
+  // machine.
   const { member: id, node: name, peerUrl } = entry;
   const hasName = name === node.name || name === aliasOf(node.name);
   return hasName && service.claims({ id, name, role: "voter", peerUrls: [peerUrl], clientUrls: [] }, node);
 }
 
-/** What a former host is called if the config has given its name to another machine. */
+/** The name of a former host whose own name the config has given to another machine. */
 export const aliasOf = (name: string): string => `${name}-old`;

@@ -75,7 +75,10 @@ export function findLeaderTransfer(
   return [due(requestedTask("move-leader", leader, node, "requested", { do: "transfer" }))];
 }
 
-/** A request that takes a vote away never starts other members to get a quorum back. */
+/**
+ * The refusal of a request while there is no quorum. A request that stops a member never starts other members to
+ * restore the quorum.
+ */
 export const withoutQuorum = ({ target, seen }: Input): Refusal => ({
   rule: "S24",
   evidence: `${target.service} has no quorum (${quorumText(seen.quorum)})`,
@@ -106,7 +109,7 @@ function isDone({ memory, wallMs }: Input, task: Task, sinceMs: number): boolean
   return sinceMs <= ms && ms <= wallMs;
 }
 
-/** A placeholder stands for the member of a spare, and of any node while there is no member list. */
+/** The member on this node, or a placeholder if it has none, as for a spare or while there is no member list. */
 export const memberOrNone = (seen: Observation, { name }: HostNode): Member =>
   memberOn(seen, name) ?? ({
     id: "",
@@ -121,7 +124,7 @@ export const memberOrNone = (seen: Observation, { name }: HostNode): Member =>
     version: undefined,
   });
 
-/** Another voter may go down at any moment. Repairs do not wait for that, and planned work does. */
+/** Refuses planned work while the host of another voter has a shutdown scheduled. Repairs do not wait for that. */
 export function shutdownBeside({ seen }: Input, name: string): Refusal | undefined {
   const node = voters(seen).find((member) =>
     member.node !== name && seen.nodes[member.node ?? ""]?.shutdownScheduled

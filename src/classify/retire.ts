@@ -40,9 +40,9 @@ function retirementOf(input: Input, node: HostNode): Finding | undefined {
   if (staleId === undefined) return undefined;
 
   let refusal = nodeObjection(node, facts);
-  // A replaced cluster could serve beside this one, so these exceptions do not apply to it.
+  // The following exceptions do not apply to a replaced cluster, because it could serve alongside the current one.
   if (!isOfReplacedCluster(input, facts)) {
-    // A process that does other work keeps running, so only its latch has to go.
+    // A process with another role, such as a Kafka broker, keeps running, so only its latch has to be deleted.
     if (facts.sharesProcess && facts.latch === "none") return undefined;
     const joining = foreignJoin(input, node);
     if (joining !== undefined) return joining;
@@ -54,7 +54,10 @@ function retirementOf(input: Input, node: HostNode): Finding | undefined {
   return dueUnless(refusal, { case: "retire", node, staleId });
 }
 
-/** Undefined if anything on the node names a current member: a member that has joined again may still have its old latch. */
+/**
+ * The id of the former member on this node. Undefined if anything on the node names a current member, because a member
+ * that has joined again may still have its old latch.
+ */
 function formerMemberId({ seen }: Input, facts: NodeFacts): string | undefined {
   const replaced = formerClusters(seen.nodes);
   const identities = identitiesOn(facts);

@@ -30,7 +30,8 @@ import { cannotStartAgain } from "./start_objection.ts";
 export function findAcceptance(input: Input, sinceMs: number): readonly Finding[] {
   const { seen, memory, target, wallMs } = input;
   if (completionsOf(memory, ACCEPT_ROLLBACK).some((ms) => sinceMs <= ms && ms <= wallMs)) {
-    // The latches record which members have served the accepted history. They also replace those of a former cluster id.
+    // The acceptance is done, so update the latches. They record which members have served the accepted history, and
+    // replace any latches with a former cluster id.
     return findLatchesAndSettings(input).filter((finding) =>
       isChangeOf(finding, "repairConfig") && finding.change.latchOnly
     );
@@ -40,11 +41,12 @@ export function findAcceptance(input: Input, sinceMs: number): readonly Finding[
   const objections = nodes.map((node) => nodeObjection(node, seen.nodes[node.name]));
   const writable = nodes.filter((_node, index) => objections[index] === undefined);
   const [first] = writable;
-  // Any manager that can make a change reaches a majority, and so finds the mark.
+  // The mark must be written on a majority of the nodes, so that every manager that can make a change finds it.
   if (first === undefined || writable.length < seen.quorum.needed) {
     return [refused(allObjections(objections) ?? withoutQuorum(input))];
   }
-  // The rollback may have erased an earlier mark that only other managers remember. The time is higher than its number.
+  // Use the current time as the serial number. It exceeds that of any earlier mark, even one that the rollback has
+  // erased and only other managers remember.
   const serial = Math.max(Math.round(wallMs), newestAcceptance(seen, memory.committed) + 1);
   const work = { do: "acceptRollback", serial, nodes: writable, givenUp: laterData(seen) } as const;
   return [due(requestedTask(ACCEPT_ROLLBACK, memberOrNone(seen, first), first, "requested", work))];
@@ -58,7 +60,7 @@ function laterData({ rollback, givenUp = [], nodes }: Observation): Readonly<Rec
   }));
 }
 
-/** The operator has decided about this data, so it needs no test for damage. */
+/** Finds the voters whose later history the operator has discarded. They are rebuilt without a test for damage. */
 export function findGivenUpVoters(input: Input): readonly Finding[] {
   const { seen } = input;
   return (seen.givenUp ?? []).flatMap((name) => {

@@ -1,6 +1,6 @@
 /**
- * The way out if all data seems lost, but a node still has data that Quorate has set aside. The operator copies it back, and
- * recovers from it.
+ * The advice if all data seems lost, but a node still has data that Quorate has set aside. The operator copies it back,
+ * and recovers from it.
  *
  * @module
  */
@@ -19,7 +19,7 @@ interface SetAsideData {
   readonly facts: NodeFacts;
   readonly place: DataPlace;
   readonly aside: Aside;
-  /** The manager's wall clock at its last change. */
+  /** When the directory was last changed, on the manager's wall clock. */
   readonly changedMs: number;
 }
 
@@ -30,7 +30,8 @@ export function lastSetAsideData(input: Pick<Input, "seen" | "memory">): SetAsid
   const reached = Object.values(nodes).filter((facts) => facts.reached);
   if (reached.some(({ data }) => data.state === "present")) return undefined;
 
-  // Without a proof that the data is gone, its disk may only be unmounted. A copy would then land below the mount point.
+  // Skip nodes whose data state is unknown. Their disk may only be unmounted, and a copy would then be written
+  // underneath the mount point.
   const all = reached.filter(({ data }) => data.state !== "unknown").flatMap((facts) => {
     const { place } = facts.data;
     if (place === undefined) return [];
@@ -41,13 +42,19 @@ export function lastSetAsideData(input: Pick<Input, "seen" | "memory">): SetAsid
     .toSorted((one, other) => other.changedMs - one.changedMs)[0];
 }
 
-/** A dead member's data may have been set aside long after its last write, so the times of its files count. */
+/**
+ * When the set-aside data was last written. It uses the times of the files, because a dead member's data may have been
+ * set aside long after its last write.
+ */
 function changedMs({ at, writtenMs = Infinity }: Aside, { clockOffsetMs = 0 }: NodeFacts): number {
   const setAsideMs = Date.parse(at.replace(/^(....)(..)(..)T(..)(..)/, "$1-$2-$3T$4:$5:"));
   return Math.min(setAsideMs, writtenMs) - clockOffsetMs;
 }
 
-/** The ids that the service has had. Most hosts also have a package's default, which has the same ids everywhere. */
+/**
+ * The cluster ids that this service has had. They distinguish its data from a package's default data, which most hosts
+ * also have, with the same ids everywhere.
+ */
 function ownClusters(
   { seen, memory }: Pick<Input, "seen" | "memory">,
   asides: readonly Aside[],
@@ -68,13 +75,16 @@ function ownClusters(
   return new Set(ids);
 }
 
-/** Adds that way: before a restore if the data is newer than every backup, and otherwise last. */
+/**
+ * Adds the option of recovering from set-aside data. It comes before a restore if that data is newer than every backup,
+ * and otherwise last.
+ */
 export function withSetAsideData(input: Input, ways: readonly Way[]): readonly Way[] {
   const data = ways.some(({ command }) => command?.[0] === "apply") ? undefined : lastSetAsideData(input);
   if (data === undefined) return ways;
   const way = wayBack(input, data);
   if (data.changedMs <= (input.seen.newestBackupMs ?? -Infinity)) return [...ways, way];
-  // These ways may still bring back the data that the members used last.
+  // Whether this option may still bring back the data that the members used last.
   const keepsNewerData = ({ rung, source }: Way): boolean =>
     rung === "start" || rung === "recover" || source === "database";
   return [...ways.filter(keepsNewerData), way, ...ways.filter((other) => !keepsNewerData(other))];
@@ -114,7 +124,10 @@ function comparison({ seen: { newestBackupMs }, wallMs }: Input, { changedMs }: 
   } ago`;
 }
 
-/** A copy leaves the original in place, in case the recovery fails. A separate log was set aside under the same name. */
+/**
+ * The commands that copy set-aside data back. They leave the original in place, in case the recovery fails. A separate
+ * log directory was set aside with the same suffix.
+ */
 function copyCommands({ dataPath, log }: DataPlace, { path }: Aside): readonly string[] {
   const suffix = path.slice(path.lastIndexOf(".quorate-"));
   const isInside = path === `${dataPath}/${suffix}`;
@@ -129,7 +142,10 @@ const copyCommand = (directory: string, suffix: string, isInside: boolean): stri
     ? `cp -a ${quote(`${directory}/${suffix}`)}/* ${quote(directory)}/`
     : `cp -aT ${quote(directory + suffix)} ${quote(directory)}`;
 
-/** The recovery that the rules permit once the data is back. Undefined: the operator checks the cluster again. */
+/**
+ * The recovery that the rules will permit once the data is copied back. If undefined, the operator is advised to check
+ * the cluster again.
+ */
 function recoveryAfterCopy(input: Input, { facts, place, aside }: SetAsideData): CandidateWay | undefined {
   const identity = { clusterId: aside.clusterId, memberId: aside.memberId };
   const copied: NodeFacts = {

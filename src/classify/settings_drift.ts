@@ -16,8 +16,8 @@ import { hasCurrentRoster } from "../model/roster.ts";
 type MemberDrift = Changes["repairConfig"];
 
 /**
- * Latches come first, because writing one restarts nothing. An upgrade that lacks only its restart is next, and comes before the
- * latch of its own node too. Settings that need a restart are last.
+ * Finds the latches and settings to correct, in this order: latches, because writing one restarts nothing; an upgrade
+ * that lacks only its restart, which also precedes the latch of its own node; and settings that need a restart.
  */
 export function findLatchesAndSettings(input: Input): readonly Finding[] {
   const findings = findDrift(input, (member) => !isUnhealthyAndLeaving(input, member));
@@ -32,17 +32,23 @@ export function findLatchesAndSettings(input: Input): readonly Finding[] {
   ];
 }
 
-/** An unhealthy member that is to leave is replaced rather than reconfigured. If that is refused, its settings may be the cause. */
+/**
+ * Finds the wrong settings of unhealthy members that the config no longer lists. Such a member is normally replaced
+ * instead. If that is refused, its settings may be the cause.
+ */
 export const findDriftOfLeavingMembers = (input: Input): readonly Finding[] =>
   findDrift(input, (member) => isUnhealthyAndLeaving(input, member));
 
-/** The latches of a cluster that has none, because another tool has built it (S1). */
+/** Finds the first latches of a cluster that another tool has built (S1). */
 export function findFirstLatches(input: Input): readonly Finding[] {
   if (Object.values(input.seen.nodes).some(({ latch }) => typeof latch === "object")) return [];
   return findDrift(input, ({ node }) => isDesired(input, node)).filter(writesLatch);
 }
 
-/** An adopted cluster may have a learner that never gets its vote. The voters' latches must not wait for that. */
+/**
+ * Finds the latches to write before an unfinished join. An adopted cluster may have a learner that is never promoted,
+ * and the voters' latches must not wait for it.
+ */
 export function findLatchesBeforeJoin(input: Input): readonly Finding[] {
   const { members, nodes } = input.seen;
   if (!members.some(({ role }) => role === "learner")) return [];
@@ -74,7 +80,7 @@ function correctableDrift(input: Input, member: Member): readonly MemberDrift[] 
   if (member.health === "healthy") return driftOf(input, member);
   // A package's default instance is not the member.
   if (input.seen.nodes[member.node ?? ""]?.data.state === "pristine") return [];
-  // Wrong settings may be why a running member stays unhealthy. It does not serve, so its restart costs nothing.
+  // Wrong settings may be why a running member stays unhealthy. It does not serve, so restarting it is safe.
   const isRunning = input.seen.nodes[member.node ?? ""]?.process === "yes";
   if (member.health !== "unhealthy" || input.mayWait || !isRunning) return [];
   return driftOf(input, member).filter(({ latchOnly }) => !latchOnly);
@@ -87,7 +93,10 @@ export function correction(input: Input, drift: MemberDrift): Finding {
   return dueUnless(refusal, { case: "repairConfig", ...drift });
 }
 
-/** What differs on the node of a member. The latch is a change of its own, so that a refused restart does not block it. */
+/**
+ * The corrections that a member's node needs. The latch is a separate change, so that a refused restart does not block
+ * it.
+ */
 export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   const node = hostNode(input, member.node);
   const facts = node && input.seen.nodes[node.name];
@@ -102,7 +111,7 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   const isStaying = isDesired(input, node.name);
   const found: MemberDrift[] = [];
 
-  // During an outage, a latch with outdated voters would give the cluster a wrong size.
+  // A latch must list the current voters. Otherwise it would give the wrong cluster size during an outage.
   const isLatched = typeof facts.latch === "object" && latchHolds(facts.latch, member, input.seen) &&
     hasCurrentRoster(facts.latch, input.seen) && hasCurrentHistory(facts, input.seen);
   const firstStartDiffers = Object.keys(firstStart).length > 0;

@@ -14,7 +14,7 @@ export function severityOf(
 ): Severity {
   if (outage !== undefined) return "outage";
   if (lastFailure !== undefined || standing.some(harmsClients)) return "needsOperator";
-  // A foreign unit, or data that is not where its latch says.
+  // These problems are a unit that does not belong to the service, or data that is not where its latch records it.
   if (standing.some(({ reason }) => reason?.kind === "unsupported")) return "needsOperator";
   switch (verdict.kind) {
     case "refused": {
@@ -31,6 +31,9 @@ export function severityOf(
   }
 }
 
-/** An assumed list of a client proves nothing. */
+/**
+ * Whether the problem is proven to affect clients. A problem that is based only on a client's assumed address list is
+ * not.
+ */
 const harmsClients = (problem: Refusal): boolean =>
   isUrgent(problem) || (isAboutClients(problem) && certaintyOf(problem) === "proven");

@@ -14,7 +14,7 @@ export const slowProblems = (slow: readonly string[], others: readonly Problem[]
     evidence: `${node} passes the health check, but is slower than its peers`,
   }));
 
-/** Quorate cannot make a host faster, so the way leads to the measurements. */
+/** The advice for a slow member. Quorate cannot make a host faster, so it points to the measurements. */
 export const slowWays = (slow: readonly string[]): readonly Way[] =>
   slow.slice(0, 1).map((node) => {
     const text = `fix what slows ${node} down; \`quorate explain ${node}\` compares its host with the others`;

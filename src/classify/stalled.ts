@@ -21,7 +21,10 @@ import { nodeObjection, objectionsToRunning } from "./objections.ts";
 import { progressMark } from "./progress.ts";
 import { unprovenDamage } from "./rebuild.ts";
 
-/** This member runs or starts, and may hang. One that has diverged or has a full disk needs something else. */
+/**
+ * Whether this member runs or is starting, and may hang. A member that has diverged or has a full disk is excluded,
+ * because a restart does not help it.
+ */
 function mayBeStalled(member: Member, facts: NodeFacts): boolean {
   if (member.role !== "voter" || member.health !== "unhealthy") return false;
   if (member.maintenance || member.diverged || member.writeFault?.fix !== undefined) return false;
@@ -29,11 +32,14 @@ function mayBeStalled(member: Member, facts: NodeFacts): boolean {
   return isRunning && dataOwner(facts) === member.id;
 }
 
-/** It doubles with each restart that has not helped, so a member that only needs long to load its data finishes in the end. */
+/**
+ * How long a member may load its data. The limit doubles with each restart that has not helped, so that a slow member
+ * finishes in the end.
+ */
 const loadingLimitMs = ({ attempts }: Memory, node: string, { joinTimeoutMs }: Policy): number =>
   joinTimeoutMs * 2 ** (attempts[caseKey("repairCrashed", node)]?.count ?? 0);
 
-/** The process on this node belongs to the cluster, and is not in its member list. */
+/** Whether the process on this node belongs to the cluster, but is not in its member list. */
 export const runsOutside = (seen: Observation, facts: NodeFacts): boolean =>
   facts.process === "yes" && !facts.sharesProcess && memberOn(seen, facts.node) === undefined &&
   typeof facts.data.identity === "object" && facts.data.identity.clusterId === seen.clusterId;
@@ -53,14 +59,18 @@ export function countStalls(memory: Memory, seen: Observation, wallMs: number, p
   return Object.keys(stalled).length === 0 ? rest : { ...rest, stalled };
 }
 
-/** Whether the node starts, joins or may hang. Without a quorum no member can make progress, so none is watched. */
+/**
+ * Whether to measure this node's progress, because it is starting, joining, or may hang. Without a quorum no member can
+ * make progress, so none is measured.
+ */
 function isWatched(seen: Observation, facts: NodeFacts, wasWatched: boolean): boolean {
   if (seen.state !== "held") return false;
   const member = memberOn(seen, facts.node);
   if (member === undefined) return runsOutside(seen, facts);
   if (facts.process !== "yes") return facts.process === "no" && facts.unit.active === "activating";
   if (member.role === "learner" && member.caughtUp !== "yes") return true;
-  // A member that goes from election to election may give no answer to one check. That is no progress.
+  // A member that goes from election to election may miss one check. That does not count as progress, so keep measuring
+  // it.
   if (member.health === "unknown") return wasWatched;
   return mayBeStalled(member, facts);
 }
@@ -79,7 +89,8 @@ export function notServing(input: Input, member: Member, node: HostNode, facts: 
   const { restartAfterMs, readOnly } = input.target.policy;
   const diagnosis = diagnosisOf(node, facts, member);
   if (member.writeFault?.fix !== undefined) return refused(diagnosis);
-  // A member that crashes on its disk gets the same advice whether or not the check finds a process.
+  // Check the disk first, so that a member which crashes because of its disk gets the same advice whether or not the
+  // check finds a process.
   const badDisk = facts.disk?.readOnly
     ? nodeObjection(node, facts)
     : facts.activity?.crashLoop && full(node, facts);
@@ -114,7 +125,8 @@ export function notServing(input: Input, member: Member, node: HostNode, facts: 
     if (key in input.memory.attempts && facts.activity.damage !== undefined) {
       return rebuild(input, member, node);
     }
-    // A limit of one try delays the second restart by minutes, because the first one has not helped.
+    // Use the back-off for a limit of one try. That delays a second restart by minutes, because the first has not
+    // helped.
     if (retryBackoff(input.memory, key, 1, input.wallMs) === undefined) return due(restart);
   }
   const objection = toHost ?? objectionsToRunning(input, restart)[0];
@@ -129,7 +141,7 @@ function rebuild(input: Input, member: Member, node: HostNode): Finding {
   return dueUnless(refusal, { case: "rebuild", member, node });
 }
 
-/** Adds whether Quorate is going to restart the member. `objection` is what the rules would say to that restart. */
+/** Adds to a refusal whether Quorate will restart the member. `objection` is what the rules would say to that restart. */
 function withRestartOutlook(
   input: Input,
   node: string,
@@ -159,7 +171,7 @@ function withRestartOutlook(
   return mayRetry ? { ...refusal, remedies: [RETRY] } : refusal;
 }
 
-/** What is wrong with a member whose process runs, in its own words if it has any. */
+/** Describes what is wrong with a member whose process runs, and quotes the member's own error if it has logged one. */
 export function diagnosisOf(
   node: HostNode,
   facts: NodeFacts,

@@ -8,7 +8,10 @@ import { allObjections, type Refusal } from "../model/refusal.ts";
 import { heldByPerson } from "../rules/node_fit.ts";
 import { nodeObjection } from "./objections.ts";
 
-/** In addition to the rules for any start: a unit that is stopped and disabled is an operator's decision. */
+/**
+ * Why a member cannot be started again. In addition to the rules for any start, it respects a unit that an operator has
+ * stopped and disabled.
+ */
 export const cannotStartAgain = (node: HostNode, facts: NodeFacts): Refusal | undefined =>
   allObjections([
     nodeObjection(node, facts),
@@ -16,7 +19,10 @@ export const cannotStartAgain = (node: HostNode, facts: NodeFacts): Refusal | un
     nodeObjection(node, facts, "start"),
   ]);
 
-/** The same for a repair. A reinstalled host has the disabled unit of its package, which is no operator's decision. */
+/**
+ * Like `cannotStartAgain`, for a repair. It ignores the disabled unit on a reinstalled host, because the package
+ * disabled it, not an operator.
+ */
 export function cannotRepair(node: HostNode, facts: NodeFacts): Refusal | undefined {
   const isReinstalled = facts.data.state === "empty" && facts.latch === "none" && facts.started === "none";
   return isReinstalled ? nodeObjection(node, facts, "start") : cannotStartAgain(node, facts);

@@ -1,8 +1,9 @@
 /**
- * Finds dead members that no start brings back, although their machine works: it has another address, it may be a copy, it was
- * rolled back to the time of an earlier member, or it missed its bootstrap. Such a member is removed, and its node then joins as any new node does.
- *
- * The rules judge that removal like any other. The other voters hold the quorum, so they have every acknowledged write.
+ * Finds dead members that cannot be repaired by starting them, although their machine works: the machine has another
+ * address, it may be a copy, it was rolled back to the time of an earlier member, or it missed its bootstrap. Such a
+ * member is removed, and its node then joins as any new node does.
+ *  The rules judge that removal like any other. The other voters hold the quorum, so they have every acknowledged
+ * write.
  *
  * @module
  */
@@ -22,7 +23,7 @@ import { cannotStartAgain } from "./start_objection.ts";
 import { copyText } from "../rules/s03_possible_copy.ts";
 
 export function findStrandedMembers(input: Input): readonly Finding[] {
-  // Only these set-ups can remove a member and add its node again without an operator.
+  // Only a service that can assign new ids can remove a member and add its node again without an operator.
   if (input.judge.newIds?.(input.seen) === undefined) return [];
   return voters(input.seen).filter(isDead).flatMap((member) => removalIfStranded(input, member) ?? []);
 }
@@ -34,7 +35,7 @@ function removalIfStranded(input: Input, member: Member): Finding | undefined {
   if (!node || !facts || !isDesired(input, node.name) || facts.sharesProcess) return undefined;
   const why = whyStranded(input, member, node, facts);
   if (why === undefined) return undefined;
-  // `findRepairs` reports a fault of the host, and an operator's hold.
+  // Leave a faulty host, or a unit that an operator has disabled, to `findRepairs`, which reports it.
   if (cannotStartAgain(node, facts) !== undefined) return undefined;
 
   // The member leaves only if its node may join again.
@@ -61,15 +62,22 @@ function whyStranded(input: Input, member: Member, node: HostNode, facts: NodeFa
   return whyRenumbered(input, member, node, facts) ?? whyRolledBack(input, facts);
 }
 
-/** Its first start would use the original member list. `findUnfinishedJoins` handles a member that the service lists as unstarted. */
+/**
+ * Whether the member has never run, and the members have changed since the bootstrap. Its first start would use the
+ * outdated list. `findUnfinishedJoins` handles a member that the service lists as unstarted.
+ */
 function hasMissedBootstrap({ seen }: Input, member: Member, facts: NodeFacts): boolean {
   if (!neverRan(facts) || neverStarted(member) || typeof facts.intent === "string") return false;
   const nodes = seen.members.map(({ node }) => node);
-  // A member without a node may be a founder that the config lacks.
+  // Compare the lists only if every member has a node. A member without a node may be an original member that the
+  // config lacks.
   return !nodes.includes(undefined) && nodes.toSorted().join() !== facts.intent.members.toSorted().join();
 }
 
-/** Otherwise the config may name a copy or a predecessor, while the member's own machine is only down. */
+/**
+ * Whether the node is the machine that the roster records for this member. If not, the config may name a copy or a
+ * predecessor, while the member's own machine is only down.
+ */
 function isRecordedMachine({ seen }: Input, member: Member, facts: NodeFacts): boolean {
   const entries = recordedEntries(seen).filter((entry) => entry.member === member.id);
   return entries.length > 0 && entries.every((entry) => isSameMachine(seen, entry, facts));
@@ -81,12 +89,13 @@ function whyRenumbered(input: Input, member: Member, node: HostNode, facts: Node
   if (staleAddress === undefined || dataOwner(facts) !== member.id) return undefined;
   const hasNewAddress = addresses?.all.includes(canonicalIp(node.address) ?? "") === true;
   if (!hasNewAddress || judge.claims?.(member, node) !== false) return undefined;
-  // This service changes the address of a member, which keeps its data.
+  // This service can change the address of a member, so the member keeps its data and needs no removal.
   if (facts.startsAtNewAddress || judge.drift(facts, node, member, seen).peerUrl !== undefined) {
     return undefined;
   }
 
-  // If the config has other addresses for healthy members too, they use NAT or a second network, and nothing has moved.
+  // If the healthy members' addresses also differ from the config, the cluster uses NAT or a second network, and
+  // nothing has moved.
   const usesConfiguredAddress = (voter: Member): boolean => {
     const host = hostNode(input, voter.node);
     return host !== undefined && judge.claims?.(voter, host) === true;
@@ -95,11 +104,14 @@ function whyRenumbered(input: Input, member: Member, node: HostNode, facts: Node
   return `its address has changed from ${staleAddress} to ${node.address}`;
 }
 
-/** If only the data is old, the wrong disk may be mounted. A matching latch shows that the whole machine is from another time. */
+/**
+ * The evidence that this whole machine was rolled back to the time of an earlier member. It needs a latch that matches
+ * the old data, because old data alone may only mean that the wrong disk is mounted.
+ */
 function whyRolledBack({ seen }: Input, facts: NodeFacts): string | undefined {
   const { latch } = facts;
   if (typeof latch !== "object" || latch.clusterId !== seen.clusterId) return undefined;
   if (dataOwner(facts) !== latch.memberId || memberById(seen, latch.memberId) !== undefined) return undefined;
-  // Nothing on this host shows whether it was rolled back, or the majority was. S32 detects the second case.
+  // This host cannot show whether it was rolled back, or the majority was. S32 detects a rollback of the majority.
   return `its machine has the data and the identity record of member ${latch.memberId}, which the cluster does not list`;
 }

@@ -1,6 +1,6 @@
 /**
- * Finds start guards that an earlier release put on a unit that is not the service's. Their removal needs no quorum, because they
- * do their harm after a loss of data.
+ * Finds start guards that an earlier release put on a unit that is not the service's. Removing them needs no quorum,
+ * because they cause harm precisely when the service has lost its data.
  *
  * @module
  */
@@ -13,7 +13,8 @@ import { memberOrNone, requestedTask } from "./requests.ts";
 
 export function findStrayGuards(input: Input): readonly Finding[] {
   const { target, seen, request } = input;
-  // A removal that cannot run must not hide an outage. The guard is then reported, with the command that removes it.
+  // Remove the guard only if a majority can be locked, because a blocked removal would hide an outage. Otherwise the
+  // guard is reported, with the command that removes it.
   const canLock =
     2 * target.desired.filter(({ name }) => seen.nodes[name]?.reached).length > target.desired.length;
   return target.nodes.flatMap((node) => {

@@ -1,6 +1,6 @@
 /**
- * Finds the tasks that are due. A task that disturbs a member waits until nothing else differs. The others also run beside a
- * refusal about something else.
+ * Finds the tasks that are due. A task that interrupts a member waits until everything else matches the config. Other
+ * tasks run even while an unrelated change is refused.
  *
  * @module
  */
@@ -23,15 +23,19 @@ const checkFailed = (task: string, node: string, error: string): Refusal => ({
   reason: { kind: "stepUnknown", step: task },
 });
 
-/** An operator who repairs something does not expect a rolling reboot. */
+/**
+ * The tasks that may run during an operator's request. An operator who repairs something does not expect a rolling
+ * reboot.
+ */
 export const tasksBeside = (request: Request | undefined, { tasks }: Pick<Input, "tasks">): Input["tasks"] =>
   request?.do === "rebuild" || request?.do === "failback" ? [] : tasks;
 
-/** `isSettled`: nothing else differs from the config. The leader comes last (S11). */
+/** Finds the due tasks, with the leader last (S11). `isSettled` is true if nothing else differs from the config. */
 export function findTasks(input: Input, isSettled: boolean): readonly Finding[] {
   const members = input.seen.members.filter(({ health }) => health === "healthy")
     .sort((one, other) => Number(one.leader) - Number(other.leader));
-  // Only the first member counts, so a failure on one member stops the task for the members after it.
+  // Take only the first member on which each task is due, so that a failure there stops the task for the remaining
+  // members.
   return (input.tasks ?? []).filter((task) => isEnabled(input, task))
     .flatMap((task) => members.flatMap((member) => taskOn(input, task, member, isSettled) ?? []).slice(0, 1));
 }
@@ -46,7 +50,10 @@ function curesOnlyAlarm({ seen }: Input, { cures }: ServiceTask): boolean {
   return others.length === 0 && alarm?.reason?.kind === "refusesWrites" && alarm.reason.alarm === cures;
 }
 
-/** A scheduled task that cannot run now is skipped. A requested one is refused, so that the operator learns why. */
+/**
+ * The finding for one task on one member. A scheduled task that cannot run now is skipped. A requested task is refused,
+ * so that the operator learns why.
+ */
 function taskOn(input: Input, task: ServiceTask, member: Member, isSettled: boolean): Finding | undefined {
   const { seen, memory, wallMs, target: { policy, desired } } = input;
   const { name, cures } = task;
@@ -93,7 +100,7 @@ function isDone({ requestedMs, everyMs }: ServiceTask, lastMs: number, wallMs: n
   return Math.abs(wallMs - lastMs) < everyMs;
 }
 
-/** Interrupting a member takes its vote away for a while, so all members must be healthy. */
+/** Whether the task may interrupt a member now. That removes a vote for a while, so all members must be healthy. */
 function mayDisturb(input: Input, task: ServiceTask, isSettled: boolean): boolean {
   if (input.seen.members.some(({ health }) => health !== "healthy")) return false;
   if (curesOnlyAlarm(input, task)) return true;

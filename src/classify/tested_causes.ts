@@ -17,12 +17,13 @@ export function withTestedCauses(
 ): Assessment {
   const { problems: [problem], ways, causes: known = [] } = assessment;
   if (problem === undefined) return assessment;
-  // While the cluster serves, its first problem may be about other members.
+  // While the cluster serves, use a cause only if it concerns the nodes of the first problem.
   const explainsProblem = (cause: Problem): boolean =>
     input.seen.state !== "held" || nodesOf(problem).some((node) => nodesOf(cause).includes(node));
   const causes = unmet.filter(explainsProblem).map((cause) => judgeAdvice(input, cause));
   if (causes.length === 0) return assessment;
-  // What the plugin knows is more specific: the loopback address in a monitor's map, for example, also closes its port.
+  // Prefer the causes that the plugin knows, because they are more specific. For example, a loopback address in a Ceph
+  // monitor's map also shows up as a closed port.
   if (known.some(({ unblock }) => unblock !== undefined)) {
     return { ...assessment, causes: [...known, ...causes] };
   }

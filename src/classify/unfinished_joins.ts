@@ -45,16 +45,19 @@ function finishOrUndo(input: Input, member: Member): Finding {
 }
 
 /**
- * S17: a dead learner whose host is not in the config, as after a replacement that was reverted. It has no vote, and the service
- * never accepts its id again.
+ * Whether a dead learner may be removed although its host is not in the config, as after a replacement that was
+ * reverted (S17). It has no vote, and the service never accepts its id again.
  */
 function needsNoFence({ seen, judge, target: { policy } }: Input, member: Member): boolean {
-  // Either value of `policy.removeUnfenced` is the operator's own answer.
+  // If the operator has set `policy.removeUnfenced` to either value, that setting decides.
   if (policy.removeUnfenced || policy.onlyListedHosts) return false;
   return member.role === "learner" && isDead(member) && judge.newIds?.(seen) === "always";
 }
 
-/** An operator may be about to start that learner. So it stays for `policy.joinTimeout`, unless it blocks another join (S8). */
+/**
+ * Removes an abandoned learner. An operator may be about to start it, so it stays for `policy.joinTimeout`, unless it
+ * blocks another join (S8).
+ */
 function removalOfAbandoned(input: Input, member: Member): Finding {
   const { seen, memory, target, wallMs } = input;
   const blocksJoin = target.desired.some(({ name }) => {
@@ -92,7 +95,7 @@ function removedMemberOn({ seen }: Input, facts: NodeFacts | undefined): string 
   return seen.members.some(({ id }) => id === identity.memberId) ? undefined : identity.memberId;
 }
 
-/** The remaining steps of a join depend on whether the member runs. */
+/** Refuses if it is unknown whether the member's process runs, because the remaining steps of the join depend on that. */
 function unknownProcess(node: HostNode, facts: NodeFacts | undefined): Refusal | undefined {
   if (facts?.process !== "unknown") return undefined;
   return {

@@ -1,6 +1,7 @@
 /**
- * Finds members that serve now, but may not keep serving: their start has not finished, or it has used settings that Quorate gave
- * to that one start. Until that is over, the cluster does not match the config.
+ * Finds members that serve now, but may not keep serving: their start has not finished, or they still run with
+ * temporary settings that Quorate gave them for one start. Until that is resolved, the cluster does not match the
+ * config.
  *
  * @module
  */
@@ -10,7 +11,10 @@ import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { type Finding, type Input, isDesired, wait } from "./input.ts";
 
-/** `findRepairs` handles the members that do not serve, and `findUnfinishedJoins` the learners. */
+/**
+ * Finds the healthy voters with an unfinished start. `findRepairs` handles members that do not serve, and
+ * `findUnfinishedJoins` handles learners.
+ */
 export function findUnfinishedStarts(input: Input): readonly Finding[] {
   return input.seen.members.flatMap(({ node = "", role, health, maintenance }): readonly Finding[] => {
     const facts = input.seen.nodes[node];
@@ -23,7 +27,7 @@ export function findUnfinishedStarts(input: Input): readonly Finding[] {
   });
 }
 
-/** The member serves, and its supervisor still waits for it to become ready. */
+/** The refusal for a member that serves while its supervisor still waits for it to become ready. */
 export function startNeverEnds({ node, unit }: NodeFacts): Refusal {
   const name = unit.name ?? "its unit";
   return {

@@ -1,5 +1,5 @@
 /**
- * Finds the member that is upgraded next, where the config names a version.
+ * Finds the next member to upgrade, if the config names a version.
  *
  * @module
  */
@@ -14,9 +14,9 @@ import { backoff, dueUnless, type Finding, type Input, isChangeOf, refused, wait
 import { nodeObjection, objectionsTo } from "./objections.ts";
 
 /**
- * A member whose new binary is already installed comes first, even if it leads. Its next start upgrades it, and only one node may be
- * in that state (S26). Otherwise the leader comes last (S11). If the upgrade of any member is refused, none begins, so that no
- * member gets a version that another one cannot run.
+ * Finds the pending upgrades. A member whose new binary is already installed comes first, even if it leads, because its
+ * next start upgrades it, and only one node may be in that state (S26). Otherwise the leader comes last (S11). If the
+ * upgrade of any member is refused, none begins, so that no member gets a version that another one cannot run.
  */
 export function findUpgrades(input: Input): readonly Finding[] {
   const { version } = input.target;
@@ -37,8 +37,8 @@ export function findUpgrades(input: Input): readonly Finding[] {
 }
 
 /**
- * An upgrade of which only the restart is missing. It comes before any other change that restarts a member: that would upgrade
- * this one without a way back, or take a vote while the next start of this one may fail.
+ * Finds an upgrade that lacks only its restart. It comes before any other restart. Restarting the same member would
+ * upgrade it without a rollback, and restarting another would remove a vote while this member's next start may fail.
  */
 export const findBegunUpgrade = (input: Input): readonly Finding[] =>
   findUpgrades(input).filter((finding) =>

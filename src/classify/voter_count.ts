@@ -31,9 +31,12 @@ export interface VoterCount extends NodeStates {
   readonly able: number;
   /** The size of a majority. */
   readonly needed: number;
-  /** Nodes outside the electorate that may have joined right before the outage. A start on their own data does no harm. */
+  /**
+   * Nodes that are not among the known voters, but may have joined right before the outage. Starting them on their own
+   * data does no harm.
+   */
   readonly joiners: NodeStates;
-  /** Voters outside the electorate that the members' own lists name. */
+  /** Additional voters that only the members' own lists name. */
   readonly further: readonly MissingVoter[];
 }
 
@@ -47,7 +50,8 @@ export function countVoters(input: Input): VoterCount {
   const states = isSettled ? statesOf(input, nodes, (node) => notAVoter(seen, node, size)) : found;
   const able = states.running.length + states.startable.length;
   const { needed } = quorumOf(size, 0);
-  // The cluster may be larger than the latches say. That matters once the latched members are known to form no quorum.
+  // The cluster may be larger than the latches say. That matters only once the members in the latches are known to form
+  // no quorum.
   const further = isSettled || able < needed
     ? furtherVoters(target, seen, nodes.map(({ name }) => name), size)
     : [];
@@ -66,7 +70,8 @@ function chooseElectorate(input: Input): Electorate {
   const hasMajority = ({ nodes, size }: Electorate): boolean =>
     nodes.length - statesOf(input, nodes).unable.length >= quorumOf(size, 0).needed;
   if (hasMajority(likeliest)) return likeliest;
-  // Another electorate only serves to start stopped members. If all run and find no leader, the likeliest one shows who is missing.
+  // A less likely set of voters is useful only for starting stopped members. If all its members run and find no leader,
+  // use the likeliest set to report who is missing.
   const hasStopped = ({ nodes }: Electorate): boolean =>
     statesOf(input, nodes).startable.some(({ name }) => input.seen.nodes[name]?.process === "no");
   return others.find((other) => hasMajority(other) && (input.mayWait || hasStopped(other))) ?? likeliest;
@@ -76,12 +81,12 @@ function possibleJoiners(input: Input, electorate: Electorate): readonly HostNod
   return input.target.nodes.filter(({ name }) => {
     const facts = input.seen.nodes[name];
     if (electorate.nodes.some((node) => node.name === name) || !mayHaveJustJoined(facts)) return false;
-    // A former member whose process does other work also has data and no latch.
+    // Exclude a removed member whose process has another role, such as a Kafka broker. It also has data and no latch.
     return !facts?.sharesProcess || isDesired(input, name);
   });
 }
 
-/** `whyNoVote` says why a running member does not count. */
+/** Sorts the nodes by the state of their members. `whyNoVote` says why a running member does not count. */
 function statesOf(
   input: Input,
   nodes: readonly HostNode[],
@@ -108,7 +113,8 @@ function stateOf(input: Input, node: HostNode): "running" | "startable" | { read
   const { name } = node;
   const facts = seen.nodes[name];
   const wasStarted = input.startedWithoutQuorum?.includes(name) === true;
-  // A passing fault of the host can cause an error that suggests damage. One start tests that, and does no harm.
+  // A temporary fault of the host can cause an error that suggests damage. So allow one start as a test, which does no
+  // harm.
   const why = cannotRun(wasStarted ? seen : withoutSuspicion(seen, name), node);
   if (why !== undefined || facts === undefined) return { whyUnable: why ?? `${name} was not checked` };
   if (facts.data.state === "unknown" || facts.hold !== undefined) return "running";
@@ -124,7 +130,7 @@ function stateOf(input: Input, node: HostNode): "running" | "startable" | { read
   // A member that may be serving is never restarted. Counting it as running only lets others start on their own data.
   if (seen.unseen?.includes(name) || facts.process === "unknown") return "running";
   if (facts.process === "no") return "startable";
-  // This member does not serve, so a restart costs nothing, and it may find a leader with its newest settings.
+  // This member does not serve, so restarting it is safe, and it may find a leader with its newest settings.
   const needsRestart = judge.outdated?.(facts) || (isBetweenCrashes(facts) && !input.mayWait);
   return needsRestart ? "startable" : "running";
 }

@@ -32,11 +32,12 @@ export function warningsOf(
   return merged(all.filter((warning) => !problems.some((problem) => isAboutSameHost(warning, problem))));
 }
 
-/** Nodes with the same warning share one. */
+/** Merges identical warnings of several nodes into one. */
 function merged(warnings: readonly Warning[]): readonly Warning[] {
   const byContent = new Map<string, Warning>();
   for (const { nodes, ...content } of warnings) {
-    // A protection may report one unreachable host, and its warning is then left out.
+    // Keep the warnings about unreachable hosts separate, so that one can be dropped if a protection already reports
+    // that host.
     const key = JSON.stringify(content.code === "reach" ? [content, nodes] : content);
     byContent.set(key, { ...content, nodes: [...byContent.get(key)?.nodes ?? [], ...nodes] });
   }
@@ -56,7 +57,10 @@ const serviceWarnings = ({ blocked = [], notices = [] }: Observation): readonly 
   ...notices.map((notice) => fromNotice(notice)),
 ];
 
-/** The problem of an unreachable host already says why, and whether a spare replaces it. */
+/**
+ * Whether the warning repeats the problem of an unreachable host, which already gives the cause and says whether a
+ * spare replaces it.
+ */
 function isAboutSameHost({ code, nodes, about }: Warning, { reason }: Problem): boolean {
   if (code === "spare") return reason?.kind === "memberSilent" && reason.node === about;
   const isOutOfReach = reason?.kind === "unreachable" || reason?.kind === "notRoot" ||
@@ -104,7 +108,7 @@ const warn = ({ node }: NodeFacts, code: Warning["code"], evidence: string, unbl
 function dataAtRisk(facts: NodeFacts): readonly Warning[] {
   const { volatile, process, view, data } = facts;
   if (volatile !== undefined && process !== "no") return [warn(facts, "disk", volatile.what, volatile.now)];
-  // A member can use deleted files until it stops.
+  // A member can keep serving from deleted files until it stops.
   const isServing = process === "yes" && view?.local === "yes";
   if (facts.misplaced !== undefined) return [];
   if (!isServing || (data.state !== "empty" && data.state !== "blank")) return [];
@@ -176,7 +180,10 @@ function whenPruned({ backup, paused }: Policy): string {
   return "apply deletes the oldest data when all members are healthy";
 }
 
-/** Voters that nothing starts after a reboot. Quorate treats a stopped and disabled unit as an operator's decision. */
+/**
+ * Warns about voters that would not start after a reboot. Quorate would not start them either, because it treats a
+ * stopped and disabled unit as an operator's decision.
+ */
 export function disabledUnits(seen: Observation): readonly Warning[] {
   return Object.values(seen.nodes).flatMap((facts) => {
     const { unit } = facts;
@@ -204,7 +211,10 @@ export function disabledUnits(seen: Observation): readonly Warning[] {
 
 const RECENT_MS = 3_600_000;
 
-/** A member that its supervisor has restarted looks healthy until it crashes again. A manual start resets the count. */
+/**
+ * Warns about a member that its supervisor has restarted, because it looks healthy until it crashes again. A manual
+ * start resets the count.
+ */
 function recentRestart(facts: NodeFacts, seen: Observation): readonly Warning[] {
   const restarts = facts.unit.restarts ?? 0;
   const ageMs = facts.activity?.ageMs ?? Infinity;

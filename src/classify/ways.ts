@@ -1,5 +1,5 @@
 /**
- * Orders the ways out of an assessed state, so that the first one addresses the first problem. Pure.
+ * Orders the repair options of an assessed state, so that the first option addresses the most urgent problem. Pure.
  *
  * @module
  */
@@ -48,7 +48,8 @@ function waysOfVerdict(
   const waysPast = (refusals: readonly Refusal[]) =>
     wayOut(input, { kind: "refused", refusals }, copies).ways;
 
-  // `apply` would only repeat the failure. Without a quorum, the ways of the verdict already begin with its cause.
+  // Put the advice for the last failure first, because `apply` would only repeat that failure. Without a quorum, the
+  // verdict's options already begin with its cause.
   const failure = lastFailureOf(input, verdict);
   if (failure !== undefined && input.seen.state === "held") return waysPast([failure, ...alarms(input.seen)]);
 
@@ -61,12 +62,16 @@ function waysOfVerdict(
   const canWait = verdict.kind === "steady" || (verdict.kind === "change" && isRoutine(verdict.change));
   if (canWait) return [...waysPast(problems.filter(isRefusal)), ...ways];
 
-  // Otherwise the verdict is the most urgent. An alarm that its change does not end still needs the operator afterwards.
+  // Otherwise the verdict's options come first. An alarm that the pending change does not clear still needs the
+  // operator afterwards.
   const leavesAlarms = verdict.kind === "change" && !curesAlarm(verdict.change);
   return leavesAlarms ? [...ways, ...waysPast(alarms(input.seen))] : ways;
 }
 
-/** A running member that does not serve may be frozen or cut off. The operator then need not search for the cause. */
+/**
+ * The options for a running member that is known to be frozen or cut off. They spare the operator the search for the
+ * cause.
+ */
 function waysForKnownCause(input: Input, node: string): readonly Way[] {
   const restart = restartOfFrozen(input, node);
   if (restart !== undefined) return wayOut(input, restart).ways;

@@ -24,7 +24,7 @@ import { recordedNodes, substituted } from "./substitution.ts";
 export interface SpareDecision {
   readonly node: HostNode;
   readonly text: string;
-  /** The spare that replaces it, now or later. */
+  /** The spare that replaces the node, now or later. */
   readonly spare?: HostNode;
   readonly isDue?: boolean;
   /** `policy.allow` or another rule holds the replacement back until an operator acts. */
@@ -34,7 +34,7 @@ export interface SpareDecision {
 export function decideSpare(input: Input, node: HostNode, free: readonly HostNode[]): SpareDecision {
   const { seen, memory, wallMs, target } = input;
   const { replaceLimit = Infinity } = target.policy;
-  // The limit holds back only removals: a vacant place is always filled.
+  // `policy.replaceLimit` blocks only removals. A place that is already vacant is always filled.
   const isAtLimit = recentReplacements(memory, wallMs).length >= replaceLimit;
   if (isAtLimit && memberOn(seen, node.name) !== undefined) {
     return {
@@ -44,7 +44,7 @@ export function decideSpare(input: Input, node: HostNode, free: readonly HostNod
   }
   if (free.length === 0) return { node, text: "no spare is left" };
 
-  // A spare that has begun to join comes first, and then one in the same zone.
+  // Prefer a spare that has already begun to join, and then a spare in the same zone.
   const rank = (spare: HostNode): number => {
     if (recordedNodes(seen).has(spare.name)) return 0;
     return spare.labels["zone"] === node.labels["zone"] ? 1 : 2;
@@ -63,7 +63,10 @@ export function decideSpare(input: Input, node: HostNode, free: readonly HostNod
   return { node, text: `no spare can replace it (${obstacles.join("; ")})` };
 }
 
-/** `objection` is what `apply` would say once the replacement is due. */
+/**
+ * Decides when the spare replaces the node. `objection` is the refusal that `apply` would give once the replacement is
+ * due.
+ */
 function schedule(
   input: Input,
   node: HostNode,

@@ -22,10 +22,10 @@ import { failbackVerdict, withoutFormerSpares } from "./failback.ts";
 import { substituted, type Substitution, substitutionsIn } from "./substitution.ts";
 
 interface WithSpares {
-  /** Its target has the nodes that are desired now, and its memory the new downtimes. */
+  /** The input with the currently desired nodes in its `target`, and the updated downtimes in its `memory`. */
   readonly input: Input;
   readonly notices: readonly Notice[];
-  /** Adds to the refusals about a node that is down whether a spare will replace it. */
+  /** Adds a note to each refusal about a node that is down, saying whether a spare will replace it. */
   explained(verdict: Verdict): Verdict;
 }
 
@@ -74,10 +74,10 @@ function decideSpares(input: Input, candidates: readonly HostNode[]): readonly S
   return decisions;
 }
 
-/** At most one replacement is due at a time, and none before a join that has begun is finished. */
+/** The substitution that is due now. There is at most one at a time, and none while an earlier join is unfinished. */
 function dueNow({ seen, request }: Input, decisions: readonly SpareDecision[]): readonly Substitution[] {
   if (seen.members.some(({ role }) => role === "learner")) return [];
-  // A member that an operator asks to rebuild keeps its place.
+  // Do not replace a member that an operator has asked to rebuild.
   const next = decisions.find(({ isDue, node }) => isDue && node.name !== toRebuild(request));
   return next?.spare === undefined ? [] : [{ member: next.node, spare: next.spare }];
 }
@@ -122,14 +122,17 @@ export function upcomingReplacement(input: Input): Extract<Change, { case: "repl
   return change?.case === "replace" && change.dead ? change : undefined;
 }
 
-/** The provisioning of the spare for such a replacement. It leaves the spare fenced, so the member may still return. Pure. */
+/**
+ * The provisioning of the spare for a replacement that will be due soon. It leaves the spare fenced, so the member may
+ * still return. Pure.
+ */
 export function upcomingProvision(input: Input): Change | undefined {
   const change = upcoming(input);
   const node = change && provisionedBy(change);
   return input.target.spares?.some(({ name }) => name === node) ? change : undefined;
 }
 
-/** Adds what the spares do about the node of this refusal. No operator is needed while a spare is ready. */
+/** Adds to a refusal whether a spare will replace its node. No operator is needed while a spare is ready. */
 function explained(
   refusal: Refusal,
   decisions: readonly SpareDecision[],

@@ -21,21 +21,31 @@ import { isStalled } from "../stalled.ts";
 type Policy = Target["policy"];
 type Downtime = NonNullable<Memory["down"]>[string];
 
-/** Checks that follow each other faster are not recorded. */
+/** A check that follows the previous one within this time is not recorded. */
 const RESOLUTION_MS = 1_000;
-/** The default interval of the timer, with some delay. A gap up to this length never restarts a count. */
+/**
+ * The default interval of the timer, plus some delay. A gap between two checks up to this length never resets the
+ * downtime.
+ */
 const SHORT_GAP_MS = 75_000;
-/** Under a slow timer every gap is long. Long gaps have a count of their own, to which each adds at most this much. */
+/**
+ * With a slow timer, every gap between checks is long. Long gaps are added up separately, and each one adds at most
+ * this much.
+ */
 const MOST_PER_LONG_GAP_MS = 240_000;
-/** The replacement is due when that count reaches this sum. */
+/** The replacement is due when the long gaps add up to this much. */
 const LONG_GAPS_LIMIT_MS = 720_000;
 
-/** A longer gap between two checks restarts the count. It exceeds half of the wait, so that a timer of that interval may be late. */
+/**
+ * The longest gap between two checks that does not reset the downtime. It is slightly more than half of
+ * `replaceAfterMs`, so that a timer with half that interval may be late.
+ */
 const longestGapMs = (replaceAfterMs: number): number => Math.max(0.6 * replaceAfterMs, SHORT_GAP_MS);
 
 /**
- * The members that hold the quorum report this node's member as dead (S4), or it has no member and cannot get one. A unit that
- * an operator has stopped is not down, nor is a member that still loads its data, joins, or has diverged.
+ * Whether the node counts as down: the members that hold the quorum report its member as dead (S4), or it has no member
+ * and cannot get one. A member is not down if an operator has stopped it, or if it is loading its data, joining, or has
+ * diverged.
  */
 export function isDown(input: Input, node: HostNode): boolean {
   const member = memberOn(input.seen, node.name);
@@ -46,14 +56,15 @@ export function isDown(input: Input, node: HostNode): boolean {
   return isDead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
 }
 
-/** The cluster serves, and no operator holds this node. */
+/** Whether downtime may be counted for this node: the cluster serves, and no operator has taken the node out of service. */
 function mayCount({ seen }: Input, node: HostNode): boolean {
   const facts = seen.nodes[node.name];
   if (seen.state !== "held" || seen.conflicts.length > 0 || facts === undefined) return false;
   if (facts.hold !== undefined) return false;
   // On a reinstalled host the unit is disabled although no operator has stopped the member.
   const isReinstalled = facts.latch === "none" && facts.data.state !== "present";
-  // Where no member is expected to run, only a masked unit shows an operator's decision. Elsewhere a stopped one does too.
+  // If no member is expected to run on the node, only a masked unit shows that an operator has taken it out of service.
+  // Otherwise a stopped and disabled unit does too.
   const hold = memberOn(seen, node.name) === undefined || isReinstalled ? "masked" : "stopped";
   return !facts.reached || heldByPerson(node, facts, hold) === undefined;
 }
@@ -86,7 +97,8 @@ function downtimeOf(input: Input, node: HostNode): Downtime | undefined {
   const gapMs = wallMs - known.seenMs;
   if (gapMs >= 0 && gapMs < RESOLUTION_MS && member?.health !== "healthy") return known;
   if (isDown(input, node)) return advanced(known, wallMs, true, replaceAfterMs);
-  // Each run tries a vacant place again, and only its preflight shows that the node still cannot join.
+  // Keep the downtime of a node without a member. Each run tries to add it again, and only the preflight shows that it
+  // still cannot join.
   if (member === undefined && mayCount(input, node)) return known;
 
   const facts = seen.nodes[node.name];
@@ -97,8 +109,9 @@ function downtimeOf(input: Input, node: HostNode): Downtime | undefined {
 }
 
 /**
- * One gap counts for at most half of `replaceAfterMs`, so that a clock that jumps uses no spare. A long gap restarts the count: the
- * member may have been back meanwhile. A member that is found down after each of at least three long gaps is replaced all the same.
+ * Adds the gap since the last check to a node's downtime. One gap counts for at most half of `replaceAfterMs`, so that
+ * a jump of the clock cannot trigger a replacement. A long gap resets the count, because the member may have been back
+ * meanwhile. A member that is found down after each of at least three long gaps is replaced anyway.
  */
 function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfterMs: number): Downtime {
   const { forMs, sinceMs = wallMs, seenMs, pausesMs = 0 } = known;
@@ -117,9 +130,12 @@ function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfter
   };
 }
 
-/** The preparation of a replacement has kept the run from checking. If that took long, the time neither counts nor restarts the count. */
+/**
+ * Adjusts the downtimes after preparing a replacement has kept the run from checking. If that took long, the time is
+ * not counted, but does not reset the count either.
+ */
 export function afterPreparation(memory: Memory, wallMs: number, { replaceAfterMs = 0 }: Policy): Memory {
-  // The factor leaves time for the check that follows.
+  // The factor below leaves time for the next check before the gap would reset the count.
   const entries = Object.entries(memory.down ?? {}).map(([node, one]) =>
     [
       node,
@@ -133,7 +149,10 @@ export function afterPreparation(memory: Memory, wallMs: number, { replaceAfterM
 export const snapshotLeadMs = ({ replaceAfterMs = 0 }: Policy): number =>
   Math.min(replaceAfterMs / 2, 900_000);
 
-/** The wall clock at which a replacement, its snapshot, or a check that keeps the count going is due. Infinity if none is ahead. */
+/**
+ * The wall-clock time of the next replacement, its snapshot, or the check that keeps the downtime from being reset.
+ * Infinity if there is none.
+ */
 export function nextDue({ down = {} }: Memory, policy: Policy): number {
   const { replaceAfterMs = 0 } = policy;
   const milestonesMs = [replaceAfterMs - snapshotLeadMs(policy), replaceAfterMs];
@@ -150,14 +169,20 @@ export function nextDue({ down = {} }: Memory, policy: Policy): number {
 
 const DAY_MS = 86_400_000;
 
-/** For `policy.replaceLimit`. The member list shows replacements, so those of a killed run or of another manager count too. */
+/**
+ * The times of the replacements that count towards `policy.replaceLimit`. They are detected in the member list, so they
+ * include those of a killed run or of another manager.
+ */
 export const recentReplacements = ({ replaced = [] }: Memory, wallMs: number): readonly number[] =>
   replaced.filter((at) => Math.abs(wallMs - at) < DAY_MS);
 
 /**
- * Records finished replacements. `members` are the desired nodes after spares were substituted. A node was replaced if it was down, is
- * not among them, and a spare is. After a failback no spare is among them, so nothing is recorded. If a spare has
- * left a vacant place, its replacement was interrupted: the node that is desired there inherits the downtime, and does not wait again.
+ * Records finished replacements in the memory. `members` are the desired nodes after spares were substituted. A node
+ * counts as replaced if it was down, is not in `members`, and a spare is. A failback leaves no spare there, so it is
+ * not recorded.
+ *
+ * If a spare has left a vacant place, its replacement was interrupted. The node that is desired in that place inherits
+ * the downtime, and does not wait again.
  */
 export function withReplacements(
   { memory, target, seen, wallMs }: Input,

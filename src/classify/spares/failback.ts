@@ -10,7 +10,10 @@ import type { Input } from "../input.ts";
 import { cannotJoin } from "../join_objection.ts";
 import type { Substitution } from "./substitution.ts";
 
-/** A spare stays a member, even a dead one, until the node that it stands in for can join. */
+/**
+ * The verdict during a failback. A spare stays a member, even if it is dead, until the node that it has replaced can
+ * join.
+ */
 export function failbackVerdict(input: Input, verdict: Verdict, current: readonly Substitution[]): Verdict {
   if (verdict.kind === "refused") {
     return { ...verdict, refusals: verdict.refusals.map((refusal) => advised(refusal, current)) };
@@ -23,7 +26,10 @@ export function failbackVerdict(input: Input, verdict: Verdict, current: readonl
   return refusals.length === 0 ? verdict : failbackVerdict(input, { kind: "refused", refusals }, current);
 }
 
-/** The usual advice, to remove the node from `members:`, would also remove its spare. */
+/**
+ * Rewrites a refusal's advice for a failback. The usual advice, to remove the node from `members:`, would also remove
+ * its spare.
+ */
 function advised(refusal: Refusal, current: readonly Substitution[]): Refusal {
   const { reason, remedies: _, ...rest } = refusal;
   const substitution = current.find(({ member }) =>

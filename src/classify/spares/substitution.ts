@@ -19,7 +19,7 @@ export const recordedNodes = (seen: Observation): ReadonlySet<string> =>
 
 /**
  * Each spare in the member list stands in for a configured member that is not in it. If more members are missing, the
- * unreachable ones are taken first, so that the others can join. A spare that stands in for nobody is removed.
+ * unreachable ones are taken first, so that the others can join. A spare that replaces no member is removed.
  */
 export function substitutionsIn(
   { desired, spares = [] }: Target,
@@ -36,7 +36,7 @@ export function substitutionsIn(
   });
 }
 
-/** The members, each substituted one replaced by its spare. */
+/** The configured members, with each replaced member exchanged for its spare. */
 export const substituted = (
   members: readonly HostNode[],
   all: readonly Substitution[],

@@ -24,14 +24,15 @@ export function advised(input: Input, unjudged: Refusal): Refusal {
   const refusal = judgeAdvice(input, unjudged);
   if (!needsOperator(refusal)) return refusal;
   const { open, closed } = tryRungs(input, { kind: "refused", refusals: [refusal] });
-  // If a disk turns out to be unusable, `recover` itself refers to `restore`.
+  // Do not mention `restore` if a recovery is possible. If the disk turns out to be unusable, `recover` itself refers
+  // to `restore`.
   const canRecover = open.some(({ rung, source }) => rung === "recover" && source !== "awaited");
   const [first, ...others] = open.filter(({ rung }) => rung !== "restore" || !canRecover);
   if (first === undefined) return refusal;
   if (first.isOwnAdvice && others.length === 0 && closed.length === 0) return refusal;
 
   const preconditions = [...first.preconditions];
-  // A second way without remedies consists only of its preconditions.
+  // If the second option has no remedies, its preconditions are all that it consists of, so include them.
   const [second] = others;
   if (second?.remedies.length === 0) preconditions.push(...second.preconditions);
   const advice = adviceOf(remediesOf([first, ...others]), preconditions);
@@ -44,7 +45,8 @@ export function advised(input: Input, unjudged: Refusal): Refusal {
   const { remedies: _remedies, ...rest } = refusal;
   return {
     ...rest,
-    // Only the operator knows whose data it is, so the advice to claim the data is never split off.
+    // Set no `firstStep` if the alternative is to claim the data. Only the operator knows whose data it is, so both
+    // options must be shown together.
     ...first.isOwnAdvice && second?.action.kind !== "claimData" &&
       { firstStep: refusal.firstStep ?? refusal.unblock },
     unblock: adviceText(input, { ways, hasNoUsableData, limit: unmentionedLimit(closed, ways) }),
@@ -58,13 +60,16 @@ function remediesOf(ways: readonly CandidateWay[]): readonly Remedy[] {
   return [...new Map(remedies.map((remedy) => [JSON.stringify(remedy), remedy])).values()];
 }
 
-/** A disk that is awaited may never return, so the list continues to the first way that does not depend on one. */
+/**
+ * The options to name in the advice. A missing disk may never return, so the list continues up to the first option that
+ * does not wait for one.
+ */
 function alternativesToName(ways: readonly CandidateWay[]): readonly CandidateWay[] {
   const last = ways.findIndex(({ source }) => source !== "awaited");
   return last < 0 ? ways : ways.slice(0, last + 1);
 }
 
-/** The first rung that the plugin does not support, unless one of the ways already states that. */
+/** The first kind of repair that the plugin does not support, unless one of the options already mentions that. */
 function unmentionedLimit(closed: readonly ClosedWay[], ways: readonly CandidateWay[]): Advice["limit"] {
   const mentioned = ways.flatMap(({ action }) => {
     if (action.kind === "liftObjections") return action.objections;

@@ -1,5 +1,5 @@
 /**
- * A way out as data. `wording.ts` writes its sentences.
+ * A way out (one option for repairing a cluster) as data. `wording.ts` turns it into sentences.
  *
  * @module
  */
@@ -22,7 +22,7 @@ export interface Actions {
   readonly wait: { readonly why: string };
   /** Follow the advice that a rule or a plugin has written. */
   readonly follow: { readonly advice: string };
-  /** Find and remove the cause on this node. `advice` also says what Quorate does otherwise. */
+  /** Find and fix the cause on this node. `advice` also says what Quorate will do if the operator does not. */
   readonly fixCause: { readonly advice: string; readonly node: string };
   readonly liftObjections: { readonly objections: readonly Refusal[] };
   readonly removeObstacles: { readonly obstacles: readonly Obstacle[] };
@@ -40,7 +40,10 @@ export interface Actions {
     readonly unlistedUrls: readonly string[];
     readonly objection: Refusal | undefined;
   };
-  /** Enough members run. `isExplained`: the obstacles, or a cause that the plugin knows, explain why they have no leader. */
+  /**
+   * Enough members run, but they have no leader. `isExplained`: the obstacles, or a cause that the plugin knows,
+   * explain why.
+   */
   readonly enableElection: {
     readonly nodes: readonly string[];
     readonly obstacles: readonly Obstacle[];
@@ -96,13 +99,13 @@ export type Obstacle =
 
 export interface CandidateWay extends Omit<Way, "text" | "instruction" | "effect"> {
   readonly action: Action;
-  /** The way adds nothing to the advice of its refusal. */
+  /** True if this option only repeats the advice of its refusal. */
   readonly isOwnAdvice?: boolean;
   /** The running members that the operator has to stop first. */
   readonly toStop?: readonly NodeFacts[];
 }
 
-/** The result of trying one rung against the rules. */
+/** The result of checking one kind of repair (a rung) against the rules. */
 export type Attempt = CandidateWay | ClosedWay;
 
 export const isOpen = (attempt: Attempt): attempt is CandidateWay => "action" in attempt;

@@ -11,11 +11,11 @@ import type { Input } from "../input.ts";
 
 /** What is known about the copies of the data, beyond the node checks. */
 export interface Copies {
-  /** The survey of the disks. Left out: they are not ranked, and `recover` chooses among them. */
+  /** The survey of the disks. If omitted, the disks are not ranked, and the choice is left to `recover`. */
   readonly surveyed?: Readonly<Record<string, Surveyed>>;
   /** Whether a snapshot is stored. Left out: unknown. */
   readonly hasSnapshot?: boolean;
-  /** The newest snapshot. Left out: it is not compared with the disks. */
+  /** The newest snapshot. If omitted, no snapshot is compared with the disks. */
   readonly snapshot?: NewestSnapshot | undefined;
 }
 
@@ -41,6 +41,9 @@ export function hostsToGiveUp(
   return toDeclareGone(unaccounted(target, withMembers, surveyed, [], command === "recover"));
 }
 
-/** Both commands ask before they change anything, so the command to paste needs no dry run. */
+/**
+ * Removes `--dry-run` from the suggested command. `recover` and `restore` both ask for confirmation before they change
+ * anything.
+ */
 export const withoutDryRun = (args: readonly string[]): readonly string[] =>
   args.filter((word) => word !== "--dry-run");

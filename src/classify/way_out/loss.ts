@@ -1,5 +1,5 @@
 /**
- * Decides what a way out loses. A loss is unknown unless the facts prove that there is none.
+ * Decides which writes a repair option may lose. The loss is unknown unless the facts prove that there is none.
  *
  * @module
  */
@@ -30,8 +30,9 @@ const MOVED_DATA = "the writes in any data that you move aside";
 const OTHER_HISTORIES = "the writes of each history that is not kept";
 
 /**
- * The loss of a way that keeps the cluster. Each acknowledged write is on a majority of the voters, and any two majorities share a
- * voter. So no write is lost if a majority has its own data, and all members have one history.
+ * The writes that a repair within the same cluster may lose. Each acknowledged write is on a majority of the voters,
+ * and any two majorities share a voter. So no write is lost if a majority has its own data, and all members have one
+ * history.
  */
 export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target">): Way["loses"] {
   if (seen.conflicts.length > 0) return UNKNOWN_LOSS;
@@ -39,7 +40,7 @@ export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target
     return OTHER_HISTORIES;
   }
   if (seen.state === "held") return null;
-  // A plugin's cure is free text, and may discard data.
+  // A fix that the plugin advises is free text, and may discard data.
   const causes = causesIn(seen);
   if (seen.state !== "lost" || causes !== undefined) return causes?.loses ?? UNKNOWN_LOSS;
   const listed = votersOf(seen);
@@ -67,7 +68,7 @@ const COMMAND_LOSSES: ReadonlyMap<string | undefined, string> = new Map([
   ["forget", "all data of the forgotten cluster"],
 ]);
 
-/** The loss of the first remedy that gives up data. */
+/** The writes that the first data-discarding remedy may lose. */
 export const lossOfCommands = (remedies: readonly Remedy[]): string | undefined =>
   remedies.flatMap((remedy) => remedy.do === "quorate" ? COMMAND_LOSSES.get(remedy.args[0]) ?? [] : [])[0];
 
@@ -89,7 +90,7 @@ const HARMLESS: ReadonlySet<ReasonKind | undefined> = new Set([
   "pathBlocked",
 ]);
 
-/** The loss of following the advice of a refusal. */
+/** The writes that following the advice of a refusal may lose. */
 export function lossOfAdvice(input: Input, { loses, reason, remedies = [] }: Refusal): Way["loses"] {
   if (loses !== undefined) return loses;
   if (input.seen.state === "held" && HARMLESS.has(reason?.kind)) return lossInSameCluster(input);
@@ -116,7 +117,7 @@ export function lossOfRecovery(input: Input, copies: Copies, recovery: Recovery)
   return losses.length === 0 ? NOT_ON_DISK : losses.join(", and ");
 }
 
-/** The member was registered and never started, and its host has no data. */
+/** Whether the member was registered but never started, and its host has no data. */
 function hasNeverRun({ seen }: Input, node: string): boolean {
   const member = memberOn(seen, node);
   const { data, latch } = seen.nodes[node] ?? {};

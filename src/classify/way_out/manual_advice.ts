@@ -1,5 +1,5 @@
 /**
- * Judges advice for work by hand. Its declared effect passes through the same rules as `quorate restart`.
+ * Judges advice for manual work. Its declared effect is checked by the same rules as `quorate restart`.
  *
  * @module
  */
@@ -12,7 +12,10 @@ import { hostNode, type Input } from "../input.ts";
 import { objectionsTo, policyObjections } from "../objections.ts";
 import { requestedTask, shutdownBeside } from "../requests.ts";
 
-/** The problem, with advice that leads through Quorate's own stop, or that says what comes first. A second call changes nothing. */
+/**
+ * Rewrites the problem's advice so that it is safe: it either uses Quorate's own commands for the stop, or says what
+ * must be fixed first. Calling it twice changes nothing.
+ */
 export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advised): Advised {
   const declared = effectOf(problem);
   if (declared === undefined || declared.isPermitted !== undefined) return problem;
@@ -22,7 +25,8 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
     return problem;
   }
   if (state === "unknown" || conflicts.length > 0) {
-    // Such a doubt may end only with the stop of a foreign process, whose advice has its own conditions.
+    // While the cluster's state is in doubt, keep advice to stop a process. Stopping a foreign process may be the only
+    // fix, and that advice states its own conditions.
     if (problem.effect === undefined && declared.does === "stops") return problem;
     const hasCondition = problem.unblock?.includes(oneAtATime());
     const caution = `Quorate cannot count the quorum, so ${
@@ -36,7 +40,8 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   let { seen } = input;
   const raised = nodes.flatMap((node) => {
     const objections = objectionsToStop({ ...input, seen }, node);
-    // A restarted member returns before the next one stops, but stops add up.
+    // Stops accumulate, so judge the next stop with this member down. A restarted member returns before the next one
+    // stops.
     if (declared.does === "stops") seen = during(seen, { does: "pauses", node });
     return objections.map((objection) => ({ node, objection }));
   });
@@ -101,7 +106,7 @@ function effectOf(problem: Problem): ManualEffect | undefined {
   return nodes.length === 0 ? undefined : { does: "stops", nodes };
 }
 
-/** The nodes on which the effect takes away a vote that may work. The leader comes last (S11). */
+/** The nodes whose possibly working voter this effect would stop. The leader comes last (S11). */
 const votersAtStake = ({ seen }: Input, { nodes }: ManualEffect): readonly string[] =>
   voters(seen).filter((member) =>
     takesPart(member) || member.health === "unknown" || mayCarryQuorum(seen, member.node)
@@ -109,7 +114,10 @@ const votersAtStake = ({ seen }: Input, { nodes }: ManualEffect): readonly strin
     .toSorted((one, other) => Number(one.leader) - Number(other.leader))
     .flatMap(({ node }) => node ?? []).filter((node) => nodes?.includes(node) ?? true);
 
-/** The cluster serves with too few healthy voters, so one that runs and counts as unhealthy must be voting. */
+/**
+ * Whether the quorum may depend on this unhealthy member. If the cluster serves with too few healthy voters, some
+ * running member that counts as unhealthy must be voting.
+ */
 export const mayCarryQuorum = ({ state, quorum, nodes }: Input["seen"], node = ""): boolean =>
   state === "held" && quorum.healthy < quorum.needed && nodes[node]?.process === "yes";
 
@@ -117,7 +125,7 @@ function objectionsToStop(input: Input, name: string): readonly Refusal[] {
   const member = memberOn(input.seen, name);
   const node = hostNode(input, name);
   if (member === undefined || node === undefined) return [];
-  // These keys limit only what Quorate does.
+  // Ignore `readOnly` and `allow`, because they limit only what Quorate does, not manual work.
   const { readOnly: _readOnly, allow: _allow, ...policy } = input.target.policy;
   const byHand = { ...input, target: { ...input.target, policy } };
   const restart = requestedTask("restart", member, node, "advised", { do: "restart" });
@@ -128,9 +136,13 @@ function objectionsToStop(input: Input, name: string): readonly Refusal[] {
   ]);
 }
 
-/** The problem itself keeps Quorate from making the stop, which is no reason against a stop by hand. */
+/**
+ * Whether the objection is this very problem. It keeps Quorate from stopping the member, but is no reason against a
+ * manual stop.
+ */
 function isOwnLimit(problem: Problem, objection: Refusal): boolean {
-  // Each of two limits that only a restart by hand lifts would otherwise wait for the other.
+  // If both limitations can only be removed by a manual restart, neither may block the other, or they would wait for
+  // each other forever.
   if (problem.effect?.byHand && objection.effect?.byHand) return true;
   return objection.reason?.kind === "unsupported" && isRefusal(problem) &&
     keyOf(problem) === keyOf(objection);
@@ -144,7 +156,10 @@ function commandsFor({ target }: Input, effect: ManualEffect, nodes: readonly st
   return nodes.map((node) => `\`quorate maintain ${node}${work}\``).join(", then ");
 }
 
-/** A host may be gone for good, and Quorate may be unable to replace it before this work is done. */
+/**
+ * The additional advice if unreachable hosts block the manual work. They may be gone for good, and Quorate may be
+ * unable to replace them before that work is done.
+ */
 function withoutLostHosts({ seen }: Input, { byHand }: ManualEffect, { rule }: Refusal): string | undefined {
   const down = voters(seen).filter(({ health }) => health !== "healthy");
   const areLost = down.length > 0 &&
@@ -154,7 +169,10 @@ function withoutLostHosts({ seen }: Input, { byHand }: ManualEffect, { rule }: R
   return `first bring ${names} back or, if that is impossible, choose a time when clients can wait`;
 }
 
-/** The advice that lifts the objection. Undefined if that needs a forbidden stop too, or the very fix that it holds back. */
+/**
+ * The advice that clears the objection. Undefined if that would also need a forbidden stop, or the very fix that the
+ * objection blocks.
+ */
 function whatComesFirst(input: Input, problem: Problem, objection: Refusal): string | undefined {
   if (objection.reason?.kind === "restartStopsAll") {
     const canAddMembers = input.target.policy.readOnly === undefined && !problem.effect?.byHand;
@@ -170,7 +188,7 @@ function whatComesFirst(input: Input, problem: Problem, objection: Refusal): str
     one.kind === "serviceWorks" ? one.node ?? [] : []
   );
   if (toRepair.length === 0) return objection.unblock;
-  // These members would be down only because of the same advice.
+  // These members are healthy. They would be down only as a result of following this same advice.
   if (toRepair.every((node) => memberOn(input.seen, node)?.health === "healthy")) return undefined;
   const waiting = toRepair.find((node) => waitsForOthers(problem, node));
   if (waiting !== undefined) {
@@ -180,7 +198,7 @@ function whatComesFirst(input: Input, problem: Problem, objection: Refusal): str
   return others.length === 0 ? undefined : `first repair ${others.join(", ")}`;
 }
 
-/** The problem is a limit that keeps this node from joining, and its fix interrupts only other members. */
+/** Whether the problem is a limitation that keeps this node from joining, and whose fix interrupts only other members. */
 function waitsForOthers(problem: Problem, node: string): boolean {
   if (!isRefusal(problem) || problem.reason?.kind !== "unsupported") return false;
   return problem.reason.node === node && problem.effect?.nodes?.includes(node) === false;

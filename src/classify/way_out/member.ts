@@ -1,5 +1,5 @@
 /**
- * The rungs `rebuild` and `replace`, for a member that is unhealthy while the others hold the quorum.
+ * The repair options `rebuild` and `replace`, for a member that is unhealthy while the others hold the quorum.
  *
  * @module
  */
@@ -27,9 +27,9 @@ import { type Attempt, type CandidateWay, isClosed } from "./candidate.ts";
 import { lossInSameCluster } from "./loss.ts";
 import { judgeAdvice } from "./manual_advice.ts";
 
-/** The ways for the members that a refusal is about, if neither waiting nor a start has helped. */
+/** The repair options for the members that a refusal names, if neither waiting nor a start has helped. */
 export function memberWays(input: Input, { rule, reason, preconditions }: Refusal): readonly Attempt[] {
-  // The cause is known, and new data would not remove it.
+  // The cause is a setting or a certificate, so a new copy of the data would not help.
   if (preconditions?.some(({ kind }) => kind === "configured" || kind === "certificateValid")) return [];
   const { seen } = input;
   switch (reason?.kind) {
@@ -81,7 +81,7 @@ function restartHasFailed({ seen, memory }: Input, node: string): boolean {
     caseKey("repairCrashed", node) in memory.attempts;
 }
 
-/** The ways on which the member of this node gets a new copy of the data. */
+/** The repair options that give this node's member a new copy of the data. */
 function withNewData(input: Input, name: string): readonly Attempt[] {
   const member = memberOn(input.seen, name);
   const node = hostNode(input, name);
@@ -103,7 +103,7 @@ function withNewData(input: Input, name: string): readonly Attempt[] {
   const rebuilt = rebuild(input, member, node, toLift);
   if (!isDead(member)) return [rebuilt];
   if (isClosed(rebuilt)) return [rebuilt, rejoin(input, member, node), replacement(input, member, node)];
-  // An objection to the host would also keep it from joining again, so only another host is an alternative.
+  // If the host itself has a problem, that would also block its rejoin, so offer a replacement by another host too.
   return toLift.length === 0 ? [rebuilt] : [rebuilt, replacement(input, member, node)];
 }
 
@@ -136,7 +136,10 @@ const wayFor = (
   remedies: [],
 });
 
-/** An operator can lift the objections to the host, so they do not close the way. */
+/**
+ * The option to rebuild the member. It stays available despite the objections to the host in `toHost`, because an
+ * operator can fix those.
+ */
 function rebuild(input: Input, member: Member, node: HostNode, toHost: readonly Refusal[]): Attempt {
   const facts = input.seen.nodes[node.name];
   const isEmpty = facts !== undefined && holdsNothing(facts);
@@ -147,7 +150,7 @@ function rebuild(input: Input, member: Member, node: HostNode, toHost: readonly 
     !toHost.map(keyOf).includes(keyOf(objection))
   );
   const canBeLifted = toHost.every(needsOperator) && toChange.every(({ untilConfirmed }) => untilConfirmed);
-  // A member that has never run can only join as a new one.
+  // A member that has never run cannot be rebuilt. It can only join as a new member.
   if (!canBeLifted || !facts?.reached || neverRan(facts)) {
     return { rung: "rebuild", node: node.name, objections: [...toHost, ...toChange] };
   }
@@ -185,7 +188,8 @@ function rejoin(input: Input, member: Member, node: HostNode): Attempt {
 function replacement(input: Input, member: Member, oldNode: HostNode): Attempt {
   const { name } = oldNode;
   const freeNode = input.target.nodes.find((node) => memberOn(input.seen, node.name) === undefined);
-  // The operator may choose any host, so an objection to this example does not count.
+  // The rules are asked about one example node. Objections to that particular node are ignored, because the operator
+  // may choose any host.
   const example = freeNode ?? oldNode;
   const isAboutExample = ({ reason, isLimit }: Objection): boolean =>
     !isLimit && reason !== undefined && "node" in reason && reason.node === example.name;
@@ -199,7 +203,7 @@ function replacement(input: Input, member: Member, oldNode: HostNode): Attempt {
   };
 }
 
-/** The limit of the service that keeps every node from replacing this member, if there is one. */
+/** The limitation of the service that prevents any node from replacing this member, if there is one. */
 export function replacementLimit(
   { seen, judge }: Pick<Input, "seen" | "judge">,
   member: Member,

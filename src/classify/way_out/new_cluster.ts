@@ -1,5 +1,5 @@
 /**
- * Decides which of the ways that replace a lost cluster are offered: `recover` from a disk, and `restore` from a file.
+ * Decides which options for replacing a lost cluster are offered: `recover` from a disk, and `restore` from a file.
  *
  * @module
  */
@@ -20,11 +20,11 @@ import { lossOfCommands, UNKNOWN_LOSS } from "./loss.ts";
 import { awaitedDisks, recoveries } from "./recover.ts";
 import { restores } from "./restore.ts";
 
-/** `mayStart`: there is also a way on which the existing members start again. */
+/** The options that start a new cluster. `mayStart` is true if starting the existing members again is also an option. */
 export function newClusters(input: Input, copies: Copies, mayStart: boolean): readonly Attempt[] {
   if (input.seen.state !== "lost" || neverHadQuorum(input)) return [];
   const toStop = unqueriedMembers(input);
-  // A frozen member only needs a restart.
+  // Offer no new cluster if a member is only frozen, because a restart fixes that.
   if (mayStart && toStop.some(isFrozen)) return [];
   const stops = toStop.map(({ node }) => ({ kind: "serviceStopped", node } as const));
   return recoverOrRestore(afterStops(input), copies, mayStart).map((way) =>
@@ -33,8 +33,9 @@ export function newClusters(input: Input, copies: Copies, mayStart: boolean): re
 }
 
 /**
- * Whether enough members for a quorum can be reached, are at their addresses, and have data against which nothing is known. What keeps
- * them apart would also hit a new cluster. The disks are not read for this, because a disk that could not be read is not lost.
+ * Whether enough members for a quorum are reachable, have their addresses, and have data with no known fault. Whatever
+ * keeps them from forming a quorum would then also affect a new cluster. This does not read the disks, because a disk
+ * that cannot be read is not necessarily lost.
  */
 export function hasMajorityWithData(input: Input): boolean {
   const { seen } = afterStops(input);
@@ -46,7 +47,10 @@ export function hasMajorityWithData(input: Input): boolean {
     "enoughData";
 }
 
-/** A running member that Quorate cannot query might serve beside a new cluster, so the operator has to stop it first. */
+/**
+ * The running members that Quorate cannot query. They might serve alongside a new cluster, so the operator has to stop
+ * them first.
+ */
 const unqueriedMembers = ({ seen }: Input): readonly NodeFacts[] =>
   unqueriedIn(seen).filter(({ process }) => process === "yes");
 
@@ -59,7 +63,8 @@ function recoverOrRestore(input: Input, copies: Copies, mayStart: boolean): read
   const fromDisks = recoveries(input, copies);
   const objections = fromDisks.filter(isClosed).flatMap((way) => way.objections);
   if (mayStart && objections.some(({ reason }) => reason?.kind === "enoughData")) return fromDisks;
-  // A disk loses less than a snapshot. So no restore is advised while the operator can lift every objection to a recovery.
+  // Recovering from a disk loses less than restoring a snapshot. So no restore is advised while the operator can fix
+  // every obstacle to a recovery.
   const isOnlyHindered = objections.length > 0 && !objections.some(rulesOutRecovery) &&
     fromDisks.every(isClosed);
   const attempts = isOnlyHindered ? fromDisks : [...fromDisks, ...restores(input, copies)];
@@ -70,7 +75,10 @@ const rulesOutRecovery = (refusal: Refusal): boolean =>
   refusal.reason?.kind === "noData" || refusal.reason?.kind === "newerDatabase" ||
   preconditionsOf(refusal).some(({ kind }) => kind === "changedByHand");
 
-/** If every rung is closed, the way is to lift the objections to the first one that has data. It offers no command. */
+/**
+ * If the rules permit no option, advises fixing the objections to the first option that has data. That advice includes
+ * no command.
+ */
 function liftObjections(attempts: readonly Attempt[]): readonly CandidateWay[] {
   if (attempts.some(isOpen)) return [];
   const closed = attempts.filter(isClosed);
@@ -78,7 +86,7 @@ function liftObjections(attempts: readonly Attempt[]): readonly CandidateWay[] {
     closed[0];
   if (best === undefined) return [];
   const { rung, objections } = best;
-  // The remedy `again` repeats a refused command, and the operator has not run one.
+  // Drop the remedy `again`, which repeats a refused command, because the operator has not run one.
   const remedies = objections.flatMap((objection) => objection.remedies ?? []).filter((remedy) =>
     remedy.do !== "again"
   );

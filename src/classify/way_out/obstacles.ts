@@ -15,7 +15,10 @@ import { nodeObjection } from "../objections.ts";
 import type { Obstacle } from "./candidate.ts";
 import { toWork } from "./own_errors.ts";
 
-/** `isMissing`: the member does not run, and `apply` does not start it. */
+/**
+ * The obstacles that keep this node's member from voting. `isMissing`: the member does not run, and `apply` will not
+ * start it.
+ */
 export function obstaclesOf(seen: Observation, facts: NodeFacts, isMissing: boolean): readonly Obstacle[] {
   const { node, trouble } = facts;
   if (!facts.reached) {

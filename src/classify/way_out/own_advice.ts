@@ -1,5 +1,5 @@
 /**
- * Turns the advice of refusals into ways.
+ * Converts the advice of refusals to repair options (ways out).
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Input } from "../input.ts";
 import type { CandidateWay, Obstacle } from "./candidate.ts";
 import { lossOfAdvice } from "./loss.ts";
 
-/** The way that the refusal itself asks for. */
+/** The repair option that consists of the refusal's own advice. */
 export const ownAdvice = (input: Input, refusal: Refusal): CandidateWay => ({
   rung: needsOperator(refusal) ? "correct" : "wait",
   action: actionOf(input, refusal),
@@ -31,13 +31,16 @@ function actionOf(input: Input, refusal: Refusal): CandidateWay["action"] {
 /** Whether a change has failed on the node, or its member keeps logging an error. Waiting is then unlikely to help. */
 function hasLastingFault({ seen }: Input, { rule, reason }: Refusal, node: string): boolean {
   if (reason?.kind === "triedInVain" || reason?.kind === "triedJustNow") return true;
-  // A write fault has more specific advice.
+  // Exclude a member with a write fault, because that has more specific advice.
   if (rule !== "S5" || memberOn(seen, node)?.writeFault !== undefined) return false;
   const facts = seen.nodes[node];
   return facts?.unit.active === "active" && facts.activity?.error !== undefined && !facts.activity.stopped;
 }
 
-/** These commands give up data. A refusal names them only under a condition, so they are never offered for pasting. */
+/**
+ * The commands that discard data. A refusal mentions them only under a condition, so they are never offered as the
+ * command to paste.
+ */
 const DESTRUCTIVE: ReadonlySet<string | undefined> = new Set([
   "recover",
   "restore",
@@ -51,7 +54,7 @@ function commandOf({ remedies = [] }: Refusal): CandidateWay["command"] {
   return remedy?.do === "quorate" && !DESTRUCTIVE.has(remedy.args[0]) ? remedy.args : undefined;
 }
 
-/** Like `ownAdvice`, but hosts that have the same obstacle share one way. */
+/** Like `ownAdvice`, but hosts that have the same obstacle share one option. */
 export function sharedAdvice(input: Input, refusal: Refusal, all: readonly Refusal[]): CandidateWay {
   const own = ownAdvice(input, refusal);
   const kind = obstacleIn(refusal)?.kind;
@@ -68,7 +71,8 @@ export function sharedAdvice(input: Input, refusal: Refusal, all: readonly Refus
 function obstacleIn(refusal: Refusal): Obstacle | undefined {
   const { reason, remedies: [remedy] = [] } = refusal;
   if (!needsOperator(refusal)) return undefined;
-  // Other rules also say what helps if the host is gone for good.
+  // Only the refusal of S4 is merged. The advice of other rules is kept, because it also says what to do if the host is
+  // gone for good.
   if (reason?.kind === "memberSilent" && reason.node !== undefined && refusal.rule === "S4") {
     return { kind: "hostDown", node: reason.node };
   }

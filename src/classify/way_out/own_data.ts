@@ -1,5 +1,6 @@
 /**
- * The rung `correct` for data that nothing proves to be this service's (S1). Only the operator can say so, in the config.
+ * The repair option `correct`, for data that is not proven to belong to this service (S1). Only the operator can state
+ * that, in the config.
  *
  * @module
  */
@@ -13,7 +14,7 @@ import { UNKNOWN_LOSS } from "./loss.ts";
 const nodesWithData = ({ target, seen }: Input): readonly HostNode[] =>
   target.nodes.filter(({ name }) => seen.nodes[name]?.data.state === "present");
 
-/** S1 objects to a node that has data, and no cluster serves. */
+/** Whether S1 objects to a node that has data, while no cluster serves. */
 export const isAboutOwnData = (input: Input, { rule, reason }: Refusal): boolean =>
   rule === "S1" && input.seen.state === "lost" && reason !== undefined && "node" in reason &&
   nodesWithData(input).some(({ name }) => name === reason.node);

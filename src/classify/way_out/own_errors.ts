@@ -16,7 +16,7 @@ export function startedBy(change: Change): readonly string[] {
   return change.case === "repairCrashed" ? [change.node.name] : [];
 }
 
-/** Those of the nodes whose members have an error of their own. */
+/** The given nodes whose members have exited with an error of their own. */
 export const failedAmong = (seen: Observation, nodes: readonly string[]): readonly string[] =>
   nodes.filter((node) => ownErrorOf(seen.nodes[node]) !== undefined);
 

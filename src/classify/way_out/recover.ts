@@ -1,5 +1,5 @@
 /**
- * The rung `recover`: a new cluster starts from the disk of one member.
+ * The repair option `recover`: a new cluster starts from the disk of one member.
  *
  * @module
  */
@@ -22,7 +22,7 @@ import { lossOfRecovery, NOT_ON_DISK, withDroppedData } from "./loss.ts";
 import { dataObstacle, hostDown } from "./obstacles.ts";
 import { toWork } from "./own_errors.ts";
 
-/** Tries `recover` from each disk, the newest first. */
+/** Checks `recover` from each disk against the rules, the newest disk first. */
 export function recoveries(input: Input, copies: Copies): readonly Attempt[] {
   if (lacks(input.judge, "survey")) return [];
   const byDefault = tryRecovery(input, copies, undefined);
@@ -32,11 +32,11 @@ export function recoveries(input: Input, copies: Copies): readonly Attempt[] {
   // A disk whose member logs damage is advised only if there is no other.
   const intact = all.filter((way) => !logsDamage(input.seen.nodes[way.node ?? ""]));
   const attempts = intact.some(isOpen) ? intact : all;
-  // Without a survey the disks cannot be ranked, so there is one way, and the command chooses the disk.
+  // Without a survey the disks cannot be ranked, so there is a single option, and the command chooses the disk.
   return copies.surveyed === undefined ? [attempts.find(isOpen) ?? byDefault] : attempts;
 }
 
-/** `from` is the value of `--from`. */
+/** Checks one recovery against the rules. `from` is the value of `--from`. */
 function tryRecovery(input: Input, copies: Copies, from: string | undefined): Attempt {
   const { target, seen, memory, judge } = input;
   const options = {
@@ -56,7 +56,8 @@ function tryRecovery(input: Input, copies: Copies, from: string | undefined): At
     behind,
   }, { surveyed });
   const preconditions = toLift.flatMap(preconditionsOf);
-  // Any other objection leaves the way open, because a missing setting is no reason to lose more data.
+  // Only these objections rule the recovery out. An operator can fix any other, and a missing setting is no reason to
+  // restore older data.
   if (consequences.objection !== undefined || preconditions.some(({ kind }) => kind === "changedByHand")) {
     return { ...closed, objections: toLift };
   }
@@ -90,7 +91,10 @@ function isRecoveryRefusedFor(
   return !("kind" in result) && result.some(({ reason }) => reason?.kind === kind);
 }
 
-/** If no disk is usable now: the ways to make one usable. They offer no command, because that disk has not been read yet. */
+/**
+ * The options for making a disk usable, if none is usable now. They include no command, because that disk has not been
+ * read yet.
+ */
 export function awaitedDisks(input: Input, copies: Copies): readonly CandidateWay[] {
   if (lacks(input.judge, "survey") || input.target.policy.readOnly !== undefined) return [];
   const gone = hostsToGiveUp(input, copies, "recover");

@@ -1,5 +1,6 @@
 /**
- * The rung `restore`: a new cluster starts from a snapshot, or from the database of a member that cannot start.
+ * The repair option `restore`: a new cluster starts from a snapshot, or from the database of a member that cannot
+ * start.
  *
  * @module
  */
@@ -16,7 +17,7 @@ import { lossOfDatabase, SINCE_SNAPSHOT, withDroppedData } from "./loss.ts";
 const AT_MOST_SNAPSHOT = "any write that the chosen disk or snapshot lacks";
 const ANY_SNAPSHOT = { path: "", sha256: "" } as const;
 
-/** Tries `restore` from each database, and then from the newest snapshot. */
+/** Checks `restore` against the rules: from each member's database, and then from the newest snapshot. */
 export function restores(input: Input, copies: Copies): readonly Attempt[] {
   const { target, seen, memory, judge } = input;
   if (lacks(judge, "cannotRestore")) return [];
@@ -36,7 +37,7 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
     source: "database",
     loses: withDroppedData(lossOfDatabase(input, copies, database), consequences),
   }));
-  // If a disk has later writes, the command accepts the newest snapshot only by its name.
+  // If a disk has later writes, `restore` accepts the newest snapshot only if it is named explicitly.
   const isDefault = "kind" in judgeRestore(target, seen, surveyed, { gone, known: memory }, copies.snapshot);
   const args = restoreArgs(target.service, gone, isDefault ? undefined : copies.snapshot?.name);
   const fromSnapshot = snapshotWay(input, copies, args);

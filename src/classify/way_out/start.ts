@@ -1,6 +1,6 @@
 /**
- * The rung `start` for a lost quorum: a majority of the members returns with its own data. That keeps the cluster, so it comes
- * before any new cluster.
+ * The repair option `start` for a lost quorum: a majority of the members returns with its own data. That keeps the
+ * cluster, so it comes before any new cluster.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import type { CandidateWay } from "./candidate.ts";
 import { lossInSameCluster } from "./loss.ts";
 import { displacedMember, obstaclesOf } from "./obstacles.ts";
 
-/** Undefined if too few members have their data. */
+/** The option to start the members again. Undefined if too few members have their data. */
 export function startAgain(
   input: Input,
   { missing, needed, voters }: Reason<"quorumLost">,
@@ -71,7 +71,10 @@ function memberNodes({ target, seen }: Input, missing: readonly string[]): reado
     .flatMap(({ name }) => seen.nodes[name] ?? []);
 }
 
-/** The policy's objection to a restart (S23). Unlike the objections to a host, it remains when the hosts are back. */
+/**
+ * The objection of `policy` to starting the members (S23). Unlike an objection to a host, it remains when the hosts are
+ * back.
+ */
 const objectionToStart = (input: Input): Refusal | undefined =>
   objectionsToRunning(input, { case: "restart", nodes: input.target.desired }).find(({ rule }) =>
     rule === "S23"
@@ -86,7 +89,10 @@ function urlsOutsideConfig({ seen }: Input, missing: readonly string[]): readonl
     .flatMap((id) => listed.find((member) => member.id === id)?.peerUrls[0] ?? []);
 }
 
-/** The way that lets Quorate check those voters, if there are any. */
+/**
+ * The advice to add the missing voters to the config, so that Quorate can check them. Undefined if all of them are
+ * listed.
+ */
 export function addUnlistedVoters(input: Input, missing: readonly string[]): CandidateWay | undefined {
   const urls = urlsOutsideConfig(input, missing);
   if (urls.length === 0) return undefined;

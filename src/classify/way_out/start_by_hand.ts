@@ -1,6 +1,6 @@
 /**
- * The rung `start` for members that have their ids and no data, as before their first quorum. The config says that they belong to
- * this service, so their files are not foreign. But they may have been wiped, so only an operator starts them (S1).
+ * The repair option `start` for members that have their ids but no data, as before their first quorum. The config says
+ * that they belong to this service. But they may have been wiped, so only an operator may start them (S1).
  *
  * @module
  */
@@ -11,7 +11,10 @@ import type { CandidateWay } from "./candidate.ts";
 import { FORMER_CLUSTER } from "./loss.ts";
 import { toWork } from "./own_errors.ts";
 
-/** Undefined if the refusal is not about such a member. The way is the same for all of them. */
+/**
+ * The advice to start such members by hand, which is the same for all of them. Undefined if the refusal is not about a
+ * member that has ids but no data.
+ */
 export function startByHand({ target, seen }: Input, { rule, reason }: Refusal): CandidateWay | undefined {
   if (!target.policy.existing || rule !== "S1") return undefined;
   const nodes = target.desired.map(({ name }) => name).filter((name) =>

@@ -1,6 +1,6 @@
 /**
- * Computes the ways out of a state. The verdict decides which rungs could help, and each of those is tried against the rules. So
- * no advice names a command that Quorate would refuse.
+ * Computes the ways out of a broken state: the options for repairing it. The verdict decides which kinds of repair
+ * (rungs) could help, and each is checked against the rules. So no advice names a command that Quorate would refuse.
  *
  * @module
  */
@@ -29,13 +29,16 @@ import { startByHand } from "./start_by_hand.ts";
 import { isUseless } from "./useless_advice.ts";
 import { worded } from "./wording.ts";
 
-/** The ways out of the state that has this verdict, the recommended one first. Pure. */
+/** The repair options for the state with this verdict, the recommended one first. Pure. */
 export function wayOut(input: Input, verdict: Verdict, copies: Copies = {}): WayOut {
   const { open, closed } = tryRungs(input, verdict, copies);
   return { ways: open.map((way) => worded(input, way)), closed };
 }
 
-/** The same as data: each way once, the cheapest rung first. */
+/**
+ * Like `wayOut`, but returns the options as data, without their text. Each occurs once, and the cheapest kind comes
+ * first.
+ */
 export function tryRungs(
   input: Input,
   verdict: Verdict,
@@ -174,7 +177,7 @@ function withoutQuorum(input: Input, refusal: Refusal, copies: Copies): readonly
   return manualStart === undefined ? [own] : [manualStart, ...restores(input, copies).filter(isOpen)];
 }
 
-/** `start` is the way on which the members start again, if there is one. */
+/** The repair options for a lost quorum. `start` is the option of starting the members again, if that is possible. */
 function forLostQuorum(
   input: Input,
   { voters, missing, needed }: Reason<"quorumLost">,
@@ -187,17 +190,17 @@ function forLostQuorum(
     return [{ rung: "correct", loses: lossInSameCluster(input), remedies: [], ...renewal }];
   }
   const attempts = newClusters(input, copies, start !== undefined);
-  // A voter outside the config may run, so nothing is concluded from its absence.
+  // A voter that is not in the config may be running, so do not treat it as lost.
   const addition = addUnlistedVoters(input, missing);
   if (addition !== undefined) {
     return [start?.action.kind === "bringBack" ? start : addition, ...attempts.map(asLastResort)];
   }
   if (start === undefined) return attempts;
   if (hasMajorityWithData(input)) {
-    // The plugin knows the cause, and a new cluster would have the same fault.
+    // If the plugin knows the cause, offer no new cluster, because it would have the same fault.
     return causesIn(input.seen) === undefined ? [start, ...attempts.map(asLastResort)] : [start];
   }
-  // No wait and no restart gives a member intact data.
+  // Check whether the members' data is intact, because neither waiting nor a restart repairs damaged data.
   const { nodes } = input.seen;
   const isUnexplained = start.action.kind === "enableElection" && !start.action.isExplained;
   const isDamageTheCause = isUnexplained && Object.values(nodes).some(logsDamage);
@@ -210,7 +213,7 @@ function forLostQuorum(
 const asLastResort = (attempt: Attempt): Attempt =>
   isOpen(attempt) ? { ...attempt, isLastResort: true } : attempt;
 
-/** While the quorum is unknown, the cluster may be serving. So the only way is to let Quorate see these nodes. */
+/** While the quorum is unknown, the cluster may be serving. So the only advice is to let Quorate query these nodes. */
 function restoreView({ seen }: Input, own: CandidateWay, nodes: readonly string[]): CandidateWay {
   const renewal = renewalOf(toRenew(seen, Math.floor((nodes.length - 1) / 2)));
   if (renewal !== undefined) return { ...own, ...renewal, isOwnAdvice: false };

@@ -1,5 +1,6 @@
 /**
- * Writes the sentences of the ways out. Each way has a full text, and a short form for the first screen. No code reads either.
+ * Writes the text of the repair options (ways out). Each has a full text, and a short form for the first screen of a
+ * report. No code parses either.
  *
  * @module
  */
@@ -31,7 +32,10 @@ export function worded(input: Input, candidate: CandidateWay): Way {
   return { ...way, ...words, text: stopFirst(words.text), instruction: stopFirst(words.instruction) };
 }
 
-/** An operator who is asked to repair a member is likely to restart it. */
+/**
+ * Adds a warning not to restart a member on which the quorum may depend, because an operator who is asked to repair it
+ * is likely to do that.
+ */
 function withoutRestarts({ seen }: Input, { preconditions }: CandidateWay, words: Words): Words {
   const isAtStake = preconditions.some((one) =>
     one.kind === "serviceWorks" && mayCarryQuorum(seen, one.node)
@@ -64,7 +68,7 @@ function wordsOf(input: Input, way: CandidateWay): Words {
       return { text: action.advice, instruction: errorWords(seen, [action.node]).instruction };
     case "liftObjections":
       if (way.rung === "correct") return byHand(objectionsText(action.objections));
-      // The advice of these objections is about the flags of that command.
+      // Name the refused command, because the advice of these objections refers to its flags.
       return byHand(
         `a new cluster is needed, but ${quoted([way.rung, service])} would be refused: ${
           objectionsText(action.objections)
@@ -151,7 +155,7 @@ function wordsOf(input: Input, way: CandidateWay): Words {
   }
 }
 
-/** Most commands do not search the backups, so they cannot promise that a snapshot exists. */
+/** The advice to find a snapshot. Most commands do not search the backups, so they cannot promise that one exists. */
 const findSnapshot = (service: string): string =>
   `find a snapshot. If \`quorate snapshots ${service}\` lists none, add --snapshot FILE to the restore`;
 
@@ -220,10 +224,14 @@ function effectOf(change: Change, { desired }: Input["target"]): string {
   }
 }
 
-/** The short form does not quote the error, because the first screen shows it as the cause. */
+/**
+ * The advice to fix the members' own errors. The short form does not quote the error, because the first screen already
+ * shows it as the cause.
+ */
 function errorWords({ nodes }: Observation, failed: readonly string[]): Words {
   const [first = "", ...others] = failed;
-  // An error can mislead: Ceph reports an intact store as corrupt if it opens the store with the wrong backend.
+  // Prefer the plugin's fix, because an error can mislead: Ceph reports an intact store as corrupt if it opens the
+  // store with the wrong backend.
   const cure = causesIn({
     nodes: Object.fromEntries(Object.entries(nodes).filter(([node]) => failed.includes(node))),
   })?.cure;
@@ -280,7 +288,7 @@ function bringBackWords(
   };
 }
 
-/** "n2 and n3", "n2 or n3", or "2 of n2, n3, n4". */
+/** Formats a choice of `count` nodes, as "n2 and n3", "n2 or n3", or "2 of n2, n3, n4". */
 function someOf(count: number, nodes: readonly string[]): string {
   if (count === nodes.length) return nodes.join(" and ");
   return count === 1 ? nodes.join(" or ") : `${count} of ${listed(nodes)}`;
@@ -314,7 +322,10 @@ function rebuildWords(service: string, { node, isEmpty, toConfirm, toLift }: Act
   return byHand(`${text}. Before that, ${toLift.map(({ unblock }) => unblock).join("; and ")}`);
 }
 
-/** If the plugin knows the cause on a node, its cure replaces the general advice for that node. */
+/**
+ * The steps that remove these obstacles. If the plugin knows the cause on a node, its fix replaces the general advice
+ * for that node.
+ */
 function stepsWithCures(seen: Observation, obstacles: readonly Obstacle[]): readonly string[] {
   const hasCure = ({ kind, node }: Obstacle): boolean =>
     (kind === "failed" || kind === "wrongData") &&
@@ -324,7 +335,7 @@ function stepsWithCures(seen: Observation, obstacles: readonly Obstacle[]): read
   return cure === undefined ? steps : [cure, ...steps];
 }
 
-/** Nodes with the same obstacle share one step. */
+/** One step of advice for each obstacle. Nodes with the same obstacle share a step. */
 function obstacleSteps(seen: Observation, obstacles: readonly Obstacle[]): readonly string[] {
   const groups = Map.groupBy(
     obstacles,
@@ -374,10 +385,10 @@ function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: readonly str
 
 /** What the `unblock` of a refusal says. */
 export interface Advice {
-  /** The recommended way, and its alternatives. */
+  /** The recommended option, followed by its alternatives. */
   readonly ways: readonly [CandidateWay, ...CandidateWay[]];
   readonly hasNoUsableData: boolean;
-  /** A rung that the plugin does not support, with the manual steps that replace it. */
+  /** A kind of repair that the plugin does not support, with the manual steps that replace it. */
   readonly limit: { readonly rung: ClosedWay["rung"]; readonly objection: Refusal } | undefined;
 }
 
@@ -400,7 +411,7 @@ function textWithCost(input: Input, way: CandidateWay): string {
   return way.loses === null || way.source === undefined ? text : `${text}. That loses ${way.loses}`;
 }
 
-/** Advice that begins with a new cluster says why no cheaper way is left. */
+/** The text of the recommended option. If that is a new cluster, it also says why no cheaper option is left. */
 function recommendation(input: Input, way: CandidateWay, hasNoUsableData: boolean): string {
   const text = textWithCost(input, way);
   const { withoutData } = input.judge;

@@ -66,7 +66,7 @@ export async function commandsPage(): Promise<string> {
       ...names.flatMap(section),
     ]),
     "## Exit codes",
-    "[`status --check`](on-call.md#read-the-status), [`audit`](audit.md) and [`drill`](readiness.md#drills) have their own rules.",
+    "[`status --check`](on-call.md#check-the-status-from-a-script), [`audit`](audit.md) and [`drill`](readiness.md#drills) have their own rules.",
     table("code", exits),
     "## Environment",
     table("variable", variables),

@@ -1,6 +1,7 @@
 /**
- * The interface of unattended work. Each feature implements it in its `job.ts`, and `src/manager/jobs.ts` lists them. A job decides
- * from its record and from facts whether it is due, so it resumes after a crash. It imports its other modules only then.
+ * The interface of unattended work. Each feature implements it in its `job.ts`, and `src/manager/jobs.ts` lists them. A
+ * job decides from its record and from facts whether it is due, so it resumes after a crash. It imports its other
+ * modules only when it is due.
  *
  * @module
  */
@@ -12,24 +13,27 @@ import type { Policy } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Requester } from "./requester.ts";
 
-/** A job has a method for each point of a pass at which it works. */
+/** Unattended work. A job implements a method for each stage of a pass in which it has something to do. */
 export interface Job {
-  /** The task by which `plan` shows that the job is due. Runs leave that task to the job. */
+  /** The name of the task with which `plan` shows that the job is due. The loop of `apply` skips that task. */
   readonly plannedAs?: string;
-  /** Its problems, for scripts that read the event `observed`. Alerts come from the feature's protection instead. */
+  /** The job's problems, for scripts that read the event `observed`. Alerts come from the feature's protection instead. */
   problems?(run: ConfiguredRun): readonly Refusal[] | undefined;
-  /** Work that precedes all changes of a service. Returns what applies the service with that work; undefined if there is none. */
+  /**
+   * Work that precedes all changes of a service. Returns a function that applies the service including that work, or
+   * undefined if there is no such work.
+   */
   beforeChanges?(run: ConfiguredRun): Apply | undefined;
-  /** Work at the end of each service's run. Returns the work of the run with it. */
+  /** Work at the end of each service's run. Returns `work`, wrapped so that it includes the job's work. */
   afterRun?(work: Work, pass: JobPass): Work;
-  /** `afterRun` also follows an operator's command, such as `restart`. */
+  /** If set, `afterRun` also runs after an operator's command, such as `restart`. */
   readonly followsCommands?: true;
-  /** Long work when all services have been applied. Returns an exit code. */
+  /** Long-running work after all services have been applied. Returns an exit code. */
   afterPass?(pass: EndedPass): Promise<number>;
   /** Work on whole hosts, which needs all services of the configs. */
   readonly onHosts?: {
     isWanted(policy: Policy): boolean;
-    /** Returns an exit code. */
+    /** Does the work on the hosts, and returns an exit code. */
     run(pass: HostPass): Promise<number>;
   };
 }
@@ -38,9 +42,12 @@ export interface Job {
 export interface ConfiguredRun extends ServiceRun {
   readonly configPath: string;
   readonly config?: Config;
-  /** The state directory of its cluster. It differs from the manager's for a further cluster with the same service name. */
+  /**
+   * The state directory of this service's cluster. It differs from the manager's if another cluster already uses the
+   * same service name.
+   */
   readonly stateDir?: string;
-  /** The id in its events, once a manager has started it. */
+  /** The run's id in its events, once a manager has started the run. */
   readonly id?: string;
 }
 
@@ -56,7 +63,7 @@ export interface JobPass {
   readonly version: string;
   /** The configs whose alerts and metrics are wanted. */
   readonly configs: readonly Config[];
-  /** Some config files have errors, so the metrics of their services are kept. */
+  /** True if some config files have errors. The existing metrics of their services are then kept. */
   readonly torn: boolean;
   readonly clock: Clock;
   readonly stop: AbortSignal;
@@ -67,11 +74,11 @@ export interface EndedPass extends JobPass {
   readonly runs: readonly ConfiguredRun[];
   /** The names of the services that held their quorum at their last check. */
   readonly serving: ReadonlySet<string>;
-  /** Those of them whose voters were all healthy. */
+  /** The names of the services whose voters were all healthy at their last check. */
   readonly healthy: ReadonlySet<string>;
   /**
-   * Does long work for one service after the other, and keeps repairing all services meanwhile. If the text of `problems` changes
-   * with the work, a last check sends the alerts. Returns the worst exit code.
+   * Does long-running work for one service at a time, and keeps repairing all services meanwhile. If the work changes
+   * the text of `problems`, a final check sends the alerts. Returns the worst exit code.
    */
   besideRepairs(
     due: readonly ConfiguredRun[],
@@ -81,6 +88,6 @@ export interface EndedPass extends JobPass {
 }
 
 export interface HostPass extends JobPass {
-  /** Its requests send no alerts. `onEvent` gets their events, and `warn` their warnings. */
+  /** Creates a requester whose requests send no alerts. `onEvent` gets their events, and `warn` their warnings. */
   requester(onEvent: (event: Event) => void, warn: (text: string) => void): Requester<ConfiguredRun>;
 }

@@ -11,7 +11,10 @@ import type { Readiness } from "../model/readiness.ts";
 /** A service, and the config that it is in. */
 export interface ProtectedRun extends ServiceRun {
   readonly configPath: string;
-  /** The state directory of its cluster. It differs from the manager's for a further cluster with the same service name. */
+  /**
+   * The state directory of this service's cluster. It differs from the manager's if another cluster already uses the
+   * same service name.
+   */
   readonly stateDir?: string;
   readonly config?: Pick<Config, "metrics" | "alerts" | "services">;
 }
@@ -20,7 +23,7 @@ export interface Sources {
   /** The state directory. */
   readonly dir: string;
   readonly seen: Observation;
-  /** Undefined: the readiness checks have no current results. */
+  /** The results of the readiness checks. Undefined if there are no current results. */
   readonly readiness: Readiness | undefined;
   /** The management node. Services that share a `localMachine` ask systemd only once. */
   readonly machine?: ManagementNode;
@@ -28,7 +31,7 @@ export interface Sources {
 
 /** The management node. */
 export interface ManagementNode {
-  /** The root of its file system; another folder in tests. */
+  /** The root of the file system. Tests use a temporary folder instead of `/`. */
   readonly root: string;
   /** Runs a line of `sh`, and throws its error output if it fails. */
   sh(line: string): Promise<string>;

@@ -13,7 +13,7 @@ export interface Requester<R extends ServiceRun = ServiceRun> {
   runs(): readonly R[];
   /** Carries a request out on one service, reports it, and returns the exit code. */
   perform(service: string, request: Request): Promise<number>;
-  /** The same for work on a host in maintenance; see `runHostWork`. */
+  /** Like `perform`, for a reboot or a command on a host in maintenance; see `runHostWork`. */
   onHost(service: string, node: string, work: HostWork, isLast: boolean): Promise<HostWorkEnd>;
   note(text: string): void;
   warn(text: string): void;

@@ -15,7 +15,10 @@ interface Written {
 const addressOf = ({ nodes }: Written, name: string): string =>
   nodes[name]?.address ?? nodes[name]?.host ?? name;
 
-/** Both texts are valid configs. Existing entries never change, so the result is a conflict if one would have to. */
+/**
+ * Merges the adopted config into the existing one. Both texts must be valid configs. Existing entries are never
+ * changed: if one would have to be, the result is a conflict.
+ */
 export function withService(
   existingText: string,
   adoptedText: string,
@@ -24,7 +27,7 @@ export function withService(
   const source = parseDocument(adoptedText);
   const existing: Written = target.toJS();
   const adopted: Written = source.toJS();
-  // Each service checks all nodes of its file, so a further node would affect the existing services.
+  // Each service checks all nodes of its file, so an additional node would affect the existing services.
   const strangers = Object.keys(adopted.nodes).filter((name) =>
     !Object.hasOwn(existing.nodes, name) || addressOf(existing, name) !== addressOf(adopted, name)
   );

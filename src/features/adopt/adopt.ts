@@ -59,7 +59,7 @@ async function adoptService(
   const doubts = [
     ...config.doubts,
     ...otherServices(outside.plugins, search.plugin, probed, search.wishes),
-    // Without a quorum, no client could read the data.
+    // The notes about identity need a quorum, because without one no client could read the data to compare it.
     ...hasQuorum ? forCluster(identityNotes(plan)) : [],
   ];
   const notesOfCheck = checkNotes(plan, config.readiness);

@@ -17,16 +17,22 @@ import { withoutOverridden, withOverrides } from "./overrides.ts";
 import { readYaml } from "./yaml.ts";
 
 interface CandidateConfigs {
-  /** Texts of configs, the likeliest first. Empty if no config keeps the cluster as it is; `remarks` has the reason. */
+  /**
+   * The text of each candidate config, the likeliest first. Empty if no config would leave the cluster unchanged;
+   * `remarks` then has the reason.
+   */
   readonly texts: readonly string[];
   /** The names of the hosts' nodes, in the order of the hosts. */
   readonly names: readonly string[];
   readonly remarks: readonly SetupProblem[];
-  /** The stopped hosts that get the options of the others, each with what is wrong with its own set-up. */
+  /** The stopped hosts whose options are copied from the other hosts, each with the problems of its own set-up. */
   readonly guessed: ReadonlyMap<ProbedHost, readonly SetupProblem[]>;
 }
 
-/** Pure. `unconfirmed` says where the members come from, if no quorum has confirmed them. */
+/**
+ * Builds the candidate configs. Pure. `unconfirmed` says where the member list comes from, if no quorum has confirmed
+ * it.
+ */
 export function candidateConfigs(
   plugin: Adopter,
   from: readonly From[],
@@ -38,7 +44,8 @@ export function candidateConfigs(
   const guessed = guessedHosts(plugin.adopt, hosts, wishes);
   const readAs = (names: readonly string[]) => readHosts({ plugin, wishes }, hosts, names, guessed);
   const { addresses, problems: before, standalone = [] } = readAs(hosts.map((host) => host.name));
-  // Advice for one standalone server, repeated on several, would make several clusters.
+  // If every host is a standalone server, report that once. Following the advice for one standalone server on each of
+  // them would create several clusters.
   const isSplit = hosts.length > 1 && hosts.every(({ name }) => standalone.includes(name));
   const stops = isSplit
     ? [separateClusters(standalone)]
@@ -80,8 +87,8 @@ export function candidateConfigs(
 }
 
 /**
- * Read-only configs for hosts with an obstacle; the first valid one counts. They have the options that the plugin has found, then
- * only the unit, and then only defaults.
+ * Read-only configs for checking hosts that cannot be adopted. The first valid one is used. The first has the options
+ * that the plugin has found, the second only the unit, and the last only defaults.
  */
 export function provisionalConfigs(
   search: Search,

@@ -1,5 +1,5 @@
 /**
- * Checks the cluster with each candidate config, chooses the best, and corrects it with what only that check shows.
+ * Checks the cluster with each candidate config, chooses the best, and corrects it with the results of that check.
  *
  * @module
  */
@@ -33,7 +33,7 @@ interface ChosenConfig extends CheckedConfig {
   /** The nodes that could not be checked. */
   readonly unseen: readonly string[];
   readonly pluginRemarks: readonly SetupProblem[];
-  /** What is guessed. */
+  /** The parts of the config that are guessed. */
   readonly doubts: readonly SetupProblem[];
   readonly notes: readonly SetupProblem[];
 }
@@ -54,7 +54,8 @@ export async function chooseConfig(
   if ("kind" in best) return best;
 
   const keepingSettings = hasGeneratedFiles(best.plan.seen) ? optionsToKeepSettings(search) : {};
-  // While a quorum holds, the config describes the cluster as its member list has it.
+  // If no quorum has confirmed the members, look for hosts with a new address. With a quorum, the config follows the
+  // member list.
   if (unconfirmed !== undefined) {
     hosts = await withNewAddresses(search, hosts, candidates.names, best.plan.seen);
   }
@@ -120,8 +121,9 @@ const keptSettingsNote = ([option, value]: readonly [string, string]): SetupProb
 });
 
 /**
- * Of the configs whose plan only writes latches, the first with the fewest failed checks: credentials that can read the status may
- * still lack the rights for a repair. If there is no such config, the first with which the most members answer.
+ * Chooses the best candidate config. Among those whose plan only writes latches, it takes the first with the fewest
+ * failed checks, because credentials that can read the status may still lack the rights for a repair. If there is no
+ * such config, it takes the first with which the most members answer.
  */
 async function bestOf(
   outside: Adopting,

@@ -1,5 +1,6 @@
 /**
- * One SSH connection for each host and login, shared by all steps of an adoption. Each step calls the hosts by names of its own.
+ * One SSH connection for each host and login, shared by all steps of an adoption. Each step may use its own names for
+ * the hosts.
  *
  * @module
  */

@@ -1,10 +1,10 @@
 /**
- * Finds the members of a cluster that has no config. The best evidence is the list of a quorum, then the list in the newest data,
- * and last the settings. One member's view is never reported as the cluster's: it may be the only one that is out. So every host that
- * any list or setting names is checked.
+ * Finds the members of a cluster that has no config. The best evidence is the member list of a quorum, then the list in
+ * the newest data, and last the members' settings. One member's view is never taken for the cluster's, because that
+ * member may be the only one that is cut off. So every host that any list or setting names is checked.
  *
- * An incomplete list is safe for `apply`, which never removes a member without a node (S17). But a new cluster could start beside the
- * missing members, so a list from the settings comes with a warning.
+ * An incomplete list is safe for `apply`, which never removes a member without a node (S17). But a new cluster could be
+ * started while the missing members serve, so a list from the settings comes with a warning.
  *
  * @module
  */
@@ -43,7 +43,7 @@ export interface FoundMembers {
   readonly areMembersGuessed?: boolean;
   /** Why members may be missing. */
   readonly doubts?: readonly SetupProblem[];
-  /** Where they come from, if no quorum has confirmed them. */
+  /** Where the member list comes from, if no quorum has confirmed it. */
   readonly unconfirmed?: string;
 }
 
@@ -53,7 +53,7 @@ interface Progress {
   /** All probed hosts. Those that the operator has named come first. */
   readonly hosts: readonly ProbedHost[];
   readonly namedCount: number;
-  /** The host's name in the config of the last check. */
+  /** The node name that this host had in the config of the last check. */
   nodeOf(host: ProbedHost): string;
 }
 
@@ -73,7 +73,7 @@ export async function findMembers(
     const reached = hosts.filter(isReached);
     const configs = candidateConfigs(plugin, from, login, reached, wishes);
     if (configs.texts.length === 0) {
-      // The advice has to name every host that needs the change.
+      // No config fits these hosts. Probe their peers too, because the advice has to name every host that needs a fix.
       const widened = await withPeers(search, hosts);
       if (widened.length === hosts.length) return { kind: "unkeepable", remarks: configs.remarks, hosts };
       hosts = widened;
@@ -89,7 +89,8 @@ export async function findMembers(
 
     const { seen } = record;
     firstWithoutQuorum ??= seen;
-    // A damaged member may have no list, and the settings of a sealed one name no peer.
+    // Also use the peers in the latches. A damaged member may have no member list, and the settings of a sealed etcd
+    // member name no peer.
     const latched = reached.flatMap((host) =>
       latchedPeers(host.asks, seen.nodes[nodeOf(host)]?.data.place?.dataPath)
     );
@@ -111,7 +112,7 @@ export async function findMembers(
 
 const isReached = ({ asks }: ProbedHost): boolean => asks !== undefined;
 
-/** `earlier` is the first check, if that has found no quorum. */
+/** The members according to a quorum's member list. `earlier` is the first check, if that check found no quorum. */
 async function fromQuorum(
   progress: Progress,
   members: readonly Member[],
@@ -152,14 +153,17 @@ async function withoutQuorum(
   return await fromList(progress, members, memberOn, { notes, unconfirmed });
 }
 
-/** No login helps if the address now belongs to someone else's machine. */
+/** Adds a hint that the host's address may be outdated. No login helps if that address now belongs to another machine. */
 const withOutdatedAddress = (remark: SetupProblem): SetupProblem => ({
   ...remark,
   unblock: `${remark.unblock}. The address comes from settings or an identity record, and may be outdated. ` +
     "If no member has it now, write the config yourself, with `existing: true`",
 });
 
-/** A copied disk has the id of another member, so the address counts first. A name counts only where neither identifies a host. */
+/**
+ * The host of a member in a stored list. It matches by address first, because a copied disk has the id of another
+ * member. The name is used only if neither address nor id identifies a host.
+ */
 function hostOfStored(
   { search, hosts, nodeOf }: Progress,
   seen: Observation,
@@ -213,7 +217,10 @@ const outNote = (seen: Observation): SetupProblem => ({
   }, and restart no other member until this member serves again`,
 });
 
-/** Either side may be the stray one: a new member that has started alone, or a named host that was removed. */
+/**
+ * The problem that a cluster serves without the named hosts. Either side may be wrong: the serving member may have
+ * started alone, or the named host may have been removed.
+ */
 function servesWithout(named: readonly ProbedHost[], members: readonly Member[]): SetupProblem {
   const given = named.map(({ name }) => name).join(", ");
   const serving = members.map((m) => m.node ?? (m.name || `member ${m.id}`)).join(", ");

@@ -10,11 +10,11 @@ import type { ServicePlan } from "../../model/plan.ts";
 export const onlyLatches = ({ changes, refusals }: ServicePlan): boolean =>
   refusals.length === 0 && changes.every(({ change }) => change.case === "repairConfig" && change.latchOnly);
 
-/** The changes that do more than an adoption needs. */
+/** The planned changes that do more than write latches. */
 export const beyondLatches = ({ changes }: ServicePlan): ServicePlan["changes"] =>
   changes.filter(({ change }) => change.case !== "repairConfig" || !change.latchOnly);
 
-/** Names the changes, and leaves their steps to `quorate plan`. */
+/** Describes the first `apply` by naming its changes. `quorate plan` shows their steps. */
 export function firstApplyText(plan: ServicePlan): string {
   const { changes, refusals } = plan;
   const titles = beyondLatches(plan).map(({ change }) => changeTitle(namedChange(change)));
@@ -29,7 +29,7 @@ export function firstApplyText(plan: ServicePlan): string {
   const keys = new Set(
     changes.flatMap(({ change }) => change.case === "repairConfig" ? Object.keys(change.settings) : []),
   );
-  // A step that neither writes a latch nor sets anything on a node belongs to the plugin, so its title is used.
+  // Steps without an effect are the plugin's own, so describe them by their titles.
   const others = new Set(
     changes.flatMap(({ steps }) =>
       steps.filter((s) => !s.skip && s.effect === "nothing").map((s) => s.title)

@@ -9,10 +9,10 @@ import type { Latch } from "../../model/node.ts";
 import { readLatch } from "../../node/marks.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 
-/** The line of the probe. */
+/** The probe's shell line that prints the latches of all services. */
 export const ASK_LATCHES = "ask all-latches 3 cat /var/lib/quorate/*/latch";
 
-/** Every mark begins with this line. */
+/** Splits the concatenated latches. Every mark file begins with the line `quorate=1`. */
 const BEFORE_EACH_MARK = /^(?=quorate=1$)/m;
 
 /** The addresses of the voters in the latches of this data directory. Like settings, they may be outdated. */
@@ -25,7 +25,10 @@ export function latchedPeers(asks: Asks | undefined, dataPath: string | undefine
   });
 }
 
-/** The roster lists the voters first. A member that has left may follow under the same node name. */
+/**
+ * The addresses of a latch's voters. It takes the first roster entry of each node, because a former member with the
+ * same node name may follow.
+ */
 function voterAddresses({ voters, roster = [] }: Latch): readonly string[] {
   const entries = voters.flatMap((voter) => roster.find(({ node }) => node === voter) ?? []);
   return entries.flatMap(({ peerUrl }) => endpointIn(peerUrl)?.host ?? []);

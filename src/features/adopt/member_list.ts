@@ -12,10 +12,13 @@ import { hasTrustedList, toEqualLists } from "../../model/member_lists.ts";
 import { eachServesAlone, separateClusters } from "./separate_clusters.ts";
 import type { Adopter, Adopting, Refused } from "./types.ts";
 
-/** On a busy host a service may answer later than a check waits for it. */
+/** How often the check is tried. On a busy host, a service may not answer within the check's timeout. */
 const CHECKS = 3;
 
-/** The first check of a container starts to unpack its image's tools. Each check waits two seconds for them. */
+/**
+ * How often the check is tried while a container image's tools are being unpacked. Each check waits two seconds for
+ * them.
+ */
 const CHECKS_WHILE_UNPACKING = 60;
 
 /** No checked member serves reads. That does not show whether the other members hold the quorum. */
@@ -24,7 +27,10 @@ interface MemberOut {
   readonly seen: Observation;
 }
 
-/** Checks with a config, again if a member that works has not answered in time, or if the member lists differ. */
+/**
+ * Checks the cluster with a config. It repeats the check if a working member has not answered in time, or if the member
+ * lists differ.
+ */
 export async function planWithRetries(
   plan: Adopting["plan"],
   adopt: Discovery,
@@ -37,7 +43,7 @@ export async function planWithRetries(
     if (eachServesAlone(planned.seen)) {
       return { kind: "unkeepable", remarks: [separateClusters(Object.keys(planned.seen.nodes))] };
     }
-    // A cluster that shares no member with this one is only a wrong --from, which adopt.ts reports.
+    // A second cluster that shares no member with this one only means a wrong `--from`, which adopt.ts reports.
     const split = planned.seen.conflicts.find(({ reason }) =>
       reason?.kind === "twoLeaders" && reason.nodes.some((node) => memberOn(planned.seen, node))
     );
@@ -116,7 +122,10 @@ export async function readRecord(
   return isUnread ? unreadList(seen, adopt) : { kind: "memberOut", seen };
 }
 
-/** A member that has a leader and refuses Quorate is no outage, and a config without the credentials would be useless. */
+/**
+ * Whether a member has a leader, but rejects Quorate's queries. That is not an outage, and a config without the right
+ * credentials would be useless.
+ */
 function isLockedOut(seen: Observation): boolean {
   const nodes = Object.values(seen.nodes);
   const hasLeader = (facts: NodeFacts): boolean =>
@@ -126,14 +135,20 @@ function isLockedOut(seen: Observation): boolean {
   return nodes.some(hasLeader) && !hasOtherExplanation;
 }
 
-/** A member runs, and none has answered. Several named hosts still make a useful config, unless the login is what fails. */
+/**
+ * Whether the members cannot be determined, because a member runs but none has answered. If the operator has named
+ * several hosts, they still make a useful config, unless the failure is the login to the service.
+ */
 function leavesMembersUnknown(nodes: readonly NodeFacts[]): boolean {
   const views = nodes.flatMap(({ view }) => view ?? []);
   if (views.length === 0 || views.some(({ identity }) => identity !== undefined)) return false;
   return nodes.length === 1 || views.some(({ toQuery }) => toQuery !== undefined);
 }
 
-/** Members that need the same fix answer alike, so one answer stands for all. */
+/**
+ * The refusal if the member list cannot be read. Members that need the same fix give the same answer, so it quotes only
+ * one.
+ */
 export function unreadList(seen: Observation, adopt: Discovery): Refused {
   const refusing = Object.values(seen.nodes).filter(({ view }) => view?.toQuery !== undefined);
   const examples = [...Map.groupBy(refusing, ({ view }) => view?.toQuery).values()].flatMap((same) =>
@@ -158,7 +173,10 @@ export function unreadList(seen: Observation, adopt: Discovery): Refused {
 export const toRead = ({ nodes }: Observation, { unread }: Discovery): string =>
   [...new Set(Object.values(nodes).flatMap(({ view }) => view?.toQuery ?? []))].join("; ") || unread;
 
-/** A member has a leader, and answers no other query. Expired certificates are an exception: a config is needed to renew them. */
+/**
+ * Whether a member has a leader, but answers none of Quorate's other queries. Expired certificates are an exception,
+ * because a config is needed to renew them.
+ */
 export const servesOnlyOthers = (seen: Observation): boolean =>
   !hasExpired(seen) && causesIn(seen) === undefined &&
   Object.values(seen.nodes).some(({ view }) => view?.leaderless === "no" && view.toQuery !== undefined);
@@ -170,10 +188,13 @@ export const answersIn = ({ nodes }: Observation): number =>
 export const hasExpired = ({ nodes }: Observation): boolean =>
   Object.values(nodes).some(({ notices }) => notices.some(({ expiry }) => expiry?.state === "expired"));
 
-/** The member on this node is known to serve no reads. */
+/** Whether the member on this node is known to serve no reads. */
 export const isOut = ({ view }: NodeFacts): boolean => view?.local === "no" || view?.linearizable === "no";
 
-/** In some services only the leader can prove the quorum. Each checked member has answered in full, and follows another host. */
+/**
+ * Whether every checked member has answered in full, and follows a leader on another host. In some services, only the
+ * leader can prove the quorum.
+ */
 export function onlyFollowersAsked({ nodes }: Observation): boolean {
   const views = Object.values(nodes).flatMap(({ view }) => view ?? []);
   const asked = views.map(({ identity }) => identity?.memberId);
@@ -187,12 +208,15 @@ export function onlyFollowersAsked({ nodes }: Observation): boolean {
   });
 }
 
-/** It answers Quorate, but its leader does not. Without a majority, a Kafka controller keeps returning to its dead leader. */
+/**
+ * Whether the member answers Quorate, but its leader does not. Without a majority, a Kafka controller keeps returning
+ * to its dead leader.
+ */
 const hasSilentLeader = ({ view }: NodeFacts): boolean =>
   view?.identity !== undefined && view.leaderId === undefined &&
   view.linearizable === "unknown";
 
-/** What the nodes answered instead of the member list. Each answer appears once. */
+/** The errors that the nodes returned instead of the member list. Each error appears once. */
 export const whyUnread = ({ nodes }: Observation): string =>
   [...Map.groupBy(Object.values(nodes), answerOf)]
     .map(([answer, same]) => `${same.map(({ node }) => node).join(", ")}: ${answer}`).join("; ");

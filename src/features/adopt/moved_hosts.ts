@@ -1,5 +1,5 @@
 /**
- * Members whose hosts have a new address. With the old address in the config, no command could start them.
+ * Finds members whose hosts have a new address. With the old address in the config, no command could start them.
  *
  * @module
  */

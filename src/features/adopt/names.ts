@@ -12,7 +12,7 @@ type Candidates = readonly (string | undefined)[];
 /** The names that a config accepts. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
-/** A distinct name for each host: its first candidate that no other host has, or else a numbered name. */
+/** Chooses a distinct name for each host: its first candidate that no other host has, or else a numbered name. */
 export function namesFor(hosts: readonly Candidates[]): readonly string[] {
   const valid = hosts.map((candidates) => candidates.filter((name) => name !== undefined && NAME.test(name)));
   const isUnique = (name: string | undefined): boolean =>
@@ -31,15 +31,18 @@ export function namesFor(hosts: readonly Candidates[]): readonly string[] {
 export const shortName = (name: string | undefined): string | undefined => name?.trim().split(".")[0];
 
 /**
- * A unit is named where a host runs several of the plugin's services. Each needs a name of its own, because nodes and the state
- * directory keep its traces by that name.
+ * The name of the adopted service. If the operator has named a unit, the host may run several services of this plugin.
+ * Each then needs its own name, because the files on the nodes and in the state directory are stored under it.
  */
 export const serviceName = (plugin: string, { unit }: Wishes): string => {
   const name = unit?.replace(/\.service$/, "").replaceAll(/[^A-Za-z0-9._-]/g, "-") ?? "";
   return NAME.test(name) ? name : plugin;
 };
 
-/** Two clusters of one name would share their snapshots: each would delete the other's, and list them as its own. */
+/**
+ * Warns if the state directory knows another cluster under this service's name. The two would share their snapshots:
+ * each would list the other's as its own, and delete them.
+ */
 export const namesakes = (
   { name, seen: { clusterId } }: ServicePlan,
   known: string | undefined,

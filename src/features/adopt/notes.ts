@@ -43,7 +43,7 @@ function advice({ seen }: ServicePlan): readonly SetupProblem[] {
 const readinessNotes = (readiness: Readiness | undefined): readonly SetupProblem[] =>
   readinessProblems(readiness).map(asNote);
 
-/** A problem that does not keep the config from being written. */
+/** Converts a problem to a note, which does not keep the config from being written. */
 export const asNote = ({ evidence, unblock = "see `quorate status`", effect }: Problem): SetupProblem => ({
   kind: "note",
   evidence,
@@ -51,7 +51,10 @@ export const asNote = ({ evidence, unblock = "see `quorate status`", effect }: P
   ...effect && { effect },
 });
 
-/** A repair is refused on a node that lacks a program. This is known also while a member is unhealthy. */
+/**
+ * Notes about nodes that lack a program, on which a repair would be refused. They are available even while a member is
+ * unhealthy.
+ */
 const missingPrograms = ({ seen }: ServicePlan): readonly SetupProblem[] =>
   Object.values(seen.nodes).filter((n) => n.missing.length > 0).map(({ node, missing }) => ({
     kind: "note",

@@ -17,7 +17,7 @@ import type { Probed } from "./probe.ts";
 
 export const managerProbe: ProbeOf = { name: "other-managers", probe };
 
-/** `where` is the data directory, or the pod. */
+/** The evidence and the advice for one kind of manager. `where` is the data directory, or the pod. */
 type Advice = (where: string, plugin: string) => readonly [evidence: string, unblock: string];
 
 const rancher = (name: string, command: string): Advice => (where, plugin) => [
@@ -69,7 +69,10 @@ function hasUnmanagedService(host: Probed, { name, adopt }: Adopter): boolean {
   return adopt.runs(asks) && (processes.length === 0 || processes.some(({ pid }) => !managed.includes(pid)));
 }
 
-/** Why an adoption has failed, if these hosts have only services of other managers. The obstacle of any other service matters more. */
+/**
+ * The refusal if every service on these hosts belongs to another manager. If there is any other service, its obstacle
+ * is reported instead.
+ */
 export function otherManagers(plugins: readonly Adopter[], hosts: readonly Probed[]): Refused | undefined {
   const [first] = hosts.flatMap(managedOn);
   if (first === undefined) return undefined;

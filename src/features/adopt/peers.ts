@@ -10,17 +10,17 @@ import type { Adopter, Adopting, From, Refused } from "./types.ts";
 import { hostForPlugin, notSeen, type Probed, type ProbedHost, probeHosts, type SshLogin } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
-/** How the hosts of a cluster are checked. */
+/** The settings for probing the hosts of a cluster. */
 export interface Search {
   readonly fleet: Adopting["fleet"];
   readonly plugin: Adopter;
   readonly login: SshLogin;
-  /** Hosts that nobody has named get the SSH port of the first. */
+  /** The hosts that the operator has named with `--from`. Other hosts are reached on the SSH port of the first one. */
   readonly from: readonly From[];
   readonly wishes: Wishes;
 }
 
-/** The members' addresses may be on a network of the service's own, which SSH does not use. */
+/** The members' addresses may be on a separate service network, on which SSH is not reachable. */
 export const OTHER_ADDRESS_ADVICE =
   "if SSH reaches that host at another address, run init again with that address as an additional --from HOST";
 
@@ -48,7 +48,7 @@ export const isAt = (search: Search, host: ProbedHost, address: string | undefin
   address !== undefined &&
   [host.place.host, ...host.aliases ?? [], settingsOf(search, host).addresses[0]].includes(address);
 
-/** The `listed` addresses, and the peers in the settings of the known hosts, that belong to none of those hosts. */
+/** The addresses that belong to no known host, from `listed` and from the peers in the known hosts' settings. */
 export function newAddresses(
   search: Search,
   known: readonly ProbedHost[],
@@ -60,7 +60,10 @@ export function newAddresses(
   return [...addresses].filter((address) => address !== undefined).filter(isNew);
 }
 
-/** The known hosts, followed by the new ones at the `listed` addresses and at the peers in their settings. */
+/**
+ * Probes the new hosts at the `listed` addresses and among the known hosts' peers. Returns the known hosts, followed by
+ * the new ones.
+ */
 export async function withPeers(
   search: Search,
   known: readonly ProbedHost[],
@@ -91,7 +94,7 @@ async function probe(
   );
 }
 
-/** One host may be reached by a name and by an address. */
+/** Whether two probes have reached the same host, for example once by name and once by address. */
 export function isSame({ asks: first }: ProbedHost, { asks: second }: ProbedHost): boolean {
   if (first?.hostname === undefined) return false;
   return first.hostname.out === second?.hostname?.out && first.machine?.out === second.machine?.out;
@@ -132,7 +135,10 @@ export async function hostsOfMembers(
   return refusedLogins(hosts) ?? hosts;
 }
 
-/** A problem that the operator can fix at once, such as a host key or a login, stops the search. */
+/**
+ * Refuses if a host has rejected the SSH connection for a reason that the operator can fix at once, such as a host key
+ * or a login.
+ */
 export function refusedLogins(hosts: readonly ProbedHost[]): Refused | undefined {
   const refusing = hosts.filter((host) => host.trouble !== undefined && host.trouble.code !== "unreachable");
   return refusing.length === 0 ? undefined : {

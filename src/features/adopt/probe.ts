@@ -27,16 +27,16 @@ export interface SshDestination {
 
 /** A host with the answers of one probe, or with the reason why there are none. */
 export interface ProbedHost {
-  /** Its name in messages. */
+  /** The host's name in messages. */
   readonly name: string;
   readonly place: SshDestination;
   readonly asks: Asks | undefined;
   readonly trouble: Trouble | undefined;
-  /** Its entry in the member list, once that is known. */
+  /** The host's entry in the member list, once that is known. */
   readonly member?: RecordedMember;
   /** SSH reaches the host, but the service does not run there. */
   readonly isStopped?: true;
-  /** The address that the host has in place of its member's. */
+  /** The host's current address, if it no longer has its member's address. */
   readonly newAddress?: string;
   /** Other addresses under which a member list or a setting names this host. */
   readonly aliases?: readonly string[];
@@ -47,7 +47,10 @@ export interface Probed extends Pick<ProbedHost, "name" | "place" | "trouble"> {
   readonly answers: ReadonlyMap<string, Asks>;
 }
 
-/** In this probe, a process has a unit only if that is proven to be the service's. That also holds for custom plugins. */
+/**
+ * Wraps a plugin's probe so that it attributes a unit to a process only if that unit is proven to be the service's.
+ * This also covers custom plugins.
+ */
 const provingUnits = ({ name, probe }: ProbeOf): ProbeOf => ({
   name,
   probe: `quorate_processes() {\n\tsystemd_proven_processes "$1"\n}\n${probe}\nsystemd_describe_unitless`,

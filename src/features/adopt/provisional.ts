@@ -12,7 +12,10 @@ import { provisionalConfigs } from "./candidate_configs.ts";
 import { type Search, withPeers } from "./peers.ts";
 import type { ProbedHost } from "./probe.ts";
 
-/** Undefined if no host shows which unit or process is meant, or if the operator's own options are invalid. */
+/**
+ * Checks the hosts with a provisional config. Undefined if no host shows which unit or process is meant, or if the
+ * operator's own options are invalid.
+ */
 export async function checkProvisionally(
   outside: Adopting,
   search: Search,
@@ -38,7 +41,10 @@ function unitOn({ plugin, wishes }: Search, { name, asks = {} }: ProbedHost): st
   return "kind" in process ? undefined : process.unit;
 }
 
-/** A member that keeps crashing has a process only at times. */
+/**
+ * Whether the check has missed a process that the probe found. A crashing member does not count, because its process
+ * comes and goes.
+ */
 function isMissed(facts: NodeFacts | undefined): boolean {
   if (!facts?.reached || hasFailed(facts) || facts.view?.local === "yes") return false;
   return facts.process !== "yes" || facts.view === undefined;

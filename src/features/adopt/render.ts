@@ -12,15 +12,15 @@ export interface AdoptedNode {
   readonly name: string;
   /** The destination of the SSH connection. */
   readonly host: string;
-  /** On the service's own network; `host` where it is the same. */
+  /** The address on the service's network. It equals `host` if there is no separate network. */
   readonly address: string;
   readonly port: number | undefined;
-  /** Which member it is, or why that is not proven. */
+  /** The YAML comment for this node: which member it is, or why that is not proven. */
   readonly comment: string;
 }
 
 interface AdoptedConfig {
-  /** What `--from` named. */
+  /** The hosts that the operator has named with `--from`. */
   readonly from: readonly string[];
   readonly login: SshLogin;
   readonly nodes: readonly AdoptedNode[];
@@ -29,11 +29,11 @@ interface AdoptedConfig {
   readonly options: WrittenOptions;
   readonly nodeOptions?: WrittenOptions | undefined;
   readonly remarks: readonly SetupProblem[];
-  /** Where the members come from, if no quorum has confirmed them. */
+  /** Where the member list comes from, if no quorum has confirmed it. */
   readonly unconfirmed?: string | undefined;
 }
 
-/** The whole file. */
+/** Renders the whole config file. */
 export function adoptedText(
   { from, login, nodes, service, plugin, options, nodeOptions, remarks, unconfirmed }: AdoptedConfig,
 ): string {
@@ -92,7 +92,8 @@ function wrap(text: string, width: number): readonly string[] {
   return [...lines, line];
 }
 
-// Only the document's final line break is removed. Trailing characters of the value stay.
+// Serializes a value as YAML. It removes only the document's final line break, and keeps any trailing characters of the
+// value.
 const yaml = (value: unknown, options: ToStringOptions = {}): string =>
   stringify(value, { lineWidth: 0, blockQuote: false, ...options }).replace(/\n$/, "");
 const scalar = (value: string): string => yaml(value);

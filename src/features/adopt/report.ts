@@ -35,7 +35,8 @@ export function unmanagedScreen(found: UnmanagedCluster, options: Options = {}):
   };
   const obstacles = later.flatMap((remark) => remarkLinesFor(remark, options));
   return [
-    // Without a member list, other hosts may serve.
+    // `widerSearch` makes the screen suggest naming more hosts, because without a member list other hosts may be
+    // serving.
     ...firstScreen(assessed, { ...options, widerSearch: [] }),
     ...next === undefined ? [] : adviceOf(next, options).flatMap((section) => sectionLines(section, options)),
     ...later.length === 0
@@ -44,7 +45,10 @@ export function unmanagedScreen(found: UnmanagedCluster, options: Options = {}):
   ];
 }
 
-/** A suspect may follow from a wrong path in the provisional config, so it is shown only if the member has no fatal error. */
+/**
+ * Drops the suspected cause if the member has a fatal error of its own. The suspicion may come from a wrong path in the
+ * provisional config.
+ */
 function withOwnErrorOnly(diagnosis: Diagnosis): Diagnosis {
   const { error, isFatal } = diagnosis.lead ?? {};
   return error !== undefined && isFatal ? { ...diagnosis, lead: { error, isFatal } } : diagnosis;
@@ -81,6 +85,6 @@ function wrappedRemark(
 
 export const remarkLines = (remark: SetupProblem): readonly Line[] => wrappedRemark(remark);
 
-/** The same, with commands that work without a config. */
+/** Like `wrappedRemark`, but its advice uses commands that work without a config. */
 export const remarkLinesFor = (remark: SetupProblem, options: ScreenOptions): readonly Line[] =>
   wrappedRemark({ ...remark, unblock: withSearch(remark.unblock, options) }, options.columns);

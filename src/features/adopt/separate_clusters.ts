@@ -1,12 +1,15 @@
 /**
- * Hosts that were meant to be one cluster, and of which each is a cluster of its own.
+ * Reports hosts that were meant to be one cluster, but that each run a separate cluster.
  *
  * @module
  */
 import type { Observation } from "../../model/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 
-/** No service can merge two histories, and only the operator knows which one the clients need. */
+/**
+ * The problem of several separate clusters. No service can merge their data, and only the operator knows which cluster
+ * the clients need.
+ */
 export const separateClusters = (nodes: readonly string[]): SetupProblem => ({
   kind: "stop",
   comesFirst: true,

@@ -18,12 +18,18 @@ export interface Spare {
   readonly ssh?: { readonly user?: string; readonly port?: number };
 }
 
-/** A host as the operator has named it. `address`: on the service's network, if the operator has given it. */
+/**
+ * A host as the operator has named it. `address` is its address on the service's network, if the operator has given
+ * one.
+ */
 interface Named extends From {
   readonly address: string | undefined;
 }
 
-/** The entries for these hosts, or why one of them cannot be used. `config` has the members. */
+/**
+ * The `nodes:` entries for these spare hosts, or why one of them cannot be used. `config` supplies the existing
+ * members.
+ */
 export async function checkSpares(
   fleet: Adopting["fleet"],
   { ssh, nodes }: Config,

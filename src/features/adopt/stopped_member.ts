@@ -1,5 +1,6 @@
 /**
- * Members that are not running. Their options come from their units. If those cannot be used, they get the options of the others.
+ * Finds the options of members that are not running. They come from the member's unit, or from the other members if
+ * that unit cannot be used.
  *
  * @module
  */
@@ -17,8 +18,8 @@ import type { ProbedHost } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
 /**
- * The fewest stopped hosts without which a config can be written, each with what is wrong with it. A reinstalled host has no unit, or
- * the default settings of its package, and must not keep the others from being adopted.
+ * The smallest set of stopped hosts whose own settings must be ignored to write a config, each with its problems. A
+ * reinstalled host has no unit, or the default settings of its package, and must not block the adoption of the others.
  */
 export function guessedHosts(
   adopt: Discovery,
@@ -62,8 +63,8 @@ export const stoppedNote = (node: string): SetupProblem => ({
 });
 
 /**
- * Refuses a guess for a host whose own unit could not be read, unless that is the unit in the config. Otherwise Quorate would look
- * for the member's data in the wrong place, and take it for lost.
+ * Refuses a guess for a host whose own unit could not be read, unless that is the unit in the config. Otherwise Quorate
+ * would look for the member's data in the wrong place, and consider it lost.
  */
 export function otherUnit(
   node: string,
@@ -74,7 +75,8 @@ export function otherUnit(
   const facts = seen.nodes[node];
   const units = stoppedUnitsOf(asks);
   if (!facts?.reached || (facts.unit.load === "loaded" && facts.unit.enabled !== "disabled")) return [];
-  // The only unit of the host is the one in the config, and `apply` does not start it while it is disabled.
+  // The guess is safe if the host has no unit, or only the one in the config. `apply` does not start that unit while it
+  // is disabled.
   if (units.length === 0 || (units.length === 1 && facts.unit.load === "loaded")) return [];
   return [...reasons, {
     kind: "stop",

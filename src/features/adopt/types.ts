@@ -25,23 +25,23 @@ export interface Adopting {
   readonly plugins: readonly Adopter[];
   fleet(targets: readonly SshTarget[]): Fleet;
   /**
-   * Loads a config and checks its service, as `plan` does. Returns the plan, or what is wrong with the config. `isPartial`: further
-   * hosts are checked next unless this finds a quorum, so it need not wait for an election.
+   * Loads a config and checks its service, as `plan` does. Returns the plan, or what is wrong with the config.
+   * `isPartial`: further hosts are checked next unless this finds a quorum, so the check need not wait for an election.
    */
   plan(config: string, isPartial?: boolean): Promise<ServicePlan | Refused>;
   /** Reads the disks of the nodes that a plan has reached, as `recover` does. */
   survey(seen: Observation): Promise<Readonly<Record<string, Surveyed>>>;
-  /** Checks what emergencies would need with a config that `plan` has accepted. */
+  /** Runs the readiness checks with a config that `plan` has accepted. */
   readiness(config: string, seen: Observation): Promise<Readiness | undefined>;
 }
 
-/** One `--from`, as typed and as parsed. */
+/** One `--from` argument, both as typed and as parsed. */
 export interface From extends SshDestination {
   readonly text: string;
 }
 
 export interface Refused {
-  /** `unkeepable`: no config keeps this cluster as it is. `unreached`: a host could not be checked. */
+  /** `unkeepable`: no config would leave this cluster unchanged. `unreached`: a host could not be checked. */
   readonly kind: "unkeepable" | "unreached";
   /** The name of the service, once the probes have shown it. */
   readonly service?: string;
@@ -57,13 +57,13 @@ export type Adoption = Refused | {
   readonly plan: ServicePlan;
   /** Names of nodes that could not be checked. */
   readonly unseen: readonly string[];
-  /** The remarks that matter during an incident too: what is guessed or unproven, and another service that is down. */
+  /** The remarks that matter even during an incident: what is guessed or unproven, and any other service that is down. */
   readonly doubts: readonly SetupProblem[];
-  /** Only settings name the members, and the operator may know further hosts. */
+  /** True if the members are known only from settings, so the operator may know of further hosts. */
   readonly areMembersGuessed?: boolean;
-  /** Those of the remarks that the check of this config has raised. */
+  /** The remarks that came from checking the cluster with this config. */
   readonly checkNotes?: readonly SetupProblem[];
-  /** Where the members come from, if no quorum has confirmed them. */
+  /** Where the member list comes from, if no quorum has confirmed it. */
   readonly unconfirmed?: string;
   readonly remarks: readonly SetupProblem[];
 };

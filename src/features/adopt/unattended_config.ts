@@ -8,10 +8,13 @@ import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { Spare } from "./spare_host.ts";
 import { documentText } from "./yaml.ts";
 
-/** Values are as the config writes them. What is left out stays off. */
+/**
+ * The operator's choices for unattended operation, with values in the config's own format. An omitted feature stays
+ * off.
+ */
 export interface Choices {
   readonly spares?: readonly Spare[];
-  /** By node. */
+  /** The zone of each node. */
   readonly zones?: Readonly<Record<string, string>>;
   readonly backupEvery?: string;
   readonly copyTo?: readonly (string | CopyTarget)[];
@@ -30,7 +33,7 @@ export interface Choices {
   readonly metrics?: string;
 }
 
-/** `text` is a config of `init --from`, whose only service has this name. */
+/** Adds the choices to `text`, a config that `init --from` has generated for the single service `service`. */
 export function withChoices(text: string, service: string, choices: Choices): string {
   const { spares = [], zones = {}, backupEvery, copyTo, encryptTo, defrag, rebootWindow, drill } = choices;
   const doc = parseDocument(text);

@@ -18,7 +18,10 @@ export interface StoredList {
   readonly log: LogEnd | undefined;
 }
 
-/** The lists of the cluster whose data is on the first node that has any. A setting may name a host that has joined another cluster. */
+/**
+ * The member lists that the nodes have stored. Only the cluster of the first node with data counts, because a setting
+ * may name a host that has joined another cluster.
+ */
 export function storedLists(
   { nodes }: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
@@ -48,7 +51,10 @@ export function haveOneList({ nodes }: Observation, lists: readonly StoredList[]
   return new Set(texts).size === 1 && withData.every(({ node }) => lists.some((list) => list.node === node));
 }
 
-/** The members in all lists that no other list is known to be newer than, and the nodes that have those lists. */
+/**
+ * The members of the newest stored lists, and the nodes that have those lists. A list counts as newest unless another
+ * is known to be newer.
+ */
 export function newestList(
   lists: readonly StoredList[],
 ): { readonly members: readonly RecordedMember[]; readonly nodes: readonly string[] } | undefined {
@@ -75,7 +81,10 @@ export function unconfirmedNotes(seen: Observation, adopt: Discovery): readonly 
   return isSilent ? [{ kind: "note", evidence, unblock: toRead(seen, adopt) }] : [];
 }
 
-/** Settings often name only the members that a cluster had when this one joined. */
+/**
+ * The warning that the members come only from settings, which often name only the members that existed when this one
+ * joined.
+ */
 export const ONLY_SETTINGS: SetupProblem = {
   kind: "note",
   evidence:

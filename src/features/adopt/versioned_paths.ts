@@ -1,15 +1,19 @@
 /**
- * Finds paths in a generated config that contain a version. The plugins record a link instead wherever the host has one.
+ * Finds paths in a generated config that contain a version. Such a path breaks at the next upgrade, so the plugins
+ * record a symbolic link instead if the host has one.
  *
  * @module
  */
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 
-/** `3.8.4` anywhere, or `3.5` in the name of a folder. A file may be named after an IPv4 address. */
+/**
+ * Whether a path contains a version: `3.8.4` anywhere, or `3.5` in the name of a folder. An IPv4 address in a file name
+ * does not count.
+ */
 const hasVersion = (path: string): boolean =>
   /\d\.\d+\.\d|\d\.\d[^/]*\//.test(path.replaceAll(/(?<![\d.])(\d{1,3}\.){3}\d{1,3}(?!\.?\d)/g, ""));
 
-/** The options with such a path, by their dotted names. A value may list several paths. */
+/** The options whose path contains a version, each with its dotted name. A value may list several paths. */
 function versioned(value: unknown, name: readonly string[]): readonly (readonly [string, string])[] {
   if (typeof value === "object" && value !== null) {
     return Object.entries(value).flatMap(([key, inner]) => versioned(inner, [...name, key]));
@@ -20,7 +24,7 @@ function versioned(value: unknown, name: readonly string[]): readonly (readonly 
   return path === undefined ? [] : [[name.slice(2).join("."), path]];
 }
 
-/** `config` is the parsed YAML. */
+/** Warns about each path in the config that contains a version. `config` is the parsed YAML. */
 export function versionNotes(config: unknown): readonly SetupProblem[] {
   const found = versioned(config, []);
   return found.length === 0 ? [] : [{

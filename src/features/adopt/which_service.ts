@@ -40,7 +40,7 @@ export function whichService(plugins: readonly Adopter[], hosts: readonly Probed
   };
 }
 
-/** The operator may have come for a service that is down, beside the one that runs. */
+/** Notes about other services on these hosts. The operator may have meant one that is down, and not the one that runs. */
 export function otherServices(
   plugins: readonly Adopter[],
   chosen: Adopter,
@@ -61,7 +61,10 @@ function stoppedUnitNotes({ name, answers }: Probed, plugin: string): readonly S
   }));
 }
 
-/** An old release fails later checks for reasons that would mislead, so it is named first. */
+/**
+ * Reports unsupported releases. They are checked first, because an old release would fail later checks with misleading
+ * errors.
+ */
 export function unsupportedReleases(
   { plugin, wishes }: Search,
   hosts: readonly ProbedHost[],

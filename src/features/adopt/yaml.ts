@@ -1,11 +1,11 @@
 /**
- * Config files of services that are YAML or JSON.
+ * Parses the config files of services that use YAML or JSON.
  *
  * @module
  */
 import { type Document, parse } from "yaml";
 
-/** Parses such a file, with integers as bigints. Undefined if it is neither YAML nor JSON, and null if it is empty. */
+/** Parses a config file, with integers as bigints. Undefined if it is neither YAML nor JSON, and null if it is empty. */
 export function readYaml(text: string): unknown {
   try {
     // Go's YAML libraries read `yes` and `on` as booleans, as YAML 1.1 does.
@@ -15,6 +15,6 @@ export function readYaml(text: string): unknown {
   }
 }
 
-/** The library pads the brackets of lists and maps alike; the manual pads only those of maps. */
+/** Serializes a YAML document in the style of the manual, which pads the braces of maps, but not the brackets of lists. */
 export const documentText = (document: Document): string =>
   document.toString({ lineWidth: 0 }).replaceAll(/^( {4}(?:members|spares): )\[ (.*) \]$/gm, "$1[$2]");

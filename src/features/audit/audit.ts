@@ -37,7 +37,7 @@ const ROWS: Readonly<Record<AuditEvent, (situation: AuditInput) => readonly Audi
   managerLoss,
 };
 
-/** `verdict` is that of the service as it is now. */
+/** Builds the audit of one service. `verdict` is the verdict for its present state. */
 export function auditOf(situation: AuditInput, verdict: Verdict): Audit {
   const { seen } = situation.checked;
   const { name, plugin } = situation.run.service;
@@ -74,7 +74,10 @@ function firstRefusal(verdict: Verdict): Refusal | undefined {
   return "refusal" in verdict ? verdict.refusal : undefined;
 }
 
-/** Adds what is wrong now. Its way out comes before the steps towards unattended operation. */
+/**
+ * Adds the service's present problems to the audit. Their fix is recommended before the steps towards unattended
+ * operation.
+ */
 export function withPresentState(
   audit: Audit,
   { assessment, diagnoses, copies }: Examined,

@@ -22,7 +22,8 @@ export function totalLoss(situation: AuditInput): readonly AuditFinding[] {
   const starts = votersOf(situation).filter(({ tests }) => tests).map((voter) =>
     emptyStartOf(situation, voter).does
   );
-  // Members that ask the others first get no answer, and form a cluster with the former ids.
+  // If a majority starts empty and asks its peers first, none of them gets an answer. They then form a new cluster with
+  // the former ids.
   const formsAgain = starts.includes("foundsCluster") ||
     starts.filter((does) => does === "asksFirst").length >= situation.checked.seen.quorum.needed;
   const trap = {
@@ -34,7 +35,10 @@ export function totalLoss(situation: AuditInput): readonly AuditFinding[] {
   return [...formsAgain ? [trap] : [], ...restoreLimit(situation), ...restore(situation)];
 }
 
-/** Backups do not lift such a limit, so it is reported with or without them. */
+/**
+ * The finding that the service cannot be restored by design. Backups do not help against that, so it is reported with
+ * or without them.
+ */
 const restoreLimit = ({ readiness }: AuditInput): readonly AuditFinding[] =>
   problemsIn(readiness).filter(({ byDesign, neededFor }) => byDesign && neededFor.includes("restore")).slice(
     0,
@@ -46,7 +50,7 @@ const restoreLimit = ({ readiness }: AuditInput): readonly AuditFinding[] =>
       unblock,
     }));
 
-/** A restore always needs an operator (S19), so at best there is an alert. */
+/** The findings for restoring from a backup. A restore always needs an operator (S19), so the best outcome is an alert. */
 function restore(situation: AuditInput): readonly AuditFinding[] {
   const { management, run: { backups, service, target: { policy } }, checked: { seen } } = situation;
   const unprotected = (
@@ -104,7 +108,10 @@ function restore(situation: AuditInput): readonly AuditFinding[] {
   ];
 }
 
-/** A dead management node sends no alert, and Quorate sees neither its peers nor the operator's monitoring. */
+/**
+ * The findings for the loss of the management node. A dead node sends no alert, and Quorate cannot see other managers
+ * or the operator's monitoring.
+ */
 export function managerLoss(
   { management, run: { service }, checked: { seen } }: AuditInput,
 ): readonly AuditFinding[] {

@@ -26,7 +26,10 @@ export interface Examined {
   readonly seen: Observation;
   readonly assessment: Assessment;
   readonly diagnoses: readonly Diagnosis[];
-  /** Left out: the service accepts writes or has never existed, or the disks were not read. */
+  /**
+   * The copies of the data on the nodes. Omitted if the service accepts writes or has never existed, or if the disks
+   * were not read.
+   */
   readonly copies?: readonly DataCopy[];
 }
 
@@ -78,13 +81,19 @@ export async function examine(
   };
 }
 
-/** Reading the disks may take minutes. It ranks them for a new cluster, and shows whether the data of a failed member is usable. */
+/**
+ * Whether the advice depends on reading the disks, which may take minutes. Reading ranks them for a new cluster, and
+ * shows whether a failed member's data is usable.
+ */
 function dependsOnDisks({ ways }: Assessment, seen: Observation): boolean {
   if (seen.state === "held" || Object.values(seen.nodes).some(hasFailed)) return true;
   return ways.some((way) => startsNewCluster(way) && !way.isLastResort);
 }
 
-/** While a quorum holds, `names` replaces the unhealthy members: a node with a broken set-up may match no member. */
+/**
+ * Diagnoses the unhealthy members. While the quorum is held, `names` overrides that selection, because a node with a
+ * broken set-up may match no member.
+ */
 export async function diagnoseUnhealthy(
   run: ServiceRun,
   seen: Observation,

@@ -106,7 +106,7 @@ export const patchDay = (situation: AuditInput): readonly AuditFinding[] =>
       evidence: `the host has ${tests.unprotected.name}`,
       unblock: `${tests.unprotected.check}, then run \`quorate reboot NODE\`, for one host at a time`,
     };
-    // A pending reboot sends an alert only where the policy applies.
+    // Quorate alerts about a pending reboot only if `policy.reboot` covers the host.
     if (situation.run.target.policy.reboot === undefined || serviceWithoutReboots !== undefined) {
       const unblock = situation.run.target.policy.reboot === undefined
         ? REBOOT

@@ -39,7 +39,7 @@ export interface HostTests {
   readonly unprotected: Unprotected | undefined;
 }
 
-/** By node. A voter whose host gave no answer is left out. */
+/** Tests the voters' hosts, and returns the results by node. A voter whose host gave no answer is left out. */
 export async function testHosts(
   run: ReadinessRun,
   seen: Observation,
@@ -109,7 +109,10 @@ const unitProperty = ({ unit }: Asks, key: string): readonly string[] =>
     line.startsWith(`${key}=`) ? line.slice(key.length + 1) : []
   );
 
-/** An enabled unit may be wanted only by a disabled target, and a disabled unit may be required by an enabled one. */
+/**
+ * Whether the unit starts at boot. Its own state is not enough: an enabled unit may be wanted only by a disabled
+ * target, and a disabled unit may be required by an enabled one.
+ */
 function startsAtBoot(asks: Asks, state: string | undefined): Tri {
   const isReachedAtBoot = asks.boot?.code === 0;
   const hasAnswered = isReachedAtBoot || asks.boot?.code === 1;

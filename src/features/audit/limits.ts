@@ -34,7 +34,8 @@ export function databaseFull(situation: AuditInput): readonly AuditFinding[] {
     } free) is full before the quota of ${bytes(Math.min(...quotas))}`;
   const tasks = situation.run.service.tasks?.filter(({ cures }) => cures !== undefined) ?? [];
   if (tasks.length === 0) {
-    // Compaction starts only at the quota, which a full disk never reaches.
+    // Do not advise compaction if the disk fills first, because compaction starts only when the database reaches its
+    // quota.
     const fix = shortOfSpace === undefined
       ? "policy.defrag: { compact: true }"
       : `free disk space on ${shortOfSpace.node}, or lower the quota`;
@@ -55,7 +56,7 @@ export function databaseFull(situation: AuditInput): readonly AuditFinding[] {
   }, {
     tasks,
   });
-  // The first refusal is the alarm itself.
+  // Skip the refusal that only reports the alarm itself.
   const refusals = plan.refusals.filter(({ reason }) => reason?.kind !== "refusesWrites");
   const gap = cannotAct(situation, "defrag") ?? diskGap ??
     lacks({ ...plan, refusals }, (change) => change.case === "task");
@@ -72,7 +73,7 @@ function diskAtQuota({ disk, view }: NodeFacts): NodeFacts["disk"] {
   return disk && { ...disk, freeBytes: disk.freeBytes - Math.max(0, quotaBytes - size) };
 }
 
-/** Ten years: longer than the hosts will last. */
+/** An expiry more than ten years away is ignored, because the hosts will not last that long. */
 const FAR_OFF_MS = 3653 * 86_400_000;
 
 const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
@@ -116,7 +117,7 @@ export function certificateExpiry(situation: AuditInput): readonly AuditFinding[
   ];
 }
 
-/** Why Quorate would not renew the certificates. `foreignPath` is one that it does not issue. */
+/** Why Quorate would not renew the certificates. `foreignPath` is the path of a certificate that Quorate does not issue. */
 function renewalGap(situation: AuditInput, foreignPath: string | undefined): Parameters<typeof unlessGap>[1] {
   if (situation.run.service.certificates?.issue === undefined) {
     const isShared = sharedCertificates(situation.checked.seen).length > 0;

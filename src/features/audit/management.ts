@@ -11,7 +11,10 @@ import type { Problem } from "../../model/problem.ts";
 import type { Protection, ProtectionName } from "../../model/protection.ts";
 import type { Management } from "./situation.ts";
 
-/** `dir` is the state directory. `servesMetrics`: a `watch` serves them over HTTP. */
+/**
+ * Finds out what the management node does for a service. `dir` is the state directory. `servesMetrics` is true if
+ * `watch` serves the metrics over HTTP.
+ */
 export function managementOf(
   { config, stateDir, service: { name } }: BackupRun,
   protections: readonly Protection[],

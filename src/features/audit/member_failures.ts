@@ -28,8 +28,8 @@ import {
 } from "./situation.ts";
 
 /**
- * The cluster tolerates no failure. If a present fault is the cause, the assessment names that fault and its repair once. A prediction
- * states only the consequence.
+ * The finding that the cluster tolerates no failure. It states only that consequence. If a present fault is the cause,
+ * the assessment names the fault and its repair.
  */
 export function withoutMargin(seen: Observation): AuditFinding {
   const all = voters(seen);
@@ -61,7 +61,10 @@ export function startFaults({ tests, outlook }: Audited): readonly AuditFinding[
   ];
 }
 
-/** A panic and an uncaught exception end with an exit code, after which `on-abnormal` and `on-abort` restart nothing. */
+/**
+ * The values of `Restart=` that restart a crashed member. A panic or an uncaught exception ends with an exit code,
+ * which `on-abnormal` and `on-abort` ignore.
+ */
 const RESTARTS = ["always", "on-failure"];
 
 export const processCrash = (situation: AuditInput): readonly AuditFinding[] =>
@@ -171,7 +174,10 @@ export const diskLoss = (situation: AuditInput): readonly AuditFinding[] =>
 
 const SPARES = "spares: [NODE]";
 
-/** The audit starts nothing, so only a drill can show that the service does not start on a spare. */
+/**
+ * The failed preflight of this spare in the last drill. The audit starts nothing, so only a drill can show that the
+ * service does not start on a spare.
+ */
 function failedPreflight({ management, run: { service } }: AuditInput, spare: string): Problem | undefined {
   const failed = management?.drill?.checks.find(({ subject, result }) =>
     subject === preflightSubject(spare) && result === "failed"

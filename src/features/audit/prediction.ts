@@ -18,12 +18,18 @@ import { withSpares } from "../../classify/spares/desired.ts";
 import type { AuditInput } from "./situation.ts";
 
 interface Assumed {
-  /** The time for which a member must be down has passed, and these spares may replace it. */
+  /**
+   * The spares that may replace the member. Setting this assumes that the member has been down long enough to be
+   * replaced.
+   */
   readonly spares?: NonNullable<Target["spares"]>;
   readonly tasks?: readonly ServiceTask[];
 }
 
-/** The policy's switches are left out, because `cannotAct` reports them. So is other pending work, which comes after repairs. */
+/**
+ * Builds the input for assessing a hypothetical observation. It ignores the policy's switches, which `cannotAct`
+ * reports, and other pending work, which comes after repairs.
+ */
 function imagine(
   { run, checked }: AuditInput,
   seen: Observation,
@@ -40,11 +46,11 @@ function imagine(
   return inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false);
 }
 
-/** The limit of the service that rules this change out on any host. */
+/** The limitation of the service that forbids this change on every host. */
 export const limitOf = (situation: AuditInput, change: Change): Problem | undefined =>
   assessChange(imagine(situation, situation.checked.seen), change).find(({ isLimit }) => isLimit);
 
-/** The plan for an imagined observation. */
+/** The plan for a hypothetical observation. */
 export function planAfter(situation: AuditInput, seen: Observation, assumed: Assumed = {}): ServicePlan {
   const imagined = imagine(situation, seen, assumed);
   const service = { ...situation.run.service, tasks: assumed.tasks ?? [] };

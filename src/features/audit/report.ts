@@ -1,5 +1,5 @@
 /**
- * `audit` as text. One service fits a terminal of 80 columns and 24 lines, unless it has many traps.
+ * `audit` as text. One service fits a terminal of 80 columns and 24 lines, unless it has many dangerous findings.
  *
  * @module
  */
@@ -39,7 +39,7 @@ export const OUTCOMES: Readonly<Record<AuditOutcome, readonly [Style, string]>> 
   notApplicable: ["dim", "n/a"],
 };
 
-/** "2 dangerous, 1 unknown, 7 handled automatically". */
+/** Counts the rows by outcome, for example "2 dangerous, 1 unknown, 7 handled automatically". */
 export const tally = (audits: readonly Audit[]): Line =>
   auditOutcomes.filter((outcome) => outcome !== "notApplicable").flatMap((outcome): readonly Span[] => {
     const { length } = audits.flatMap(({ rows }) => rows).filter((row) => row.outcome === outcome);
@@ -52,7 +52,10 @@ export const tally = (audits: readonly Audit[]): Line =>
 export const evidenceOf = ({ evidence, nodes }: AuditFinding): string =>
   nodes === undefined ? evidence : `${evidence} (${nodes.join(", ")})`;
 
-/** The first finding, and the first of each further trap that no earlier row shows. */
+/**
+ * The findings that a row shows by default: its first one, and one for each further danger (`trap`) that no earlier row
+ * shows.
+ */
 export function headlines({ rows }: Audit, row: AuditRow): readonly AuditFinding[] {
   const earlier = rows.slice(0, rows.indexOf(row)).flatMap(({ findings }) => findings);
   return row.findings.filter((one, at) =>
@@ -66,7 +69,7 @@ const SCREEN_LINES = 24;
 const INDENT = " ".repeat(13);
 const WIDTH = COLUMNS - INDENT.length;
 
-/** `label` stands before the first line. */
+/** Wraps a text, with `label` in front of its first line. */
 const paragraph = (label: string, text: string, style?: Style): readonly Line[] =>
   wrap(text, WIDTH - label.length).map((line, at) => [
     INDENT,
@@ -90,11 +93,14 @@ function rowLines({ event, outcome }: AuditRow, [first, ...more]: readonly Audit
   ];
 }
 
-/** What is broken now comes before what could break. */
+/** Whether the service has a fault now. The report shows that before its predictions. */
 const isBroken = ({ assessment, quorum }: Audit): boolean =>
   assessment.availability !== "serving" || quorum.healthy < quorum.voters;
 
-/** An audit has a next command of its own, so routine work that is due is left out. */
+/**
+ * The input for the audit's first screen. It omits routine work that is due, because the audit recommends its own next
+ * command.
+ */
 export const assessedIn = ({ name, state, quorum, assessment, diagnoses }: Audit): ScreenInput => ({
   seen: { service: name, state, quorum },
   assessment: assessment.problems.length === 0 ? { ...assessment, ways: [] } : assessment,
@@ -111,7 +117,7 @@ const COPY_STYLES: Readonly<Record<DataCopy["state"], Style>> = {
 
 function copyLines({ outage }: Audit, verbose: boolean): readonly Line[] {
   if (outage === undefined) return [];
-  // Equal copies do not bear on the next action.
+  // Do not list the copies if they are all equal, because they then do not affect the next action.
   if (
     !verbose &&
     outage.copies.every(({ state, text }, _, [first]) => state === "newest" && text === first?.text)
@@ -151,7 +157,7 @@ function serviceLines(audit: Audit, verbose: boolean, invocation: Invocation): r
   return verbose || lines.length < SCREEN_LINES ? lines : lines.filter((line) => line !== blank);
 }
 
-/** `verbose` adds every finding and every way. */
+/** Formats the audits as text. `verbose` adds every finding and every repair option. */
 export const auditText = (
   audits: readonly Audit[],
   verbose: boolean,

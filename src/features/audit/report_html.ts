@@ -40,7 +40,7 @@ function rowsHtml(audit: Audit, isBrief: boolean): string {
     const shown = headlines(audit, row);
     return rowHtml(isBrief ? { ...row, findings: shown } : row, shown);
   });
-  // With a problem, the first screen has the next action.
+  // Show the audit's next step only if there is no problem. Otherwise the first screen already has the next action.
   const showsNext = next !== undefined && assessment.problems.length === 0;
   return [
     `<p>${withCode(management)}</p>\n`,
@@ -52,14 +52,18 @@ function rowsHtml(audit: Audit, isBrief: boolean): string {
 
 const DEGRADED = "While a member is down, `quorate audit -v` shows what a further failure would do.";
 
-/** For the section of a service on the status page. It is always open, because a page that reloads would close it. */
+/**
+ * The audit within a service's section of the status page. It is never collapsed, because reloading the page would
+ * close it again.
+ */
 export const auditSection = (audit: Audit): string =>
-  // Most rows would repeat the incident that the page already shows.
+  // While a voter is unhealthy, show only a short note, because most rows would repeat the incident that the page
+  // already shows.
   audit.quorum.healthy < audit.quorum.voters
     ? `<h3>At the next failure</h3>\n<p>${withCode(DEGRADED)}</p>\n`
     : `<h3>At the next failure: ${lineHtml(tally([audit]))}</h3>\n${rowsHtml(audit, true)}`;
 
-/** `time` is ISO 8601 in UTC. */
+/** Renders the audits as a whole page. `time` is ISO 8601 in UTC. */
 export function auditPage(
   audits: readonly Audit[],
   host: string,

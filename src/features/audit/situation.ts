@@ -1,5 +1,5 @@
 /**
- * All that the rows of an audit are computed from, and the questions that several rows ask.
+ * The input from which the rows of an audit are computed, and the helpers that several rows share.
  *
  * @module
  */
@@ -19,9 +19,9 @@ import type { HostTests } from "./host_tests.ts";
 
 /** The management node of a service that has a config. */
 export interface Management {
-  /** Why no scheduler runs, or why that is unknown. Undefined: one runs. */
+  /** Why no scheduler runs, or why that is unknown. Undefined if a scheduler runs. */
   readonly scheduler: Problem | undefined;
-  /** Undefined: the config has no `alerts:`. */
+  /** The kinds of event that send an alert. Undefined if the config has no `alerts:`. */
   readonly alertsOn: Alerts["on"] | undefined;
   readonly hasMetrics: boolean;
   readonly hasHeartbeat?: boolean;
@@ -38,10 +38,10 @@ export interface Management {
 export interface AuditInput {
   readonly run: ReadinessRun;
   readonly checked: Pick<CheckResult, "seen" | "memory" | "wallMs">;
-  /** Undefined while a member is unhealthy. */
+  /** The results of the readiness checks. Undefined while a member is unhealthy. */
   readonly readiness: Readiness | undefined;
   readonly hosts: Readonly<Record<string, HostTests>>;
-  /** Undefined: there is no config, and `run` has the one that adoption would write. */
+  /** Undefined if there is no config. `run` then uses the config that adopting the cluster would write. */
   readonly management: Management | undefined;
 }
 
@@ -61,7 +61,7 @@ export const votersOf = ({ run, checked: { seen }, hosts }: AuditInput): readonl
     return [{ member, node, facts, tests: hosts[node.name], outlook }];
   });
 
-/** The findings of each voter. Those that are the same on several voters become one. */
+/** Computes the findings for each voter, and merges those that are the same on several voters. */
 export function forVoters(
   situation: AuditInput,
   of: (voter: Audited) => readonly AuditFinding[],
@@ -82,7 +82,10 @@ export const unanswered = ({ node, facts }: Audited): AuditFinding => ({
   unblock: facts.trouble?.unblock ?? `see \`quorate hosts\` for ${node.name}`,
 });
 
-/** A problem that keeps Quorate from doing some work. `isImplied`: the audit or its row says so already, so only the advice is shown. */
+/**
+ * A problem that keeps Quorate from doing some work. `isImplied`: the audit already states the problem elsewhere, so
+ * only its advice is shown.
+ */
 type Gap = Problem & { readonly isImplied?: true };
 
 export const UNMANAGED: Gap = {
@@ -140,7 +143,7 @@ function unalerted({ management }: AuditInput, kind: Alerts["on"][number]): Gap 
   return broken.alerts ?? scheduler;
 }
 
-/** An operator has to act. The outcome depends on whether one gets an alert. */
+/** The finding for a failure that an operator has to handle. Its outcome depends on whether the operator gets an alert. */
 export function needsOperator(
   situation: AuditInput,
   evidence: string,
@@ -163,7 +166,10 @@ export function needsOperator(
   ];
 }
 
-/** The findings for work that Quorate does unless there is a gap. `otherwise` says what happens without that work. */
+/**
+ * The findings for a failure that Quorate handles automatically, unless `gap` prevents that. `otherwise` says what
+ * happens then.
+ */
 export function unlessGap(
   situation: AuditInput,
   gap: Gap | undefined,
@@ -181,7 +187,7 @@ export function unlessGap(
   );
 }
 
-/** An obstacle that would remain after the operator has closed the gap that the row shows. */
+/** The finding for a second obstacle, which would remain after the operator has fixed the first. */
 export const laterGap = (first: Gap | undefined, second: Gap | undefined): readonly AuditFinding[] =>
   first === undefined || second === undefined || second.certainty === "unknown"
     ? []

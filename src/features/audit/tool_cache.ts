@@ -10,7 +10,10 @@ import type { SshTarget } from "../../ssh/config/settings.ts";
 const CACHE = "/var/cache/quorate";
 const TIMEOUT_MS = 60_000;
 
-/** A copy goes on in the background if its check gives up, and holds a lock meanwhile. */
+/**
+ * Deletes the cache. It first waits for the cache's locks, because copying continues in the background after a check
+ * has given up.
+ */
 const DELETE =
   `for lock in ${CACHE}/images/*/lock ${CACHE}/pods/*.lock; do [ ! -e "$lock" ] || flock -w 50 "$lock" true; done
 rm -rf --one-file-system ${CACHE}`;
@@ -19,10 +22,13 @@ interface WithoutCache extends AsyncDisposable {
   fleet(targets: readonly SshTarget[]): Fleet;
 }
 
-/** `open` has to keep its connections until this is disposed. */
+/**
+ * Wraps `open`, so that disposing the result deletes the caches that the audit has created. `open` must keep its
+ * connections until then.
+ */
 export function withoutCache(open: WithoutCache["fleet"]): WithoutCache {
   const mark = `made-by-audit-${crypto.randomUUID()}`;
-  /** By host and login, for each one that has run a script. */
+  /** The clean-up for each host and login that has run a script. */
   const cleanups = new Map<string, () => Promise<unknown>>();
   return {
     fleet(targets) {

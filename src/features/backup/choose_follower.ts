@@ -19,7 +19,10 @@ import { type Backups, readRecord } from "./records.ts";
 
 export type BackupChange = { readonly case: "task" } & Changes["task"];
 
-/** The backup on a healthy follower that has not diverged (S27): the one with the most free space, and the next one after each failure. */
+/**
+ * Builds the backup change for a healthy follower that has not diverged (S27). It chooses the follower with the most
+ * free space, and moves to the next one after each failure.
+ */
 export function backupChange(
   backups: Backups,
   { nodes }: Target,
@@ -40,7 +43,7 @@ export function backupChange(
   return source && { case: "task", task: BACKUP, ...source, why: "a backup is due", disturbs: false };
 }
 
-/** `warning`: why the members' data could not be compared. */
+/** The chosen source of a backup, or a refusal. `warning` says why the members' data could not be compared. */
 type Choice =
   & { readonly seen: Observation; readonly warning?: string | undefined }
   & ({ readonly change: BackupChange; readonly steps: readonly Step[] } | { readonly refusal: Refusal });

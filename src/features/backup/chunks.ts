@@ -13,7 +13,10 @@ export interface Digest {
   readonly sha256: string;
 }
 
-/** Passes the chunks on. `end` gets their size and hash before the stream ends, and may throw. */
+/**
+ * Passes the chunks through while measuring them. `end` is called with their total size and hash before the stream
+ * ends, and may throw.
+ */
 export async function* measured(chunks: Chunks, end: (digest: Digest) => void): AsyncGenerator<Uint8Array> {
   const hash = createHash("sha256");
   let bytes = 0;

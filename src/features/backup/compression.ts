@@ -12,12 +12,15 @@ import { release } from "./transfer_memory.ts";
 const ZSTD_LEVEL = 100;
 const CHUNK = 256 * 1024;
 
-/** Requests a chunk only when the transform has used the last one. An error of either is thrown by the iteration. */
+/**
+ * Pipes chunks through a transform, and requests the next chunk only when the transform has used the last. The
+ * iteration throws any error of the source or the transform.
+ */
 async function* through(chunks: Chunks, transform: Transform): AsyncGenerator<Uint8Array> {
   const ready: Uint8Array[] = [];
   let wake = (): void => {};
   let isBusy = false;
-  // `read` would copy the chunks into one.
+  // Collect the chunks from `data` events, because `transform.read()` would copy them into one buffer.
   transform.on("data", (chunk: Uint8Array) => {
     ready.push(chunk);
     transform.pause();
@@ -29,7 +32,7 @@ async function* through(chunks: Chunks, transform: Transform): AsyncGenerator<Ui
       const chunk = ready.shift();
       if (chunk !== undefined) {
         yield chunk;
-        // The transform fills each buffer from its start to its end.
+        // The transform fills each buffer from start to end, so free a buffer once its last chunk has been used.
         if (chunk.byteOffset + chunk.length === CHUNK) release(new Uint8Array(chunk.buffer));
       } else if (!isBusy || transform.readableEnded) return;
       else {

@@ -99,7 +99,7 @@ const backupSchema = v.union([
   ),
 ], BACKUP);
 
-/** `placed` resolves a path against the folder of the config. */
+/** Builds the backup policy from its YAML. `placed` resolves a path against the folder of the config. */
 function backupOf(
   written: v.InferOutput<typeof backupSchema>,
   placed: (path: string) => string,
@@ -119,7 +119,10 @@ function backupOf(
   return { ...unchanged, ...every && { everyMs: every }, ...targets && { copyTo: targets } };
 }
 
-/** Unknown and missing keys of buckets; `unknown_keys.ts` does not check the items of lists. */
+/**
+ * Reports unknown and missing keys in the entries for S3 buckets, because `unknown_keys.ts` does not check the items of
+ * lists.
+ */
 function* bucketProblems(written: unknown, place: Place): Generator<ConfigFinding> {
   const targets = isMap(written) ? written["copyTo"] : undefined;
   for (const [index, entry] of Array.isArray(targets) ? targets.entries() : []) {

@@ -28,7 +28,7 @@ export interface Copy {
   readonly target: CopyTarget;
   readonly url: string;
   readonly manifest: Manifest;
-  /** Why it cannot be restored, as far as the listing shows. */
+  /** Why the copy cannot be restored, as far as the listing shows. */
   readonly damage?: string;
 }
 
@@ -110,11 +110,11 @@ async function manifestsIn(destination: Destination, files: readonly string[]): 
 
 export interface CopyListing {
   readonly copies: readonly Copy[];
-  /** Names the targets and the manifests that cannot be read. */
+  /** An error message for each target and each manifest that cannot be read. */
   readonly errors: readonly string[];
-  /** The URLs of those targets. */
+  /** The URLs of the targets that cannot be listed. */
   readonly unlisted: readonly string[];
-  /** The file names of those manifests. */
+  /** The file names of the manifests that cannot be read. */
   readonly damaged: readonly string[];
 }
 
@@ -157,8 +157,8 @@ export async function listCopies(backups: Backups): Promise<CopyListing> {
 export const isEncrypted = ({ manifest }: Copy): boolean => manifest.copy?.suffix.endsWith(".age") === true;
 
 /**
- * Passes the stored file of a copy to `use`. Throws if the file differs from the manifest; that needs no key. If `use` throws,
- * the rest is still checked, so that damage is not reported as a wrong key.
+ * Passes the stored file of a copy to `use`, and throws if the file differs from its manifest. That check needs no key.
+ * If `use` throws, the rest of the file is still checked, so that damage is not reported as a wrong key.
  */
 export async function readCopy(
   backups: Backups,
@@ -215,7 +215,7 @@ export async function downloadCopy(
         const chunk of decompressed(isEncrypted(copy) ? decrypted(stored, identities ?? "") : stored)
       ) {
         stop?.throwIfAborted();
-        // The copy is not verified yet, and must not fill the disk.
+        // Stop at the size in the manifest, because the copy is not verified yet, and must not fill the disk.
         bytes += chunk.length;
         if (bytes > copy.manifest.bytes) throw hashMismatch;
         hash.update(chunk);

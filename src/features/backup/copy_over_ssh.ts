@@ -37,7 +37,7 @@ export function sshDirectory(
   };
   const path = (file: string): string => quote(`${dir}/${file}`);
 
-  /** Streams through the system's `ssh`. Returns false, without consuming any piece, if that is not possible. */
+  /** Streams a file through the system's `ssh`. Returns false, without consuming any piece, if that is not possible. */
   async function stream(file: string, pieces: Chunks): Promise<boolean> {
     const stalled = Promise.withResolvers<never>();
     let timer: ReturnType<typeof setTimeout> | undefined;

@@ -8,11 +8,11 @@ import type { Chunks, Sink } from "./chunks.ts";
 import type { Backups } from "./records.ts";
 import type { Share } from "./unmounted_share.ts";
 
-/** Each method throws an error that says what failed, and contains no secret. */
+/** A place that stores copies. Each method throws an error that says what failed, and that contains no secret. */
 export interface Destination extends AsyncDisposable {
   /** The names of the files; none if nothing was ever stored. */
   list(): Promise<readonly string[]>;
-  /** The file appears complete or not at all, also if `chunks` throws. */
+  /** Writes a file atomically: it appears complete or not at all, even if `chunks` throws. */
   write(file: string, chunks: Chunks): Promise<void>;
   read(file: string, sink: Sink): Promise<void>;
   remove(file: string): Promise<void>;

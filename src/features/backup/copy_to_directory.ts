@@ -1,5 +1,5 @@
 /**
- * Copies in a directory of the management node, such as a mounted share.
+ * Stores copies in a directory of the management node, such as a mounted share.
  *
  * @module
  */
@@ -13,10 +13,16 @@ import { CLEAN_UP_MS, limited, OPERATION_MS } from "./time_limit.ts";
 import { checkShare } from "./unmounted_share.ts";
 
 const CHUNK = 1024 ** 2;
-/** A sync, and on NFS a write too, waits for all that the kernel has accepted, which may be gigabytes on a slow link. */
+/**
+ * The timeout for a sync, and on NFS for a write. Both wait for all data that the kernel has buffered, which may be
+ * gigabytes on a slow link.
+ */
 const SYNC_MS = 3_600_000;
 
-/** A share that is not mounted is neither listed as empty, nor written to. */
+/**
+ * The destination for a local directory. It throws if the directory's share is not mounted, instead of listing it as
+ * empty or writing to it.
+ */
 export function directory(root: string, backups: Backups, stop?: AbortSignal): Destination {
   const dir = join(root, backups.service);
   const inTime = <T>(work: Promise<T>, ms = OPERATION_MS): Promise<T> => limited(work, ms, stop);
@@ -39,7 +45,8 @@ export function directory(root: string, backups: Backups, stop?: AbortSignal): D
     async write(name, chunks) {
       await check();
       await inTime(Deno.mkdir(dir, { recursive: true, mode: 0o700 }));
-      // Another user may own the share, and can predict the name.
+      // Resolve the path safely, because another user may own the share, and could plant a link at the predictable
+      // name.
       const path = join(await inTime(resolveForWrite(dir)), name);
       const part = `${path}.part`;
       const opening = fileWriter(part, { isDurable: true });

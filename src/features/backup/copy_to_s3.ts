@@ -1,5 +1,5 @@
 /**
- * Copies in an S3 bucket. A large file is uploaded and downloaded in parts, several at a time.
+ * Stores copies in an S3 bucket. A large file is uploaded and downloaded in parts, several at a time.
  *
  * @module
  */
@@ -20,7 +20,10 @@ import {
 } from "./s3_client.ts";
 
 const IN_FLIGHT = 4;
-/** After a slower part, parts are sent one at a time: on a slow link, several would all reach `STALL_MS`. */
+/**
+ * If a part takes longer than this, the following parts are sent one at a time. On a slow link, parallel parts would
+ * all exceed `STALL_MS`.
+ */
 const QUICK_MS = STALL_MS / IN_FLIGHT / 2;
 
 export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<Destination> {
@@ -65,7 +68,7 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
             valuesOf("UploadId", (await request({ method: "POST", key, query: { uploads: "" } })).text)[0] ??
               "";
           parts.add(put({ partNumber: `${sent.length + parts.count() + 1}`, uploadId }, bytes));
-          // This also frees the buffer of the next block.
+          // Wait for the oldest parts to finish. That also frees the buffer for the next block.
           while (parts.count() >= (isLast ? 1 : concurrency)) sent.push(await parts.oldest());
         }
         const body = new TextEncoder().encode(
@@ -74,7 +77,7 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
         await request({ method: "POST", key, query: { uploadId: uploadId ?? "" }, body });
       } catch (error) {
         if (uploadId !== undefined) {
-          // An upload is also aborted after a stop.
+          // Use a separate signal, so that the upload is aborted on the server even after the run was stopped.
           const signal = AbortSignal.timeout(CLEAN_UP_MS);
           await request({ method: "DELETE", key, query: { uploadId }, signal }).catch(() => {});
         }
@@ -85,7 +88,7 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
       const key = prefix + file;
       if (isManifest(file)) return void await send({ method: "GET", key }, sink);
       const first = await send({ method: "GET", key, from: 0 }, sink).catch((error) => {
-        // An empty object has no range.
+        // Status 416 means that the object is empty, so no range of it can be read.
         if (!(error instanceof Rejected && error.status === 416)) throw error;
       });
       // A server that ignores ranges has sent the whole object.
@@ -114,7 +117,7 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
   };
 }
 
-/** Requests that run at the same time. The first failure cancels the others, and so does the disposal. */
+/** Tracks requests that run in parallel. The first failure cancels the others, and so does disposing the result. */
 function inFlight<T>(stop: AbortSignal | undefined) {
   const cancel = new AbortController();
   const running: Promise<T>[] = [];

@@ -12,7 +12,10 @@ import type { Backups } from "./records.ts";
 import { isFuture } from "./retention.ts";
 
 interface Selection {
-  /** A URL or a file name of `quorate snapshots`. Undefined: the newest copy, if it is newer than `localMs`. */
+  /**
+   * A URL, or a file name that `quorate snapshots` lists. If undefined, the newest copy is used, provided that it is
+   * newer than `localMs`.
+   */
   readonly snapshot: string | undefined;
   readonly localMs: number | undefined;
   /** The text of the file with the private keys. */

@@ -10,18 +10,18 @@ import { blocks, type Chunks } from "./chunks.ts";
 import { release } from "./transfer_memory.ts";
 
 const CIPHER = "chacha20-poly1305";
-/** The payload is a nonce, followed by chunks that each have a tag. */
+/** In the age format, the payload is a nonce, followed by chunks that each end with an authentication tag. */
 const NONCE_BYTES = 16;
 const CHUNK_BYTES = 64 * 1024;
 const TAG_BYTES = 16;
-/** The last line of the header has its MAC. */
+/** Matches the last line of the header, which contains the header's MAC. */
 const HEADER_END = /\n--- [A-Za-z0-9+/]{43}\n/;
 const LONGEST_HEADER = 1024 ** 2;
 
 const payloadKey = (fileKey: Uint8Array, nonce: Uint8Array): Uint8Array =>
   new Uint8Array(hkdfSync("sha256", fileKey, nonce, "payload", 32));
 
-/** A big-endian counter of 11 bytes, and a byte that marks the last chunk. */
+/** The nonce of a chunk: a big-endian counter of 11 bytes, and one byte that marks the last chunk. */
 function chunkNonce(index: number, isLast: boolean): Uint8Array {
   const nonce = Buffer.alloc(12);
   nonce.writeUIntBE(index, 5, 6);
@@ -38,7 +38,7 @@ export async function* encrypted(chunks: Chunks, recipients: readonly string[]):
       throw new Error(`${recipient} in encryptTo is not a valid age public key`);
     }
   }
-  // This recipient adds nothing to the header. It only receives the file key.
+  // Add a dummy recipient to capture the file key. It adds nothing to the header.
   const fileKey = Promise.withResolvers<Uint8Array>();
   encrypter.addRecipient({
     wrapFileKey(key) {
@@ -46,7 +46,7 @@ export async function* encrypted(chunks: Chunks, recipients: readonly string[]):
       return [];
     },
   });
-  // An empty file is the header, the nonce, and the tag of its only chunk. That tag is never stored.
+  // Get the header and the nonce by encrypting an empty file, and cutting off the tag of its only chunk.
   const start = (await encrypter.encrypt(new Uint8Array())).subarray(0, -TAG_BYTES);
   const key = payloadKey(await fileKey.promise, start.subarray(-NONCE_BYTES));
   yield start;
@@ -60,10 +60,13 @@ export async function* encrypted(chunks: Chunks, recipients: readonly string[]):
   }
 }
 
-/** The private keys are at fault, not the copy. */
+/** Thrown if no private key fits. The copy itself may be intact. */
 export class WrongIdentity extends Error {}
 
-/** `identities` is the text of an identity file. No error quotes it. Yields only data that its tag has authenticated. */
+/**
+ * Decrypts a copy, and yields only authenticated data. `identities` is the text of an identity file, which no error
+ * message quotes.
+ */
 export async function* decrypted(chunks: Chunks, identities: string): AsyncGenerator<Uint8Array> {
   const decrypter = new (await import("age-encryption")).Decrypter();
   try {

@@ -13,7 +13,7 @@ const BLOCK = 1024 ** 2;
  */
 const SYNC_BYTES = 32 * 1024 ** 2;
 
-/** A failed write makes a later call reject. */
+/** A buffered writer. Writes happen in the background, so a failed write makes a later call reject. */
 interface FileWriter extends Disposable {
   /** The caller may reuse the chunk when this has resolved. */
   write(chunk: Uint8Array): Promise<void>;
@@ -32,7 +32,7 @@ export async function fileWriter(path: string, { isDurable, onWritten }: Options
   await Deno.remove(path).catch(() => {});
   using files = new DisposableStack();
   const file = files.use(await Deno.open(path, { write: true, createNew: true, mode: 0o600 }));
-  // The runtime runs the calls on one descriptor in turn, so a sync needs its own.
+  // Open a second descriptor for syncing, because the runtime serializes the calls on one descriptor.
   const syncHandle = isDurable ? files.use(await Deno.open(path)) : undefined;
   const owned = files.move();
   let block = new Uint8Array(BLOCK);

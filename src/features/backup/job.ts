@@ -45,7 +45,7 @@ export const backupWork = (stop: AbortSignal): Work => async (run: BackupRun, em
   });
 };
 
-/** Returns the worst exit code of the backups. One runs at a time, which bounds the memory. */
+/** Runs the due backups, and returns their worst exit code. They run one at a time, which limits the memory use. */
 async function dueBackups(pass: EndedPass): Promise<number> {
   const { runs, serving, clock } = pass;
   const due = runs.filter(({ service, backups }: BackupRun) => {

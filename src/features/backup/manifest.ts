@@ -19,7 +19,7 @@ const schema = v.object({
   node: v.string(),
   version: v.optional(v.string()),
   revision: v.optional(v.string()),
-  /** The next two are those of `SnapshotSight`. */
+  /** `landmarks` and `recovered` have the same meaning as in `SnapshotSight`. */
   landmarks: v.optional(v.record(v.string(), v.object({ at: v.number(), digest: v.string() }))),
   recovered: v.optional(v.boolean()),
   /** The number of keys or znodes. */

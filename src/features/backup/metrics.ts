@@ -8,7 +8,10 @@ import type { BackupStatus } from "../../model/backup_policy.ts";
 import { writeAside } from "../../state/atomic_write.ts";
 import { statePaths } from "../../state/paths.ts";
 
-/** A service without a status has no scheduled backups. Takes the same lock as the other writer of the file. */
+/**
+ * Updates the backup metrics in the metrics file, under the same lock as its other writer. A service whose status is
+ * undefined has no scheduled backups.
+ */
 export async function updateMetrics(
   textfile: string,
   services: ReadonlyMap<string, BackupStatus | undefined>,
@@ -23,7 +26,7 @@ export async function updateMetrics(
   };
   if (await changed() === undefined) return;
   using lock = await Deno.open(statePaths(dir).metricsLock, { write: true, create: true, mode: 0o600 });
-  // If another process holds it for long, the next run writes the times.
+  // Give up if another process holds the lock for long. The next run then writes the times.
   for (let tries = 0; !await lock.tryLock(true); tries++) {
     if (tries === 50) return;
     await new Promise((resolve) => setTimeout(resolve, 100));

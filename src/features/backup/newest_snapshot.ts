@@ -10,7 +10,10 @@ import { revisionOf } from "./rebuilt_cluster.ts";
 import { type BackupRun, localBackups } from "./records.ts";
 import { restorePoints } from "./restore_points.ts";
 
-/** Undefined if there is none with a known revision. A folder that cannot be read must not hold up a recovery. */
+/**
+ * The newest local snapshot. Undefined if none has a known revision, or if the folder cannot be read, which must not
+ * block a recovery.
+ */
 export async function newestSnapshot(
   { backups }: Pick<BackupRun, "backups">,
 ): Promise<NewestSnapshot | undefined> {

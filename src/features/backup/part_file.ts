@@ -13,7 +13,10 @@ export interface Downloaded extends Digest {
   readonly prefix: HashedPrefix | undefined;
 }
 
-/** `keep` does not rename the file: it calls `complete`, so that the caller can check the snapshot first. */
+/**
+ * A snapshot file that stays a `.part` file. Its `keep` calls `complete` instead of renaming it, so that the caller can
+ * check the snapshot first.
+ */
 export async function partFile(
   path: string,
   onWritten: () => void,
@@ -25,7 +28,7 @@ export async function partFile(
     path: path.replace(/\.part$/, ""),
     sha256: () => hash.soFar().sha256,
     write(piece) {
-      // Only the built-in client delivers small pieces, and allocates a buffer for each.
+      // Small pieces come from the built-in SSH client, which allocates a new buffer for each.
       if (piece.length < 512 * 1024) countGarbage(piece.length);
       hash.update(piece);
       return file.write(piece);

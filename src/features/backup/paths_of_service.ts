@@ -8,7 +8,10 @@ import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import { servicePaths, snapshotsDir } from "../../state/paths.ts";
 import type { Backups } from "./records.ts";
 
-/** Undefined if its plugin has no backups. `isHeld`: the cluster is an unconfirmed copy (S33). */
+/**
+ * The locations of a service's backups. Undefined if its plugin does not support backups. `isHeld`: the cluster is an
+ * unconfirmed copy (S33).
+ */
 export function backupsOf(
   { config, service }: Chosen,
   stateDir: string,

@@ -17,7 +17,7 @@ import type { ProtectedRun } from "../protection_sources.ts";
 
 const BACKUP = "backup";
 
-/** The subject of a copy's problem is the URL of its target. */
+/** The backup problems, each with a subject. For a problem with a copy, the subject is the URL of its target. */
 const problemsIn = ({ problems }: BackupStatus): readonly ProtectionProblem[] =>
   problems.map((one) => ({
     ...one,

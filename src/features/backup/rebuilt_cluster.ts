@@ -37,18 +37,27 @@ function contradicts(later: Contents, earlier: Contents): boolean {
   });
 }
 
-/** The cluster has lost nine tenths of its keys. A deletion raises the revision like any other write. */
+/**
+ * Whether the cluster has lost nine tenths of its keys. The revision cannot show that, because a deletion raises it
+ * like any other write.
+ */
 export const isEmptied = ({ entries: now }: Contents, { entries: before }: Contents): boolean =>
   now !== undefined && before !== undefined && now * 10 < before;
 
 interface History<T> {
   /** The older snapshots that `newest` continues, the newest first. */
   readonly continued: readonly T[];
-  /** Older snapshots with the same cluster id are not continued. The last of `continued` may be the only proof of that. */
+  /**
+   * True if some older snapshots have the same cluster id, but another history. The last entry of `continued` may be
+   * the only proof of that.
+   */
   readonly isRebuilt: boolean;
 }
 
-/** `older`: the newest first. The history ends at the first contradiction, so it does not matter how far a new cluster has grown. */
+/**
+ * Finds the older snapshots that `newest` continues. `older` is sorted newest first. The search stops at the first
+ * contradiction, so it does not matter how far a rebuilt cluster has grown.
+ */
 export function historyOf<T extends Contents>(newest: Contents, older: readonly T[]): History<T> {
   const own = older.filter((snapshot) => !isOtherCluster(newest, snapshot));
   const end = own.findIndex((snapshot, index) =>
@@ -57,10 +66,13 @@ export function historyOf<T extends Contents>(newest: Contents, older: readonly 
   return { continued: end < 0 ? own : own.slice(0, end), isRebuilt: end >= 0 };
 }
 
-/** The older snapshots whose data `newest` has lost. `recover` and `restore` give up a history on purpose, but rarely most keys. */
+/**
+ * The older snapshots whose data is missing from `newest`. `recover` and `restore` discard a history on purpose, but
+ * rarely most of the keys.
+ */
 export function lostBy<T extends Contents>(newest: Contents, older: readonly T[]): readonly T[] {
   const { continued } = historyOf(newest, older);
-  // The snapshot of a change has no count, so the count of the last backup before it is used.
+  // A snapshot that was taken before a change has no count of keys, so use the count of the last backup before it.
   const counted = [newest, ...continued].find((snapshot) =>
     snapshot.entries !== undefined && snapshot.recovered === newest.recovered
   );

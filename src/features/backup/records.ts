@@ -24,9 +24,12 @@ export interface Backups {
   readonly recordFile: string;
   /** The lock that allows only one backup at a time. */
   readonly lockFile: string;
-  /** The targets may be another cluster's, so they are only read (S33). */
+  /**
+   * True if the cluster is an unconfirmed copy. The targets may then belong to the original cluster, so they are only
+   * read (S33).
+   */
   readonly isHeld?: true;
-  /** For `ssh://` targets. */
+  /** The SSH settings for `ssh://` targets. */
   readonly ssh: SshSettings;
   readonly surroundings?: LocalEnvironment | undefined;
   /** Whether no backup may expire now, because the cluster's data was rolled back (S32). */

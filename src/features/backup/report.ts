@@ -10,16 +10,16 @@ import { duration } from "../../model/duration.ts";
 
 export interface ListedSnapshot extends SnapshotSight {
   readonly path: string;
-  /** Milliseconds since 1970. */
+  /** When the snapshot was taken, in milliseconds since 1970. */
   readonly takenMs: number;
   readonly size: number;
-  /** For a backup: it has passed a test restore. */
+  /** Only for a backup: whether it has passed a test restore. */
   readonly verified?: boolean | undefined;
 }
 export interface ServiceSnapshots {
   readonly name: string;
   readonly plugin: string;
-  /** The newest first. */
+  /** The snapshots on this machine, the newest first. */
   readonly snapshots: readonly ListedSnapshot[];
   /** Only set if `policy.backup.copyTo` is configured. */
   readonly copies?: readonly ListedSnapshot[] | undefined;
@@ -46,7 +46,7 @@ const entryOf = ({ path, takenMs, size, revision, hash, damage, verified }: List
   ...(verified === undefined ? {} : { verified }),
 });
 
-/** `nowMs`: the wall clock, milliseconds since 1970. */
+/** Formats the list of snapshots. `nowMs` is the wall-clock time, in milliseconds since 1970. */
 export const snapshotsText = (services: readonly ServiceSnapshots[], nowMs: number): readonly Line[] =>
   services.flatMap((service, i) => [...(i === 0 ? [] : [blank]), ...serviceText(service, nowMs)]);
 

@@ -41,7 +41,8 @@ export function doubtAboutNewest(
     } cannot be listed. Correct that, or add ${found || "--snapshot FILE"}`;
   }
   if (newest === undefined) return undefined;
-  // A future date alone may come from a clock that was wrong long ago.
+  // A snapshot with a future date matters only if its revision is higher too. The date alone may come from a clock that
+  // was wrong long ago.
   const later = future.find((point) => (revisionOf(point) ?? 0n) > (revisionOf(newest) ?? 0n));
   if (later !== undefined && !future.includes(newest)) {
     return "the newest snapshot is unknown, because one with later data has a future date. " +

@@ -15,7 +15,7 @@ import { isFuture } from "./retention.ts";
 
 /** A snapshot on this machine, or its copies. */
 export interface RestorePoint extends Contents {
-  /** What `restore --snapshot` takes. */
+  /** The value for `restore --snapshot`. */
   readonly name: string;
   readonly takenMs: number;
 }

@@ -72,7 +72,7 @@ export async function runBackups(job: Job): Promise<number> {
   return exitCodeOf[outcome];
 }
 
-/** Yields the result of the backup and of each copy; undefined is success. */
+/** Takes the backup and makes its copies, and yields the result of each. Undefined means success. */
 async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   const { backups, clock, stop } = job;
   const isRequested = job.request?.do === "backup";
@@ -85,7 +85,7 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
     record = target === undefined
       ? { ...record, backup: next(record.backup) }
       : { ...record, copies: { ...record.copies, [target.url]: next(record.copies[target.url] ?? {}) } };
-    // Copies end in any order, and an older record must not replace a newer one.
+    // Serialize the writes, because copies finish in any order, and an older record must not replace a newer one.
     return written = written.catch(() => {}).then(() => writeRecord(backups, record));
   };
   const started = (progress: BackupProgress): BackupProgress => ({
@@ -160,7 +160,7 @@ async function deleteExpired({ backups, clock, emit }: Job, taken: Manifest): Pr
   }
 }
 
-/** The caller holds the lock, so these files were left by a run that failed or was killed. */
+/** Deletes unfinished files. The caller holds the lock, so they were left by a run that failed or was killed. */
 async function removeUnfinished({ folder }: Backups): Promise<void> {
   for await (const { name } of Deno.readDir(folder)) {
     if (name === `${nameIn(name)}.snapshot.part`) await Deno.remove(join(folder, name));
@@ -174,12 +174,15 @@ async function resultOf(
 ): Promise<Unsuccessful | BackupProgress> {
   if ("stored" in end) return { ...end.stored, name };
   if (stop.aborted) return { outcome: "unfinished", why: whyStopped(stop) };
-  // A snapshot without a manifest does not count as a backup, so a new backup is due.
+  // Delete the manifest of a damaged snapshot. It then no longer counts as a backup, so a new backup is due.
   if (end.error instanceof DamagedBackup) await Deno.remove(manifestPath(backups, name)).catch(() => {});
   return { outcome: "failed", why: reasonOf(end.error) };
 }
 
-/** Copies run at the same time, but a service reports one change after the other. The time is that of the wait for the copy. */
+/**
+ * Reports one copy as a change. Copies run in parallel but are reported in sequence, so the reported duration is only
+ * the time spent waiting for this copy.
+ */
 async function report(
   { clock, emit }: Job,
   target: CopyTarget,

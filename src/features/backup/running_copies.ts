@@ -27,13 +27,13 @@ export class RunningCopies implements AsyncDisposable {
 
   constructor(readonly backups: Backups, readonly clock: Clock, readonly stop: AbortSignal) {}
 
-  /** Starts the copies of a download. If the download is repeated, its copies are too. */
+  /** Starts copying a snapshot while it downloads. If the download is repeated, the copies start again too. */
   follow(source: SnapshotSource, targets: readonly CopyTarget[]): void {
     const attempt = this.#begin(source);
     for (const target of targets) this.#start(attempt, target);
   }
 
-  /** Lets the copy of a stored backup end, and starts it first if necessary. Never rejects. */
+  /** Waits for the copy of a stored backup to finish, and starts it first if necessary. Never rejects. */
   finish(backup: Manifest, target: CopyTarget): Promise<CopyEnd> {
     const { name } = backup;
     const last = this.#attempts.at(-1);
@@ -59,7 +59,7 @@ export class RunningCopies implements AsyncDisposable {
   #start({ source, cancel, ends }: Attempt, target: CopyTarget): Promise<CopyEnd> {
     const warnings: string[] = [];
     const stop = AbortSignal.any([this.stop, cancel.signal]);
-    // A cancelled copy has the same temporary name, so it has to end first.
+    // Wait for any cancelled copy to end first, because it uses the same temporary name.
     const end = Promise.all(this.#attempts.map((one) => one.ends.get(target.url)))
       .then(() =>
         storeCopy(this.backups, target, source, this.clock.wall(), (text) => warnings.push(text), stop)

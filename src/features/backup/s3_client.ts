@@ -10,10 +10,10 @@ import { reasonOf } from "../../state/state_error.ts";
 import type { Sink } from "./chunks.ts";
 import { release, uncopied } from "./transfer_memory.ts";
 
-/** S3 takes 10,000 parts, so a copy may have 48 GiB. */
+/** The size of one part of an upload. S3 allows 10,000 parts, so a copy may have up to 48 GiB. */
 export const PART_BYTES = 5 * 1024 ** 2;
 const TRIES = 3;
-/** A request fails if a part, or the next chunk of a download, takes longer. */
+/** A request fails if a part, or the next chunk of a download, takes longer than this. */
 export const STALL_MS = 120_000;
 
 export type S3Body = Uint8Array<ArrayBuffer>;
@@ -26,7 +26,7 @@ export interface S3Call {
   readonly body?: S3Body;
   /** The offset of the only part to read. */
   readonly from?: number;
-  /** Replaces the signal to stop. */
+  /** An abort signal that replaces the run's stop signal for this call. */
   readonly signal?: AbortSignal;
 }
 
@@ -39,9 +39,9 @@ export class Rejected extends Error {
 
 interface S3Client {
   readonly host: string;
-  /** One attempt. `sink` gets the body of a successful answer. */
+  /** Sends a request once, without retries. `sink` gets the body of a successful response. */
   send(call: S3Call, sink: Sink): Promise<Headers>;
-  /** Retries a failed attempt, and returns the body as text. */
+  /** Sends a request with retries, and returns the body as text. */
   request(call: S3Call): Promise<{ readonly headers: Headers; readonly text: string }>;
   /** Reads `length` bytes at `call.from` into the buffer, with retries. */
   readPart(call: S3Call, buffer: S3Body, length: number): Promise<S3Body>;
@@ -50,7 +50,8 @@ interface S3Client {
 
 export async function s3Client(target: CopyTarget, stop?: AbortSignal): Promise<S3Client> {
   const { hostname: name } = new URL(target.url);
-  // AWS's certificate covers only one label in front of its host name.
+  // A bucket name with a dot needs path style, because AWS's TLS certificate covers only one label in front of its host
+  // name.
   const { pathStyle = target.endpoint !== undefined || name.includes(".") } = target;
   const { region = Deno.env.get("AWS_REGION") || "us-east-1" } = target;
   const { protocol, host } = new URL(target.endpoint ?? `https://s3.${region}.amazonaws.com`);
@@ -72,7 +73,8 @@ export async function s3Client(target: CopyTarget, stop?: AbortSignal): Promise<
       url: `${base}${key.split("/").map(encodeURIComponent).join("/")}?${new URLSearchParams(query)}`,
       headers: {
         "x-amz-content-sha256": createHash("sha256").update(body ?? "").digest("hex"),
-        // With Object Lock retention, AWS and B2 reject an object or a part without it. SeaweedFS 4.18 checks no other hash.
+        // With Object Lock retention, AWS and B2 reject an object or a part without Content-MD5. SeaweedFS 4.18 checks
+        // no other hash.
         ...body && { "content-md5": createHash("md5").update(body).digest("base64") },
         ...from !== undefined && { range: `bytes=${from}-${from + PART_BYTES - 1}` },
       },
@@ -144,13 +146,16 @@ export async function s3Client(target: CopyTarget, stop?: AbortSignal): Promise<
   return { host, send, request, readPart, close: () => client.close() };
 }
 
-/** Quotes only the error code and the region: the rest of the answer may repeat the access key and the session token. */
+/**
+ * Builds the error for a failed request. It quotes only the error code and the region, because the rest of the response
+ * may repeat the access key and the session token.
+ */
 async function errorOf(response: Response, host: string, region: string): Promise<Error> {
   const { status, headers } = response;
   const text = await response.text();
   const [code = ""] = valuesOf("Code", text);
   const why = `${host} answered ${status} ${code}`.trim();
-  // RequestTimeout comes with the status 400.
+  // Decide whether a retry may help. `RequestTimeout` is temporary, although it comes with the status 400.
   if (status >= 500 || [408, 429].includes(status) || code === "RequestTimeout") return new Error(why);
   const bucketRegion = /^[\w-]+$/.exec(
     headers.get("x-amz-bucket-region") ?? valuesOf("Region", text)[0] ?? "",
@@ -166,7 +171,10 @@ async function errorOf(response: Response, host: string, region: string): Promis
   return new Rejected(why + hint, status);
 }
 
-/** The names and tokens that are read here contain no markup. */
+/**
+ * The text of each XML element with this tag. A regular expression is enough, because the names and tokens that are
+ * read contain no markup.
+ */
 export const valuesOf = (tag: string, xml: string): readonly string[] =>
   [...xml.matchAll(new RegExp(`<${tag}>([^<]*)</${tag}>`, "g"))].map(([, value = ""]) =>
     value.replaceAll("&amp;", "&")
@@ -177,7 +185,10 @@ const readSetting = (path: string): Promise<string> =>
     throw new Error(`cannot read ${path}: ${reasonOf(error, "read")}`);
   });
 
-/** The file has lines of `NAME=VALUE` with the names of the variables, in either case. Of AWS's own file, the default profile counts. */
+/**
+ * Reads the S3 credentials. The file has `NAME=VALUE` lines with the names of AWS's variables, in upper or lower case.
+ * In AWS's own credentials file, the default profile is used.
+ */
 async function credentialsOf({ credentialsFile }: CopyTarget) {
   const sections = credentialsFile === undefined
     ? undefined
@@ -190,7 +201,7 @@ async function credentialsOf({ credentialsFile }: CopyTarget) {
   const accessKeyId = value("AWS_ACCESS_KEY_ID");
   const secretAccessKey = value("AWS_SECRET_ACCESS_KEY");
   const sessionToken = value("AWS_SESSION_TOKEN");
-  // The error of an invalid header would quote its value.
+  // Reject invalid characters here, because the error about an invalid HTTP header would quote the secret.
   if (!accessKeyId || !secretAccessKey || /[^!-~]/.test(`${accessKeyId}${sessionToken ?? ""}`)) {
     const place = credentialsFile ?? "the environment, or in a credentialsFile";
     throw new Error(`no valid credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ${place}`);

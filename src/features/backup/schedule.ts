@@ -15,16 +15,16 @@ interface Schedule extends BackupStatus {
   readonly isDue: boolean;
   /** The targets that lack the newest backup, and may be tried now. */
   readonly dueCopies: readonly CopyTarget[];
-  /** The targets that may be tried now with a new backup. */
+  /** The targets to which a new backup may be copied now. */
   readonly openTargets: readonly CopyTarget[];
 }
 
-/** A backup may be late by a quarter of its interval, and by this much in any case. */
+/** A backup counts as overdue when it is late by a quarter of its interval, or by this time if that is longer. */
 const GRACE_MS = 900_000;
 
 /**
- * A backup is due this much before its interval ends, and at most a tenth of it. It is taken some seconds after its run began, so a
- * timer with the same interval would otherwise skip every second one.
+ * A backup is due this much before its interval ends, but at most a tenth of the interval. It is taken some seconds
+ * after its run began, so a timer with the same interval would otherwise skip every second backup.
  */
 const EARLY_MS = 60_000;
 

@@ -14,7 +14,10 @@ import { reasonOf } from "../../state/state_error.ts";
 type Downloaded = { readonly path: string; readonly takenMs: number } | { readonly why: string };
 
 const TIMEOUT_MS = 3_600_000;
-/** A member that its unit keeps restarting writes to its database at each start. */
+/**
+ * How often the download is tried. The file may change meanwhile, because a member in a restart loop writes to its
+ * database at each start.
+ */
 const TRIES = 3;
 
 /** Stores the file in `folder`, and verifies that the copy equals the file on the node. The next download replaces the copy. */

@@ -17,7 +17,7 @@ export class SnapshotSource {
   readonly #waiting = new Set<() => void>();
   #changes = 0;
 
-  /** `path` is the final one. Until the backup is stored, the file has `.part` appended. */
+  /** `path` is the snapshot's final path. Until the backup is stored, the file name has `.part` appended. */
   constructor(readonly name: string, readonly path: string) {}
 
   /** Reports that the file has grown. */
@@ -32,13 +32,16 @@ export class SnapshotSource {
     this.notify();
   }
 
-  /** Waits for `accept`. Rejects at `stop`. */
+  /** Waits until `accept` is called. Rejects if `stop` aborts. */
   async accepted(stop: AbortSignal): Promise<Manifest> {
     while (this.#manifest === undefined) await this.#changeAfter(this.#changes, stop);
     return this.#manifest;
   }
 
-  /** Ends only after `accept`. Throws at `stop`, and at the end if the bytes differ from the manifest. */
+  /**
+   * Streams the snapshot as it grows. The stream ends only after `accept`. It throws if `stop` aborts, or if the bytes
+   * differ from the manifest.
+   */
   chunks(stop: AbortSignal): AsyncGenerator<Uint8Array> {
     return measured(this.#follow(stop), ({ sha256 }) => {
       if (sha256 === this.#manifest?.sha256) return;

@@ -27,7 +27,10 @@ import { type Backups, manifestPath, snapshotPath } from "./records.ts";
 import { SnapshotSource } from "./snapshot_source.ts";
 import { type BackupChange, chooseSource } from "./choose_follower.ts";
 
-/** The number of entries, and optionally a digest of the cluster's origin: `1200 9f2c`. */
+/**
+ * Matches the line that describes a snapshot: its number of entries, and optionally a digest of the cluster's origin,
+ * as in `1200 9f2c`.
+ */
 const CONTENTS_LINE = /^(\d+)(?: (\w+))?$/;
 
 /** How a backup or a copy ended without success. Its events have already reported that. */
@@ -54,7 +57,8 @@ export async function takeBackup(
   onChecked: (seen: Observation) => void = () => {},
 ): Promise<Manifest | Unsuccessful> {
   const { clock } = base.outside;
-  // The name has the time at which the source was chosen, so it is set further down, before any step runs.
+  // The backup's name contains the time at which its source was chosen, so `name` is assigned further down, before any
+  // step runs.
   const { run, emit, results } = captureResults(
     base,
     report,
@@ -79,7 +83,8 @@ export async function takeBackup(
     const reportDone = reportStart(execution, { case: change.case, subject: subjectOf(change) }, steps);
     const end = await runSteps(execution, steps);
     if (end.kind !== "done") {
-      // Without the lock, the files may belong to another backup by now. The timer on the node removes them.
+      // Clean up only while the lock is held, because otherwise the files may belong to another backup by now. A timer
+      // on the node then removes them.
       if (lock.session.held) await cleanUp(execution, steps);
       return unsuccessful(end, emit);
     }
@@ -134,7 +139,10 @@ function captureResults(
   return { run, emit, results };
 }
 
-/** Locks are named after the unit, so another name gives the backup a lock that no repair waits for. */
+/**
+ * The locks for a backup. Locks are named after the unit, so a different unit name gives the backup a lock that no
+ * repair waits for.
+ */
 export function backupLocks(run: ServiceRun): Locks {
   const place = { unit: `${run.service.name}.backup`, dataDir: run.service.dataDir };
   return nodeLocks({ ...run, service: { ...run.service, ...place, placeOn: () => place } });

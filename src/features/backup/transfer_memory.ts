@@ -13,10 +13,10 @@ const COLLECT_BYTES = 12 * 1024 ** 2;
 let collect: (() => void) | undefined;
 let pending = 0;
 
-/** Smaller chunks are never freed, because they may belong to a buffer pool. */
+/** Chunks smaller than this are never freed, because they may belong to a buffer pool. */
 const LARGE_CHUNK = 16 * 1024;
 
-/** Frees the buffer of a large chunk that fills it. The chunk is empty afterwards. */
+/** Frees the buffer of a large chunk, if the chunk fills the whole buffer. The chunk is empty afterwards. */
 export function release({ buffer, length }: Uint8Array): void {
   if (length >= LARGE_CHUNK && length === buffer.byteLength && buffer instanceof ArrayBuffer) {
     buffer.transfer(0);
@@ -37,7 +37,10 @@ export function uncopied({ buffer, byteOffset, length }: Uint8Array<ArrayBuffer>
   return Object.defineProperty(view, "constructor", { value: { [Symbol.species]: species } });
 }
 
-/** Call this for each chunk whose buffers cannot be released. */
+/**
+ * Counts the bytes of buffers that cannot be freed directly, and forces a garbage collection when enough have
+ * accumulated.
+ */
 export function countGarbage(bytes: number): void {
   pending += bytes;
   if (pending < COLLECT_BYTES) return;

@@ -11,7 +11,7 @@ const MARKER = ".quorate-copies";
 
 /** Where a directory for copies was found. */
 export interface Share {
-  /** Its mount point, unless it is on the file system of `/` or of the state directory. */
+  /** The mount point of the directory, unless it is on the file system of `/` or of the state directory. */
   readonly mount?: string;
   readonly warning?: string;
 }
@@ -50,13 +50,13 @@ export async function assertMounted(path: string, fstab = "/etc/fstab"): Promise
   }
 }
 
-/** Throws if `root` may be a share that is not mounted. `formerMount`: where the last copy found it. */
+/** Throws if `root` may be a share that is not mounted. `formerMount` is its mount point at the time of the last copy. */
 export async function checkShare(
   root: string,
   stateDir: string,
   formerMount: string | undefined,
 ): Promise<Share> {
-  // This also triggers an automount.
+  // Accessing the marker also triggers an automount.
   const isMarked = await stat(join(root, MARKER)) !== undefined;
   await assertMounted(root);
   if (await stat(root) === undefined) throw new Error(`${root} does not exist: create or mount it`);

@@ -9,12 +9,15 @@ import type { Certificate } from "./certificate.ts";
 export interface CertificateIdentity {
   /** A common name, or the certificate whose subject is kept. */
   readonly subject: string | Certificate;
-  /** The name is an organisational unit instead, because etcd's HTTP gateway may reject a common name. */
+  /**
+   * Puts the name into the organizational unit instead of the common name, because etcd's HTTP gateway may reject a
+   * common name.
+   */
   readonly withoutCn?: boolean;
   readonly names: readonly string[];
-  /** It is for servers and clients. Otherwise only for clients. */
+  /** True if the certificate is for both servers and clients. Otherwise it is only for clients. */
   readonly serves: boolean;
-  /** For a new key. Cipher suites may be limited to the type that the other members have. */
+  /** The type of a new key. The service's cipher suites may allow only the type that the other members have. */
   readonly keyType: "ec" | "rsa";
 }
 
@@ -22,7 +25,7 @@ export interface CertificateOrder {
   readonly identity: CertificateIdentity;
   readonly lifetimeMs: number;
   readonly nowMs: number;
-  /** For a command. @default 30 s */
+  /** The timeout for an external signing command. @default 30 s */
   readonly timeoutMs?: number;
 }
 
@@ -32,13 +35,13 @@ export interface SigningCommand {
   readonly here: Outside["here"];
 }
 
-/** A CA, or what stands for one. */
+/** A certificate authority: a local CA, or an external command that signs. */
 export interface Authority {
-  /** For messages. */
+  /** The name of the authority in messages. */
   readonly name: string;
-  /** Its CAs; with `keyFile`, the one that signs is the first. Empty for a command without `caFile`. */
+  /** The CA certificates. With `keyFile`, the first one signs. Empty for a signing command without `caFile`. */
   readonly cas: readonly Certificate[];
-  /** Those of them that nodes have to trust. */
+  /** The CA certificates that nodes have to trust. */
   readonly anchors: readonly Certificate[];
   /** The argument of `openssl req -subj`. */
   subject(identity: CertificateIdentity): Promise<string>;

@@ -5,7 +5,7 @@
  */
 import { CertificateError, messageOf } from "./error.ts";
 
-/** Throws CertificateError, with `unblock` as its advice. */
+/** Reads a file. If that fails, it throws a CertificateError with `unblock` as its advice. */
 export function readText(path: string, unblock: string): string {
   try {
     return Deno.readTextFileSync(path);

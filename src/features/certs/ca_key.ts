@@ -13,7 +13,10 @@ const CURVES: Readonly<Record<string, readonly [curve: string, hash: string]>> =
   secp384r1: ["P-384", "SHA-384"],
 };
 
-/** `namedCurve` is undefined for RSA. Throws CertificateError unless the file holds the key of this CA. */
+/**
+ * Reads the CA's private key. `namedCurve` is undefined for RSA. Throws CertificateError unless the file holds the key
+ * of this CA.
+ */
 export function readCaKey(
   path: string,
   ca?: Certificate,

@@ -10,15 +10,18 @@ export interface Certificate {
   /** The SHA-256 fingerprint, in lower-case hex. */
   readonly id: string;
   readonly subject: string;
-  /** `DNS:n1`, `IP:10.0.0.1`, `URI:…` or `email:…`. */
+  /** The subject alternative names: `DNS:n1`, `IP:10.0.0.1`, `URI:…` or `email:…`. */
   readonly names: readonly string[];
-  /** In milliseconds since 1970. */
+  /** The start of the validity period, in milliseconds since 1970. */
   readonly from: number;
   readonly until: number;
   readonly x509: X509Certificate;
 }
 
-/** Every check reads the same certificates again, and `watch` runs for months. */
+/**
+ * The size limit of the cache of parsed certificates. Every check reads the same certificates again, and `watch` runs
+ * for months.
+ */
 const MOST_PARSED = 2_000;
 const parsed = new Map<string, Certificate | undefined>();
 const verified = new WeakMap<Certificate, Map<string, boolean>>();
@@ -58,7 +61,7 @@ export const nameFor = (host: string): string =>
     ? `IP:${URL.parse(`http://[${host.replace(/%.*/, "")}]`)?.hostname.slice(1, -1) ?? host}`
     : `${/^[\d.]+$/.test(host) ? "IP" : "DNS"}:${host}`;
 
-/** Whether these names include this one, also by a wildcard. */
+/** Whether `names` includes `name`, either literally or through a wildcard. */
 export function covers(names: readonly string[], name: string): boolean {
   const wildcard = name.replace(/^DNS:[^.]+\./, "DNS:*.");
   const matches = [name.toLowerCase(), wildcard.toLowerCase()];
@@ -80,14 +83,17 @@ function verifies(ca: Certificate, { x509 }: Certificate): boolean {
   }
 }
 
-/** The first certificate, and those of the others that lead from it towards a root. */
+/**
+ * The chain of the first certificate: the certificate itself, followed by those of the others that lead from it towards
+ * a root.
+ */
 export function pathOf([first, ...rest]: readonly Certificate[]): readonly Certificate[] {
   if (first === undefined) return [];
   const next = rest.find((ca) => ca.id !== first.id && isIssuedBy(first, ca));
   return next === undefined ? [first] : [first, ...pathOf([next, ...rest.filter((ca) => ca !== next)])];
 }
 
-/** The CAs of a bundle that are, or have signed, one of these certificates. Dates are not checked. */
+/** The CAs in `bundle` that are part of the chain `path`, or have signed one of its certificates. Dates are not checked. */
 export const rootsOf = (
   path: readonly Certificate[],
   bundle: readonly Certificate[],
@@ -106,5 +112,5 @@ export const endOf = (path: readonly Certificate[]): number => Math.min(...path.
 export const pemOf = (certificates: readonly Certificate[]): string =>
   certificates.map(({ pem }) => pem).join("\n");
 
-/** `2027-01-25T01:47:47Z` */
+/** Formats a time without milliseconds, such as `2027-01-25T01:47:47Z`. */
 export const timeText = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");

@@ -16,7 +16,7 @@ import { isUrgent, workOf } from "./due_files.ts";
 const AGAIN =
   "run `quorate certs` to see why Quorate cannot issue certificates, and fix the cause; the next run tries again";
 
-/** The service, with these rules before its own. */
+/** Wraps the service so that the certificate rules are checked before its own rules. */
 export const guarded = (run: ManagedRun): Service => ({
   ...run.service,
   forbids: (change, seen) => forbidsWithFiles(run, change, seen) ?? run.service.forbids(change, seen),
@@ -55,10 +55,14 @@ function forbidsJoin(run: ManagedRun, nodes: readonly HostNode[], seen: Observat
   })[0];
 }
 
-/** The nodes that have missed a phase of a rotation. A signer that cannot be read holds up no repair. */
+/**
+ * The nodes that have missed a phase of a CA rotation. If the signer cannot be read, there are none, so that no repair
+ * is blocked.
+ */
 function outdatedIn(run: ManagedRun, inventories: readonly Inventory[]): readonly string[] {
   try {
-    // As for an operator's request, an earlier failure does not hide what is due.
+    // Compute the work as for an operator's request, so that the back-off after an earlier failure does not hide what
+    // is due.
     return workOf({ ...situationOf(run, inventories), request: "trust" }).nodes
       .filter((work) => isUrgent(work) || work.bundles.length > 0).map(({ on }) => on.node.name);
   } catch (error) {
@@ -67,7 +71,10 @@ function outdatedIn(run: ManagedRun, inventories: readonly Inventory[]): readonl
   }
 }
 
-/** Open connections outlast an expiry, but an expired certificate at either end prevents new ones. */
+/**
+ * Refuses a join while the leader runs with an expired certificate. Its open connections still work, but the new member
+ * could not connect to it.
+ */
 function besideExpiredLeader(run: ManagedRun, joiner: HostNode, seen: Observation): Refusal | undefined {
   const certificates = run.service.certificates;
   const leader = seen.members.find((m) => m.leader)?.node;

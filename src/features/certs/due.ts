@@ -1,5 +1,5 @@
 /**
- * All that is due for the certificates of a service. Runs, plans and listings decide by this.
+ * Computes all work that is due for the certificates of a service. Runs, plans and listings share it.
  *
  * @module
  */
@@ -16,12 +16,18 @@ import { allow } from "./rotation.ts";
 import { type ManagedRun, situationOf } from "./situation.ts";
 
 export interface DueCertificates {
-  /** As it is after `marks`. Undefined if the signer cannot be read, or the requested phase is not allowed yet. */
+  /**
+   * The situation as it will be after the steps in `marks`. Undefined if the signer cannot be read, or the requested
+   * phase is not allowed yet.
+   */
   readonly situation?: CertificateSituation;
-  /** They record the requested phase of a rotation before any file changes. One such mark is enough to resume. */
+  /**
+   * The steps that record the requested phase of a rotation on the nodes, before any file changes. One such mark is
+   * enough to resume.
+   */
   readonly marks: readonly CertificateStep[];
   readonly nodes: readonly NodeWork[];
-  /** The members that will still run with expired files afterwards. */
+  /** The members that will still run with expired certificates after the new files are written. */
   readonly expired: readonly HostNode[];
   readonly refusals: readonly Refusal[];
 }

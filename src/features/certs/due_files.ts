@@ -30,7 +30,7 @@ import {
 import { sharesAlike } from "./node_paths.ts";
 import type { Authority } from "./authority.ts";
 
-/** New files that were taken back are not tried again for this long, unless the old ones have expired. */
+/** After new files were rolled back, they are not tried again for this long, unless the old certificates have expired. */
 const HOLD_MS = 3_600_000;
 
 export interface CertificateSituation {
@@ -43,13 +43,16 @@ export interface CertificateSituation {
   readonly unreadMembers: readonly string[];
   readonly unreadNodes: readonly string[];
   readonly nowMs: number;
-  /** An operator has asked for this run; `renew`: for new certificates on all nodes. */
+  /** Set if an operator has requested this run. `renew` asks for new certificates on all nodes. */
   readonly request?: "renew" | RotationPhase | undefined;
 }
 
 interface Bundle {
   readonly path: string;
-  /** Empty: only the chain that a command prints can supply the CA. */
+  /**
+   * The CA certificates that the file will contain. Empty if only the chain that the signing command prints can supply
+   * the CA.
+   */
   readonly cas: readonly Certificate[];
   readonly why: string;
 }
@@ -65,7 +68,7 @@ export interface NodeWork {
   readonly on: Inventory;
   readonly bundles: readonly Bundle[];
   readonly renewals: readonly Renewal[];
-  /** Why more is not written. */
+  /** The reason why further files are not written. */
   readonly refusal?: Refusal;
 }
 
@@ -84,7 +87,10 @@ export const rotationOf = ({ inventories, signer }: CertificateSituation): Rotat
 export const renewalTime = ({ from, until }: Certificate, { renewBefore }: Issue): number =>
   until - (renewBefore ?? (until - from) / 3);
 
-/** The CAs that most members have at this path. One node alone cannot add to them. Spares count only if no member runs. */
+/**
+ * The CAs that most members have at this path. A single node cannot add a CA to this list. Spares count only if no
+ * member runs.
+ */
 export function agreedCas(inventories: readonly Inventory[], path: string): readonly Certificate[] {
   const holders = inventories.filter(({ files }) => files.get(path)?.length);
   const running = holders.filter((one) => one.running);
@@ -128,7 +134,7 @@ const configRefusal = (evidence: string, unblock: string): Refusal => ({
 const NEW_CA = "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue";
 const rotate = (service: string): string => `\`quorate certs rotate ${service} trust\``;
 
-/** Why these options can never lead to a certificate. */
+/** The refusal if these options can never produce a valid certificate. */
 export function wrongOptions(certificates: Certificates, issue: Issue): Refusal | undefined {
   const shared = certificates.leaves.find(({ cert, key }) =>
     bundlesOf(certificates).some((path) => path === cert || path === key)
@@ -167,7 +173,8 @@ function lagging(situation: CertificateSituation, rotation: Rotation): readonly 
     one.running && loadedUntil(certificates, one) > nowMs &&
     !signer.anchors.every((ca) => hasLoaded(certificates, one, ca))
   );
-  // A later phase is allowed only after all members have completed this one.
+  // Members whose files could not be read block only the phase `trust`, because a later phase is allowed only after all
+  // members have completed that one.
   return [...late.map(({ node }) => node.name), ...rotation.phase === "trust" ? situation.unreadMembers : []];
 }
 
@@ -207,14 +214,14 @@ type BundleWork = Pick<NodeWork, "on" | "bundles">;
 const nextCas = ({ on, bundles }: BundleWork, path: string): readonly Certificate[] =>
   bundles.find((bundle) => bundle.path === path)?.cas ?? on.files.get(path) ?? [];
 
-/** The valid CAs through which that file will trust the signer. */
+/** The valid CAs through which a CA file will trust the signer after this work. */
 const signerRoots = (
   { signer, nowMs }: CertificateSituation,
   work: BundleWork,
   path: string,
 ): readonly Certificate[] => rootsOf(signer.cas, nextCas(work, path)).filter(({ until }) => until > nowMs);
 
-/** An operator has confirmed that the clients trust the new CA. */
+/** Whether an operator has confirmed that the clients trust the new CA. */
 const isPastTrustPhase = (situation: CertificateSituation): boolean =>
   (rotationOf(situation)?.phase ?? "trust") !== "trust";
 
@@ -296,7 +303,7 @@ function limitedBySigner(situation: CertificateSituation, work: NodeWork): NodeW
     const changesCa = rootsOf(chain, signerRoots(situation, work, leaf.ca)).length === 0;
     if (changesCa && !isPastTrustPhase(situation)) {
       const isPhaseRequested = request !== undefined && request !== "renew";
-      // Trust is extended first, even if a certificate is due.
+      // Add the new CA to the trusted CAs first, even if a certificate is due for renewal.
       if (bundles.length > 0 || isPhaseRequested) return { ...work, renewals: [] };
       const evidence =
         `${leaf.cert} was not signed by ${signer.name}, and clients might not trust that CA yet`;
@@ -358,7 +365,8 @@ function renewalOf(
   if (!on.keys.has(leaf.key)) return due("its key is missing", true);
   if (endOf(path) <= situation.nowMs) return due(`it expired on ${timeText(endOf(path))}`, true);
   if (!rootsOf(path, next).some(({ until }) => until > situation.nowMs)) {
-    // Another CA than that of the clients may have signed a server certificate. The members that run show whether that is usual.
+    // A server certificate may come from another CA than the one that is trusted for clients. That is accepted if the
+    // running members have the same set-up.
     const isUsual = situation.inventories.some((one) =>
       one.running && one.files.has(leaf.cert) && issuersOf(one, leaf).length === 0
     );
@@ -376,7 +384,7 @@ function renewalOf(
     : undefined;
 }
 
-/** Worth a warning, although nothing is due. */
+/** Warnings about the signer, which apply even if no work is due. */
 export const warningsOf = ({ signer, nowMs, service }: CertificateSituation): readonly Refusal[] =>
   endOf(signer.cas) > nowMs && endOf(signer.cas) - nowMs < EXPIRY_WARNING_MS
     ? [

@@ -7,7 +7,7 @@ export class CertificateError extends Error {
   }
 }
 
-/** Throws any other error again. */
+/** Converts a CertificateError to a refusal, and rethrows any other error. */
 export function refusalOf(error: unknown): Refusal {
   if (error instanceof CertificateError) {
     return {

@@ -1,5 +1,5 @@
 /**
- * Finds the members that run with expired files, and builds the step that restarts them.
+ * Finds the members that run with expired certificates, and builds the step that restarts them.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { type Step, step } from "../../playbook/dsl/step.ts";
 import { flawOf, type Inventory, loadedUntil, runsExpired } from "./inventory.ts";
 import { filesOn, type ManagedRun } from "./situation.ts";
 
-/** `inventories`: those of the nodes that are locked. */
+/** Chooses the members to restart because of expired certificates. `inventories` covers only the nodes that are locked. */
 export function expiredRestarts(
   input: Parameters<typeof chooseExpiredRestarts>[0],
   certificates: Certificates,
@@ -25,7 +25,8 @@ export function expiredRestarts(
   const states = inventories.map((inventory): CertificateState => {
     const { node, running } = inventory;
     const facts = input.seen.nodes[node.name];
-    // A manager whose clock is ahead must not take working members for expired.
+    // Use the earlier of the two clocks, so that a manager whose clock is ahead does not treat valid certificates as
+    // expired.
     const nowMs = input.wallMs + Math.min(0, facts?.clockOffsetMs ?? 0);
     return {
       node,
@@ -38,7 +39,7 @@ export function expiredRestarts(
   return chooseExpiredRestarts(input, states);
 }
 
-/** With `jointly`, one step restarts all of these members at the same time. */
+/** The step that restarts a member. With `jointly`, it restarts all of these members at the same time. */
 export function restartStep(
   run: ManagedRun,
   nodes: readonly [HostNode, ...HostNode[]],

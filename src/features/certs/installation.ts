@@ -1,6 +1,6 @@
 /**
- * The steps that bring new files to one node: a request and a signature for each certificate, and then one command that replaces the
- * files and proves them.
+ * The steps that bring new files to one node: a request and a signature for each certificate, and then one command that
+ * replaces the files and verifies them.
  *
  * @module
  */
@@ -18,7 +18,7 @@ import { loadedUntil, pathOn, rotationMark } from "./inventory.ts";
 import { filesOn, type ManagedRun } from "./situation.ts";
 import { identityOf } from "./subject_and_names.ts";
 
-/** The offset of a node's clock is measured over the network. */
+/** The tolerance for a node's clock, whose offset is only measured over the network. */
 const CLOCK_TOLERANCE_MS = 1_500;
 
 const NO_CA = new CertificateError(
@@ -30,7 +30,7 @@ interface Clocks {
   readonly nodes: Readonly<Record<string, Pick<NodeFacts, "clockOffsetMs">>>;
 }
 
-/** The key of the derived value that has the next certificates of a file. */
+/** The key under which a step looks up the new content of a certificate file. */
 const contentOf = (path: string): string => `new ${path}`;
 
 export async function installation(
@@ -114,7 +114,7 @@ export async function issueFor(
   for (const one of [on, ...others]) {
     const { node, files } = one;
     const cas = (one === on ? own : files.get(leaf.ca) ?? []).filter(isValid);
-    // A member with expired files gets its own CA file in this pass, and is restarted.
+    // Skip other members that run with expired certificates. They get a new CA file in this pass, and are restarted.
     const counts = one === on || loadedUntil(situation.certificates, one) > nowMs;
     if (counts && cas.length > 0 && rootsOf(chain, cas).length === 0) {
       throw new CertificateError(
@@ -143,7 +143,7 @@ export async function issueFor(
   return chain;
 }
 
-/** Enough for the three certificates of a node, each replaced twice. */
+/** How many replaced certificates are remembered: enough for the three certificates of a node, each replaced twice. */
 const FORMER_KEPT = 6;
 
 /** Records which certificates were replaced, to notice if another tool keeps putting them back. */
@@ -174,7 +174,7 @@ function installCommand(situation: CertificateSituation, { on, bundles, renewals
   const loaded = situation.signer.anchors.filter((ca) => hasLoaded(certificates, on, ca)).map(({ id }) => id)
     .join(" ");
   const pending = [String(loadedUntil(certificates, on)), loaded];
-  // A stopped member may have been started since the check.
+  // Record a pending restart even for a stopped member, because it may have been started since the check.
   if (!on.running) return sh`${begin} && certs_commit ${on.files.size === 0 ? [] : pending} && certs_tidy`;
   if (!certificates.reloads || bundles.length > 0) return sh`${begin} && certs_commit ${pending}`;
   const noted = inTurn(own.ports.map(({ port }) => sh`certs_note_port ${endpointOf(on.node, port)}`));

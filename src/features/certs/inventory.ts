@@ -1,5 +1,6 @@
 /**
- * What a node holds: its PEM files and the marks of unfinished work. The check of the certificate task prints it.
+ * The inventory of a node: its PEM files, and the marks of unfinished certificate work. The check of the certificate
+ * task prints it.
  *
  * @module
  */
@@ -18,31 +19,37 @@ export type RotationPhase = typeof PHASES[number];
 /** The phase of a CA rotation that an operator has allowed. The files show how far it has come. */
 export interface Rotation {
   readonly phase: RotationPhase;
-  /** Fingerprints of the new CA, and of those that it replaces. */
+  /** The fingerprint of the new CA. `from` has the fingerprints of the CAs that it replaces. */
   readonly to: string;
   readonly from: readonly string[];
 }
 
 export interface Inventory {
   readonly node: HostNode;
-  /** A process runs, and it is not a package's default that belongs to no cluster. */
+  /** True if a process runs, other than the unused default instance of a package. */
   readonly running: boolean;
-  /** By the path that the common options name; see `node_paths.ts`. */
+  /** The certificates in each file, keyed by the path in the options that all nodes share; see `node_paths.ts`. */
   readonly files: ReadonlyMap<string, readonly Certificate[]>;
   /** The paths of all files that exist and are not empty, whatever their format. */
   readonly present: ReadonlySet<string>;
   /** The paths that hold a private key. */
   readonly keys: ReadonlySet<string>;
-  /** The process has loaded files that were replaced since. They expire at this time, in milliseconds since 1970. */
+  /**
+   * Set if the process has loaded files that were replaced since: the time at which the loaded certificates expire, in
+   * milliseconds since 1970.
+   */
   readonly restart: number | undefined;
   /** With `restart`: the fingerprints of the signer's CAs that the process is known to trust already. */
   readonly loaded: readonly string[];
-  /** When new files were last taken back. */
+  /** When new files were last rolled back after a failure. */
   readonly failedMs: number | undefined;
-  /** The fingerprints of the last certificates that Quorate has replaced here. One that came back is there several times. */
+  /**
+   * The fingerprints of the last certificates that Quorate has replaced on this node. A certificate that another tool
+   * has put back appears several times.
+   */
   readonly former: readonly string[];
   readonly rotation: Rotation | undefined;
-  /** Set if the options differ between nodes. */
+  /** This node's own certificate paths. Only set if the options differ between nodes. */
   readonly own?: NodeCertificateFiles;
 }
 
@@ -82,7 +89,10 @@ export const runsExpired = ({ running, restart = Infinity }: Inventory, nowMs: n
 export const issuersOf = ({ files }: Inventory, { cert, ca }: Leaf): readonly Certificate[] =>
   rootsOf(pathOf(files.get(cert) ?? []), files.get(ca) ?? []);
 
-/** When a certificate of the node expires, or the last CA that has signed it. `ofLeaves`: false counts only the CAs. */
+/**
+ * The earliest expiry among a node's certificates and the CAs that have signed them. If `ofLeaves` is false, only the
+ * CAs count.
+ */
 export const filesEnd = (certificates: Certificates, on: Inventory, ofLeaves = true): number =>
   Math.min(...certificates.leaves.flatMap((leaf) => {
     const ends = issuersOf(on, leaf).map(({ until }) => until);
@@ -92,7 +102,7 @@ export const filesEnd = (certificates: Certificates, on: Inventory, ofLeaves = t
     ];
   }));
 
-/** When the files expire that the process keeps until its restart. */
+/** When the certificates expire that the running process has loaded. */
 export const loadedUntil = (certificates: Certificates, on: Inventory): number =>
   Math.min(on.restart ?? Number.MAX_SAFE_INTEGER, filesEnd(certificates, on, !certificates.reloads));
 
@@ -130,7 +140,7 @@ function byCommonPaths(found: Inventory, own: NodeCertificateFiles | undefined):
 /** The path of a file on this node. */
 export const pathOn = ({ own }: Inventory, path: string): string => own?.paths.get(path) ?? path;
 
-/** The rules ask several times for each check. */
+/** Caches the parsed inventories, because the rules ask for them several times in each check. */
 const read = new WeakMap<NodeFacts, Inventory>();
 
 /** The inventories of the nodes that run the service or may have to, those that run it first. */

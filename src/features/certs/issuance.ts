@@ -17,7 +17,7 @@ import type {
 } from "./authority.ts";
 
 const COMMAND_MS = 30_000;
-/** Attributes that OpenSSL names differently. */
+/** The subject attributes that OpenSSL calls by another name. */
 const OPENSSL: Readonly<Record<string, string>> = { E: "emailAddress", G: "GN", I: "initials", T: "title" };
 
 /** The argument of `openssl req -subj`. */
@@ -68,10 +68,16 @@ const subjectText = (name: x509.Name, only?: readonly string[]): string =>
     attributesOf(name).flatMap(([type, value]) => only?.includes(type) === false ? [] : `${type}=${value}`),
   );
 
-/** Subject key identifier, key usage and extended key usage may come from the node's openssl.cnf, and grant no identity. */
+/**
+ * The extensions that a request may have: subject key identifier, key usage and extended key usage. They may come from
+ * the node's openssl.cnf, and grant no identity.
+ */
 const HARMLESS = ["2.5.29.14", "2.5.29.15", "2.5.29.37"];
 
-/** An external signer may copy whatever a request has, so it must have only what the manager asked for. */
+/**
+ * Parses a certificate request, and verifies that it contains only what the manager asked for, because an external
+ * signer may copy anything from it.
+ */
 async function checkedRequest(
   pem: string,
   identity: CertificateIdentity,
@@ -86,7 +92,7 @@ async function checkedRequest(
     const hasNames = listed(namesIn(request.extensions)) === listed(identity.names);
     if (hasHarmlessExtensions && hasSubject && hasNames && await request.verify()) return request;
   } catch {
-    // Reported below.
+    // An unparsable request gets the same error as a wrong one, below.
   }
   throw new CertificateError(
     "the node did not return the certificate request that Quorate asked for",
@@ -128,7 +134,7 @@ function flawOf(
   const cert = new x509.X509Certificate(leaf.pem);
   if (!cert.publicKey.equal(key)) return "a certificate for another key";
   if (leaf.x509.ca) return "a CA certificate";
-  // These two decide about users and groups. Signers often set the other attributes themselves.
+  // Compare only CN and O, which determine the user and its groups. Signers often set the other attributes themselves.
   const wanted = subjectOf(identity);
   const decisive = ["CN", "O"].filter((type) =>
     wanted.getField(type).length > 0 || (type === "CN" && identity.withoutCn)
@@ -136,7 +142,7 @@ function flawOf(
   if (subjectText(cert.subjectName, decisive) !== subjectText(wanted, decisive)) {
     return `the subject ${subjectText(cert.subjectName)} instead of ${subjectText(wanted)}`;
   }
-  // Some signers add the common name.
+  // Also allow the common name as a DNS name, because some signers add it.
   const allowed = [...identity.names, ...wanted.getField("CN").map((name) => `DNS:${name}`)];
   if (
     identity.names.some((name) => !leaf.names.includes(name)) ||

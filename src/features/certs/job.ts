@@ -1,5 +1,5 @@
 /**
- * What the commands call. For a service without a signer, nothing else of this folder is loaded.
+ * The entry points of this folder. For a service without a signer, no other file of the folder is loaded.
  *
  * @module
  */

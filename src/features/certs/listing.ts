@@ -30,18 +30,18 @@ interface Listed {
   readonly sha256?: string;
   readonly notBefore?: string;
   readonly notAfter?: string;
-  /** Only with a signer. */
+  /** When the certificate will be renewed. Only set if the service has a signer. */
   readonly renewAt?: string;
 }
 
 export interface CertificateListing {
   readonly name: string;
-  /** It has a signer. */
+  /** True if the service has a signer. */
   readonly managed: boolean;
   readonly certificates: readonly Listed[];
   /** Members and spares whose files could not be read. */
   readonly unread: readonly string[];
-  /** The files that the next run writes, and its restarts of members with expired files. */
+  /** The files that the next run will write, and the members that it will restart because of expired certificates. */
   readonly due: readonly string[];
   readonly refusals: readonly Refusal[];
   readonly warnings: readonly Refusal[];
@@ -97,7 +97,7 @@ function configuredFiles(certificates: Certificates, inventory: Inventory, nowMs
   ];
 }
 
-/** Of a certificate that the options do not name, the check reads only the expiry. */
+/** Lists the certificates that the options do not name. The check reads only their expiry. */
 function otherFiles(
   facts: NodeFacts | undefined,
   configured: readonly Listed[],
@@ -145,7 +145,7 @@ export function listingText(listing: CertificateListing, nowMs: number): readonl
   ];
 }
 
-/** What the next run writes, and what is in its way. */
+/** The files that the next run will write, and the refusals that block it. */
 export const pendingText = ({ due, refusals, warnings }: CertificateListing): readonly Line[] => [
   ...due.map((text): Line => [["green", "  + "], text]),
   ...[...refusals, ...warnings].flatMap(({ evidence, unblock }): readonly Line[] => [

@@ -8,7 +8,7 @@ import { type Certificate, endOf, isIssuedBy, pemOf } from "./certificate.ts";
 import type { CertificateIdentity } from "./authority.ts";
 import { namesExtension, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
 
-/** A certificate is valid from a little earlier, for clocks that are behind. */
+/** The start of a certificate's validity. It is slightly backdated, to allow for clocks that are behind. */
 const startOf = (nowMs: number, lifetimeMs: number): Date =>
   new Date(nowMs - Math.min(3_600_000, lifetimeMs / 10));
 
@@ -33,7 +33,10 @@ export async function createCa(
   return { cert: cert.toString("pem"), key: pem };
 }
 
-/** Returns a PEM chain that ends no later than the CA. Only the public key comes from the request. */
+/**
+ * Signs a request with the local CA, and returns a PEM chain that expires no later than the CA. Only the public key is
+ * taken from the request.
+ */
 export async function signLocally(
   { keyFile, cas }: { readonly keyFile: string; readonly cas: readonly Certificate[] },
   publicKey: x509.PublicKey,

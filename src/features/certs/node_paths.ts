@@ -11,11 +11,11 @@ import type { Service } from "../../playbook/contract/plugin.ts";
 
 export interface NodeCertificateFiles {
   readonly certificates: Certificates;
-  /** The node's own path for each common one. */
+  /** Maps each path in the shared options to this node's own path. */
   readonly paths: ReadonlyMap<string, string>;
 }
 
-/** Undefined if all nodes have the same options. */
+/** The node's own certificate paths. Undefined if all nodes have the same options. */
 export function ownFiles(service: Service, node: HostNode): NodeCertificateFiles | undefined {
   const { certificates } = placedOn(service, node);
   if (certificates === undefined || certificates === service.certificates) return undefined;
@@ -28,7 +28,10 @@ export function ownFiles(service: Service, node: HostNode): NodeCertificateFiles
   return { certificates, paths: new Map(paths.toReversed()) };
 }
 
-/** Whether two options name the same file on a node exactly if they do in the common options. Otherwise a file would be missed. */
+/**
+ * Whether the node's options share files in the same pattern as the common options, such as one CA file for both peers
+ * and clients. Otherwise a file would be missed.
+ */
 export function sharesAlike(common: Certificates, own: Certificates): boolean {
   const shapeOf = ({ leaves }: Certificates): string =>
     leaves.flatMap(({ cert, key, ca }) => [cert, key, ca]).map((path, _, all) => all.indexOf(path)).join();

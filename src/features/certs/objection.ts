@@ -10,7 +10,10 @@ import { objectionsTo, pauseObjections, policyObjections } from "../../classify/
 import { plain, type Refusal } from "../../model/refusal.ts";
 import type { Inventory } from "./inventory.ts";
 
-/** The run asks the rules about the cluster later, under its locks. */
+/**
+ * The objection to writing the TLS files. It does not check the cluster's identity, which the run does later, under its
+ * locks.
+ */
 export function objectionToInstallation(
   input: Input,
   inventories: readonly Inventory[],

@@ -1,7 +1,7 @@
 /**
- * Orders the changes of certificates: the marks of a rotation, the files of one node at a time, and the restarts of expired
- * members. They need neither a quorum nor the service's API, so they also work when everything has expired. A majority of the
- * members may be unknown then, so the pass locks every node that it can reach (S20).
+ * Orders the changes of certificates: the marks of a rotation, the files of one node at a time, and the restarts of
+ * expired members. They need neither a quorum nor the service's API, so they also work when everything has expired. The
+ * member list may be unknown then, so the pass locks every node that it can reach (S20).
  *
  * @module
  */
@@ -34,24 +34,24 @@ import { inventoriesIn, type Inventory, runsExpired } from "./inventory.ts";
 import { objectionToInstallation } from "./objection.ts";
 import { amended, type ManagedRun, viewWithFiles } from "./situation.ts";
 
-/** How long a restarted member is waited for, before the next one is judged. */
+/** How long to wait for a restarted member before the next restart is checked against the rules. */
 const REJOIN_MS = 60_000;
 
 interface Checked {
   readonly seen: Observation;
-  /** Of the nodes that are locked. */
+  /** The inventories of the nodes that are locked. */
   readonly inventories: readonly Inventory[];
 }
 
 export class CertificatePass implements Preparation {
   changed = 0;
   refusals: Refusal[] = [];
-  /** Of the first change that has failed. */
+  /** The error of the first change that has failed. */
   failure: string | undefined;
-  /** Members have to be restarted one at a time. */
+  /** True if members have to be restarted one at a time. */
   restartsDue = false;
   #hasBegun = false;
-  /** The run must end with this. */
+  /** Set if the run must end now, with this result. */
   #end: Ending | undefined;
   readonly #execution: Execution;
 
@@ -73,7 +73,10 @@ export class CertificatePass implements Preparation {
     };
   }
 
-  /** Every check of the loop also lists the PEM files, so a run with nothing due costs no more than any other. */
+  /**
+   * Whether any certificate work is due. The ordinary node check already lists the PEM files, so this costs no extra
+   * round trip.
+   */
   isDue(seen: Observation): boolean {
     if (this.#hasBegun) return false;
     const { situation, nodes, refusals } = dueOn(this.run, seen);
@@ -115,7 +118,7 @@ export class CertificatePass implements Preparation {
     return { outcome: this.changed > 0 ? "unfinished" : "yielded" };
   }
 
-  /** Undefined if the cluster may not be this service. */
+  /** Checks the nodes under their locks. Undefined if the cluster may not be this service. */
   async #check(): Promise<Checked | undefined> {
     const { run } = this;
     const { view, locks } = this.#execution;
@@ -152,7 +155,10 @@ export class CertificatePass implements Preparation {
     this.refusals.push(...notRestarted, ...situation.request === "renew" ? notRenewed(run, checked) : []);
   }
 
-  /** Restarts the members that run with expired files, and returns why some are not. The others get the rolling restart. */
+  /**
+   * Restarts the members that run with expired certificates, and returns the refusals for any that it cannot. All other
+   * members get the ordinary rolling restart.
+   */
   async #restartExpired(): Promise<readonly Refusal[]> {
     const { run } = this;
     const { view, stop } = this.#execution;
@@ -176,7 +182,8 @@ export class CertificatePass implements Preparation {
       restarted.add(first);
       const isLast = !inventories.some((one) => runsExpired(one, clock.wall()) && !restarted.has(one.node));
       if (isLast && jointly === undefined) return refusals;
-      // While all members are starting after a joint restart, none answers, and the run would end with a refusal.
+      // Wait for the members to return. Right after a joint restart none of them answers, and the run would end with a
+      // refusal.
       view.forget();
       const until = clock.now() + REJOIN_MS;
       const baseline = new Baseline(checked.seen);
@@ -191,7 +198,7 @@ export class CertificatePass implements Preparation {
     }
   }
 
-  /** Returns whether the change is complete. */
+  /** Runs the steps of one certificate change, and returns whether it is complete. */
   async #change(
     nodes: readonly HostNode[],
     own: readonly CertificateStep[],
@@ -201,7 +208,7 @@ export class CertificatePass implements Preparation {
     const monitored = await this.run.outside.store.readMemory();
     const execution = { ...this.#execution, ...issuer, monitored };
     const steps = amended(this.run, execution.view.newest, nodes, own);
-    // A step that takes one vote away needs the locks of a majority, as in any other change.
+    // A step that stops a single voter needs the locks of a majority, as in any other change.
     execution.locks.narrowTo(
       steps.every(({ effect }) => quiet(effect) || isJoint(effect)) ? names : undefined,
     );

@@ -42,13 +42,16 @@ export async function planWithCertificates(
     ...lines.length > 0 && {
       certificates: [...lines, ...laterRestarts(plan)],
       certificateSteps: await plannedSteps(run, due, checked.seen),
-      // New files may bring the quorum back.
+      // The plan is incomplete, because new certificates may restore the quorum, and further changes may follow.
       ...showsNoQuorum(plan.seen) && { isPartial: true },
     },
   };
 }
 
-/** Whether expired members are restarted together is decided only after the installation, so each has its own step here. */
+/**
+ * The steps for the plan. Each expired member gets its own restart step here, because a joint restart is decided only
+ * after the installation.
+ */
 export async function plannedSteps(
   run: ManagedRun,
   due: DueCertificates,
@@ -82,13 +85,15 @@ function afterInstallation(
     const unmarked = output.replaceAll(/^restart(ed)?=.*$/gm, "");
     const isRestarted = expired.includes(on.node);
     const next = isRestarted ? unmarked : `${unmarked}\nrestart=${loadedUntil(certificates, on)}`;
-    // The restart resets the count of failed starts, which would be a reason for a second one.
+    // A restart resets the count of failed starts. Otherwise the plan would show a second restart because of that
+    // count.
     const unit = isRestarted ? { ...facts.unit, restarts: 0 } : facts.unit;
     nodes[on.node.name] = { ...facts, unit, tasks: { ...facts.tasks, [CERTIFICATES]: next } };
   }
   const seen = { ...checked.seen, nodes };
   const { verdict, memory, target = run.target } = checked;
-  // Tasks come last, so no other verdict depends on the marks. A start of the cluster depends on the restarts.
+  // Only three verdicts can change with the new files: steady, a task, and a start of the cluster if expired members
+  // are restarted.
   const planned = verdict.kind === "change" ? verdict.change.case : verdict.kind;
   const isOpen = planned === "steady" || planned === "task" || (planned === "restart" && expired.length > 0);
   return {
@@ -99,8 +104,8 @@ function afterInstallation(
 }
 
 /**
- * One line for each member that needs a restart which the plan does not have. The installation may end what is in its way, such as
- * another member's expired certificate.
+ * One line for each member that needs a restart which the plan does not list. The installation may remove the obstacle
+ * to that restart, such as another member's expired certificate.
  */
 function laterRestarts({ seen, changes }: ServicePlan): readonly string[] {
   const planned = changes.flatMap(({ steps }) => steps.flatMap((step) => step.restarts ? step.on : []));

@@ -29,7 +29,8 @@ export async function caState({ service, configPath, outside }: ProtectedRun): P
     ]);
   try {
     const { by, name, cas, anchors } = signerOf(issue, configPath, outside.here);
-    // The `caFile` of a command may keep an expired CA beside the one that signs.
+    // For a signing command, use the latest expiry, because its `caFile` may keep an expired CA next to the one that
+    // signs.
     const untilMs = "keyFile" in by ? endOf(cas) : Math.max(...anchors.map(({ until }) => until));
     if (cas.length > 0 && untilMs <= outside.clock.wall()) {
       throw new CertificateError(

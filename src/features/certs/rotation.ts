@@ -30,7 +30,10 @@ function behind(situation: CertificateSituation, { phase, from }: Rotation): rea
   return situation.inventories.filter((one) => !isDone(one)).map(({ node }) => node.name);
 }
 
-/** What to record on the nodes to allow this phase. Throws CertificateError if it is too early. */
+/**
+ * The rotation state to record on the nodes to allow this phase. Throws CertificateError if it is too early for the
+ * phase.
+ */
 export function allow(situation: CertificateSituation, phase: RotationPhase, seen: Observation): Rotation {
   const { service, signer } = situation;
   const current = rotationOf(situation);
@@ -72,7 +75,8 @@ export function allow(situation: CertificateSituation, phase: RotationPhase, see
 /** The ids of the CAs that a new rotation replaces. Throws CertificateError if that would be useless or unsafe. */
 function casToReplace(situation: CertificateSituation): readonly string[] {
   const { service, signer, certificates } = situation;
-  // Other CAs in the same files, such as one for clients, stay.
+  // Replace only the CAs that have signed the members' certificates. Other CAs in the same files, such as one for
+  // clients, stay.
   const issuers = certificates.leaves.map((leaf) => [
     ...new Set(
       situation.inventories.flatMap((one) => issuersOf(one, leaf))
@@ -99,7 +103,7 @@ function casToReplace(situation: CertificateSituation): readonly string[] {
       "create a CA with another name, such as with `quorate ca init DIR --name NAME`, and set that CA in options.tls.issue",
     );
   }
-  // The CAs of a rotation that was abandoned for this one would otherwise stay trusted for ever.
+  // Also replace the CAs of an abandoned earlier rotation, which would otherwise stay trusted forever.
   const abandoned = situation.inventories.flatMap(({ rotation }) =>
     rotation === undefined ? [] : [rotation.to, ...rotation.from]
   ).filter((id) =>
@@ -111,7 +115,10 @@ function casToReplace(situation: CertificateSituation): readonly string[] {
   return [...new Set([...from, ...abandoned])];
 }
 
-/** A trusted CA that has the subject of a new one, but another key. Java ignores the case in the aliases of a key store. */
+/**
+ * Finds a trusted CA that has the same subject as a new CA, but another key. Subjects are compared without case, as
+ * Java does with the aliases of a key store.
+ */
 const twinOf = (
   { inventories, certificates, signer: { anchors } }: CertificateSituation,
 ): Certificate | undefined =>
@@ -134,7 +141,7 @@ export const CLIENTS_NEED = {
 
 export interface RotationProgress {
   readonly phase: RotationPhase;
-  /** The nodes that have not completed it. */
+  /** The nodes that have not completed the current phase. */
   readonly behind: readonly string[];
   readonly text: string;
 }

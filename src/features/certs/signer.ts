@@ -18,7 +18,7 @@ export const authorityOf = (signer: Signer): Authority => ({
   certify: async (order, request) => (await import("./issuance.ts")).issue(signer, request, order),
 });
 
-/** Throws CertificateError. Relative paths start at the config's folder. */
+/** Loads the signer that the config names. Relative paths start at the config's folder. Throws CertificateError. */
 export function signerOf({ ca, command, caFile }: Issue, configPath: string, here: Outside["here"]): Signer {
   const cwd = dirname(resolve(configPath));
   if (command !== undefined) {
@@ -27,7 +27,7 @@ export function signerOf({ ca, command, caFile }: Issue, configPath: string, her
     return { by: { command, cwd, here }, name: `the command ${command[0]}`, cas, anchors };
   }
   const dir = resolve(cwd, ca ?? "");
-  // Kubespray and cfssl use the second pair of names.
+  // Fall back to `ca.pem` and its key, the file names that Kubespray and cfssl use.
   const [cert, key] = !existsSync(join(dir, "ca.crt")) && existsSync(join(dir, "ca.pem"))
     ? ["ca.pem", "ca-key.pem"]
     : ["ca.crt", "ca.key"];

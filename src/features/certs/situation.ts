@@ -32,13 +32,19 @@ export type ManagedRun = CertificateRun & {
   readonly service: { readonly certificates: Certificates & { readonly issue: Issue } };
 };
 
-/** The certificates of one node, and the command that must precede those of certificates.sh there. */
+/**
+ * The certificate options of one node, and the shell text that must precede any command of certificates.sh on that
+ * node.
+ */
 export function filesOn({ service }: ManagedRun, node: HostNode): { own: Certificates; files: Command } {
   const { certificates: own = service.certificates, name, unit } = placedOn(service, node);
   return { own, files: withFiles(own, name, unit) };
 }
 
-/** These steps, as the playbook's case `certificates` amends them, and the hook `afterChange`. */
+/**
+ * Passes these steps through the playbook's case `certificates`, which may extend them, and adds the hook
+ * `afterChange`.
+ */
 export function amended(
   { service, target }: ManagedRun,
   seen: Observation,

@@ -19,7 +19,8 @@ export function identityOf(situation: CertificateSituation, on: Inventory, leaf:
   const [own] = verified(on);
   const { node } = on;
   const others = situation.inventories.filter((one) => one !== on).flatMap(verified);
-  // What all other members share, such as an allowed common name or the name of a load balancer, applies to a new one too.
+  // A name that all other members share, such as an allowed common name or the name of a load balancer, applies to a
+  // new member too.
   const [first, second] = others;
   const isShared = (test: (one: Certificate) => boolean) => second !== undefined && others.every(test);
   const shared = first?.names.filter((name) => isShared(({ names }) => names.includes(name))) ?? [];

@@ -12,7 +12,7 @@ import { storedRecord } from "../../state/record.ts";
 const time = v.pipe(v.number(), v.minValue(0), v.maxValue(8.64e15));
 const schema = v.object({ fromMs: time, untilMs: time, folder: v.string() });
 
-/** Times are in milliseconds since 1970. `folder` is where the files were written. */
+/** One issued client certificate. Times are in milliseconds since 1970. `folder` is where its files were written. */
 type Issued = v.InferOutput<typeof schema>;
 
 interface TrackedClient {
@@ -25,7 +25,10 @@ const SUFFIX = ".json";
 const recordOf = (dir: string, service: string, name: string) =>
   storedRecord(join(servicePaths(dir, service).clients, name + SUFFIX), schema);
 
-/** The first to expire comes first. `dir` is the state directory. Throws if it cannot be read. */
+/**
+ * The tracked client certificates, the first to expire first. `dir` is the state directory. Throws if it cannot be
+ * read.
+ */
 export function trackedClients(dir: string, service: string): readonly TrackedClient[] {
   try {
     const files = [...Deno.readDirSync(servicePaths(dir, service).clients)].map(({ name }) => name);
@@ -41,7 +44,7 @@ export function trackedClients(dir: string, service: string): readonly TrackedCl
   }
 }
 
-/** `name` must be usable as a file name. Throws the file system's error. */
+/** Records an issued client certificate. `name` must be usable as a file name. Throws the file system's error. */
 export const track = (dir: string, service: string, name: string, issued: Issued): Promise<void> =>
   recordOf(dir, service, name).write(issued);
 

@@ -1,6 +1,6 @@
 /**
- * Adds the certificate pass to a run of a service that has a signer. A problem with certificates is reported at the end, and holds
- * up no repair.
+ * Adds the certificate pass to a run of a service that has a signer. A problem with certificates is reported at the
+ * end, and blocks no repair.
  *
  * @module
  */
@@ -24,7 +24,7 @@ export const applyWithCertificates = (
     const pass = new CertificatePass(run, held, emit, stop);
     const isRequested = run.request?.do === "certs";
     const early = isRequested ? await pass.carryOut(await observe(run)) : undefined;
-    // An operator's request makes the other changes only if it needs the rolling restart.
+    // After an operator's `certs` request, the ordinary loop runs only if the rolling restart is needed.
     const rest: End = early !== undefined || (isRequested && !pass.restartsDue)
       ? { outcome: "steady", ...early, changed: 0 }
       : await runLoop({ ...run, service: guarded(run) }, held, emit, stop, pass);
@@ -56,7 +56,8 @@ export const issuedFirst = (run: ManagedRun): RecoveryMethod["certificates"] => 
     };
   },
   async install(seen, held, emit, stop) {
-    // A rollback needs `policy.paused`, which only holds back unattended work.
+    // Override `policy.paused`. The operator has to set it for a restore, and it is only meant to block unattended
+    // work.
     const target = { ...run.target, policy: { ...approving(run.target.policy), paused: false } };
     const pass = new CertificatePass({ ...run, target }, held, emit, stop);
     return await pass.carryOut(seen) ??

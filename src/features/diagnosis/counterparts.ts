@@ -1,5 +1,6 @@
 /**
- * Finds a fact of one host on another. Names and values may contain each host's own name or address.
+ * Matches a fact of one host with the corresponding fact of another host. Names and values may contain each host's own
+ * name or address.
  *
  * @module
  */
@@ -38,14 +39,14 @@ export interface Side {
 
 /** One fact on the diagnosed host, on its peers, and in its last healthy state. */
 export interface Sides {
-  /** The host's own fact, or the one that it lacks. */
+  /** The fact that is compared: the diagnosed host's own, or a peer's if the host lacks it. */
   readonly about: Fact;
   readonly own: Side;
   readonly peers: readonly Side[];
   readonly before: Side | undefined;
 }
 
-/** What `host` has in the place of a fact of `origin`. Undefined if `host` was not asked for it. */
+/** The fact on `host` that corresponds to a fact of `origin`. Undefined if `host` was not asked for it. */
 export function sideOf(host: IndexedHost, fact: Fact, origin: IndexedHost): Side | undefined {
   const counterpart = counterpartOf(host, fact, origin);
   const wasAsked = !fact.isOptional && host.topics.includes(fact.topic);
@@ -54,14 +55,14 @@ export function sideOf(host: IndexedHost, fact: Fact, origin: IndexedHost): Side
 
 function counterpartOf(host: IndexedHost, fact: Fact, origin: IndexedHost): Fact | undefined {
   const exact = host.byKey.get(factKey(fact));
-  // A name or a route is about the host that it names.
+  // Facts about names and routes refer to a particular host, so they must match exactly.
   if (fact.topic === "name" || fact.topic === "route") return exact;
   const neutral = host.byNeutralKey.get(neutralKey(fact, origin));
-  // A path with a host's name is that host's own file.
+  // A path that contains a host's name is that host's own file, so prefer the match that ignores host names.
   return fact.isOptional ? neutral ?? exact : exact ?? neutral;
 }
 
-/** Two hosts also agree if each has its own address in the same place. */
+/** Whether two hosts have the same value. Values that differ only in each host's own name or address count as the same. */
 export function isSame(left: Side, right: Side): boolean {
   if (left.fact === undefined || right.fact === undefined) return left.fact === right.fact;
   if (left.fact.value === right.fact.value) return true;

@@ -20,7 +20,7 @@ import { Secrets } from "./secrets.ts";
 import { inTime } from "./time_limit.ts";
 import { withVersions } from "./versions.ts";
 
-/** Two peers show what differs by design. More would only cost time. */
+/** How many peers a host is compared with. Two are enough to show what differs by design, and more would only cost time. */
 const MOST_PEERS = 2;
 
 const secretsFor = ({ service, target }: ServiceRun, hosts: readonly Gathered[]): Secrets =>
@@ -31,8 +31,8 @@ const secretsFor = ({ service, target }: ServiceRun, hosts: readonly Gathered[])
   ]);
 
 /**
- * One diagnosis for each of these nodes. `dir` is the state directory; without it, hosts are only compared with their peers. Each
- * host has `limitMs`, so one that is slow costs only its own answer.
+ * One diagnosis for each of these nodes. `dir` is the state directory; without it, hosts are only compared with their
+ * peers. Each host gets `limitMs`, so a slow host does not affect the answers of the others.
  */
 export async function diagnose(
   run: ServiceRun,
@@ -58,14 +58,15 @@ export async function diagnose(
     name,
     dir === undefined ? undefined : healthyRecord(dir, run.service.name, name).read().value,
   ]));
-  // A member that is down no longer shows which files it uses. Its record does, or else its healthy peers do.
+  // A member that is down no longer shows which files it uses. Take them from its recorded healthy state, or else from
+  // its healthy peers.
   const knownPaths = async ({ name }: HostNode): Promise<readonly string[]> => {
     const record = records.get(name);
     if (record !== undefined || seen.nodes[name]?.process === "yes") return pathsIn(record);
     const peers = await inTime(healthyAnswers, limitMs / 2) ?? [];
     return sharedPaths(peers.map((peer) => hostStateOf(peer, secretsFor(run, [peer]))));
   };
-  // In an outage, a host may be both diagnosed and compared with.
+  // Query each host only once. In an outage, a host may be both diagnosed and used as a peer.
   const answers = new Map<string, Promise<Gathered | undefined>>();
   const readOnce = (node: HostNode): Promise<Gathered | undefined> =>
     answers.getOrInsertComputed(node.name, async () => await ask(node, await knownPaths(node)));
@@ -125,7 +126,7 @@ function diagnosisOf(
   const states = compared.map((peer) => hostStateOf(peer, secrets));
   const says = [...stateOf(host, secrets), ...quotesOf(host, peers, run.service, secrets, healthy)];
   const errors = errorsIn(says);
-  // A node that has not joined yet has no data, and that explains nothing.
+  // Missing data is expected on a node that has not joined yet, so it is not reported as a difference.
   const isExpected = ({ about }: Ranked): boolean =>
     seen.nodes[node]?.latch === "none" && about?.value === MISSING && about.name.startsWith(host.dataDir);
   const members = run.target.desired.map(({ name }) => name);

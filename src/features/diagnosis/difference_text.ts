@@ -8,7 +8,10 @@ import { isSame, type Side, type Sides } from "./counterparts.ts";
 import { type Fact, MISSING, type Topic } from "./fact.ts";
 import type { Signs } from "./signs.ts";
 
-/** `text` has all comparisons, and `brief` the one that a first screen has room for. `similar` names facts with the same difference. */
+/**
+ * Describes a difference. `text` has all comparisons, and `brief` only the one that fits on a first screen. `similar`
+ * names other facts with the same difference.
+ */
 export function differenceText(
   sides: Sides,
   signs: Signs,
@@ -40,7 +43,7 @@ function statementOf(about: Fact, value: string, { isOutlier }: Signs, similar: 
   const isWholeLine = about.value === "" && topic !== "setting" && topic !== "unit";
   const subject = LABELS[topic] + (isWholeLine ? `"${name}"` : name);
   if (similar.length === 0) return `${subject} is ${value}`;
-  // Any one of several missing settings may be the cause.
+  // Name all of the missing settings, because any one of them may be the cause.
   if (topic === "setting" && similar.length <= MOST_NAMED) {
     return `${subject}, ${similar.join(", ")} are ${value}`;
   }
@@ -49,11 +52,11 @@ function statementOf(about: Fact, value: string, { isOutlier }: Signs, similar: 
 
 const namesOf = (peers: readonly Side[]): string => peers.map(({ host }) => host.node).join(", ");
 
-/** The value that the peers agree on. Undefined if it is hidden like this host's. */
+/** The value that the peers agree on. Undefined if it is a masked secret that looks the same as this host's. */
 function usualValue({ about, own, peers }: Sides): string | undefined {
   const [peer] = peers;
   if (peer === undefined || (own.fact?.isSecret && peer.fact?.shown === own.fact.shown)) return undefined;
-  // Peers that agree only by their own names have no value in common.
+  // If each peer's value contains its own name, show a placeholder instead of one peer's name.
   const isLiteral = peers.every((one) => one.fact?.value === peer.fact?.value);
   return isLiteral ? valueText(about, peer.fact) : peer.host.neutral(valueText(about, peer.fact));
 }

@@ -1,5 +1,6 @@
 /**
- * Compares a host with its peers and with its own last healthy state. It knows no fault, and no service.
+ * Compares a host with its peers and with its own last healthy state. It has no knowledge of particular faults or
+ * services.
  *
  * @module
  */
@@ -17,7 +18,10 @@ import {
 } from "./signs.ts";
 
 const MOST_PER_TOPIC = 5;
-/** A second difference of one topic says less than the first of another. */
+/**
+ * The penalty for each further difference in one topic, which is less informative than the first difference in another
+ * topic.
+ */
 const REPEAT_PENALTY = 4;
 
 interface Difference extends Sides {
@@ -66,7 +70,10 @@ function comparedFacts(comparison: ComparedHosts): readonly Sides[] {
   return [...own.facts.map((fact) => sidesOf(fact, own)), ...lacking.values()];
 }
 
-/** A setting also shows in the checksum of its file, and in the process that has read it. */
+/**
+ * Whether this difference only follows from a changed setting, which also shows in the checksum of its file and in the
+ * process that has read it.
+ */
 function isImplied({ about }: Difference, all: readonly Difference[]): boolean {
   const facts = all.map((difference) => difference.about);
   if (about.topic === "content") return facts.some(({ source }) => source === about.name);
@@ -76,13 +83,19 @@ function isImplied({ about }: Difference, all: readonly Difference[]): boolean {
   );
 }
 
-/** A process has the settings of its start. If the host's files have the same, those are compared instead. */
+/**
+ * Whether a flag or variable of the process equals what the host's files configure. The files are then compared
+ * instead.
+ */
 function isAsConfigured({ about, own }: Difference): boolean {
   const isFlagOrVariable = about.topic === "process" && !/^[a-z]/.test(about.name);
   return isFlagOrVariable && own.host.byKey.get(`setting ${about.name}`)?.value === own.fact?.value;
 }
 
-/** One fault often gives many files, settings or routes the same value. They share a finding. */
+/**
+ * The key by which differences are grouped into one finding. One fault often gives many files, settings or routes the
+ * same value.
+ */
 function groupKey({ about, own: { fact } }: Difference): string {
   const { topic } = about;
   const isMissingSetting = topic === "setting" && fact === undefined;

@@ -19,7 +19,7 @@ interface Usage {
   readonly lacksInodes: boolean;
 }
 
-/** Several directories may share a file system, whose space is reported once. */
+/** The facts about each file system. If several directories share a file system, its free space is reported once. */
 export function diskFacts({ asks }: Gathered): readonly Fact[] {
   const facts: Fact[] = [];
   const measured = new Set<string>();

@@ -15,7 +15,10 @@ import type { Secrets } from "./secrets.ts";
 /** CLD_KILLED and CLD_DUMPED, as systemd reports them in ExecMainCode. */
 const KILLED = [2, 3];
 
-/** A process in a crash loop counts as failed, even while it runs. */
+/**
+ * Whether the member's process is running, failed or stopped. A process in a crash loop counts as failed, even while it
+ * runs.
+ */
 export function processStateOf({ asks, pid, facts }: Gathered): ProcessState {
   const { ActiveState, Result } = propertiesOf(linesOf(asks.state?.out));
   if (facts.activity?.crashLoop !== undefined) return "failed";
@@ -49,7 +52,8 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
       ? ""
       : `, running ${processes || "nothing"}`;
     const age = sinceMs > 0 ? ` for ${duration(Math.max(0, host.nowMs - sinceMs))}` : "";
-    // In `start`, the service itself runs, and its log says more.
+    // The phase `start` gets a lower score, because the service itself is running then, and its log is more
+    // informative.
     return says(
       `has been in the phase ${SubState}${age}${running}${restarts}`,
       SubState === "start" ? 45 : 85,
@@ -71,7 +75,7 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
       : says(`was not started, because one of its ${unmet}… settings is not met`, 70);
   }
   if (host.pid === undefined) {
-    // That the state could not be read is no evidence, so it comes last.
+    // An unreadable state is no evidence, so it gets the lowest score.
     return says(
       `is ${ActiveState || "in an unknown state"}, and has no process`,
       ActiveState ? 48 : 0,
@@ -80,7 +84,10 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
   return restarts === "" ? [] : says(`runs${restarts}`, 30);
 }
 
-/** The files of settings that were written after the process had started. A service may rewrite a file that its user owns. */
+/**
+ * The settings files that were written after the process had started. A service may itself rewrite a file that its user
+ * owns.
+ */
 export function laterEditsOf(host: Gathered): readonly Ranked[] {
   const files = sectionsOf(host.asks, "settings");
   const startedMs = startedMsOf(host) ?? Infinity;
@@ -138,7 +145,7 @@ const changeFinding = (topic: string, text: string, ms: number): Ranked => ({
 const bootTimeOf = ({ asks }: Gathered): number =>
   Number(/^btime (\d+)/m.exec(asks.system?.out ?? "")?.[1]) * 1000;
 
-/** The host has booted over ten minutes after its peers or, without peers, within the last hour. */
+/** Whether the host booted more than ten minutes after its peers or, if there are no peers, within the last hour. */
 function hasBootedAlone(host: Gathered, peers: readonly Gathered[]): boolean {
   const bootMs = bootTimeOf(host);
   if (peers.length === 0) return host.nowMs - bootMs < 3_600_000;

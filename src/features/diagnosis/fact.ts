@@ -29,37 +29,43 @@ export const WEIGHTS = {
 } as const;
 export type Topic = keyof typeof WEIGHTS;
 
-/** The value of a file that does not exist, and the name of the version's fact. Both are part of the stored records. */
+/**
+ * The value for a file that does not exist, and the name of the fact for the installed version. Both appear in stored
+ * records, so they must not change.
+ */
 export const MISSING = "missing";
 export const INSTALLED_VERSION = "the installed version";
 
 export interface Fact {
   readonly topic: Topic;
-  /** Unique within its topic. */
+  /** The name of the fact, which is unique within its topic. */
   readonly name: string;
-  /** What is compared. Empty: the fact is only present, like a firewall rule. */
+  /** The value that is compared. Empty for a fact that is only present or absent, such as a firewall rule. */
   readonly value: string;
   /** What is printed instead of the value. */
   readonly shown?: string;
   /** Only `shown` may be printed or stored. */
   readonly isSecret?: true;
-  /** The file that it comes from. */
+  /** The file that the fact comes from. */
   readonly source?: string;
-  /** The path that it is about, if that is not its name. */
+  /** The path that the fact is about, if that differs from its name. */
   readonly path?: string;
   /** The user that owns a file. */
   readonly owner?: string;
-  /** For an empty file: its value once it has content. */
+  /** For an empty file: the value that this fact would have if the file had content. */
   readonly whenFilled?: string;
-  /** When it last changed, by the host's clock. */
+  /** When the fact last changed, on the host's clock. */
   readonly changedMs?: number;
-  /** A host without this fact was not asked for it. Otherwise the fact is "not set" there. */
+  /** If set, a host that lacks this fact was simply not asked for it. Otherwise, a missing fact means "not set". */
   readonly isOptional?: true;
-  /** It is wrong even if all hosts have it, like an expired certificate. */
+  /** The fact is a fault even if all hosts have it, such as an expired certificate. */
   readonly isAbnormal?: true;
-  /** It is abnormal if the member's errors match this. */
+  /** The fact counts as a fault if the member's errors match this pattern. */
   readonly abnormalIf?: RegExp;
-  /** Members often differ in it by design, as in their ids, so it takes two peers that agree to show a difference. */
+  /**
+   * Members often differ in this fact by design, as with their ids. So it counts as a difference only if two peers
+   * agree.
+   */
   readonly isIndividual?: true;
 }
 
@@ -73,15 +79,15 @@ export interface HostState {
   /** The topics that were read completely. */
   readonly topics: readonly string[];
   readonly facts: readonly Fact[];
-  /** When its process started, by the host's clock. Left out: none runs. */
+  /** When the member's process started, on the host's clock. Omitted if no process runs. */
   readonly startedMs?: number | undefined;
 }
 
-/** A secret's `shown` differs from its value. */
+/** The value of a fact with its masked form. If masking has changed the value, the fact is marked as a secret. */
 export const maskedAs = (value: string, shown: string): Pick<Fact, "value" | "shown" | "isSecret"> =>
   shown === value ? { value } : { value, shown, isSecret: true };
 
-/** What may be stored of a fact. */
+/** The fact as it may be stored, with any secret value replaced by its masked form. */
 export const withoutSecret = (fact: Fact): Fact =>
   fact.isSecret ? { ...fact, value: fact.shown ?? "" } : fact;
 

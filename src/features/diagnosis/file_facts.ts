@@ -10,14 +10,14 @@ import { HIDDEN } from "../../model/scrub.ts";
 
 export interface Stat {
   readonly path: string;
-  /** Left out: it does not exist. */
+  /** The file's owner and mode. Omitted if the file does not exist. */
   readonly access?: string;
-  /** For a symbolic link to nothing: where it leads. */
+  /** For a dangling symbolic link: the path that it points to. */
   readonly target?: string;
   readonly owner?: string;
   readonly group?: string;
   readonly mode?: number;
-  /** For an empty file: `access` once it has content. */
+  /** For an empty file: the value that `access` would have if the file had content. */
   readonly whenFilled?: string;
   readonly isDirectory?: boolean;
   readonly isProgram?: boolean;
@@ -46,16 +46,22 @@ export function statOf(line: string): Stat {
     isDirectory: type === "directory",
     isProgram: isFile && (/[1357]/.test(mode.slice(-3)) || path.endsWith(".jar")),
     ...isFile && { writtenMs: Number(written) * 1000 },
-    // Each write moves this time too, so it dates a new owner or mode only if it is the later one.
+    // Every write also updates ctime. So ctime dates a change of owner or mode only if it is later than the last write.
     ...Number(changed) > Number(written) && { changedMs: Number(changed) * 1000 },
   };
 }
 
-/** Log segments and snapshots are numbered differently on each member. */
+/**
+ * Replaces the number in a file name with a wildcard, because log segments and snapshots are numbered differently on
+ * each member.
+ */
 const unnumbered = (path: string): string =>
   path.replace(/[^/]*$/, (name) => name.replaceAll(/(?<![a-z])[\da-f]*\d[\da-f]*/g, "*"));
 
-/** A process deletes such files when it exits, so their absence is a result of the fault. It may free its lock long before it ends. */
+/**
+ * Matches files that exist only while the process runs, so their absence is a result of the fault, not its cause. A
+ * process may release its lock long before it exits.
+ */
 const WHILE_RUNNING = /[./_-](lock|pid|a?sock|socket|tmp)$(?<!^(\/var)?\/tmp)/;
 
 const DROP_IN = /\/systemd\/.*\.d(\/|$)/;
@@ -67,7 +73,7 @@ export function fileFacts(host: Gathered): readonly Fact[] {
   const attributes = sectionsOf(host.asks, "files").get("attributes") ?? [];
   return [
     ...[...dataGroups].map(([name, stats]) => accessFact(name, stats)),
-    // The drop-ins are compared by their directives.
+    // Skip systemd drop-ins here, because they are compared by their directives.
     ...named.filter(({ path }) => !DROP_IN.test(path)).map((stat) => accessFact(stat.path, [stat])),
     ...attributes.map(attributeFact),
     ...contentFacts(host, [...named, ...data]),
@@ -76,7 +82,7 @@ export function fileFacts(host: Gathered): readonly Fact[] {
 
 /** Whether the absence of this file is worth comparing. */
 function isMissed({ path }: Stat, { pid }: Gathered): boolean {
-  // What only resembles a path may be a secret.
+  // Skip a value that only resembles a path, because it may be a secret.
   if (!isPath(path)) return false;
   if (!WHILE_RUNNING.test(path)) return true;
   return pid !== undefined && !path.endsWith("lock");
@@ -119,14 +125,15 @@ function contentFacts(host: Gathered, stats: readonly Stat[]): readonly Fact[] {
     const [sum, size, name = ""] = line.split(" ");
     const stat = stats.find(({ path }) => path === name);
     const isData = name.startsWith(`${host.dataDir}/`);
-    // What the running process has written there is its state, such as its last vote.
+    // Skip data files that the running process has written. They hold its own state, such as its last vote.
     if (isData && (stat?.writtenMs ?? 0) > (startedMsOf(host) ?? Infinity)) return [];
     return [{
       topic: "content",
       name,
       value: `checksum ${sum}, ${size} bytes`,
       isOptional: true,
-      // A script may do little more than set a password.
+      // Hide the checksum unless the file is a binary. A short file or script may contain little more than a password,
+      // which its checksum could reveal.
       ...(!stat?.isProgram || name.endsWith(".sh")) && { shown: HIDDEN, isSecret: true },
       ...stat?.writtenMs !== undefined && { changedMs: stat.changedMs ?? stat.writtenMs },
       ...isData && { isIndividual: true },

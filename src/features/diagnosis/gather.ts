@@ -13,7 +13,7 @@ import functions from "./gather.sh" with { type: "text" };
 import publish from "./publish.sh" with { type: "text" };
 import { inTime, LIMIT_MS } from "./time_limit.ts";
 
-/** What a host is like. The record of a healthy state needs no more. */
+/** The parts that describe a host's state. Recording a healthy state needs only these. */
 export const STATE_PARTS = [
   "files",
   "checksums",
@@ -28,14 +28,17 @@ export const STATE_PARTS = [
   "environment",
   "services",
 ] as const;
-/** With what has happened there. */
+/** The parts for a diagnosis: the host's state, and also what has happened on it. */
 export const ALL_PARTS = [...STATE_PARTS, "holders", "logs", "packages"] as const;
 type Part = typeof ALL_PARTS[number];
 
-/** The part of a time limit that is left for the host to send what it has. */
+/** The part of the time limit that is reserved for the host to send its results. */
 const SENDING_MS = 2_500;
 
-/** The answers of one host. The host has masked the secrets that it can recognize. Others may remain, so they stay in this folder. */
+/**
+ * The answers of one host. The host has masked the secrets that it can recognize. Other secrets may remain, so these
+ * answers must not leave this folder's code unmasked.
+ */
 export interface Gathered {
   readonly node: HostNode;
   readonly facts: NodeFacts;
@@ -50,8 +53,8 @@ export interface Gathered {
 }
 
 /**
- * `paths`: further files to examine, such as those that the member used while it ran. A slow host answers with the parts that it has
- * completed. Undefined if it gives no answer within `limitMs`.
+ * Gathers the facts of one host. `paths` lists further files to examine, such as those that the member used while it
+ * ran. A slow host answers with the parts that it has completed. Undefined if it gives no answer within `limitMs`.
  */
 export async function gather(
   { service, target, outside }: ServiceRun,
@@ -105,7 +108,7 @@ export const startedMsOf = ({ facts: { activity }, nowMs }: Gathered): number | 
 export const linesOf = (text = ""): readonly string[] =>
   text.split(/\r?\n/).filter((line) => line.trim() !== "");
 
-/** The lines of an answer, by the line `@@ NAME` above them. */
+/** Splits an answer into sections, each of which begins with a line `@@ NAME`. */
 export const sectionsOf = (asks: Asks, part: Part | "settings"): ReadonlyMap<string, readonly string[]> =>
   new Map(
     (asks[part]?.out ?? "").split(/^@@ /m).slice(1).map((section) => {
@@ -114,7 +117,7 @@ export const sectionsOf = (asks: Asks, part: Part | "settings"): ReadonlyMap<str
     }),
   );
 
-/** Lines of `NAME=VALUE`, as `systemctl show` prints them. */
+/** Parses `NAME=VALUE` lines, as `systemctl show` prints them. */
 export const propertiesOf = (lines: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(
     lines.flatMap((line) => {

@@ -30,7 +30,7 @@ const NEEDS: Readonly<Partial<Record<Topic, readonly string[]>>> = {
   environment: ["environment"],
   service: ["services"],
 };
-/** An empty answer to these means that the host could not read them. */
+/** The answers that are never empty, unless the host could not read them. */
 const NEVER_EMPTY = ["process", "environment", "services"];
 
 export function hostStateOf(host: Gathered, secrets: Secrets): HostState {
@@ -53,7 +53,8 @@ export function hostStateOf(host: Gathered, secrets: Secrets): HostState {
     return changedMs === undefined ? fact : { ...fact, changedMs };
   });
   const { node, asks } = host;
-  // A masked or missing unit lacks all its directives and flags, and its LoadState says so once.
+  // A masked or missing unit lacks all its directives and flags. Do not report each of them, because its LoadState
+  // already says so.
   const isUnloaded = /^LoadState=(masked|not-found)$/m.test(asks.state?.out ?? "");
   const isRead = (part: string): boolean => {
     if (asks[part]?.code !== 0) return false;
@@ -61,7 +62,7 @@ export function hostStateOf(host: Gathered, secrets: Secrets): HostState {
     return asks[part].out !== "" || !NEVER_EMPTY.includes(part);
   };
   const facts = all.filter(({ topic }) => !isUnloaded || topic !== "limit");
-  // Of two assignments, the last one counts.
+  // If a setting is assigned twice, the last assignment counts.
   const lastByKey = new Map(facts.map((fact) => [factKey(fact), fact]));
   return {
     node: node.name,

@@ -15,7 +15,7 @@ import { findingsWithRates, isUnstable } from "./slow.ts";
 import { inTime, LIMIT_MS } from "./time_limit.ts";
 import { unhealthyNodes } from "./unhealthy.ts";
 
-/** The nodes may have to be checked again first. */
+/** The extra time for checking the nodes again before the diagnosis. */
 const CHECK_MS = 2_000;
 
 type Findings = Awaited<ReturnType<typeof findingsWithRates>>;
@@ -35,7 +35,7 @@ const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => asy
   const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (happening) => {
     if (happening.event === "stepStarted") isStale = true;
     if (happening.event === "stepFailed") failure = happening.failure;
-    // An operator's command may consist of several runs. Only the end of one that went wrong has to wait.
+    // An operator's command may consist of several runs, so only a run that has failed waits for a diagnosis.
     const awaitsDiagnosis = happening.event === "runEnded" && happening.outcome !== "yielded" &&
       (configs.length > 0 || happening.outcome === "failed");
     if (end !== undefined) emit(end);
@@ -64,7 +64,7 @@ const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => asy
 
 export const diagnosisJob: Job = { afterRun: withDiagnoses, followsCommands: true };
 
-/** `watch` may check a broken service every few seconds. */
+/** How long a diagnosis is reused, because `watch` may check a broken service every few seconds. */
 const REUSE_MS = 60_000;
 const recent = new Map<
   string,
@@ -78,7 +78,8 @@ async function diagnoseUnhealthy(
   failure: Failure | undefined,
 ): Promise<Findings> {
   const unhealthy = unhealthyNodes(run, seen);
-  // A node whose service failed to join is no member. Other failures of a step say nothing about the service on its node.
+  // Also diagnose a node whose service exited during its join, although it is not a member. Other failures of a step
+  // say nothing about the service.
   const joiner = failure?.cause === "serviceEnded" && memberOn(seen, failure.on) === undefined
     ? failure.on
     : undefined;
@@ -96,7 +97,7 @@ async function diagnoseUnhealthy(
   return findings;
 }
 
-/** The journal and the alerts keep only what stands out. */
+/** Shortens a diagnosis to its most important findings, for the journal and the alerts. */
 const summarized = ({ rates, ...diagnosis }: Diagnosis): Diagnosis => ({
   ...diagnosis,
   findings: diagnosis.findings.slice(0, SUMMARY_LINES),
@@ -105,7 +106,7 @@ const summarized = ({ rates, ...diagnosis }: Diagnosis): Diagnosis => ({
 });
 
 const DAY_MS = 86_400_000;
-/** A younger process has not proven much, so it does not replace a recorded state. */
+/** A process younger than this has not proven that it is healthy, so its state does not replace a recorded one. */
 const PROVEN_MS = 300_000;
 
 async function recordIfDue(run: ConfiguredRun, seen: Observation, dir: string): Promise<void> {
@@ -122,7 +123,7 @@ async function recordIfDue(run: ConfiguredRun, seen: Observation, dir: string): 
     return isDue ? [{ node, run: activity.run }] : [];
   });
   if (due.length === 0) return;
-  // The index comes first: a host or a disk that fails must not be tried again by every run.
+  // Write the index first, so that a failing host or disk is not retried by every run.
   await index.write({
     ...known,
     ...Object.fromEntries(due.map(({ node, run }) => [node.name, { run, atMs }])),

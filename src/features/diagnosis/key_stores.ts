@@ -30,7 +30,7 @@ async function keyStoreNotices(
   facts: NodeFacts,
 ): Promise<readonly Notice[]> {
   const { certificates } = placedOn(run.service, node);
-  // Quorate issues only PEM files.
+  // Skip services whose certificates Quorate issues, because those are always PEM files.
   if (certificates === undefined || certificates.issue !== undefined) return [];
   const files = certificates.leaves.flatMap(({ use, cert, ca }) => [[cert, use], [ca, "ca"]] as const);
   const unread = files.filter(([path]) => !facts.notices.some(({ expiry }) => expiry?.path === path));

@@ -12,11 +12,14 @@ export interface LogEntry {
   readonly text: string;
   /** The exception that is printed below the text, and its innermost cause. */
   readonly thrown?: readonly string[];
-  /** Only the journal's times have a known zone. */
+  /** The time of the entry. Only set for the journal, because the time zone of log files is unknown. */
   readonly timeMs?: number;
   /** For a line of a file: how much older it is than the last line there. */
   readonly ageMs?: number;
-  /** The journal has it as an error. A service that writes to the journal directly puts no level into its text. */
+  /**
+   * The journal has logged the entry with error priority. A service that writes to the journal directly puts no level
+   * into its text.
+   */
   readonly isUrgent?: boolean;
   /** How many entries of the same form the host has left out. */
   readonly omitted?: number;
@@ -25,7 +28,10 @@ export interface LogEntry {
 const EXCEPTION = /^(Caused by: )?[\w.$]+(Exception|Error)(:|$)/;
 const HEADING = /\b(WARN(ING)?|ERROR|FATAL|SEVERE)\b/;
 
-/** Java prints an entry's exception, and each of its causes, on further lines. */
+/**
+ * Attaches Java exceptions to their entries. Java prints an entry's exception, and each of its causes, on separate
+ * lines.
+ */
 export function withExceptions(lines: readonly LogEntry[]): readonly LogEntry[] {
   const entries: LogEntry[] = [];
   for (const line of lines) {
@@ -46,7 +52,7 @@ function continues(entry: LogEntry, line: LogEntry): boolean {
   return entry.thrown === undefined && HEADING.test(entry.text);
 }
 
-/** A line of this length is quoted as it is. */
+/** A line up to this length is quoted unchanged. */
 const SHORT = 240;
 /** Sentences are left out only beyond this length. */
 const LONGEST = 500;
@@ -55,7 +61,10 @@ const LONGEST = 500;
 const field = (value: string, name = "\\w+"): RegExp =>
   new RegExp(`(?<=[({]|, )${name}=(?:${value})(?:, |(?=[)}]))`, "g");
 
-/** What a long line loses first: numbers and defaults, then ids, then objects within objects. Names and words stay. */
+/**
+ * The details that are removed from a long line, in order: numbers and defaults, then ids, then nested objects. Names
+ * and words stay.
+ */
 const DETAILS: readonly RegExp[] = [
   field(String.raw`-?\d+|true|false|null|''|\[\]|Optional\w*\.empty|[\w.$/[]+@[\da-f]+\]?|`),
   field(String.raw`\(hidden\)|[^,()[\]{}]*`, String.raw`\w+Id`),
@@ -80,14 +89,14 @@ const thrownText = (thrown: readonly string[]): string =>
   thrown.map((one) => one.replaceAll(/\b(?:[a-z]\w*\.)+(?=[\w$]+(?:Exception|Error)\b)/g, ""))
     .reduce((outer, inner) => outer.includes(inner) ? outer : `${outer}: ${inner}`);
 
-/** The thread and the class that have logged a line would take the room of its message. */
+/** Removes the thread and class names from a Java log line, to leave room for its message. */
 export const withoutWriter = (line: string): string =>
   line.replace(/^\[\S+\] ([A-Z]{4,5}) +[\w.$]+ - /, "$1 ").replace(/^[\da-f]{12} +-?\d+ /, "");
 
 /** A field of a JSON entry that names a file or an address, such as `"data-dir":"/srv/db"`. */
 const PLACE_FIELD = /"((?:[\w-]+-)?(?:dir|file|path|urls?|addr|address))":\[?"((?!\/\d)[^"]+)"/g;
 
-/** A JSON entry may name its file or address only in a field of its own. */
+/** Appends the file or address from the fields of a JSON log entry, because its message may not name them. */
 function withPlaces(message: string, entry: string): string {
   if (!entry.startsWith("{")) return message;
   const places = [...entry.matchAll(PLACE_FIELD)].filter(([, , value = ""]) => !message.includes(value));

@@ -6,9 +6,12 @@
 import { type Gathered, sectionsOf } from "./gather.ts";
 import type { LogEntry } from "./log_entries.ts";
 
-/** Lines that are older than this, counted from the end of their log, are about another incident. */
+/** Lines that are older than this, counted from the end of their log, are assumed to belong to another incident. */
 const WINDOW_MS = 600_000;
-/** The checks of Quorate connect over loopback, from an ephemeral port. An unhealthy member complains about each of them. */
+/**
+ * Matches the address of Quorate's own checks, which connect over loopback from an ephemeral port. An unhealthy member
+ * logs an error for each of them.
+ */
 const OWN_REQUEST = /(127\.0\.0\.1|\[::1\]|0:0:0:0:0:0:0:1\]?):[3-6]\d{4}\b/;
 
 export const allLines = (host: Gathered): readonly LogEntry[] =>
@@ -57,7 +60,7 @@ const JOURNAL_LINE = /^(\d+\.\d+) \S+ (\S+): (.*)/;
 /** A process that systemd has forked has its name in parentheses until it executes the service. */
 const SYSTEMD_WRITER = /^(systemd\[|\()/;
 
-/** What the host has sent about the entries of a journal, by their times. */
+/** The extra information that the host has sent about journal entries, keyed by their timestamps. */
 interface JournalMarks {
   readonly urgent: ReadonlySet<string>;
   readonly omitted: ReadonlyMap<string | undefined, number>;
@@ -93,7 +96,10 @@ function readLogFile(lines: readonly string[], windowMs: number): readonly LogEn
   return entries.slice(Math.max(0, firstRecent));
 }
 
-/** For a unit of the type `simple`, systemd may log only "Started". */
+/**
+ * The journal entries since the last `count` starts of the unit. For a unit of the type `simple`, systemd may log only
+ * "Started".
+ */
 function lastStarts(journal: readonly LogEntry[], count: number): readonly LogEntry[] {
   const positionsOf = (word: string): readonly number[] =>
     journal.flatMap(({ from, text }, index) => from === "supervisor" && text.startsWith(word) ? index : []);

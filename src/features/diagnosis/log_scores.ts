@@ -14,11 +14,14 @@ export const STACK_FRAME = /^\s+(at |\.\.\. \d|\/|\d+: )|^goroutine \d|^\S+\(.*\
 const TROUBLE =
   /\b(error|fail(ed|ure|s)?|fatal|panic|cannot|can't|could not|unable|denied|refused|invalid|no such|not found|no space|too (many|large|small)|killed|timed out|exceeded|corrupt\w*|unrecognized|skipped|must)\b/i;
 export const FATAL = /\b(fatal|panic)\b/i;
-/** The state of the unit says the same. */
+/** Matches systemd's messages that only repeat what the state of the unit already shows. */
 const UNIT_FAILED = /Failed with result|Failed to start|Main process exited|repeated too quickly/;
 const [ERROR_LEVEL, WARNING_LEVEL] = LEVELS;
 
-/** 0: the entry is never quoted. `process` is the name of the service's process. */
+/**
+ * How likely a log entry names the cause. An entry with the score 0 is never quoted. `process` is the name of the
+ * service's process.
+ */
 export function scoreOf(entry: LogEntry, process: string): number {
   const { from, text } = entry;
   switch (from) {
@@ -42,7 +45,7 @@ function scoreOfMemberEntry({ text, thrown, isUrgent }: LogEntry): number {
   return TROUBLE.test(text) ? 60 : 0;
 }
 
-/** An adjustment among entries of one score: a fatal error comes first, and an exception names a cause. */
+/** A bonus that orders entries with the same score: a fatal error comes first, and an exception names a cause. */
 export function emphasisOf({ from, text, thrown }: LogEntry): number {
   if (from !== "log") return 0;
   if (WARNING_LEVEL?.test(text)) {
@@ -56,17 +59,23 @@ export function emphasisOf({ from, text, thrown }: LogEntry): number {
 
 const NO_ANSWER =
   /timed? ?out|deadline exceeded|connection (refused|reset|closed)|no route to host|unreachable|broken pipe|\bEOF|could not be established|disconnected|socket closed/i;
-/** What a member logs about its requests and threads while it has no leader or exits, whatever the cause is. */
+/**
+ * Matches the side effects that a member logs about its requests and threads when it has no leader or exits, whatever
+ * the cause is.
+ */
 const SIDE_EFFECT =
   /slow ops|took too long|not running|closed the socket|interrupted|exiting JVM|assign global_id/i;
 const OBJECTION = /mismatch|reject|wrong|unknown|unexpected|\bbad\b|\bnot\b/i;
 const ADDRESS = /(?<![\w-])[a-z][\w.-]*:\d{2,5}\b|\]:\d{2,5}\b|\b\d+(\.\d+){3}\b/;
 const FILE = /(?<![\w/:.])\/[A-Za-z][\w.@+-]*\/[\w.@+-]/;
 const CERTIFICATE = /certificate|\bx509\b|\btls: |SSL\w*Exception|key ?store|trust ?store/i;
-/** ZooKeeper repeats an attempt after a minute at the latest. */
+/** An error counts as current if it was logged within this time. ZooKeeper repeats a failed attempt within a minute. */
 const REPEATED_WITHIN_MS = 90_000;
 
-/** `error`: the entry as it is quoted, and how often it was logged. `nowMs`: by the host's clock. */
+/**
+ * Classifies a logged error. `text` is the entry as it is quoted, and `count` is how often it was logged. `nowMs` is on
+ * the host's clock.
+ */
 export function kindOf(
   entry: LogEntry,
   { text, count }: Pick<LoggedError, "text" | "count">,
@@ -74,7 +83,7 @@ export function kindOf(
 ): LoggedError["kind"] {
   if (entry.from !== "log") return FILE.test(text) ? "specific" : "other";
   const isRecent = (entry.ageMs ?? nowMs - (entry.timeMs ?? nowMs)) <= REPEATED_WITHIN_MS;
-  // A start logs some warnings whether or not it works, and the loss of a connection logs others once.
+  // Ignore a warning that appears only once: every start logs some warnings, and so does a lost connection.
   const objects = entry.thrown !== undefined ||
     (count > 1 && (TROUBLE.test(entry.text) || OBJECTION.test(entry.text)));
   if (!isError(entry) && !(isRecent && objects)) return "vague";

@@ -17,12 +17,12 @@ import type { Ranked } from "./ranking.ts";
 import type { HealthyState } from "./record.ts";
 import type { Secrets } from "./secrets.ts";
 
-/** The score of the line that the plugin takes for the reason of an exit. */
+/** The score of the line that the plugin identifies as the reason for an exit. */
 const EXIT_LINE_SCORE = 79;
-/** A mere warning is not taken for the reason of an exit. */
+/** The lowest score of a line that can count as the reason for an exit. A mere warning scores less. */
 const LEAST_FATAL_SCORE = 60;
 const USUAL_PENALTY = 35;
-/** A member that was stopped complains about its lost connections. */
+/** The penalty for the errors of a member that was stopped, because a stop makes it log lost connections. */
 const STOPPED_PENALTY = 30;
 const MOST_POINTS_FOR_REPEATS = 4;
 const MOST_QUOTES = { log: 4, supervisor: 2, kernel: 2 } as const;
@@ -31,15 +31,16 @@ const LABELS = { log: "it logs", supervisor: "its supervisor logs", kernel: "the
 
 type HealthyPeriod = Pick<HealthyState, "startedMs" | "atMs">;
 
-/** Entries that differ only in details, and the one quote that stands for them. */
+/** Log entries that differ only in details, and the one quote that represents them. */
 interface Group {
   readonly variants: readonly LogEntry[];
   readonly quote: Ranked;
 }
 
 /**
- * Errors before warnings. Lines that a healthy peer logs, or that this member logged while it was `healthy`, come last and are marked;
- * beside another error they are left out. A routine line is never quoted.
+ * Chooses the log lines to quote, with errors before warnings. Lines that a healthy peer also logs, or that this member
+ * logged while it was `healthy`, come last and are marked. They are dropped if there is another error. A routine line
+ * is never quoted.
  */
 export function quotesOf(
   own: Gathered,
@@ -77,7 +78,10 @@ export function quotesOf(
   ]);
 }
 
-/** Only the journal tells: a member may give up with the exit code 0, and a JVM that is stopped exits with 143. */
+/**
+ * Whether the member was stopped, rather than having failed. Only the journal shows that: a failing member may exit
+ * with code 0, and a stopped JVM exits with 143.
+ */
 function wasStopped({ asks }: Gathered, lines: readonly LogEntry[]): boolean {
   const { ActiveState, Result } = propertiesOf(linesOf(asks.state?.out));
   if (ActiveState !== "inactive" && ActiveState !== "failed") return false;
@@ -90,7 +94,7 @@ function wasStopped({ asks }: Gathered, lines: readonly LogEntry[]): boolean {
 const hasExited = ({ pid, facts }: Gathered): boolean =>
   pid === undefined || facts.activity?.crashLoop !== undefined;
 
-/** If the plugin does not recognize the reason for an exit, the strongest error counts as that. */
+/** Marks the highest-scoring error as the reason for the exit, if the plugin has not recognized a reason. */
 function withFatalError(quotes: readonly Ranked[]): readonly Ranked[] {
   const [strongest] = quotes.filter(({ error, topic, score }) =>
     error !== undefined && error.kind !== "connection" && topic !== "kernel" && score >= LEAST_FATAL_SCORE
@@ -102,7 +106,7 @@ function withFatalError(quotes: readonly Ranked[]): readonly Ranked[] {
 
 /** The lines that healthy members log. */
 interface UsualLines {
-  /** Lines that differ only in hosts and numbers have the same shape. */
+  /** Normalizes a line, so that lines which differ only in hosts and numbers become equal. */
   shapeOf(text: string): string;
   has(entry: Pick<LogEntry, "text" | "thrown">): boolean;
 }
@@ -171,12 +175,15 @@ function exitLineOf(
 ): FatalLine | undefined {
   const exit = hasExited(own) ? service.fatalLine?.(lines.map(({ text }) => text).join("\n")) : undefined;
   if (exit === undefined) return undefined;
-  // A plugin falls back on the last line, which may be routine.
+  // If a plugin finds no fatal line, it returns the last line, which may be routine.
   const isRoutine = lines.some(({ text }) => ROUTINE.test(text) && text.includes(exit.line.slice(0, 40)));
   return isRoutine ? undefined : exit;
 }
 
-/** The other quotes. Neither an error of the shutdown nor the journal's priority outranks the reason for the exit. */
+/**
+ * The quotes other than the reason for the exit. They are ranked below it, even if they are shutdown errors or have a
+ * high journal priority.
+ */
 function besideExitLine(
   exitText: string,
   groups: readonly Group[],
@@ -218,7 +225,10 @@ const bestOf = (quotes: readonly Ranked[]): readonly Ranked[] =>
     mostTellingFirst(quotes).filter(({ topic }) => topic === from).slice(0, most)
   );
 
-/** The kernel's log is about the whole host, so it counts only if it names the service. */
+/**
+ * The errors among these quotes. The kernel's log covers the whole host, so its lines count only if they name the
+ * service.
+ */
 export const loggedErrorsIn = (quotes: readonly Ranked[]): readonly LoggedError[] =>
   mostTellingFirst(quotes).filter(({ topic, score }) => topic !== "kernel" || score >= ERROR_SCORE)
     .flatMap(({ error }) => error ?? []);

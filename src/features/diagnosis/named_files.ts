@@ -9,7 +9,7 @@ import { type Gathered, linesOf, propertiesOf, sectionsOf } from "./gather.ts";
 import type { Ranked } from "./ranking.ts";
 
 interface Account {
-  /** Undefined if the unit names none. The process may still change its user, as Ceph's does. */
+  /** The user in the unit's `User=`, if it has one. The process may still switch to another user, as Ceph's does. */
   readonly user: string | undefined;
   readonly groups: readonly string[];
 }
@@ -21,7 +21,10 @@ const DENIED = /permission denied|AccessDenied|not (writable|readable)/i;
 const SCORES = { barred: 100, accessible: 15 } as const;
 const MOST_FILES = 3;
 
-/** Adds these files to the differences. A comparison of the same file says more, so it stays. */
+/**
+ * Adds the files that the errors name to the differences. An existing comparison of the same file is kept instead,
+ * because it is more informative.
+ */
 export function withNamedFiles(
   differs: readonly Ranked[],
   host: Gathered,
@@ -66,7 +69,10 @@ function accountOf({ asks }: Gathered): Account {
   return { user: User || undefined, groups: `${groups} ${Group} ${SupplementaryGroups}`.split(" ") };
 }
 
-/** The first of a file's directories, or the file, whose mode bars the service. An ACL may still admit it, so this only ranks. */
+/**
+ * The first directory on a file's path, or the file itself, whose mode denies the service access. An ACL may still
+ * grant access, so this only affects the ranking.
+ */
 function barrierIn(chain: readonly Stat[], account: Account, isDenied: boolean): Stat | undefined {
   if (account.user === "root" || (account.user === undefined && !isDenied)) return undefined;
   const closed = chain.find((stat) => !permits(stat, account, stat.isDirectory ? SEARCH : READ));

@@ -8,13 +8,13 @@ import { type Gathered, linesOf, sectionsOf } from "./gather.ts";
 
 const present = (topic: Topic, name: string): Fact => ({ topic, name, value: "" });
 const tidy = (line: string): string => line.replaceAll(/[\s\\]+/g, " ").trim();
-/** Each container and pod has its own interface. */
+/** Matches the network interfaces of containers and pods, which differ between healthy hosts. */
 const PER_CONTAINER = /\b(veth|cali|lxc|docker|br-|cni|flannel|podman|tunl|kube-)/;
 
 /** How the host resolves and routes the address of a member. */
 interface Lookup {
   readonly host: string;
-  /** Separated by commas. Empty: the name was not resolved. */
+  /** The resolved addresses, separated by commas. Empty if the name did not resolve. */
   readonly addresses: string;
   readonly route: string;
   readonly hasTimedOut: boolean;
@@ -25,7 +25,7 @@ const DEFAULT_QUEUE = /^qdisc (noqueue|mq|fq_codel|pfifo_fast) /;
 const QUEUE_DETAILS = / ([\da-f]+:|(refcnt|seed|direct_packets_stat) \d+)(?= |$)/g;
 const ROUTE_DETAILS = / (src|metric|expires|pref|proto) \S+/g;
 const RULE_DETAILS = /(-m comment --)?comment ("[^"]*"|\S+)|counter( packets \d+ bytes \d+)?|\[\d+:\d+\]/g;
-/** Headings of nft and iptables-save, and policies that accept. */
+/** Matches the lines of nft and iptables-save that are not filter rules: headings, and policies that accept. */
 const NOT_A_RULE = /^#|^\*|COMMIT|^\S*: *(table |chain |\}?$)|policy accept|ACCEPT \[/;
 
 export function networkFacts(gathered: Gathered): readonly Fact[] {
@@ -59,7 +59,7 @@ function lookupOf(line: string): Lookup {
   return { host, addresses, route: tidy(route), hasTimedOut: exitCode === "124" };
 }
 
-/** `lines` are those of `ip -o addr`. */
+/** The facts about the host's own addresses. `lines` is the output of `ip -o addr`. */
 function ownAddressFacts(own: Lookup | undefined, lines: readonly string[]): readonly Fact[] {
   if (own === undefined || lines.length === 0) return [];
   const places = lines.flatMap((line) => {

@@ -8,7 +8,7 @@ import { type Gathered, propertiesOf, sectionsOf } from "./gather.ts";
 import type { Secrets } from "./secrets.ts";
 import { assignmentFacts, splitFlags } from "./setting_facts.ts";
 
-/** These change with every start. */
+/** Matches the environment variables that change with every start. */
 const PER_START =
   /^(INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|WATCHDOG_PID|MEMORY_PRESSURE_\w+|HOSTNAME|_|OLDPWD)$/;
 
@@ -51,7 +51,7 @@ function startFacts(
   secrets: Secrets,
 ): readonly Fact[] {
   const { flags, rest } = splitFlags(words);
-  // The other words are not compared, but their secrets must be hidden in the logs.
+  // The remaining words of the command line are not compared, but their secrets must still be masked in the logs.
   secrets.command(rest);
   return [...Object.entries(propertiesOf(variables)), ...flags]
     .filter(([name]) => /^[\w.:-]+$/.test(name) && !PER_START.test(name))
@@ -65,7 +65,7 @@ const limitFacts = (lines: readonly string[]): readonly Fact[] =>
     return name === undefined ? [] : processFact(`limit on ${name}`, softLimit);
   });
 
-/** `lines` are `FILE:VALUE`, for the process's cgroup and for each one above it. */
+/** The facts about the process's cgroup limits. `lines` are `FILE:VALUE`, for its cgroup and for each parent cgroup. */
 function cgroupFacts(lines: readonly string[]): readonly Fact[] {
   const byFile = Map.groupBy(lines.map((line) => line.split(/:(.*)/)), ([file = ""]) => file);
   return [...byFile].flatMap(([file, rows]) => {

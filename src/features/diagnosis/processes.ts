@@ -11,7 +11,7 @@ interface Process {
   readonly pid: string;
   readonly cgroup: string;
   readonly hasExited: boolean;
-  /** Its command line without secrets, and its id. */
+  /** The process's command line without secrets, and its pid. */
   readonly text: string;
 }
 
@@ -31,7 +31,8 @@ export const processesOf = (
       ...section === "unit" ? [] : /[^/]+\.(service|scope)$/.exec(cgroup)?.slice(0, 1) ?? [],
       ...state === "D" ? [`blocked in ${waitsIn}`] : [],
     ];
-    // A process that is blocked in its exit has no command line either, but still holds its files.
+    // A process without a command line has exited, unless it is blocked in its exit (state D), in which case it still
+    // holds its files.
     const hasExited = command.join("").trim() === "" && state !== "D";
     return { pid, cgroup, hasExited, text: `\`${shown}\` (${details.join(", ")})` };
   });
@@ -41,7 +42,8 @@ export function holderFacts(host: Gathered, secrets: Secrets): readonly Fact[] {
   const pairs = (name: string) => (sections.get(name) ?? []).map((line) => line.split(" "));
   const ports = new Map(pairs("ports").map(([socket, port]) => [socket, port]));
   const { ControlGroup, ActiveState, Id = host.unit } = propertiesOf(linesOf(host.asks.state?.out));
-  // Between two starts a unit has no ControlGroup, and its state is read before its processes.
+  // Also match the cgroup by the unit's name. Between two starts a unit has no ControlGroup, and its state is read
+  // before its processes.
   const inUnit = new RegExp(`^(/[^/]+\\.slice)+/${RegExp.escape(Id)}(/|$)`);
   // A container's process is outside the cgroup of its unit. A process that was started by hand is foreign while the unit is down.
   const isOwn = ({ pid, cgroup }: Process): boolean =>

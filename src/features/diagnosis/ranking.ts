@@ -1,5 +1,5 @@
 /**
- * Orders the findings about a member, and chooses the lead for a first screen.
+ * Orders the findings about a member, and chooses the strongest evidence (the lead) for the first screen of a report.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Fact } from "./fact.ts";
 import { mayExplain } from "./relevance.ts";
 
 export interface Ranked extends DiagnosisFinding {
-  /** Higher is more likely the cause. */
+  /** The higher the score, the more likely this finding is the cause. */
   readonly score: number;
   /** A shorter form of `text`. For a log line, it is the line alone. */
   readonly brief?: string;
@@ -22,13 +22,16 @@ export interface Ranked extends DiagnosisFinding {
   readonly isInconclusive?: boolean;
 }
 
-/** A difference with a lower score does not displace what the member says. */
+/** A difference needs at least this score to be listed before the member's own messages. */
 const LIKELY = 45;
-/** A difference with a lower score is not named as the probable cause. */
+/** A difference needs at least this score to be named as the probable cause. */
 const SUSPECT = 55;
-/** A warning may name a harmless setting, such as an unknown variable. */
+/**
+ * A score above that of any warning. Warnings are weak evidence, because they may name a harmless setting, such as an
+ * unknown variable.
+ */
 const ABOVE_WARNINGS = 60;
-/** That a member is stopped is the problem, and not its cause. */
+/** A score above that of the finding that the member is stopped, which is the problem itself, not its cause. */
 const ABOVE_STOP = 70;
 
 const byScore = (findings: readonly Ranked[]): readonly Ranked[] =>
@@ -40,13 +43,16 @@ export const errorsIn = (says: readonly Ranked[]): readonly string[] =>
     brief ?? []
   );
 
-/** By score, but the first two are a difference and a statement of the member, so that a wrong guess cannot hide either. */
+/**
+ * Sorts the findings by score. The first two are always the best difference and the member's best message, so that a
+ * wrong guess cannot hide either.
+ */
 export function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): readonly DiagnosisFinding[] {
   const [difference] = byScore(differs);
   const [statement] = byScore(says);
   const isLikely = difference !== undefined && difference.score >= LIKELY;
   const first = [isLikely ? difference : undefined, statement].flatMap((one) => one ?? []);
-  // One fault causes many errors, so each further one says less.
+  // One fault causes many errors, so lower the score of each further error.
   const logged = byScore(says).filter(({ topic }) => topic === "log");
   const rest = [...differs, ...says].filter((one) => !first.includes(one))
     .map((one) => ({ ...one, score: one.score - 6 * Math.max(0, logged.indexOf(one)) }));
@@ -58,7 +64,7 @@ export function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): re
   }));
 }
 
-/** `stopped`: it is not running, and has not failed. */
+/** The state of a member's process. `stopped`: it is not running, and has not failed. */
 export type ProcessState = "running" | "failed" | "stopped";
 
 export function leadOf(
@@ -68,7 +74,7 @@ export function leadOf(
 ): Lead | undefined {
   const leastScore = process === "stopped" ? ABOVE_STOP : LIKELY;
   const [statement] = byScore(says).filter(({ score }) => score >= leastScore);
-  // That a process was killed, as by its own abort, must not hide the error that it has logged.
+  // Prefer the error that the process has logged over the report that it was killed, for example by its own abort.
   const error = byScore(says).find(({ topic, score }) => topic === "log" && score >= ABOVE_WARNINGS);
   const fatal = process === "failed" && error ? statementOf(error, process) : undefined;
   const strongest = statement && statementOf(statement, process);
@@ -92,7 +98,10 @@ export function leadOf(
   };
 }
 
-/** The host is no longer as it was at the failure, so neither its differences nor the error show what a start would do now. */
+/**
+ * The lead if a file has changed since the failure. It names no cause, because neither the differences nor the old
+ * error show what a start would do now.
+ */
 export function expiredLead(says: readonly Ranked[], changedFile: string): Lead {
   const [error] = errorsIn(byScore(says));
   return { changedSinceExit: changedFile, ...error !== undefined && { error } };

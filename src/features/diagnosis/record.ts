@@ -13,7 +13,7 @@ import { type Fact, factKey, type HostState, maskedAs, type Topic, WEIGHTS, with
 import { Secrets } from "./secrets.ts";
 
 export interface HealthyState extends HostState {
-  /** By the host's clock: when it was recorded, and when the healthy process had started. */
+  /** When this state was recorded, and when the healthy process had started. Both are on the host's clock. */
   readonly atMs: number;
   readonly startedMs: number;
   /** The keys of the facts that have had other values in earlier healthy states. */
@@ -34,8 +34,8 @@ export function storedFact(fact: Fact): Fact {
 }
 
 /**
- * The facts of the process and of its data that differ between healthy states. An operator's edits do not count: a setting that was
- * once changed without harm can still get a wrong value.
+ * The facts that the service itself changes between healthy states, in its process and its data. An operator's edits do
+ * not count: a setting that was once changed without harm can still get a wrong value.
  */
 export function varyingFacts(
   before: HealthyState | undefined,
@@ -48,7 +48,8 @@ export function varyingFacts(
   );
   const isSetByService = ({ topic, name, source = name }: Fact): boolean => {
     if (topic !== "process") return source.startsWith(`${dataDir}/`);
-    // A start script may compute a flag or a variable. The names of limits begin in lower case.
+    // A flag or variable that is not in the configuration was computed by a start script. Names in lower case are
+    // resource limits, which do not count.
     return !/^[a-z]/.test(name) && !configured.has(name);
   };
   const hasVaried = (fact: Fact): boolean =>
@@ -77,14 +78,17 @@ const stateSchema = v.object({
   })),
 });
 
-/** An earlier release has stored values that count as secrets now, such as the passwords of JAAS users. */
+/**
+ * Masks a stored fact again, because an earlier release stored values that now count as secrets, such as the passwords
+ * of JAAS users.
+ */
 function maskedAgain(fact: Fact): Fact {
   const name = fact.name.replace(/ of the data$/, "");
   if (!["setting", "process", "environment"].includes(fact.topic) || !isSuspectName(name)) return fact;
   return withoutSecret({ ...fact, ...maskedAs(fact.value, new Secrets([]).value(name, fact.value)) });
 }
 
-/** `dir` is the state directory. */
+/** The stored healthy state of one node. `dir` is the state directory. */
 export const healthyRecord = (dir: string, service: string, node: string) =>
   storedRecord<HealthyState>(
     join(servicePaths(dir, service).healthy, "nodes", `${fileNameOf(node)}.json`),
@@ -93,6 +97,9 @@ export const healthyRecord = (dir: string, service: string, node: string) =>
 
 const indexSchema = v.record(v.string(), v.object({ run: v.string(), atMs: v.number() }));
 
-/** By node: the process whose state was last asked for, and the manager's clock at that time. */
+/**
+ * The index of the healthy states. By node: the process whose state was last requested, and when, on the manager's
+ * clock.
+ */
 export const healthyIndex = (dir: string, service: string) =>
   storedRecord(join(servicePaths(dir, service).healthy, "index.json"), indexSchema);

@@ -5,13 +5,16 @@
  */
 import { type Fact, INSTALLED_VERSION, MISSING } from "./fact.ts";
 
-/** These unit settings act only after the process has ended. */
+/** Matches the unit settings that act only after the process has exited, and so cannot explain its fault. */
 const AFTER_EXIT = /^(Restart|OnFailure|OnSuccess)/;
 const IN_USE = /in use|\block|\bbind|\bbusy/i;
-/** A shorter name or value would match by chance. */
+/** The minimum length of a name or value that is searched for in an error. A shorter one would match by chance. */
 const SHORTEST_TERM = 4;
 
-/** `fatalErrors`: what a failed member has logged. If there is any, it must point to the difference. */
+/**
+ * Whether a difference could explain the fault. `fatalErrors` is what a failed member has logged. If there is any, it
+ * must mention the difference.
+ */
 export function mayExplain(topic: string, fact: Fact | undefined, fatalErrors: string | undefined): boolean {
   if (topic === "unit" && AFTER_EXIT.test(fact?.name ?? "")) return false;
   if (fatalErrors === undefined) return true;
@@ -26,7 +29,10 @@ export function mayExplain(topic: string, fact: Fact | undefined, fatalErrors: s
   );
 }
 
-/** An error may name the variable ETCD_DATA_DIR as `--data-dir`, or only quote its value or its file. */
+/**
+ * The terms by which an error may refer to a fact. For example, it may call the variable ETCD_DATA_DIR `--data-dir`, or
+ * only quote its value or its file.
+ */
 function termsOf({ name, value, path = "", source = "" }: Fact): readonly string[] {
   const withoutPrefix = name.replace(/^(-D|[A-Z]+_(?=\w+_))/, "");
   const isCommonWord = [MISSING, "true", "false"].includes(value);

@@ -1,6 +1,7 @@
 /**
- * Keeps secrets out of a diagnosis. A list of suspicious names would miss some, so a free-form value is shown only if its form is
- * harmless: a number, a switch, a path, an address. Every hidden value is also removed from quoted log lines.
+ * Keeps secrets out of a diagnosis. A list of suspicious names would miss some, so a free-form value is shown only if
+ * its form is harmless: a number, a boolean, a path or an address. Every hidden value is also removed from quoted log
+ * lines.
  *
  * @module
  */
@@ -9,15 +10,18 @@ import { isSecret, isSuspectName, isUsualPath } from "../../model/secret.ts";
 
 const JAVA_CLASS = /^([a-z]+\.){2,}[A-Z]\w+$/;
 const MAIN_CLASS = /^[a-z]+\.[A-Z][A-Za-z]+$/;
-/** With the prefixes of systemd's `Exec` directives. */
+/** Matches the name of a program, with any prefixes of systemd's `Exec` directives. */
 const PROGRAM = /^[-+!@:]*[\w./@-]+$/;
 const FLAG_WITH_VALUE = /^(--?[a-zA-Z][\w.-]*|-XX:\w+)=(.*)$/s;
 const FLAG_OR_VARIABLE =
   /^(--[a-z][a-z-]*|-[a-zA-Z]|-cp|-jar|-XX:[+-]\w+|-X[a-z]+\d+[kmgKMG]?|\$\{?[A-Z_]+\}?)$/;
-/** Numbers with their units, switches, and the usual keywords of settings. */
+/** Matches harmless values: numbers with their units, booleans, and the usual keywords of settings. */
 const HARMLESS_WORD =
   /^(-?\d{1,12}(\.\d+){0,3}([kmgt]i?b?|[num]?s|h|d|%)?|true|false|on|off|yes|no|none|auto|run|start|new|existing|debug|info|warn|error|https?|localhost|v[12]|participant|observer|controller|broker|plaintext|ssl|sasl_(ssl|plaintext)|tlsv[\d.]+|\*)$/i;
-/** Words and ids that are public if both their name and their form fit. Either alone could be that of a secret. */
+/**
+ * Settings whose value may be shown if both the name and the form of the value match. Either test alone could let a
+ * secret through.
+ */
 const PUBLIC: readonly (readonly [name: RegExp, form: RegExp])[] = [
   [/mechanism/i, /^((PLAIN|GSSAPI|OAUTHBEARER|SCRAM-SHA-\d{3})(, ?|$))+$/],
   [/client[._-]?auth$/i, /^(required|requested|need|want|none)$/i],
@@ -28,12 +32,12 @@ const PUBLIC: readonly (readonly [name: RegExp, form: RegExp])[] = [
     /^((\d+@|([\w.-]+=)?\w+:\/\/)?[a-z\d.-]*(:\d{2,5}){1,2}(, ?|$))+$/,
   ],
 ];
-/** The user of a login, which logs name as the principal. */
+/** Matches the user name in a login. It is not hidden, because logs show it as the principal. */
 const USER_NAME = /\busername=("[^"]*"|[^\s,;&]+)/g;
-/** Shorter values would match ordinary words of a log. */
+/** The minimum length of a secret that is removed from logs. A shorter value would match ordinary words. */
 const SHORTEST = { named: 4, other: 8 } as const;
 
-/** A secret in base64 may begin with a slash too, but it has capital letters. */
+/** Whether a text is a path. A base64 secret may also begin with a slash, but it has capital letters. */
 export const isPath = (text: string): boolean =>
   /^(\/[\w.@*-]+)+\/?$/.test(text) &&
   (isUsualPath(text) || !/[A-Z]/.test(text));
@@ -43,7 +47,7 @@ export class Secrets {
   readonly #hidden = new Set<string>();
   readonly #names: ReadonlySet<string>;
 
-  /** `names`: those of the service, its user and its nodes, which are harmless. */
+  /** `names` are the names of the service, its user and its nodes, which are never hidden. */
   constructor(names: Iterable<string>) {
     this.#names = new Set(names);
   }
@@ -56,7 +60,7 @@ export class Secrets {
     const isPublic = !isSecret(name, value) &&
       PUBLIC.some(([key, form]) => key.test(name) && form.test(value));
     if (isHarmless || isPublic) return value;
-    // A log may repeat only the secret part, such as the password of a login.
+    // Also hide the parts of the value, because a log may repeat only one of them, such as the password of a login.
     const parts = isSuspect
       ? value.replaceAll(USER_NAME, "").split(/[\s:=@"',;]+/).filter((part) => !this.#isHarmless(part))
       : [];
@@ -68,7 +72,7 @@ export class Secrets {
     return HIDDEN;
   }
 
-  /** A command line with its program, the names of its flags, and its harmless values. */
+  /** Masks a command line. It keeps the program, the names of the flags, and the harmless values. */
   command(words: readonly string[]): string {
     const isJava = /(^|\/)java$/.test(words[0] ?? "");
     return words.map((word, index) => {
@@ -82,7 +86,10 @@ export class Secrets {
     }).join(" ");
   }
 
-  /** Text that a host has written. Call it after all settings have been read, and before the text is shortened. */
+  /**
+   * Removes the secrets from text that a host has written. Call it after all settings have been read, and before the
+   * text is shortened.
+   */
   scrub(text: string): string {
     const longestFirst = [...this.#hidden].sort((a, b) => b.length - a.length);
     return scrubbed(longestFirst.reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), text));

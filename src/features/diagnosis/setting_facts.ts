@@ -23,7 +23,7 @@ export function settingFact(secrets: Secrets, name: string, value: string, sourc
   };
 }
 
-/** Flags with a value are settings. The other words remain. */
+/** Splits a command line into the flags that have a value, which count as settings, and the remaining words. */
 export function splitFlags(
   words: readonly string[],
 ): { flags: (readonly [string, string])[]; rest: string[] } {
@@ -49,11 +49,11 @@ export function assignmentFacts(
   source?: string,
 ): readonly Fact[] {
   const hasFlags = /^-[-A-Za-z]/.test(value);
-  // Only a name that suggests a secret hides a harmless value.
+  // Test the name with a harmless value. That value is hidden only if the name itself suggests a secret.
   const hasSecretName = secrets.value(name, "0") !== "0";
   if (!hasFlags || hasSecretName) return [settingFact(secrets, name, value, source)];
   const { flags, rest } = splitFlags(wordsOf(value));
-  // `command` never hides its first word.
+  // Prepend a dummy program name, because `command` never hides its first word.
   const shownRest = secrets.command(["program", ...rest]).slice("program ".length);
   return [
     { ...settingFact(secrets, name, "", source), ...maskedAs(rest.join(" "), shownRest) },
@@ -64,7 +64,8 @@ export function assignmentFacts(
 export function settingFacts({ asks, dataDir }: Gathered, secrets: Secrets): readonly Fact[] {
   const files = [...sectionsOf(asks, "settings"), ["the manifest", linesOf(asks.manifest?.out)] as const];
   return files.flatMap(([source, lines]) => {
-    // The data may repeat a key of the config, and must not hide its value there.
+    // A file in the data directory may repeat a key of the config file. Give its facts a suffix, so that they do not
+    // override the config's value.
     const suffix = source.startsWith(`${dataDir}/`) ? " of the data" : "";
     return factsInFile(source, lines, suffix, secrets);
   });

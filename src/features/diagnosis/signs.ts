@@ -12,7 +12,7 @@ import { mayExplain } from "./relevance.ts";
 export interface ComparedHosts {
   readonly own: HostState;
   readonly peers: readonly HostState[];
-  /** No peer is healthy, so what they have in common with this host proves nothing. */
+  /** True if no peer is healthy. What the peers have in common with this host then proves nothing. */
   readonly isOutage?: boolean;
   readonly healthy?: HealthyState | undefined;
   /** The member's own errors. A difference that they name ranks higher. */
@@ -20,25 +20,25 @@ export interface ComparedHosts {
   readonly nowMs: number;
 }
 
-/** Without a healthy state, a change within this time counts as new. */
+/** If no healthy state is recorded, a change within this time counts as new. */
 const RECENT_MS = 86_400_000;
 
 /** What speaks for and against a fact as the cause. */
 export interface Signs {
   /** The peers agree with each other, and not with this host. */
   readonly isOutlier: boolean;
-  /** It is an outlier, and there is no other sign. */
+  /** The fact differs from the peers, and nothing else points to it. */
   readonly isOnlyOutlier: boolean;
-  /** It has changed since the member was last healthy. */
+  /** The fact has changed since the member was last healthy. */
   readonly isChanged: boolean;
-  /** Only the time of its file shows that change. */
+  /** Only the modification time of the fact's file shows that it has changed. */
   readonly isRewritten: boolean;
   readonly isAbnormal: boolean;
-  /** An error of the member names it. */
+  /** An error of the member names this fact. */
   readonly isNamed: boolean;
-  /** The healthy process had started with it. */
+  /** The last healthy process was started with the same value. */
   readonly hasWorkedBefore: boolean;
-  /** It was written after the healthy process had started. */
+  /** The fact was written after the last healthy process had started. */
   readonly isNew: boolean;
 }
 
@@ -68,7 +68,10 @@ export function signsOf(comparison: ComparedHosts, { about, own, peers, before }
 
 const isSecretFile = (fact: Fact): boolean => fact.topic === "content" && fact.isSecret === true;
 
-/** The checksum of a file with secrets is not stored, so only its time shows a change. Data files change all the time. */
+/**
+ * Whether a file with secrets was rewritten. Its checksum is not stored, so only its modification time shows a change.
+ * Data files are ignored, because they change all the time.
+ */
 function isSecretRewritten(fact: Fact | undefined, healthy: HealthyState | undefined): boolean {
   if (fact === undefined || healthy === undefined || !isSecretFile(fact)) return false;
   return /^\/(etc|opt|usr)\//.test(fact.name) && (fact.changedMs ?? 0) > healthy.atMs;
@@ -80,7 +83,7 @@ function differsFromRecord(fact: Fact | undefined, recorded: Fact | undefined): 
   return withoutSecret(fact).value !== recorded?.value;
 }
 
-/** A shorter name would match ordinary words. */
+/** The minimum length of a name that is searched for in the errors. A shorter name would match ordinary words. */
 const SHORTEST_NAME = 5;
 
 function isNamedIn(errors: string, { name, path = name }: Fact): boolean {
@@ -97,21 +100,21 @@ export function isWorthReporting(
   signs: Signs,
   isOutage: boolean,
 ): boolean {
-  // It is no fault of this host that a process holds a peer's files.
+  // A process that holds a peer's files is not a fault of this host.
   if (about.topic === "holder" && own.fact === undefined) return false;
   // Hosts run different services by design.
   if (about.topic === "service" && !signs.isChanged) return false;
   // A single unhealthy peer may be the faulty one, and does not show what differs by design.
   if (signs.isOnlyOutlier && peers.length === 1 && own.fact?.isIndividual) return false;
   if (signs.isOnlyOutlier && isOutage && signs.hasWorkedBefore) return false;
-  // A file may be empty at times. It is no fault that it has content.
+  // A file may be empty at times, so it is not a fault that this host's file has content.
   const differing = [...signs.isOutlier ? peers : [], ...signs.isChanged && before ? [before] : []];
   if (differing.length > 0) return !differing.every((one) => isFilled(own, one));
   const hasNoReference = (peers.length === 0 || isOutage) && before === undefined;
   return signs.isAbnormal || (hasNoReference && signs.isNamed && own.fact?.value === MISSING);
 }
 
-/** Members differ in these by design, such as in the list of peers with which each one has joined. */
+/** The topics in which members differ by design, for example in the list of peers with which each one has joined. */
 const SETTINGS: readonly string[] = ["setting", "process"];
 
 /** Whether nothing shows that this difference separates healthy members from unhealthy ones. */
@@ -121,7 +124,7 @@ export function isInconclusive(
   signs: Signs,
 ): boolean {
   if (signs.isAbnormal) return false;
-  // Without a healthy peer, the difference may even be the correction.
+  // Without a healthy peer, an unchanged difference proves nothing: this host may be the one with the correct value.
   if (isOutage && !signs.isChanged) return true;
   if (!isOutage && peers.some((peer) => isSame(peer, own) && hasStartedWith(peer))) return true;
   if (signs.isNamed) return false;

@@ -11,19 +11,22 @@ import type { Problem } from "../../model/problem.ts";
 import { RATE_SECONDS } from "./time_limit.ts";
 import { diagnosesOf, unhealthyNodes } from "./unhealthy.ts";
 
-/** By node. Empty: nothing was measured. */
+/** The measured rates by node. Empty if nothing was measured. */
 type MemberRates = ReadonlyMap<string, Rates>;
 
 export const isUnstable = (seen: Observation): boolean => seen.stability?.unstable !== undefined;
 
-/** Whether the node check shows something that slowness could explain. It does not explain a process that is stopped. */
+/** Whether the node check shows a symptom that slowness could explain. A stopped process is not such a symptom. */
 const hasSymptom = (run: ServiceRun, seen: Observation): boolean =>
   isUnstable(seen) || unhealthyNodes(run, seen).some(({ name }) => {
     const activity = seen.nodes[name]?.activity;
     return activity !== undefined && !activity.stopped;
   });
 
-/** Without a healthy member to compare with, a load is no cause. Members that search for a leader also cause load. */
+/**
+ * Whether there is a healthy member to compare with. Without one, a high load proves nothing, because members that
+ * search for a leader also cause load.
+ */
 const canCompare = ({ members }: Observation): boolean => members.some(({ health }) => health === "healthy");
 
 export async function ratesOf(
@@ -35,14 +38,20 @@ export async function ratesOf(
   return await measureRates(run, seen, RATE_SECONDS);
 }
 
-/** For `status` and `audit`. If the node check shows no symptom, they ask the hosts for one. */
+/**
+ * Measures the rates for `status` and `audit`, if there is a symptom. If the node check shows none, it first takes a
+ * brief measurement on the hosts.
+ */
 export async function ratesOnSymptom(run: ServiceRun, seen: Observation): Promise<MemberRates> {
   if (run.outside.ask === undefined || !canCompare(seen)) return new Map();
   const { hostsShowSymptom } = await import("./rates/measure.ts");
   return hasSymptom(run, seen) || await hostsShowSymptom(run, seen) ? await ratesOf(run, seen) : new Map();
 }
 
-/** For a run and its plan, which ask the hosts nothing without a symptom: the diagnoses that have a finding, and the tested causes. */
+/**
+ * The diagnoses that have a finding, and the tested causes, for a run and its plan. Rates are measured only if the node
+ * check shows a symptom.
+ */
 export async function findingsWithRates(
   run: ServiceRun,
   seen: Observation,
@@ -72,7 +81,10 @@ export function withSlowMembers(seen: Observation, all: MemberRates): Observatio
   return slow.length === 0 ? seen : { ...seen, slow: slow.map(([node]) => node) };
 }
 
-/** A healthy member gets a diagnosis only if it is slow, or if its rates may explain a problem. */
+/**
+ * Adds the rates to the diagnoses. A healthy member gets a diagnosis only if it is slow, or if its rates may explain a
+ * problem.
+ */
 export function withRates(
   diagnoses: readonly Diagnosis[],
   all: MemberRates,
@@ -92,7 +104,7 @@ export function withRates(
       topic: "rate",
       text: `${subject}, over ${rates.seconds} s: ${evidence}`,
     }));
-    // The further rates are mostly effects of the first, so they do not displace the other findings.
+    // Only the first rate goes before the other findings, because the remaining rates are mostly its effects.
     const leading = isSlow(rates) ? 1 : 0;
     return { ...one, rates, findings: found.toSpliced(leading, 0, ...one.findings) };
   });

@@ -8,7 +8,7 @@ import { bytes } from "../../report/format.ts";
 import { type Fact, INSTALLED_VERSION, type Topic } from "./fact.ts";
 import { type Gathered, propertiesOf, sectionsOf } from "./gather.ts";
 
-/** A round trip over SSH makes smaller offsets uncertain. */
+/** The smallest clock offset that is reported. The SSH round trip makes smaller offsets uncertain. */
 const LEAST_OFFSET_MS = 2_000;
 const SCARCE_MEMORY = 0.03;
 const STALLED_PERCENT = 60;

@@ -4,15 +4,18 @@
  * @module
  */
 
-/** For `status` and the end of a run. */
+/** The time limit for `status`, and for the diagnosis at the end of a run. */
 export const LIMIT_MS = 10_000;
-/** For `explain`, which has nothing else to show. An overloaded host needs that long. */
+/**
+ * The time limit for `explain`. It is longer, because that command has nothing else to show, and an overloaded host
+ * needs this long.
+ */
 export const EXPLAIN_LIMIT_MS = 20_000;
 
-/** The interval over which rates are compared. It lies within both limits. */
+/** The interval over which rates are measured. It is shorter than both time limits. */
 export const RATE_SECONDS = 5;
 
-/** The result of `work`, or undefined after the limit or a stop. */
+/** The result of `work`, or undefined if `limitMs` passes or `stop` aborts first. */
 export async function inTime<T>(
   work: Promise<T>,
   limitMs: number,

@@ -1,5 +1,6 @@
 /**
- * Diagnoses the members that are not healthy, within a time limit. A healthy service does not even load the diagnosis.
+ * Diagnoses the members that are not healthy, within a time limit. For a healthy service, the diagnosis code is not
+ * even loaded.
  *
  * @module
  */
@@ -12,7 +13,10 @@ import { ownErrorOf } from "../../model/member_process.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { LIMIT_MS } from "./time_limit.ts";
 
-/** Without a quorum there may be no member list, so a node with a latch counts too. A member in maintenance is down on purpose. */
+/**
+ * The nodes to diagnose. Without a quorum there may be no member list, so a node with a latch counts too. A member in
+ * maintenance does not, because it is down on purpose.
+ */
 export const unhealthyNodes = (
   { target }: Pick<ServiceRun, "target">,
   seen: Observation,
@@ -21,7 +25,8 @@ export const unhealthyNodes = (
     const facts = seen.nodes[name];
     const member = memberOn(seen, name);
     if (!facts?.reached || facts.hold !== undefined || facts.fenced === "yes") return false;
-    // The package's default on a reinstalled host is not the member, so its differences are no cause.
+    // Skip a reinstalled host that only has the package's default instance. That is not the member, so its differences
+    // explain nothing.
     const wasLatched = recordedEntries(seen).some((entry) => entry.member === member?.id);
     if (wasLatched && facts.latch === "none" && facts.data.state === "pristine") return false;
     if (member !== undefined) return member.health !== "healthy" && !member.maintenance;
@@ -29,17 +34,23 @@ export const unhealthyNodes = (
       (seen.state !== "held" && (typeof facts.latch !== "string" || isAdopted(target, name)));
   });
 
-/** The service was started on a desired node, by anyone, and has not become a member. */
+/** Whether the service was started on a desired node, by Quorate or anyone else, and has not become a member. */
 const triesToJoin = ({ desired }: ServiceRun["target"], facts: NodeFacts): boolean =>
   desired.some(({ name }) => name === facts.node) && !facts.sharesProcess &&
   (facts.data.state === "present" || facts.data.state === "blank") &&
   (facts.process === "yes" || facts.unit.active === "failed");
 
-/** A cluster that was adopted while it was down has no latches yet. */
+/**
+ * Whether the node is a configured member of an existing cluster. A cluster that was adopted while it was down has no
+ * latches yet.
+ */
 const isAdopted = ({ policy, desired }: ServiceRun["target"], node: string): boolean =>
   policy.existing === true && desired.some(({ name }) => name === node);
 
-/** Never throws: a diagnosis that fails or takes too long says so in its gaps. */
+/**
+ * Diagnoses the unhealthy members. It never throws: a diagnosis that fails or takes too long reports that in its
+ * `gaps`.
+ */
 export async function diagnosesOf(
   run: ServiceRun,
   seen: Observation,
@@ -58,7 +69,10 @@ export async function diagnosesOf(
   }
 }
 
-/** A host whose member floods its log may be too busy for a diagnosis. The node check has read one error before. */
+/**
+ * Falls back to the error that the node check has read, because a host whose member floods its log may be too busy for
+ * a diagnosis.
+ */
 function withCheckedError(diagnosis: Diagnosis, facts: NodeFacts | undefined): Diagnosis {
   const fatal = ownErrorOf(facts);
   const text = fatal ?? facts?.activity?.error;

@@ -11,10 +11,16 @@ import { assignmentFacts, settingFact, splitFlags, wordsOf } from "./setting_fac
 
 /** Directives that take free text. */
 const FREE_TEXT = /StandardInput|LogExtraFields|^[^a-z]*$|[-_]/;
-/** Directives whose assignments add up until an empty one. Of the others, the last assignment counts. */
+/**
+ * Matches the directives whose assignments accumulate until an empty assignment resets them. For all others, the last
+ * assignment counts.
+ */
 const ADDS_UP =
   /^(Exec|Condition|Assert|Requi|Wants|After|Before|BindsTo|Conflicts|EnvironmentFile|IPAddress|Restrict|SystemCall|SocketBind)|Paths$/;
-/** Quorate's own drop-ins have the ids of their member, and come and go with its steps. */
+/**
+ * Matches Quorate's own drop-ins. They are not compared, because they contain the member's ids, and come and go with
+ * Quorate's steps.
+ */
 const OWN_DROP_IN = /\/[\w-]*quorate[\w-]*\.conf$/;
 /** Properties that the defaults of systemd, or an edit without a reload, can change. */
 const EFFECTIVE = /^(LoadState|NeedDaemonReload|FreezerState|Limit[A-Z]+)$/;
@@ -26,7 +32,10 @@ interface Directive {
   readonly source: string;
 }
 
-/** The variables and the flags of the main command are settings, so that they compare with those in other files. */
+/**
+ * The facts of the unit. Its variables and the flags of its main command count as settings, so that they can be
+ * compared with settings in other files.
+ */
 export function unitFacts({ asks }: Gathered, secrets: Secrets): readonly Fact[] {
   const directives = new Map<string, Fact>();
   const settings: Fact[] = [];
@@ -100,7 +109,7 @@ export function dependencyFacts({ asks }: Gathered): readonly Fact[] {
   });
 }
 
-/** What the unit inherits from systemd, which prints a value with special characters as `$'…'`. */
+/** The variables that the unit inherits from systemd. systemd prints a value with special characters as `$'…'`. */
 export const environmentFacts = ({ asks }: Gathered, secrets: Secrets): readonly Fact[] =>
   Object.entries(propertiesOf(linesOf(asks.environment?.out)))
     .filter(([name]) => /^\w+$/.test(name))

@@ -7,12 +7,18 @@ import type { Observation } from "../../model/observation.ts";
 import { INSTALLED_VERSION } from "./fact.ts";
 import type { Ranked } from "./ranking.ts";
 
-/** Members of one minor version usually work together. */
+/**
+ * The scores of version differences. Another patch version scores less, because members of one minor version usually
+ * work together.
+ */
 const SCORES = { otherMinor: 68, otherPatch: 46, checksum: 20 } as const;
 
 const minorOf = (version: string): string => version.split(".", 2).join(".");
 
-/** Adds the mixed versions of `members` to the differences of `node`. The checksums that a version explains come last. */
+/**
+ * Adds a finding for `node` if the members run different versions. Checksums that differ only because of the version
+ * are ranked last.
+ */
 export function withVersions(
   differs: readonly Ranked[],
   node: string,
@@ -37,7 +43,7 @@ function mixedVersions(node: string, members: readonly string[], seen: Observati
   const own = versionOn(node);
   const byVersion = [...Map.groupBy(new Set([...members, node].filter(versionOn)), versionOn)];
   if (own === "" || byVersion.length < 2) return undefined;
-  // A healthy member shows that this version works in this cluster.
+  // Report nothing if a healthy member runs the same version, which shows that it works in this cluster.
   if (seen.members.some((member) => member.health === "healthy" && versionOn(member.node) === own)) {
     return undefined;
   }

@@ -13,7 +13,10 @@ import { failed, passed, withoutOutput } from "./test_run.ts";
 
 export type AlertTest = (alerts: Receivers | undefined) => Promise<readonly DrillCheck[]>;
 
-/** Returns the test for one service. A channel that several of these services share gets one message. `dir` is the state directory. */
+/**
+ * Returns a function that tests the alerts of one service. A channel that several of these services share gets one
+ * message. `dir` is the state directory.
+ */
 export function alertTest(services: readonly Chosen[], dir: string, launch?: CommandWrapper): AlertTest {
   const sent = new Map<string, Promise<DrillCheck>>();
   const keyOf = (channel: AlertChannel, alerts: Receivers | undefined): string =>

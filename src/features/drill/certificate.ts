@@ -21,7 +21,7 @@ import {
   withoutOutput,
 } from "./test_run.ts";
 
-/** Short, but above the minimum of common signers. */
+/** The lifetime of the test certificate: short, but above the minimum of common signers. */
 const LIFETIME_MS = 600_000;
 
 export async function testCertificate(drill: DrillRun, plugin: Plugin): Promise<readonly DrillCheck[]> {
@@ -59,7 +59,7 @@ async function signAndVerify(run: ManagedRun): Promise<TestResult> {
     if (distrust.length > 0) {
       return failed(`${signed}, but no valid CA in ${distrust.join(", ")} verifies it`, see);
     }
-    // A process keeps the CAs that it has read at its start.
+    // Check the running process too, because it only trusts the CAs that it read at its start.
     const stale = bundles.find(({ on, roots }) =>
       on.restart !== undefined && !roots.some(({ id }) => on.loaded.includes(id))
     );

@@ -23,7 +23,7 @@ const MIB = 1024 ** 2;
 /** The space to leave free, because the journal and the next backup may be on the same disk. */
 const RESERVE_BYTES = 256 * MIB;
 
-/** `identity` is the path of the file with the private keys. */
+/** Tests the newest copy at each target. `identity` is the path of the file with the private keys. */
 export async function testCopies(
   drill: DrillRun,
   identity: string | undefined,
@@ -65,7 +65,10 @@ export async function testCopies(
   return checks;
 }
 
-/** `restored` has the results by the hash of the snapshot, so that the same data is restored only once. */
+/**
+ * Tests the newest copy at one target. `restored` caches the results by the snapshot's hash, so that the same data is
+ * restored only once.
+ */
 async function testTarget(
   drill: DrillRun,
   backups: Backups,

@@ -12,7 +12,10 @@ import { testCopies } from "./copies.ts";
 import { testSpares } from "./spares.ts";
 import type { DrillRun } from "./test_run.ts";
 
-/** `identity` is the file with the private keys; the default is `policy.drill.identity`. */
+/**
+ * Runs the tests that change no member. `identity` is the file with the private keys, and defaults to
+ * `policy.drill.identity`.
+ */
 export async function testHarmless(
   given: Omit<DrillRun, "view">,
   { config, service }: Chosen,

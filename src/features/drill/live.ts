@@ -1,6 +1,6 @@
 /**
- * `drill --live`: transfers leadership and rebuilds one follower. Both are ordinary requests, so all safety rules apply. This file
- * only adds the condition of a full margin, and checks the result.
+ * `drill --live`: transfers leadership and rebuilds one follower. Both are ordinary requests, so all safety rules
+ * apply. This file only adds the condition that all voters are healthy, and checks the result.
  *
  * @module
  */
@@ -65,7 +65,7 @@ function obstacleOf(
       `see \`quorate status ${seen.service}\``,
     );
   }
-  // A rebuild would also make the pending changes.
+  // Require a steady cluster, because the rebuild would also make any pending changes.
   if (verdict.kind !== "steady") {
     return refused("--live needs a cluster that matches its config", `see \`quorate plan ${seen.service}\``);
   }
@@ -131,7 +131,10 @@ const timesIn = (events: readonly Happening[]): string =>
   )
     .join("; ");
 
-/** Undefined if the request was completed. It counts as refused only if it has changed nothing. */
+/**
+ * The test result for a request that did not complete, or undefined if it did. It counts as refused only if it has
+ * changed nothing.
+ */
 function troubleIn(events: readonly Happening[]): TestResult | undefined {
   const end = events.findLast((happening) => happening.event === "runEnded");
   if (end?.outcome === "converged") return undefined;

@@ -26,7 +26,8 @@ export function drillState({ target, outside }: ProtectedRun, { dir }: Sources):
     rule: "state",
     subject: "drill",
     remedies: [{ do: "quorate", args: ["drill", service] }],
-    // A run reports its protections before it starts the drill that is due.
+    // Delay the alert for a drill that is only overdue, because a run reports its protections before it starts the due
+    // drill.
     ...!hasFailed && { mayPass: true },
   }));
   if (problems.length > 0) return broken("a drill has failed or is overdue", problems);

@@ -26,11 +26,11 @@ interface DrillOrder {
   readonly testAlerts: AlertTest;
   readonly identity?: string | undefined;
   readonly stop: AbortSignal;
-  /** Gets each drill that was not interrupted. */
+  /** Called with the result of each drill that was not interrupted. */
   onDrill?(drill: Drill): void;
 }
 
-/** The harmless part of a drill. An interrupted one leaves no result. */
+/** The work for the part of a drill that changes no member. An interrupted drill leaves no result. */
 export const drillWork = (place: Place, job: DrillOrder): Work => async (run, emit) => {
   const { stop } = job;
   const { name, plugin } = run.service;
@@ -79,10 +79,10 @@ export async function concludeDrill(
   return hasFailed ? exitCodeOf.failed : 0;
 }
 
-/** For each service. Daily drills fill this in more than two years. */
+/** How many drill reports are kept for each service. That is more than two years of daily drills. */
 const KEPT_REPORTS = 1_000;
 
-/** Returns the path of the report. */
+/** Stores the drill's record and report, and returns the path of the report. */
 async function store({ dir, version }: Place, drill: Drill): Promise<string> {
   const folder = servicePaths(dir, drill.service).drillReports;
   const path = join(folder, `${drill.startedAt.replaceAll(/[-:.]/g, "")}.txt`);

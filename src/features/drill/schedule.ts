@@ -10,7 +10,7 @@ import { reasonOf } from "../../state/state_error.ts";
 import type { ConfiguredRun, EndedPass } from "../job.ts";
 import { servicePaths } from "../../state/paths.ts";
 
-/** A service with an unhealthy voter waits, so that a drill adds no load to a repair. */
+/** Runs the drills that are due. A service with an unhealthy voter is skipped, so that a drill adds no load to a repair. */
 export async function dueDrills(pass: EndedPass): Promise<number> {
   const { dir, configs, runs, healthy, clock } = pass;
   const due: ConfiguredRun[] = [];
@@ -21,7 +21,7 @@ export async function dueDrills(pass: EndedPass): Promise<number> {
     const nowMs = clock.wall();
     const record = readDrillRecord(dir, name);
     if (everyMs === undefined || pass.stop.aborted || !isDrillDue(record, everyMs, nowMs)) continue;
-    // A drill tests the playbook's steps.
+    // Skip a service whose playbook has an error, because a drill runs the playbook's steps.
     if (playbookRefusal(run.config, name) !== undefined) continue;
     try {
       if (record.dueMs === undefined) await writeDrillRecord(dir, name, { ...record, dueMs: nowMs });

@@ -82,7 +82,7 @@ function judgeSpare(
       `to test that command, put ${name} in the place of a member once`,
     );
   }
-  // A replacement also needs rights and tools on the members.
+  // Include the members' results, because a replacement also needs rights and tools on the members.
   const results = readiness.results.filter(({ node, neededFor }) =>
     neededFor.includes("replace") && (node === name || memberOn(seen, node) !== undefined)
   );
@@ -134,8 +134,8 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
         `${name} has no unit for a test start; a replacement writes the unit, and then makes that test`,
     };
   }
-  // A real preflight uses the same temporary files, so this one takes the service's lock on the spare. No other repair needs that lock.
-  // The run that held it before may have made the spare a member.
+  // A real preflight uses the same temporary files, so take the service's lock on the spare, which no other repair
+  // needs. Then check again, because the previous holder of the lock may have made the spare a member.
   const isFree = (now: Observation): boolean => now.state === "held" && memberOn(now, name) === undefined;
   const subject = `drill: preflight on ${name}`;
   const end = await runHarmless(drill, nodeLocks(drill.run), name, subject, tests, isFree);

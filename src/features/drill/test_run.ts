@@ -104,7 +104,10 @@ export async function runHarmless(
   }
 }
 
-/** A step that has failed fails the test, and so does a node that refuses (S12). Anything else leaves it unproven. */
+/**
+ * Converts the result of the steps to a test result. A failed step or a refused preflight (S12) fails the test.
+ * Anything else leaves it unproven.
+ */
 export function findingOf(end: Stopped): TestResult {
   const again = "run the drill again";
   switch (end.kind) {

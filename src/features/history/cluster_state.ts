@@ -10,7 +10,10 @@ import { instabilityText } from "../../model/stability.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { ClusterState, MemberState } from "./record.ts";
 
-/** `outage`: the proof that the quorum is lost. `before` supplies what this check could not read. */
+/**
+ * The state of the cluster, as the history records it. `outage` is set if the quorum is proven lost. `before` supplies
+ * what this check could not read.
+ */
 export function clusterState(
   seen: Observation,
   outage: Refusal | undefined,
@@ -42,15 +45,16 @@ function provenState(
   before: ClusterState | undefined,
 ): ClusterState["state"] {
   if (outage !== undefined) return "lost";
-  // Without proof, this may be an election, or members that Quorate cannot read (S24).
+  // Without proof of an outage, record `unknown`: this may be an election, or Quorate may be unable to query the
+  // members (S24).
   return seen.state === "lost" && before?.state !== "lost" ? "unknown" : seen.state;
 }
 
-/** Puts n9 before n10. `localeCompare` would load ICU, which costs each run 30 ms. */
+/** A sort key that puts n9 before n10. `localeCompare` would load ICU, which costs each run 30 ms. */
 const sortKey = (name: string): string =>
   `${name.toLowerCase().replaceAll(/\d+/g, (digits) => digits.padStart(20, "0"))} ${name}`;
 
-/** Equal for two states that differ only in their evidence. */
+/** A key for comparing two states. It ignores their evidence texts. */
 export const gistOfState = ({ state, quorum, desired, members, unstable }: ClusterState): string =>
   JSON.stringify([
     [state, quorum?.voters, quorum?.healthy, quorum?.margin, desired, unstable !== undefined],
@@ -78,7 +82,8 @@ function withHost(
     ...member,
     version: member.version ?? before?.version,
     boot: facts?.boot ?? before?.boot,
-    // A member that keeps crashing would add a record with every check.
+    // Record the process only while the member is healthy. Otherwise a member that keeps crashing would add a record
+    // with every check.
     process: (member.health === "healthy" ? facts?.activity?.run : undefined) ?? before?.process,
     ...isMasked && { masked: true },
   };
@@ -112,7 +117,7 @@ function withoutQuorum(
   return { ...known, health: state === "lost" && facts?.process === "yes" ? "noQuorum" : "unknown" };
 }
 
-/** Without a quorum there is no member list to trust (S2). */
+/** The names of the members to record. Without a quorum, the member list cannot be trusted (S2). */
 function namesOf(
   { state, members, nodes }: Observation,
   before: ClusterState | undefined,

@@ -10,7 +10,7 @@ import { HIDDEN_VALUE, isSecret, type SettingChange, type Settings } from "../..
 
 const SHARED = ["ssh", "lock", "alerts", "metrics"];
 
-/** The keys of the service, of its `nodes`, and those that all services share. */
+/** The config values that affect a service: its own keys, those of its `nodes`, and those that all services share. */
 export function configValues(config: Config, service: string, nodes: readonly string[]): Settings {
   const { written } = config;
   const at = (value: unknown, key: string) => isMap(value) ? value[key] : undefined;
@@ -36,11 +36,14 @@ function flattened(path: string, value: unknown): readonly (readonly [string, st
 
 const textOf = (value: unknown): string => Array.isArray(value) ? `[${value.join(", ")}]` : String(value);
 
-/** 16 bits show that a secret has changed, and are too few to identify it. */
+/** A 16-bit checksum. That is enough to show that a secret has changed, and too little to identify it. */
 const checksum = (text: string): number =>
   [...text].reduce((sum, one) => (sum * 257 + (one.codePointAt(0) ?? 0)) % 65_521, 0);
 
-/** A node that joins or leaves the service shows in `members` or `spares`, not with all its keys. */
+/**
+ * The differences between two configs. A node that joins or leaves appears only as a change of `members` or `spares`,
+ * not with all its keys.
+ */
 export function configChanges(from: Settings, to: Settings): readonly SettingChange[] {
   const hosts = Object.keys({ ...from, ...to }).filter((key) => /^nodes\..+\.host$/.test(key));
   const moved = hosts.filter((key) => !(key in from && key in to)).map((key) => key.slice(0, -"host".length));

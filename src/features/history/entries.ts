@@ -12,10 +12,10 @@ import type { TimelineEntry } from "./types.ts";
 
 type Untimed = Omit<TimelineEntry, "atMs">;
 
-/** "2026-01-31 14:05:02", in UTC. */
+/** Formats a time in UTC, such as "2026-01-31 14:05:02". */
 export const timeText = (ms: number): string => new Date(ms).toISOString().slice(0, 19).replace("T", " ");
 
-/** Like `duration`, and in days if it is long. */
+/** Formats a duration like `duration`, but in days if it is two days or longer. */
 export const lengthText = (ms: number): string =>
   ms < 2 * 86_400_000 ? duration(ms) : `${Math.round(ms / 86_400_000)} days`;
 
@@ -89,8 +89,8 @@ export function entryOf(record: Exclude<HistoryRecord, CheckRecord>): Untimed {
 }
 
 /**
- * What differs between two checks. `leader`: the last one that was known. `isUntouched`: Quorate has begun no change on this member
- * since it failed.
+ * The timeline entries for what differs between two checks. `leader` is the last known leader. `isUntouched` tells
+ * whether Quorate has begun no change on a member since it failed.
  */
 export function differences(
   before: CheckRecord | undefined,
@@ -137,7 +137,7 @@ function stabilityChange(before: CheckRecord | undefined, { unstable }: CheckRec
 
 const roleOf = ({ role }: MemberState): string | undefined => role === "leader" ? "voter" : role;
 
-/** At the first check, a member has not joined: it was there already. */
+/** The entry for a member that appears in the history. At the first check it has not joined, but was already there. */
 function arrivalOf(member: MemberState, isFirstCheck: boolean): string[] {
   if (!isFirstCheck) return [`${member.name} has joined as ${roleOf(member) ?? "member"}`];
   return isFaulty(member) ? [healthText(member)] : [];

@@ -12,7 +12,7 @@ import { type HistoryRecord, type LastCheck, lastCheckSchema } from "./record.ts
 
 export const ROTATION: JournalRotation = { maxBytes: 1024 * 1024, keep: 7 };
 
-/** Empty if it is missing, damaged or unreadable. */
+/** Reads the last check. The result is empty if the file is missing, damaged or unreadable. */
 export function readLastCheck(dir: string, service: string): LastCheck {
   try {
     const [line = ""] = Deno.readTextFileSync(servicePaths(dir, service).lastCheck).split("\n", 1);
@@ -28,8 +28,8 @@ export interface Update {
 }
 
 /**
- * Appends what `decide` returns. `isCurrent`: the history ends with the state in `last`. Throws the file system's error, and then
- * the last check stays as it was, so that the time without records is shown as unknown.
+ * Appends the records that `decide` returns. `isCurrent` is true if the history ends with the state in `last`. Throws
+ * the file system's error. The last check then stays unchanged, so that the time without records is shown as unknown.
  */
 export function updateHistory(
   dir: string,
@@ -48,7 +48,10 @@ export function updateHistory(
   overwrite(paths.lastCheck, JSON.stringify({ ...before, ...last, bytes: isKnown ? bytes : undefined }));
 }
 
-/** One write in place, which needs no room on a full disk. What follows the first line is left from a longer one. */
+/**
+ * Overwrites the file in place with one write, which works even on a full disk. Anything after the first line is left
+ * over from a longer line.
+ */
 function overwrite(path: string, line: string): void {
   const open = (): Deno.FsFile => Deno.openSync(path, { write: true, create: true, mode: 0o600 });
   const created = (): Deno.FsFile => {

@@ -31,7 +31,7 @@ const isFullyHealthy = ({ unstable }: CheckRecord, state: State): boolean =>
 export class IncidentLog {
   readonly #drafts: Draft[] = [];
   #open: Draft | undefined;
-  /** Nothing is an incident before the cluster exists, and neither are the steps of its bootstrap. */
+  /** The phase of the cluster. No incident is opened before the cluster exists, or during its bootstrap. */
   #phase: "unseen" | "forming" | "formed" = "unseen";
   /** The start of the change that is in progress, and the incident that has ended during that change. */
   #change: TimelineEntry | undefined;
@@ -67,7 +67,7 @@ export class IncidentLog {
     this.#endedInChange = undefined;
   }
 
-  /** Notes the causes in this check, or ends the incident with it. */
+  /** Adds the causes that this check shows to the open incident, or ends the incident. */
   checked(check: CheckRecord, state: State, atMs: number, changed: readonly string[]): void {
     const open = this.#open;
     if (open === undefined) return;
@@ -91,7 +91,7 @@ export class IncidentLog {
     this.#open = undefined;
   }
 
-  /** The cluster was in this state until `toMs`. */
+  /** Adds the time until `toMs`, which the cluster has spent in `state`, to the open incident. */
   passed(state: State, toMs: number): void {
     if (this.#open === undefined) return;
     this.#open.spent[state] += toMs - this.#open.toMs;
@@ -102,7 +102,10 @@ export class IncidentLog {
     if (entry.kind !== "backup" || entry.failed) this.#open?.entries.push(entry);
   }
 
-  /** The end of a repair belongs to its incident, although the members are healthy before it. */
+  /**
+   * Records the start or the end of a change. The end of a repair belongs to its incident, even if the members were
+   * already healthy before it.
+   */
   onChange(entry: TimelineEntry, isStart: boolean): void {
     if (entry.kind === "backup") return;
     if (!isStart) this.#endedInChange?.entries.push(entry);

@@ -11,13 +11,13 @@ export interface Origin {
   readonly command: string;
 }
 
-/** "ops@mgmt". Under sudo, it is the user who ran sudo. */
+/** The user and host, such as "ops@mgmt". Under sudo, it is the user who ran sudo. */
 export function operator(variable: (name: string) => string | undefined): string {
   const named = ["SUDO_USER", "USER", "LOGNAME"].map((name) => variable(name)).find(Boolean);
   return `${named ?? (Deno.uid() === 0 ? "root" : `uid${Deno.uid()}`)}@${Deno.hostname()}`;
 }
 
-/** What follows `--` is the operator's own command, and may contain any secret. */
+/** The command line to record. It omits what follows `--`, because the operator's own command may contain secrets. */
 export function commandLine(args: readonly string[]): string {
   const end = args.indexOf("--");
   const own = end < 0 ? args : [...args.slice(0, end), "--", "…"];
@@ -29,6 +29,9 @@ export const origin = (): Origin => ({
   command: commandLine(Deno.args),
 });
 
-/** "`quorate watch` (ops@mgmt)", without the flags that only name files and formats. */
+/**
+ * Formats the origin of a run, such as "`quorate watch` (ops@mgmt)". It omits the flags that only name files and
+ * formats.
+ */
 export const originText = ({ user, command }: Origin): string =>
   `\`${command.replaceAll(/ (?:-c|--config|--state|-o|--output|--listen)[ =]\S+/g, "")}\` (${user})`;

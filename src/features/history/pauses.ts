@@ -5,11 +5,14 @@
  */
 import type { LastCheck } from "./record.ts";
 
-/** A check of hosts that do not answer takes this long, and so does a step that nothing runs beside. */
+/**
+ * The tolerance for a late check. Checking hosts that do not answer can take this long, and so can a step during which
+ * no checks run.
+ */
 const SLACK_MS = 60_000;
-/** The default timer runs every minute. */
+/** The shortest pause that is assumed between two runs, because the default timer runs every minute. */
 const SHORTEST_MS = 60_000;
-/** Runs that are further apart say nothing about the time between them. */
+/** The longest pause that counts as ordinary. Any longer gap between runs is shown as unchecked. */
 const LONGEST_MS = 3_600_000;
 /** `watch` needs this long to start, or to read its config again. */
 const RESTART_MS = 5_000;
@@ -24,7 +27,10 @@ export function wasUnchecked({ checkedMs, dueMs }: LastCheck, nowMs: number, wat
   return nowMs > dueMs || (watch !== undefined && watch.sinceMs > checkedMs + watch.intervalMs + RESTART_MS);
 }
 
-/** `watch` states its interval. That of a timer is the median of the last three pauses, however it was installed. */
+/**
+ * Updates when the next check is due. `watch` reports its own interval. For a timer, however it was installed, the
+ * interval is the median of the last three pauses.
+ */
 export function afterCheck(last: LastCheck, nowMs: number, isFirstOfRun: boolean, watch?: Watch): LastCheck {
   const before = last.pausesMs ?? [];
   const pausesMs = isFirstOfRun && last.checkedMs !== undefined

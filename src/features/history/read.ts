@@ -19,8 +19,8 @@ interface Wanted {
 }
 
 /**
- * The period begins at `sinceMs`, or at the first record if that is later, and ends at `nowMs`. Damaged lines are skipped. Throws a
- * StateError if the files cannot be read.
+ * Reads a service's history. The period begins at `sinceMs`, or at the first record if that is later, and ends at
+ * `nowMs`. Damaged lines are skipped. Throws a StateError if the files cannot be read.
  */
 export async function readHistory(
   dir: string,

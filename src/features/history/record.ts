@@ -14,9 +14,9 @@ const member = v.object({
   role: v.optional(v.picklist(["leader", "voter", "learner", "observer"])),
   version: text,
   boot: text,
-  /** Changes with every start of its process. */
+  /** Identifies the member's process, and changes with every start. */
   process: text,
-  /** An operator or another tool has masked its unit. */
+  /** An operator or another tool has masked the member's unit. */
   masked: v.optional(v.literal(true)),
   evidence: text,
 });
@@ -42,9 +42,9 @@ export const recordSchema = v.variant("kind", [
   v.object({
     kind: v.literal("check"),
     time,
-    /** The check before this one, which found the state of the record before. */
+    /** The time of the previous check, which still found the state of the previous record. */
     previous: v.optional(time),
-    /** Nobody checked in between for longer than usual. These are the user and the command that check again. */
+    /** Set if there was an unusually long gap since the previous check: the user and the command that resumed checking. */
     resumed: v.optional(v.object({ user: v.string(), command: v.string() })),
     ...cluster.entries,
   }),
@@ -54,7 +54,7 @@ export const recordSchema = v.variant("kind", [
     ...change,
     ms: v.number(),
     backup: v.optional(v.literal(true)),
-    /** Left out: it was completed. */
+    /** Why the change was not completed. Omitted if it was. */
     problem: text,
     failed: v.optional(v.literal(true)),
   }),
@@ -64,7 +64,7 @@ export const recordSchema = v.variant("kind", [
     time,
     what: v.picklist(["election", "exit"]),
     count: v.number(),
-    /** They happened between these two times. */
+    /** The elections or exits happened between `since` and `until`. */
     since: time,
     until: time,
     member: text,
@@ -76,7 +76,7 @@ export const recordSchema = v.variant("kind", [
 ]);
 
 export const lastCheckSchema = v.object({
-  /** The size of the history when this was written. Another size means that `cluster` may not be its newest state. */
+  /** The size of the history file when this was written. If the size differs now, `cluster` may not be its newest state. */
   bytes: v.optional(v.number()),
   cluster: v.optional(cluster),
   checkedMs: v.optional(v.number()),

@@ -33,24 +33,27 @@ interface RecordedRun {
   readonly id: string;
   readonly origin: Origin;
   wall(): number;
-  /** Gets what kept a record from being written. */
+  /** Called with the error if a record cannot be written. */
   onError(error: unknown): void;
 }
 
-/** So many refusals and diagnoses are remembered, so that they are not repeated. */
+/** How many refusals and diagnoses are remembered, so that they are not recorded twice. */
 const REMEMBERED = 20;
 
-/** No method throws: neither a full disk nor a missing permission may interrupt a change. */
+/**
+ * Records the history of one run. No method throws, because neither a full disk nor a missing permission may interrupt
+ * a change.
+ */
 export class HistoryRecorder {
   #hasChecked = false;
-  /** The changes that have not ended. A member may be started beside another change. */
+  /** The changes that have not ended. There can be several, because a member may be started during another change. */
   readonly #open = new Map<string, EventOf<"changeStarted">>();
   readonly #undone: string[] = [];
   #failed: EventOf<"stepFailed"> | undefined;
 
   constructor(readonly run: RecordedRun) {}
 
-  /** Returns how the config differs from that of the run before. */
+  /** Records the start of the run, and returns how the config differs from that of the previous run. */
   started(): readonly SettingChange[] {
     const { config, target: { service, desired, spares = [] } } = this.run;
     let changes: readonly SettingChange[] = [];
@@ -129,7 +132,8 @@ export class HistoryRecorder {
 
   #ended({ time, outcome, why, diagnoses = [] }: EventOf<"runEnded">): void {
     const { step, failure } = this.#failed ?? {};
-    // The last line of a start is only a pointer to the log, which the diagnosis has read.
+    // Omit the output of a failed start if the node has a diagnosis. The output only points to the log, which the
+    // diagnosis has read.
     const output = diagnoses.some(({ node }) => node === failure?.on) ? undefined : failure?.output;
     const failedStep = [step?.title, failure?.what, output?.trim().split("\n").at(-1)].filter(Boolean).join(
       ": ",
@@ -145,7 +149,7 @@ export class HistoryRecorder {
     }
   }
 
-  /** A start that fails leaves the member's state as it was, and only changes its last error. */
+  /** Records new errors of the members. A failed start does not change a member's state, but only its last error. */
   #noteErrors({ nodes }: Observation, { members }: ClusterState): void {
     for (const { name, health, evidence } of members) {
       const text = nodes[name]?.lastError;
@@ -191,7 +195,10 @@ export class HistoryRecorder {
     });
   }
 
-  /** A timer repeats these with other counts and times. Errors that differ each time are limited. */
+  /**
+   * Appends a record unless a similar one exists. Scheduled runs repeat the same text with other counts and times. The
+   * number of errors that differ each time is limited.
+   */
   #appendOnce(record: Extract<HistoryRecord, { text: string }>): void {
     const gist = shortened(lasting(`${"member" in record ? record.member : ""} ${record.text}`));
     this.#update(({ reported = [] }) =>

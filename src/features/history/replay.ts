@@ -52,18 +52,21 @@ class Replay {
   readonly lanes = new Map<string, Unended<MemberSpan>[]>();
   readonly quorum: Unended<QuorumSpan>[] = [];
   readonly entries: TimelineEntry[] = [];
-  /** A change that was completed has one mark, at its start. */
+  /**
+   * The entries that report a completed change. They get no mark in the chart, because such a change is marked only at
+   * its start.
+   */
   readonly completions = new Set<TimelineEntry>();
   readonly incidents: IncidentLog;
   check: CheckRecord | undefined;
   /** The time of the last record. A clock that was set back does not reorder the history. */
   #atMs = -Infinity;
-  /** Where the spans that are open begin, or have last been extended to. */
+  /** The time up to which the open spans have been extended. */
   #checkedMs = -Infinity;
   #leader: string | undefined;
   /** The margin when all voters were last healthy. */
   #fullMargin = 0;
-  /** By the title of each change in progress, the run that makes it. A title names the nodes of its change. */
+  /** The changes in progress: maps each change's title, which names its nodes, to the run that makes it. */
   readonly #changes = new Map<string, string>();
   /** The members that have failed, and that no change has named since. */
   readonly #untouched = new Set<string>();
@@ -79,7 +82,7 @@ class Replay {
     const happenedMs = record.kind === "disturbance" ? Math.min(atMs, Date.parse(record.until)) : atMs;
     const entry = { ...entryOf(record), atMs: happenedMs };
     if (record.kind === "changeStarted") {
-      // A run that was killed has not ended its change.
+      // Drop the changes of other runs, because a run that was killed never records the end of its change.
       for (const [title, run] of this.#changes) if (run !== record.run) this.#changes.delete(title);
       this.#changes.set(record.title, record.run);
       for (const word of wordsOf(record.title)) this.#untouched.delete(word);
@@ -162,7 +165,10 @@ class Replay {
     });
   }
 
-  /** A cluster that has lost a member for good is not full while the config wants more and its margin is smaller than before. */
+  /**
+   * The state of the quorum at a check. After a member was removed, it counts as reduced while the config asks for more
+   * members and the cluster tolerates fewer failures than before.
+   */
   #stateOf({ state, quorum, desired }: CheckRecord): QuorumSpan["state"] {
     if (state !== "held" || quorum === undefined) return state === "lost" ? "lost" : "unknown";
     const { voters, margin, healthy } = quorum;
@@ -172,7 +178,7 @@ class Replay {
     return "full";
   }
 
-  /** The state of the last check has lasted until `toMs`. */
+  /** Extends the open spans until `toMs`, up to which the state of the last check has lasted. */
   #extend(toMs: number): void {
     const lanes = this.check?.members.map(({ name }) => this.lanes.get(name) ?? []) ?? [];
     for (const span of [this.quorum, ...lanes].map((spans) => spans.at(-1))) if (span) span.toMs = toMs;
@@ -209,6 +215,9 @@ function open<T extends Period>(spans: T[], span: T, isSame: (last: T) => boolea
   if (last === undefined || last.toMs !== span.fromMs || !isSame(last)) spans.push(span);
 }
 
-/** An unchecked time is only known at its end, when later entries may exist. */
+/**
+ * Inserts an entry in order of time. An unchecked period is known only at its end, when later entries may already
+ * exist.
+ */
 const insert = (entries: TimelineEntry[], entry: TimelineEntry): void =>
   void entries.splice(entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1, 0, entry);

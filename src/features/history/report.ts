@@ -10,10 +10,10 @@ import { lengthText, timeText, UNCHECKED } from "./entries.ts";
 import { incidentLength } from "./incident_length.ts";
 import type { History, Incident, Period, TimelineEntry } from "./types.ts";
 
-/** In a list, a longer incident is shown with its first and its last entries. */
+/** In a list, an incident with more entries than this is shown with only its first and its last entries. */
 const MOST_ENTRIES = 30;
 
-/** `to`, without its date if that is the date of `from`. */
+/** Formats `toMs`, and omits the date if it is the same as that of `fromMs`. */
 function laterTime(fromMs: number, toMs: number): string {
   const [date] = timeText(fromMs).split(" ");
   return timeText(toMs).replace(`${date} `, "");
@@ -146,14 +146,14 @@ function summaryOf(histories: readonly History[], incidents: readonly Incident[]
 /** GitHub links a URL or a mail address even if it is escaped, but not in a code span. */
 const AUTOLINK = /:\/\/|www\.|@/i;
 
-/** Text from hosts stays text: it can open no link, tag, code span or table cell. */
+/** Escapes text from hosts for Markdown, so that it cannot open a link, a tag, a code span or a table cell. */
 const escaped = (text: string): string =>
   text.replaceAll(/[\s\p{Cc}\p{Cf}]+/gu, " ").split(/([ \\`|])/)
     .map((word) => AUTOLINK.test(word) ? `\`${word}\`` : word.replaceAll(/[\\`*_[\]<>|&~$]/g, "\\$&")).join(
       "",
     );
 
-/** A command line of Quorate stays a code span. */
+/** Escapes text for Markdown, but keeps each `quorate` command as a code span. */
 const markdown = (text: string): string =>
   text.split(/(`quorate [\w ./=,:-]*`)/).map((part, at) => at % 2 === 1 ? part : escaped(part)).join("");
 

@@ -19,13 +19,13 @@ export interface MemberSpan extends Period {
   readonly health: "healthy" | "unhealthy" | "unreachable" | "noQuorum" | "maintenance" | "unknown";
   readonly role?: "leader" | "voter" | "learner" | "observer";
   readonly version?: string;
-  /** Why it is not healthy. This is text from a host. */
+  /** Why the member is not healthy. This is untrusted text from a host. */
   readonly evidence?: string;
 }
 
 /** A member over time, the oldest span first. No span covers the times in which the node was not a member. */
 export interface Lane {
-  /** Its node, or its own name if it is on no node of the config. */
+  /** The member's node, or its own name if it is on no node of the config. */
   readonly member: string;
   readonly spans: readonly MemberSpan[];
 }
@@ -33,7 +33,7 @@ export interface Lane {
 export interface QuorumSpan extends Period {
   /** `full`: all voters are healthy. `reduced`: the quorum holds without some of them. `unknown`: Quorate did not check, or could not tell. */
   readonly state: "full" | "reduced" | "lost" | "unknown";
-  /** Left out: it is not known. */
+  /** The voter counts. Omitted if they are unknown. */
   readonly quorum?: Quorum;
   readonly evidence?: string;
 }
@@ -42,13 +42,14 @@ export interface QuorumSpan extends Period {
 export interface TimelineMark {
   readonly atMs: number;
   /**
-   * `change`, `backup`: Quorate began one. `refusal`: it did not act. `config`: a run found an edited config. `command`: Quorate
-   * checks again after an unchecked time. `boot`: a host was found restarted. `election`, `exit`: no planned work explains it.
+   * `change`, `backup`: Quorate began a change or a backup. `refusal`: Quorate refused to act. `config`: a run found an
+   * edited config. `command`: checks resumed after a gap. `boot`: a host had rebooted. `election`, `exit`: an election
+   * or a process exit that no planned work explains.
    */
   readonly kind: "change" | "backup" | "refusal" | "config" | "command" | "boot" | "election" | "exit";
   /** A whole statement, such as "replace n3 with n4: done in 12 s". */
   readonly text: string;
-  /** The lane that it belongs to. Left out: the whole service. */
+  /** The member whose lane shows this mark. Omitted if the mark is about the whole service. */
   readonly member?: string;
   readonly failed?: true;
   /** The id for `quorate journal RUN`. */
@@ -60,21 +61,27 @@ export interface TimelineEntry extends Omit<TimelineMark, "kind"> {
   readonly kind: TimelineMark["kind"] | "member" | "quorum" | "unchecked";
 }
 
-/** From the first check that found a voter unhealthy or the service unstable, until all was healthy and stable again. */
+/**
+ * An incident lasts from the first check that found a voter unhealthy or the service unstable, until all voters were
+ * healthy and stable again.
+ */
 export interface Incident extends Period {
-  /** For `quorate journal ID`: the start in UTC, such as `20260131-140502`. */
+  /** The id for `quorate journal ID`: the start time in UTC, such as `20260131-140502`. */
   readonly id: string;
   readonly service: string;
-  /** It had not ended at the last check, and `toMs` is the end of the history. */
+  /** True if the incident had not ended at the last check. `toMs` is then the end of the history. */
   readonly ongoing: boolean;
-  /** The last check before it. The fault began between that time and `fromMs`. Left out: there was none. */
+  /**
+   * The last check before the incident. The fault began between that time and `fromMs`. Omitted if there was no earlier
+   * check.
+   */
   readonly lastHealthyMs?: number;
   /** The members that were not healthy, and the evidence for each. */
   readonly cause: string;
   readonly members: readonly string[];
   /** Quorate stopped these members itself, as in a rolling restart, and the quorum held. */
   readonly planned: boolean;
-  /** It includes too many elections or exits (S30). Then all voters may have been healthy for a part of the period. */
+  /** The incident includes too many elections or exits (S30). All voters may then have been healthy for part of it. */
   readonly unstable?: true;
   /** How long the quorum held with a reduced margin, how long it was lost, and how long Quorate did not know. */
   readonly reducedMs: number;
@@ -84,11 +91,14 @@ export interface Incident extends Period {
   readonly entries: readonly TimelineEntry[];
 }
 
-/** All lists have the oldest item first. Spans are cut to the period; incidents that overlap it are whole. */
+/**
+ * The history of a service over a period. All lists have the oldest item first. Spans are clipped to the period, but
+ * incidents that overlap it are complete.
+ */
 export interface History extends Period {
   readonly service: string;
   readonly lanes: readonly Lane[];
-  /** They cover the period without a gap. None: nothing is recorded. */
+  /** The states of the quorum, which cover the period without a gap. Empty if nothing is recorded. */
   readonly quorum: readonly QuorumSpan[];
   readonly marks: readonly TimelineMark[];
   readonly incidents: readonly Incident[];

@@ -30,7 +30,8 @@ export function hooksState(
     subject: hookText(hook),
     ...describe(hook, service.name, outside.clock.wall()),
     remedies: [{ do: "quorate", args: ["apply", service.name, "--retry"] }],
-    // The run in which it failed has sent an alert already, and the next run may repeat `afterStart` successfully.
+    // Delay the alert: the run in which the hook failed has already sent one, and the next run may repeat `afterStart`
+    // successfully.
     mayPass: true,
   }));
   return broken(

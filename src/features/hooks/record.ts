@@ -17,7 +17,7 @@ const schema = v.array(v.object({
   atMs: v.number(),
 }));
 
-/** `dir` is the state directory. */
+/** The failed hooks of a service. `dir` is the state directory. */
 export function failedHooksIn(dir: string, service: string): FailedHooks {
   const path = servicePaths(dir, service).failedHooks;
   const record = storedRecord<readonly FailedHook[]>(path, schema);

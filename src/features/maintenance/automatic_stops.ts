@@ -37,14 +37,14 @@ const UNKNOWN: AutomaticStop = {
   unblock: "let your update job create /run/reboot-required",
 };
 
-/** For warnings: a host that does not answer has none. */
+/** Like `askAutomaticStops`, for warnings. A host that does not answer gets no warning. */
 export const automaticStops = async (
   ...args: Parameters<typeof askAutomaticStops>
 ): Promise<readonly AutomaticStop[]> => await askAutomaticStops(...args) ?? [];
 
 /**
- * Also reports a reboot that an update requires. `hasPolicy`: `policy.reboot` applies to the node. Undefined if the host does not
- * answer.
+ * Asks a host for its automatic reboots and restarts, and whether an update requires a reboot. `hasPolicy`:
+ * `policy.reboot` applies to the node. Undefined if the host does not answer.
  */
 export async function askAutomaticStops(
   fleet: Fleet,

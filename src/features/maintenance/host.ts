@@ -20,13 +20,13 @@ export type Maintain = Omit<Request<"maintain">, "do" | "node">;
 
 const POLL_MS = 1_000;
 const ASK_MS = 150_000;
-/** For so long after a boot, a member may lack an address, a mount or a name that it needs. */
+/** For this long after a boot, a member may still lack an address, a mount or a name that it needs. */
 const BOOTING_S = 600;
-/** Its start is then tried again for this long: four times, with the usual back-off. */
+/** Soon after a boot, a failed start is retried for this long. With the usual back-off, that is four times. */
 const AFTER_BOOT_MS = 90_000;
 const RETRY_MS = 5_000;
 
-/** Configs in a folder may have different names for one host. */
+/** The name of this host in one service's config. Configs in a folder may have different names for the same host. */
 export const nameIn = (
   { target: { nodes } }: ServiceRun,
   { name, host, address }: HostNode,
@@ -34,7 +34,7 @@ export const nameIn = (
   (nodes.find((n) => n.name === name && n.host === host) ??
     nodes.find((n) => n.host === host && n.address === address))?.name;
 
-/** The run that judges a request without carrying it out. It has the same approval as the one that does. */
+/** The run that checks a request without carrying it out. It gets the same approval as the run that will carry it out. */
 export const withRequest = <R extends ServiceRun, Q extends Request>(
   run: R,
   request: Q,
@@ -44,7 +44,7 @@ export const withRequest = <R extends ServiceRun, Q extends Request>(
   target: { ...run.target, policy: approving(run.target.policy, approvedBy(request)) },
 });
 
-/** Each host once, also if configs call it differently. */
+/** The distinct hosts among these nodes, even if the configs have different names for one host. */
 export const hostsOf = <R extends ServiceRun>(
   requester: Requester<R>,
   nodes: readonly HostNode[],
@@ -59,7 +59,10 @@ export const hostsOf = <R extends ServiceRun>(
 export class MaintainedHost<R extends ServiceRun = ServiceRun> {
   constructor(readonly requester: Requester<R>, readonly node: HostNode) {}
 
-  /** The services that may have a member here. Every manager takes them in the same order, so that one of two requests wins. */
+  /**
+   * The services that may have a member on this host. Every manager uses the same order, so that one of two
+   * simultaneous requests succeeds.
+   */
   services(): readonly { readonly run: R; readonly node: string }[] {
     return this.requester.runs().flatMap((run) => {
       const node = nameIn(run, this.node);
@@ -67,12 +70,15 @@ export class MaintainedHost<R extends ServiceRun = ServiceRun> {
     }).sort((a, b) => a.run.service.name < b.run.service.name ? -1 : 1);
   }
 
-  /** For how long a start may take here. */
+  /** How long a member's start may take on this host. */
   get patienceMs(): number {
     return Math.max(...this.services().map(({ run }) => run.target.policy.joinTimeoutMs));
   }
 
-  /** A run for each service that takes its member here out of service. The last one also has the work on the host. */
+  /**
+   * One run for each service, which takes its member on this host out of service. The last run also includes the work
+   * on the host.
+   */
   maintenanceRuns(
     { work, ...request }: Maintain,
   ): readonly (R & { readonly request: Request<"maintain"> })[] {
@@ -97,7 +103,7 @@ export class MaintainedHost<R extends ServiceRun = ServiceRun> {
       }),
     );
     const stopped: typeof judged = [];
-    // A service that will refuse comes first, so that no member is stopped needlessly.
+    // Begin with any service that will refuse, so that no member is stopped needlessly.
     for (const one of judged.toSorted((a, b) => Number(a.isPermitted) - Number(b.isPermitted))) {
       const code = await this.requester.perform(one.run.service.name, one.run.request);
       if (code === 0) {
@@ -134,7 +140,7 @@ export class MaintainedHost<R extends ServiceRun = ServiceRun> {
       );
       const code = worstExit(codes);
       if (down === undefined && code === 0) return 0;
-      // A member may have come up right after its start has failed.
+      // Retry unless it was a plain refusal, because a member may come up right after its start has failed.
       const mayBeTemporary = down !== undefined || code !== exitCodeOf.refused;
       const hasTime = clock.now() < until && !stop.aborted;
       const triesAgain = mayBeTemporary && hasTime && (!isFirst || await this.#isBooting());
@@ -157,12 +163,12 @@ export class MaintainedHost<R extends ServiceRun = ServiceRun> {
     }
   }
 
-  /** Every service has its quorum, and neither a member nor a maintenance on this host. */
+  /** Whether this host is unused: every service has its quorum, and has neither a member nor a maintenance here. */
   async isUnused(): Promise<boolean> {
     return (await this.#states()).every(({ hasQuorum, member, isHeld }) => hasQuorum && !member && !isHeld);
   }
 
-  /** Of each service on this host. `isHeld`: the node is in maintenance. */
+  /** The state of each service on this host. `isHeld`: the node is in maintenance. */
   #states() {
     return Promise.all(
       this.services().map(async ({ run, node }) => {
@@ -205,7 +211,7 @@ export class MaintainedHost<R extends ServiceRun = ServiceRun> {
     return new TextDecoder().decode(reply.stdout).trim().split("\n");
   }
 
-  /** The boot id, or why the host does not give it. */
+  /** The host's boot id, or the reason why it could not be read. */
   async boot(): Promise<{ readonly id: string; readonly isStopping: boolean } | string> {
     const lines = await this.ask("quorate_boot_id || exit; ! host_is_stopping || echo stopping");
     return typeof lines === "string" ? lines : { id: lines[0] ?? "", isStopping: lines.length > 1 };

@@ -1,5 +1,5 @@
 /**
- * Reboots hosts in turn, leaders last. Each host is in maintenance meanwhile, so no other manager takes a second vote away.
+ * Reboots hosts in turn, leaders last. Each host is in maintenance meanwhile, so no other manager stops a second voter.
  * The boot ids of all hosts are stored first, and a host is only rebooted while it still has that id.
  *
  * @module
@@ -31,7 +31,7 @@ interface RebootRequest {
 export const CONTINUE_MS = 86_400_000;
 const MARK_MARGIN_MS = 600_000;
 
-/** Returns the exit code. */
+/** Reboots the hosts one at a time, and returns the exit code. */
 export async function rebootHosts(
   requester: Requester,
   file: ProgressFile,
@@ -62,7 +62,7 @@ export async function rebootHosts(
     const code = typeof boot === "string" && await isSkipped(host, boot, request)
       ? 0
       : await rebootOne(host, before, { token, by: request.by, waits: true, forUpdate: request.ifNeeded });
-    // A refused host is not in maintenance.
+    // After a refusal the host is not in maintenance, so it is no longer the current host.
     if (code === exitCodeOf.refused) await file.write({ ...progress, current: undefined });
     if (code !== 0) {
       requester.warn(
@@ -80,7 +80,7 @@ export async function rebootHosts(
 export const keyOf = ({ hosts, ifNeeded }: Pick<RebootRequest, "hosts" | "ifNeeded">): string =>
   JSON.stringify([hosts.map(({ node }) => `${node.name}=${node.host}`).sort(), ifNeeded]);
 
-/** Whether to skip an unreachable host. One without a member, such as a dead spare, must not block the others. */
+/** Whether to skip an unreachable host. A host without a member, such as a dead spare, must not block the others. */
 async function isSkipped(host: MaintainedHost, why: string, { areNamed }: RebootRequest): Promise<boolean> {
   if (areNamed || !await host.isUnused()) return false;
   host.requester.warn(`${host.node.name} is skipped, because it has no member and cannot be asked: ${why}`);
@@ -121,7 +121,10 @@ interface Answer {
   readonly unprotected: Unprotected | undefined;
 }
 
-/** The answer, or why the host gives none. Without `ifNeeded`, every host needs a reboot. */
+/**
+ * Queries a host, and returns its answer or the reason why there is none. Without `ifNeeded`, every host needs a
+ * reboot.
+ */
 export async function answerOf(host: MaintainedHost, ifNeeded: boolean): Promise<Answer | string> {
   const units = host.services().map(({ run, node: name }) =>
     placedOn(run.service, { ...host.node, name }).unit
@@ -221,8 +224,8 @@ const maintenanceFor = (
 });
 
 /**
- * Reboots the host if it still has the boot id `before`, and ends its maintenance. Returns the exit code. Unless it `waits`, it
- * returns "unfinished" while the host or one of its members is down.
+ * Reboots the host if it still has the boot id `before`, and ends its maintenance. Returns the exit code. If `waits` is
+ * false, it returns "unfinished" while the host or one of its members is down.
  */
 export async function rebootOne(
   host: MaintainedHost,

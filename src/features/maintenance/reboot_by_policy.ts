@@ -1,6 +1,6 @@
 /**
- * Reboots hosts without an operator. All hosts are asked once in each window. A host that cannot be asked or rebooted is tried
- * again with back-off, and does not hold up the others.
+ * Reboots hosts without an operator. All hosts are asked once in each window. A host that cannot be asked or rebooted
+ * is tried again with back-off, and does not block the others.
  *
  * @module
  */
@@ -28,7 +28,10 @@ interface Policy {
   warn(text: string): void;
 }
 
-/** Less than a day, so that the next day's window starts a new round. */
+/**
+ * The minimum time between two rounds of reboots. It is less than a day, so that the next day's window starts a new
+ * round.
+ */
 const WINDOW_GAP_MS = 72_000_000;
 
 const needsOperator = (kind: Unprotected): RebootFailure => ({
@@ -36,7 +39,10 @@ const needsOperator = (kind: Unprotected): RebootFailure => ({
   unblock: rebootAdvice(kind),
 });
 
-/** Nothing has failed, so such a host needs no back-off in its next window. */
+/**
+ * The problem of a host whose turn did not come within the window. Nothing has failed, so it needs no back-off in the
+ * next window.
+ */
 const MISSED: RebootFailure & { readonly isMissed: true } = {
   isMissed: true,
   evidence: "the window ended, or changes were paused, before its turn",
@@ -44,7 +50,10 @@ const MISSED: RebootFailure & { readonly isMissed: true } = {
     "run `quorate reboot` for that host, or wait for the next window. If this recurs, widen policy.reboot.window",
 };
 
-/** Returns as soon as a host is down. Returns the exit code. */
+/**
+ * Continues the unattended reboots, and returns the exit code. It returns as soon as a host is down, without waiting
+ * for it.
+ */
 export async function rebootUnattended(
   requester: Requester,
   file: ProgressFile,
@@ -55,7 +64,7 @@ export async function rebootUnattended(
   const startsRound = isRoundOver(earlier, policy) && hosts.some(policy.isAllowed) && await policy.isCalm();
   const start: RebootProgress | undefined = startsRound
     ? {
-      // A host that an earlier window has left in maintenance can then be finished.
+      // Keep the earlier token, so that this round can finish a host that an earlier window has left in maintenance.
       token: earlier?.token ?? policy.token,
       request: keyOf({ hosts, ifNeeded: true }),
       startedMs: nowMs,
@@ -97,7 +106,8 @@ export async function rebootUnattended(
       if (wasBegun && !await host.isUnused()) return exitCode;
       progress = delay(withoutHost(progress, name), host, nowMs);
     } else if (boot.id === before && !policy.isAllowed(host)) {
-      // The window has ended between the stop of its members and the reboot.
+      // The window ended after the host's members were stopped, but before its reboot. So end the maintenance without a
+      // reboot.
       if (await host.resume(progress.token, 0) === exitCodeOf.unfinished) return exitCode;
     } else {
       const code = await rebootOne(host, before, {
@@ -126,7 +136,7 @@ export async function rebootUnattended(
   }
 }
 
-/** A host that is still pending after its window has a problem. */
+/** Records a problem for each host that is still pending after its window has ended. */
 function withMissedWindows(start: RebootProgress, { hosts, isAllowed, nowMs }: Policy): RebootProgress {
   const pending = hosts.filter(({ node }) => node.name in start.pending);
   const due = pending.filter((host) => isAllowed(host) || start.due?.includes(host.node.name));
@@ -138,7 +148,10 @@ function withMissedWindows(start: RebootProgress, { hosts, isAllowed, nowMs }: P
   );
 }
 
-/** Whether all hosts are to be asked again. The finished list is kept until then, so that no host is rebooted twice a day. */
+/**
+ * Whether a new round may begin, in which all hosts are asked again. The finished list is kept until then, so that no
+ * host is rebooted twice a day.
+ */
 function isRoundOver(earlier: RebootProgress | undefined, { hosts, nowMs }: Policy): boolean {
   if (earlier === undefined) return true;
   const ageMs = Math.abs(nowMs - earlier.startedMs);
@@ -147,7 +160,10 @@ function isRoundOver(earlier: RebootProgress | undefined, { hosts, nowMs }: Poli
     : ageMs >= WINDOW_GAP_MS || earlier.request !== keyOf({ hosts, ifNeeded: true });
 }
 
-/** A host with a problem is also asked outside the window, because a reboot by an operator ends that problem. */
+/**
+ * Whether a delayed host is due for another try. A host with a problem is also checked outside the window, because an
+ * operator may have rebooted it.
+ */
 function isDueAgain({ delayed, current }: RebootProgress, host: MaintainedHost, policy: Policy): boolean {
   const entry = delayed?.[host.node.name];
   return entry !== undefined && host.node.name !== current &&
@@ -167,7 +183,7 @@ async function withAnswers(
     const { name } = host.node;
     const problem = progress.delayed?.[name]?.problem;
     const { [name]: _, ...others } = progress.pending;
-    // A host that does not answer has its own alert, if the service needs it.
+    // Record no problem for a host that does not answer. If the service needs that host, it has its own alert.
     if (typeof answer === "string") return delay({ ...progress, pending: others }, host, nowMs);
     if (answer.needs !== "yes") return withoutHost(progress, name);
     if (answer.unprotected !== undefined) {

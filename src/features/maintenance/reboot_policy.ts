@@ -14,7 +14,7 @@ import { type RebootFailure, rebootUnattended } from "./reboot_by_policy.ts";
 import { BY_POLICY, progressFile, progressLock } from "./reboot_progress.ts";
 import type { HostPass } from "../job.ts";
 
-/** Returns the exit code. */
+/** Continues the reboots of `policy.reboot`, and returns the exit code. */
 export async function rebootByPolicy(pass: HostPass): Promise<number> {
   const { dir, clock, stop } = pass;
   await using lock = await progressLock(dir);

@@ -21,7 +21,7 @@ const schema = v.object({
   due: v.optional(v.array(v.string())),
   /** The host that may be in maintenance now. */
   current: v.optional(v.string()),
-  /** Only for `policy.reboot`: the hosts that are tried again later. One that could not be asked has no `problem`. */
+  /** Only for `policy.reboot`: the hosts that are tried again later. A host that could not be asked has no `problem`. */
   delayed: v.optional(v.record(
     v.string(),
     v.object({
@@ -83,6 +83,9 @@ export const delayedReboots = (
     problem?.service === service ? [{ node, ...problem }] : []
   );
 
-/** Ignores an unreadable file, because the next run of `policy.reboot` reports it. */
+/**
+ * Reads the progress of `policy.reboot`. An unreadable file is ignored, because the next run of `policy.reboot` reports
+ * it.
+ */
 const progressAt = (dir: string): RebootProgress | undefined =>
   storedRecord(statePaths(dir).rebootByPolicy, schema).read().value;

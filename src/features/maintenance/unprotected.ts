@@ -17,11 +17,14 @@ const KINDS = {
 
 export type Unprotected = (typeof KINDS)[keyof typeof KINDS];
 
-/** A command of host.sh. A broker in one of `units` is left out, because its plugin checks its partitions before each stop. */
+/**
+ * The command of host.sh that looks for such storage. It skips a Kafka broker in one of `units`, because its plugin
+ * checks its partitions before each stop.
+ */
 export const askUnprotected = (units: readonly string[]): string =>
   `host_unprotected ${units.map(quote).join(" ")}`;
 
-/** Reads what that command has printed. */
+/** Parses the output of `askUnprotected`. */
 export const unprotectedIn = (line: string | undefined): Unprotected | undefined =>
   Object.entries(KINDS).find(([kind]) => kind === line?.trim())?.[1];
 

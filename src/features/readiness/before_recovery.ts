@@ -11,7 +11,10 @@ import type { Refusal } from "../../model/refusal.ts";
 import { memberNeeds, testOn } from "./node_tests.ts";
 import { nodeObjection } from "../../classify/objections.ts";
 
-/** What would make the command fail on these nodes. A test without an answer does not hold up an emergency. */
+/**
+ * The obstacles that would make `recover` or `restore` fail on these nodes. A test without an answer does not block an
+ * emergency.
+ */
 export async function recoveryObstacles(
   run: ServiceRun,
   command: "recover" | "restore",
@@ -20,7 +23,7 @@ export async function recoveryObstacles(
 ): Promise<readonly Refusal[]> {
   const test = async (node: HostNode): Promise<readonly Refusal[]> => {
     if (nodeObjection(node, seen.nodes[node.name]) !== undefined) return [];
-    // The other nodes are only fenced, which writes a mark.
+    // Test the other nodes only for what fencing needs, which is to write a mark.
     const needs = memberNeeds(run, seen, undefined, node).filter(({ id, neededFor, ofRunningMember }) =>
       neededFor.includes(command) && !ofRunningMember && (node === first || id === "marks")
     );

@@ -1,5 +1,5 @@
 /**
- * Observations of failures that have not happened. Pure.
+ * Builds hypothetical observations of failures that have not happened. Pure.
  *
  * @module
  */
@@ -18,7 +18,7 @@ export function afterFailure(seen: Observation, failed: readonly NodeFacts[]): O
       ? { ...member, health: "unhealthy", leader: false, version: undefined }
       : { ...member, leader: member === leader }
   );
-  // A reboot that is pending now only delays a repair, and is over before a later failure.
+  // Ignore a reboot that is pending now. It only delays a repair, and will be over before a later failure.
   const nodes = Object.fromEntries(
     [...Object.values(seen.nodes), ...failed].map(({ rebootPending: _, ...facts }) => [facts.node, facts]),
   );

@@ -22,7 +22,10 @@ import { awaitsApproval } from "../../model/allowed_work.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { ConfiguredRun, Job, JobPass, Work } from "../job.ts";
 
-/** The same work, with a warning for each new problem before the end of its run. The service's lock is free by then. */
+/**
+ * Wraps `work` so that the readiness checks run before the end of its run, with a warning for each new problem. The
+ * service's lock is free by then.
+ */
 const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => async (run, emit) => {
   const facts = new Map<string, NodeFacts>();
   const { checks } = run.outside;
@@ -47,7 +50,8 @@ const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => asy
       }
       if (["stepStarted", "stepDone", "stepFailed"].includes(happening.event)) freshFacts = new Map();
       if (happening.event === "refused") isInSync ||= awaitsApproval(happening.refusals);
-      // A service that is in sync is refused if, for example, its CA is missing.
+      // A service that is in sync can still end as refused, for example if its CA is missing. Its readiness is checked
+      // too.
       const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
       if (happening.event === "runEnded" && outcomes.includes(happening.outcome)) end = happening;
       else emit(happening);
@@ -57,7 +61,8 @@ const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => asy
   const stamps = stampsOf(run, facts, version);
   const last = readReadiness(dir, run.service.name);
   const nowMs = run.outside.clock.wall();
-  // A failure is tested again before its alert is sent, and its incident ends soon after the fix.
+  // Repeat a failed test regularly, so that it is confirmed before its alert is sent, and its incident ends soon after
+  // the fix.
   const isRetried = failuresIn(last).length > 0 &&
     nowMs - (last?.repeatedMs ?? last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
   if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamps.stamp, nowMs))) {
@@ -70,7 +75,7 @@ const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => asy
 
 export const readinessJob: Job = { afterRun: withReadiness };
 
-/** The first check of each node is answered with these facts, which the run has just gathered. */
+/** Wraps the run so that the first check of each node reuses the facts that the run has just gathered. */
 function withKnownFacts(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>): ConfiguredRun {
   const unused = new Map(facts);
   const { checks } = run.outside;
@@ -84,7 +89,10 @@ function withKnownFacts(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts
 
 const hashOf = (value: unknown): string => createHash("sha256").update(JSON.stringify(value)).digest("hex");
 
-/** They change with the config, and with a restart, an upgrade or a new setting on a member or a spare. */
+/**
+ * The hashes that decide whether stored results are still valid. They change with the config, and with a restart, an
+ * upgrade or a new setting on a member or a spare.
+ */
 function stampsOf(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>, version: string): Stamps {
   const { desired, spares = [] } = run.target;
   const config = [version, writtenMs(run.configPath)];
@@ -103,7 +111,7 @@ function stampsOf(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>, ver
   };
   const stamp = hashOf([...config, [...desired, ...spares].map(stateOf)]);
   const nodeStamps = Object.fromEntries([
-    // The tests on a spare connect to the members.
+    // A spare's results depend on all nodes, because its tests connect to the members.
     ...spares.map(({ name }) => [name, stamp]),
     ...desired.map((node) => [node.name, hashOf([...config, stateOf(node)])]),
   ]);

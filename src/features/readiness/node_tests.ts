@@ -1,5 +1,5 @@
 /**
- * What the emergencies of every service need on a node, together with the needs of its plugin.
+ * The requirements that emergency work has on a node: those of every service, and those of its plugin.
  *
  * @module
  */
@@ -22,10 +22,13 @@ export interface ReadinessRun extends ServiceRun {
   readonly backups?: Backups | undefined;
 }
 
-/** What `quorate_scratch_create` leaves free for the member. */
+/** The disk space that `quorate_scratch_create` leaves free for the member. */
 const RESERVE_KIB = 262_144;
 
-/** What every service needs on the node of a member, and what its plugin adds. Backups need a `member`. */
+/**
+ * The requirements on a member's node: those of every service, and those that its plugin adds. The requirements for
+ * backups apply only if `member` is given.
+ */
 export function memberNeeds(
   run: ReadinessRun,
   seen: Observation,
@@ -65,7 +68,7 @@ export const spareNeeds = ({ service }: ReadinessRun, seen: Observation, node: H
   joinNeeds(service, node, seen).filter(({ neededFor }) => neededFor.includes("replace"))
     .map((need) => ({ ...need, neededFor: ["replace"] }));
 
-/** Tests needs, including those that every service has. */
+/** Tests requirements on a node, including those that every service has. */
 export const testOn = (
   run: ServiceRun,
   seen: Observation,

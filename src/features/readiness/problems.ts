@@ -13,7 +13,7 @@ import {
 import type { Problem } from "../../model/problem.ts";
 
 interface GroupedProblem extends Problem, Pick<ReadinessProblem, "result"> {
-  /** Stays the same while the problem lasts, also if a number in its text changes. */
+  /** Identifies the problem. It stays the same while the problem lasts, even if a number in its text changes. */
   readonly key: string;
   readonly unblock: string;
 }
@@ -27,18 +27,21 @@ const NAMES: Readonly<Record<Emergency, string>> = {
   restore: "restore",
 };
 
-/** "backup, repair and recover". */
+/** Lists the kinds of emergency work that are affected, such as "backup, repair and recover". */
 export const emergencyNames = (results: readonly Pick<ReadinessProblem, "neededFor">[]): string =>
   emergencies.filter((one) => results.some(({ neededFor }) => neededFor.includes(one)))
     .map((one) => NAMES[one]).join(", ").replace(/, ([^,]*)$/, " and $1");
 
-/** The rules name a node or a member in each refusal, so the first refusal stands for the others of its kind. */
+/**
+ * The key by which problems are merged. The refusals for one spare differ only in the member that it would replace, so
+ * they are merged too.
+ */
 function groupOf({ check, node, result, replaces, evidence, unblock }: ReadinessProblem): string {
   if (result === "unsupported") return JSON.stringify([check]);
   return JSON.stringify(replaces === undefined ? [evidence, unblock] : [check, node]);
 }
 
-/** A limit of the plugin may have no fix. */
+/** Formats a problem with its fix. A limitation of the plugin may have no fix. */
 export const problemLine = ({ result, evidence, unblock }: GroupedProblem): string =>
   `${evidence}. ${result === "unsupported" ? "What helps" : "To fix it"}: ${unblock}`;
 

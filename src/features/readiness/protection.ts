@@ -18,7 +18,10 @@ import type { ProtectedRun, Sources } from "../protection_sources.ts";
 
 export const UNTESTED = "tested only while all members are healthy and can be managed";
 
-/** The results, unless a member has a problem. That has its own incident, and fails the checks of other nodes too. */
+/**
+ * The readiness results, unless a member has a problem. Such a problem has its own incident, and would fail the checks
+ * of other nodes too.
+ */
 export const resultsIn = ({ seen, readiness }: Sources): Readiness | undefined =>
   isTestable(seen) ? readiness : undefined;
 
@@ -34,7 +37,7 @@ const isTestable = ({ state, members, nodes }: Observation): boolean =>
 export const isOfSpare = (seen: Observation, { node, neededFor }: ReadinessProblem): boolean =>
   neededFor.every((one) => one === "replace") && memberOn(seen, node) === undefined;
 
-/** These failures, with one problem for a failure that several nodes have. */
+/** Converts the failures to problems, and merges a failure that several nodes have into one problem. */
 export const problemsOf = (
   subject: string,
   results: readonly ReadinessProblem[],

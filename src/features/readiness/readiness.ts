@@ -25,8 +25,9 @@ import {
 } from "./rule_checks.ts";
 
 /**
- * Undefined unless all members are healthy: during a failure, the refusals of the real changes say what is in the way. The tests
- * on the nodes that have a result in `passed` do not run again. The rules are always asked.
+ * Runs the readiness checks. Undefined unless all members are healthy, because during a failure the refusals of the
+ * real changes show the obstacles. Node tests with a result in `passed` are not repeated, but the rules are always
+ * evaluated.
  */
 export async function checkReadiness(
   run: ReadinessRun,
@@ -47,7 +48,7 @@ export async function checkReadiness(
     passed.find(({ node, check }) => node === name && check === id);
   const test = async (node: HostNode, needs: readonly Need[]): Promise<readonly ReadinessResult[]> => {
     const facts = seen.nodes[node.name];
-    // The rules report such a node.
+    // Skip a node that is unreachable or has no root login, because the rules report it.
     if (!facts?.reached || facts.notRoot) return [];
     const wanted = needs.map((need) => ({ ...need, neededFor: need.neededFor.filter(possible) }))
       .filter(({ neededFor }) => neededFor.length > 0);
@@ -66,7 +67,7 @@ export async function checkReadiness(
   ];
   const ofSpare = async (spare: HostNode): Promise<readonly ReadinessResult[]> => [
     ...members.flatMap((one) => replaceResult(input, one, spare)),
-    // It is tested after its provisioning.
+    // A spare that still has to be provisioned is tested only afterwards.
     ...provisionReason(input, spare) !== undefined ? [] : [
       ...await pathsOf(run, seen, spare, passedOn(spare, "network")),
       ...await test(spare, spareNeeds(run, seen, spare)),
@@ -80,7 +81,10 @@ export async function checkReadiness(
 const freeSpares = ({ target }: ReadinessRun, seen: Observation): readonly HostNode[] =>
   (target.spares ?? []).filter(({ name }) => memberOn(seen, name) === undefined);
 
-/** Only what the config allows is checked. A repair or a replacement needs a quorum without the failed member. */
+/**
+ * Returns a test of whether the config allows a kind of emergency work, because only those kinds are checked. A repair
+ * or a replacement also needs a quorum without the failed member.
+ */
 function possibleIn(run: ReadinessRun, seen: Observation): (emergency: Emergency) => boolean {
   const { backups, service, target: { policy } } = run;
   const mayChange = policy.readOnly === undefined;
@@ -97,7 +101,10 @@ function possibleIn(run: ReadinessRun, seen: Observation): (emergency: Emergency
   return (emergency) => possible[emergency];
 }
 
-/** The spare and the members resolve each other's names and reach each other's ports (S28). No port is opened for it. */
+/**
+ * Tests that the spare and the members resolve each other's names and reach each other's ports (S28). It opens no test
+ * port.
+ */
 async function pathsOf(
   run: ReadinessRun,
   seen: Observation,

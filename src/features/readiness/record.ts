@@ -11,13 +11,13 @@ import { storedRecord } from "../../state/record.ts";
 export interface Stamps {
   /** A hash of the config and the facts that the results depend on. */
   readonly stamp: string;
-  /** The same for the tests on each node. */
+  /** Like `stamp`, for the tests on each node. */
   readonly nodeStamps?: Readonly<Record<string, string>>;
 }
 
-/** `checkedMs` is when all tests last ran, so no result is older. */
+/** The stored results. `checkedMs` is when all tests last ran, so no result is older than that. */
 export interface ReadinessRecord extends Readiness, Stamps {
-  /** When some of the tests ran again. */
+  /** When some of the tests were last repeated. */
   readonly repeatedMs?: number;
 }
 
@@ -47,7 +47,7 @@ const schema = v.object({
 const recordOf = (dir: string, service: string) =>
   storedRecord<ReadinessRecord>(servicePaths(dir, service).readiness, schema);
 
-/** Undefined if there is none, or if it cannot be read. `dir` is the state directory. */
+/** Reads the stored results. Undefined if there are none, or if they cannot be read. `dir` is the state directory. */
 export const readReadiness = (dir: string, service: string): ReadinessRecord | undefined =>
   recordOf(dir, service).read().value;
 
@@ -55,7 +55,7 @@ export const writeReadiness = (dir: string, service: string, record: ReadinessRe
   recordOf(dir, service).write(record);
 
 const DAY_MS = 86_400_000;
-/** After a failed test, so that its correction shows soon. */
+/** How soon a failed test is repeated, so that a fix is noticed quickly. */
 const RETRY_MS = 3_600_000;
 
 function isOld(last: ReadinessRecord, nowMs: number): boolean {

@@ -23,7 +23,10 @@ export interface Voter {
   readonly node: HostNode;
 }
 
-/** The result of the rules for one node. There is none if the refusal ends without an operator, as with the first apply. */
+/**
+ * Converts the rules' answer for one node to a readiness result. There is none if the refusal clears without an
+ * operator, for example with the first `apply`.
+ */
 export function ruled(
   node: HostNode,
   emergency: Emergency,
@@ -34,9 +37,10 @@ export function ruled(
   const { rule, reason, evidence, unblock, passes, actionable } = refusal;
   const limit = reason?.kind === "unsupported" ? reason.what : undefined;
   if (passes || actionable === false || limit === "unnamed") return [];
-  // A test on the nodes reports this limit. That test also finds OSDs on other hosts.
+  // Skip this limitation, because a test on the nodes reports it, and also finds OSDs on other hosts.
   if (limit === "besideOsds") return [];
-  // The command is for the day of the failure. Today it would take the data of a healthy member.
+  // Do not show the refusal's command. It is meant for the day of the failure, and today it would discard a healthy
+  // member's data.
   const advice = refusal.untilConfirmed
     ? "nothing to do now: after such a failure, `quorate status` names the command"
     : unblock;
@@ -68,12 +72,16 @@ export function repairResult(input: Input, { member, node }: Voter): readonly Re
   const after = afterFailure(seen, [wiped(facts)]);
   const change: Change = { case: "repairWiped", member: { ...member, health: "unhealthy" }, node };
   const ofNode = nodeObjection(node, facts);
-  // A present fault, such as a blocked path, has used up the margin. The assessment reports that once, and not for each node.
+  // Report nothing if a present fault, such as a blocked path, leaves no tolerance for this failure. The assessment
+  // reports that once, not for each node.
   if (ofNode === undefined && after.state !== "held") return [];
   return ruled(node, "repair", ofNode ?? firstObjection({ ...input, seen: after }, change));
 }
 
-/** A voter that cannot write its data is unlikely to survive the election that another member's failure causes. */
+/**
+ * Reports a voter that cannot create files in its data directory. It is unlikely to survive the election that another
+ * member's failure causes.
+ */
 export function writeResult({ seen }: Input, { node }: Voter): readonly ReadinessResult[] {
   const dir = seen.nodes[node.name]?.unwritable;
   return dir === undefined ? [] : [{

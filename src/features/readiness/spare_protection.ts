@@ -77,7 +77,7 @@ export function sparesState(run: ProtectedRun, sources: Sources): ProtectionStat
   return { ...state(), spares: use };
 }
 
-/** The node is in maintenance, or a run is about to prepare it, or is testing it. */
+/** Whether the node is in maintenance, or a run is about to prepare it or is testing it. */
 function isBusy(input: Input, node: HostNode): boolean {
   const { seen } = input;
   const facts = seen.nodes[node.name];

@@ -13,7 +13,10 @@ export const CRON_FILE = "/etc/cron.d/quorate";
 /** The maximum length of the command: cron's limit of 1000 for a line, less the user and the times. */
 const LONGEST = 960;
 
-/** A run locks this file, and writes its exit code there. No service's name begins with a dot. */
+/**
+ * The file that a cron run locks, and to which it writes its exit code. Its name begins with a dot, so it cannot clash
+ * with a service's lock.
+ */
 export const lastRun = (state: string): string => statePaths(state).cronLock;
 
 /** The file, or why cron cannot run this schedule. */
@@ -52,11 +55,14 @@ export function command(schedule: Schedule): string {
   }${run.map(quote).join(" ")} 9>&-; echo $? >${file}; } 2>&1 9>>${file} | logger -t quorate`;
 }
 
-/** POSIX sh has no $RANDOM. */
+/** The shell text for a random delay. It reads /dev/urandom, because POSIX sh has no $RANDOM. */
 const pause = (seconds: number): string =>
   seconds === 0 ? "" : `sleep $(($(od -An -N2 -tu2 /dev/urandom)*${seconds}/65536)); `;
 
-/** When cron starts the runs of the next days, without the random pause. It counts from midnight in the machine's time zone. */
+/**
+ * The times at which cron will start runs in the next days, without the random delay. cron counts from midnight in the
+ * machine's time zone.
+ */
 export function cronStarts(everyMs: number, fromMs: number, days: number): readonly number[] {
   const from = new Date(fromMs);
   const minutes = everyMs / 60_000;

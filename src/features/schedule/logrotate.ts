@@ -8,7 +8,10 @@ import { type DesiredFile, heading, type Schedule } from "./schedule.ts";
 
 export const LOGROTATE_FILE = "/etc/logrotate.d/quorate";
 
-/** Uncompressed files with numbered names, regardless of the machine's defaults, because `quorate journal` reads them. */
+/**
+ * The logrotate snippet. It forces uncompressed files with numbered names, regardless of the machine's defaults,
+ * because `quorate journal` reads them.
+ */
 export const logrotate = (schedule: Schedule): DesiredFile => ({
   path: LOGROTATE_FILE,
   text: `${heading(schedule, "Do not edit: install it anew.")}

@@ -32,20 +32,23 @@ const FILES = [
   WATCH_FILE,
 ] as const;
 
-/** The test of sd_booted(3). */
+/** Whether the machine runs systemd. This is the same test as sd_booted(3). */
 export const runsSystemd = (machine: ManagementNode): boolean =>
   isFolder(`${machine.root}/run/systemd/system`);
 
 /**
- * Whether logrotate can rotate the journal. Under SELinux it may rename nothing below /var/lib (selinux-policy, logrotate.te),
- * and fails each night; the journal bounds itself there.
+ * Whether logrotate can rotate the journal. Under SELinux it may rename nothing below /var/lib (selinux-policy,
+ * logrotate.te), and fails each night; the journal then limits its own size.
  */
 export const hasLogrotate = ({ root }: ManagementNode): boolean =>
   isFolder(`${root}${dirname(LOGROTATE_FILE)}`) &&
   !/^\s*SELINUX=(?:enforcing|permissive)\b/m.test(textOf(`${root}/etc/selinux/config`) ?? "");
 export const hasCron = (machine: ManagementNode): boolean => isFolder(`${machine.root}${dirname(CRON_FILE)}`);
 
-/** /proc also lists the processes of containers, whose cron reads other files. Only root can distinguish them. */
+/**
+ * The shell test for a running cron daemon. /proc also lists the processes of containers, whose cron reads other files,
+ * and only root can tell them apart.
+ */
 const CRON_RUNS =
   'for process in /proc/[0-9]*; do read -r name <"$process/comm" && case $name in cron | crond) ' +
   'case $(readlink "$process/ns/pid") in "" | "$(readlink /proc/self/ns/pid)") echo yes; exit ;; esac ;; esac; ' +
@@ -123,14 +126,16 @@ export async function put(
     ...found.find((one) => one.path === path),
   }));
   for (const { unit } of starters.filter(({ wanted }) => wanted !== undefined)) {
-    // Also if the files are unchanged: an install that was killed may not have reloaded systemd.
+    // Reload even if the files are unchanged, because an interrupted installation may not have reloaded systemd.
     await machine.sh("systemctl daemon-reload");
     await machine.sh(`systemctl enable --quiet ${unit}`);
-    // A running timer keeps its old times until it is restarted. `watch` first finishes its step, which may take long.
+    // Restart the unit, because a running timer keeps its old times. Do not block on `watch`, which first finishes its
+    // step, and that may take long.
     await machine.sh(`systemctl restart ${unit === WATCH ? "--no-block " : ""}${unit}`);
   }
   for (const { unit } of starters.filter(({ wanted, ours }) => wanted === undefined && ours)) {
-    // `watch` first finishes its step. A unit whose file is gone would lose the time that it has for that.
+    // Stop the unit before its file is removed. `watch` first finishes its step, and without the file it would lose its
+    // stop timeout.
     await machine.sh(`systemctl disable --quiet --now ${unit === WATCH ? "--no-block " : ""}${unit}`);
     await awaitEnd(() => isUnitRunning(machine, unit === WATCH ? WATCH : SERVICE), onWait);
   }

@@ -10,7 +10,7 @@ import type { Config } from "../../config/config.ts";
 import { isFolder } from "./machine.ts";
 import { copyFolders, metricsFolders, ownFolders } from "./writable_folders.ts";
 
-/** Returns what the operator should know. Throws the file system's error. */
+/** Creates the missing folders, and returns notes for the operator. Throws the file system's error. */
 export async function createFolders(
   configs: readonly Config[],
   stateDir: string,
@@ -40,7 +40,10 @@ export async function isOnShare(folder: string, stateDir: string): Promise<boole
   return await checkShare(folder, stateDir, undefined).then(({ mount }) => mount !== undefined, () => false);
 }
 
-/** node_exporter runs as another user, and the umask may be strict. */
+/**
+ * Creates a folder and its parents so that everyone can read them, because node_exporter runs as another user, and the
+ * umask may be strict.
+ */
 async function createReadable(folder: string): Promise<void> {
   if (!isFolder(dirname(folder))) await createReadable(dirname(folder));
   await Deno.mkdir(folder);

@@ -40,7 +40,7 @@ export function localMachine(here: Outside["here"]): ManagementNode {
 export interface Installed {
   readonly kind: SchedulerKind;
   readonly asked: ScheduleSettings;
-  /** One of its files. */
+  /** The path of one of the scheduler's files. */
   readonly path: string;
 }
 
@@ -124,7 +124,7 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
       `run \`systemctl start ${unit}\``,
     );
   }
-  // The executable's own permissions do not cover /proc.
+  // Read the uptime through a shell, because the executable's Deno permissions do not cover /proc.
   const uptimeMs = 1000 * (Number.parseFloat(await machine.sh("cat /proc/uptime")) || Infinity);
   const sinceMs = Math.max(writtenMs(path) ?? 0, nowMs - uptimeMs);
   return await workingUnlessOverdue(

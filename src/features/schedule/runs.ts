@@ -10,9 +10,9 @@ import type { SchedulerKind, ScheduleSettings } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 
 interface Runs {
-  /** As text for the operator. */
+  /** The time of the next run, as text for the operator. */
   readonly next: string;
-  /** Nothing starts a next run. */
+  /** True if no further run is scheduled. */
   readonly stopped: boolean;
   readonly last: string;
 }
@@ -28,7 +28,10 @@ export function runsOf(
   return kind === "systemd" ? bySystemd(machine, now) : byCron(machine, asked, now);
 }
 
-/** A clause with the last line that these arguments of journalctl select. Empty if there is none. */
+/**
+ * A clause that quotes the last journal line which `selection`, a list of journalctl arguments, selects. Empty if there
+ * is none.
+ */
 export async function lastLogged(machine: ManagementNode, selection: string): Promise<string> {
   const line = (await machine.sh(`journalctl -q -n 1 --no-pager -o cat ${selection} 2>/dev/null || :`))
     .trim();
@@ -112,7 +115,7 @@ async function byCron(
   }
 }
 
-/** cron counts from the full hour in the machine's time zone, which may differ from that of the operator's shell. */
+/** The time of the next cron run. cron uses the machine's time zone, which may differ from that of the operator's shell. */
 async function nextCronRun(machine: ManagementNode, everyMs: number, now: Date): Promise<string> {
   if (everyMs > 3_600_000) return `every ${everyMs / 3_600_000} h from midnight on`;
   const localMs = now.getTime() + await offsetMs(machine, now);

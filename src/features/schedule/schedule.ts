@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Paths are absolute and have no control characters; `flawOf` checks the characters. */
+/** A schedule. Its paths are absolute and have no control characters; `flawOf` checks the characters. */
 export interface Schedule {
   /** The executable, and its arguments before the command. It has several words if Quorate runs from source. */
   readonly program: readonly string[];
@@ -32,7 +32,7 @@ export interface DesiredFile {
 }
 
 const KINDS = ["systemd", "cron", "watch"] as const;
-/** What starts the runs. */
+/** The kind of scheduler that starts the runs. */
 export type SchedulerKind = typeof KINDS[number];
 
 /** How long a running step may take to finish after the run was asked to stop. */
@@ -49,8 +49,8 @@ export const words = ({ program, config, state }: Schedule, command = "apply"): 
 ];
 
 /**
- * Managers that were installed at the same time, for example from one image, must not check all nodes at the same moment.
- * So each run is delayed by up to a tenth of the interval.
+ * The maximum random delay of a run, in seconds: a tenth of the interval. It keeps managers that were installed
+ * together, for example from one image, from checking all nodes at the same moment.
  */
 export const jitterS = ({ everyMs }: Pick<Schedule, "everyMs">): number => Math.floor(everyMs / 10_000);
 

@@ -17,7 +17,7 @@ export const units = (schedule: Schedule): readonly DesiredFile[] => [
   { path: `${FOLDER}/${TIMER}`, text: timer(schedule), mode: 0o644 },
 ];
 
-/** The service that runs `quorate watch`. It replaces both of those units. */
+/** The service that runs `quorate watch`. It replaces both the `apply` service and its timer. */
 export const watchUnit = (schedule: Schedule): DesiredFile => ({
   path: `${FOLDER}/${WATCH}`,
   text: `${service(schedule, WATCH, watchSettings(schedule))}\n[Install]\nWantedBy=multi-user.target\n`,
@@ -56,9 +56,9 @@ NotifyAccess=all
 `;
 
 /**
- * The hardening allows outgoing SSH, reading any file (keys and configs may be anywhere), writing to the state directory
- * and the executable's cache, and the scripts that a playbook runs on the management node. `MemoryDenyWriteExecute` would
- * break the runtime's JIT compiler.
+ * The text of the service unit. Its hardening allows outgoing SSH, reading any file (keys and configs may be anywhere),
+ * writing to the state directory and the executable's cache, and the scripts that a playbook runs on the management
+ * node. `MemoryDenyWriteExecute` would break the runtime's JIT compiler.
  */
 function service(schedule: Schedule, name: string, startSettings: string): string {
   const { cache, unpacks, state, writes } = schedule;
@@ -110,9 +110,9 @@ SystemCallArchitectures=native
 }
 
 /**
- * The timer uses the monotonic clock, so a jump of the wall clock neither stops the runs nor multiplies them. The
- * interval is from the start of one run to the start of the next, and systemd never starts a second run beside the first.
- * With the default accuracy of one minute, "every minute" could mean two.
+ * The text of the timer unit. It uses the monotonic clock, so a jump of the wall clock neither stops the runs nor
+ * multiplies them. The interval is from the start of one run to the start of the next, and systemd never starts a
+ * second run beside the first. With the default accuracy of one minute, "every minute" could mean two.
  */
 const timer = (schedule: Schedule): string =>
   `${heading(schedule, `Changes of your own: systemctl edit ${TIMER}`)}

@@ -13,7 +13,7 @@ import { runningWatch } from "../../state/watch_presence.ts";
 import { type ProtectionProblem, spanText } from "../../model/protection.ts";
 import { installedFor, localMachine } from "./protection.ts";
 
-/** `key` names the window in the config. */
+/** The problems of one time window. `key` is the window's key in the config. */
 export async function windowProblems(
   key: string,
   window: string,
@@ -28,7 +28,10 @@ export async function windowProblems(
   ];
 }
 
-/** Only a run within a window notices it. The times of cron are known; those of a timer and of `watch` drift. */
+/**
+ * Reports a window in which no scheduled run starts, so that its work never happens. The start times of cron are known,
+ * but those of a timer and of `watch` drift.
+ */
 function missed(
   key: string,
   window: string,
@@ -61,7 +64,10 @@ function missed(
   }];
 }
 
-/** The runtime has its own time zone data, which no update of the machine changes. */
+/**
+ * Reports if the runtime and the machine disagree about the offset of the window's time zone. The runtime has its own
+ * time zone data, which no update of the machine changes.
+ */
 async function otherOffset(
   key: string,
   window: string,
@@ -70,7 +76,7 @@ async function otherOffset(
 ): Promise<readonly ProtectionProblem[]> {
   const own = zoneOffset(window, nowMs);
   if (own === undefined) return [];
-  // `date` takes a zone that it does not know for UTC.
+  // Check that the zone's file exists, because `date` silently treats an unknown zone as UTC.
   const file = quote(`/usr/share/zoneinfo/${own.zone}`);
   const output = await machine.sh(`[ ! -f ${file} ] || TZ=:${file} date -d @${Math.floor(nowMs / 1000)} +%z`);
   const system = /^[+-]\d{4}$/m.exec(output)?.[0];

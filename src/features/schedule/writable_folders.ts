@@ -8,7 +8,7 @@ import type { Config } from "../../config/config.ts";
 
 const servicesOf = (configs: readonly Config[]): Config["services"] => configs.flatMap((one) => one.services);
 
-/** Those for snapshots, their copies, and published addresses. */
+/** The folders for snapshots, their copies, and published addresses. */
 export const ownFolders = (configs: readonly Config[]): readonly string[] => [
   ...new Set(
     servicesOf(configs).flatMap(({ policy: { backup }, publish = [] }) => [
@@ -18,7 +18,7 @@ export const ownFolders = (configs: readonly Config[]): readonly string[] => [
   ),
 ];
 
-/** Those for copies, which may be on a share. */
+/** The folders for backup copies, which may be on a share. */
 export const copyFolders = (configs: readonly Config[]): readonly string[] =>
   servicesOf(configs).flatMap(({ policy: { backup } }) => backup && backup.copyTo || [])
     .map(({ url }) => url).filter((url) => url.startsWith("/"));

@@ -20,10 +20,13 @@ export interface ClientStatus {
   readonly name: string;
   readonly node?: string;
   readonly unit?: string;
-  /** `missing`: it has not reconnected after an outage or a change of members. `gone`: it has left at another time. */
+  /**
+   * `missing`: the client has not reconnected after an outage or a membership change. `gone`: it has disconnected at
+   * some other time.
+   */
   readonly state: "connected" | "missing" | "failed" | "gone" | "unknown";
   readonly connectedTo: readonly string[];
-  /** ISO 8601 in UTC. */
+  /** When the client was first seen, as ISO 8601 in UTC. */
   readonly firstSeen: string;
   readonly list: ListedMembers;
 }

@@ -12,7 +12,7 @@ import { byUrgency, nameOf, type StatusResult } from "./many_services.ts";
 /** A headline names at most this many services. The list below it has all. */
 const MOST_NAMED = 3;
 
-/** The worst first. */
+/** The styles of a headline, the most severe first. */
 const STYLES = ["red", "yellow", "green"] as const satisfies readonly Style[];
 
 function stateOfResult(result: StatusResult): ServiceState | undefined {

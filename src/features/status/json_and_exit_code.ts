@@ -32,19 +32,19 @@ export interface CheckedService {
   readonly target: Target;
   readonly seen: Observation;
   readonly assessment: Assessment;
-  /** What this manager remembers of it. */
+  /** The manager's stored memory of this service. */
   readonly memory?: Memory;
-  /** When it was checked, in milliseconds since 1970. Left out: now. */
+  /** When the service was checked, in milliseconds since 1970. Defaults to now. */
   readonly wallMs?: number;
   /** For how many seconds the service's process has run, by node. */
   readonly uptimes?: Readonly<Record<string, number>>;
   readonly unsent?: readonly Unsent[];
-  /** Undefined: it was not checked, because a member is unhealthy. */
+  /** The results of the readiness checks. Undefined if they were skipped because a member is unhealthy. */
   readonly readiness?: Readiness | undefined;
   readonly protections?: readonly Protection[];
-  /** Undefined: the service has fewer than two members. */
+  /** The network paths between the members. Undefined if the service has fewer than two members. */
   readonly paths?: PathMatrix | undefined;
-  /** One for each member that is not healthy and whose host answers. */
+  /** One diagnosis for each member that is not healthy and whose host answers. */
   readonly diagnoses?: readonly Diagnosis[];
 }
 
@@ -60,13 +60,16 @@ export interface StatusDocument {
     readonly nodes: readonly {
       readonly name: string;
       readonly reachable: boolean;
-      /** The unit: active, inactive, failed, masked, not-found, unknown … */
+      /** The state of the unit, such as active, inactive, failed, masked, not-found or unknown. */
       readonly service: string;
       readonly data: NodeFacts["data"]["state"];
     }[];
-    /** Short connections and proxies hide some. Left out: no host could list its connections. */
+    /**
+     * The known clients. Short connections and proxies hide some clients. Omitted if no host could list its
+     * connections.
+     */
     readonly clients?: readonly ClientStatus[];
-    /** The service's own client configurations on the hosts. Left out as `clients` is. */
+    /** The service's own client configurations on the hosts. Omitted whenever `clients` is. */
     readonly clientConfigs?: readonly ClientConfigStatus[];
     /** After a lost quorum, the ends of the logs in decimal digits, the newest first. Left out: none was read. */
     readonly survivors?: readonly { readonly node: string; readonly term: string; readonly index: string }[];
@@ -80,14 +83,17 @@ export interface StatusDocument {
       readonly verified: string | null;
       readonly copies: readonly { readonly url: string; readonly taken: string | null }[];
     };
-    /** Of the members, the first to expire first; `notAfter` is ISO 8601 in UTC. Left out: none was read. */
+    /** The members' certificates, the first to expire first. `notAfter` is ISO 8601 in UTC. Omitted if none was read. */
     readonly certificates?: readonly {
       readonly node: string;
       readonly path: string;
       readonly use: "ca" | "server" | "peer" | "client";
       readonly notAfter: string;
     }[];
-    /** What backups, repairs, spares and recoveries need. `checked` is ISO 8601 in UTC. Left out: a member is unhealthy. */
+    /**
+     * The results of the readiness checks for backups, repairs, spares and recoveries. `checked` is ISO 8601 in UTC.
+     * Omitted while a member is unhealthy.
+     */
     readonly readiness?: { readonly checked: string; readonly results: readonly ReadinessResult[] };
     /** The protections that are configured. Left out: none. */
     readonly protections?: readonly {
@@ -105,36 +111,39 @@ export interface StatusDocument {
     readonly allow?: readonly string[];
     /** `policy.readOnly`. */
     readonly readOnly?: string;
-    /** Left out: every alert has arrived. */
+    /** The alerts that could not be sent. Omitted if every alert has arrived. */
     readonly unsentAlerts?: readonly Unsent[];
   }[];
 }
 
 export interface MemberStatus {
   readonly node?: string;
-  /** "" for a member that was never started. */
+  /** The member's name in the member list, or "" for a member that was never started. */
   readonly name: string;
-  /** Null for a desired member that is not recorded; so are its role and version. */
+  /** The member id. Null for a desired member that is not in the member list, whose role and version are then null too. */
   readonly id: string | null;
   readonly role: "voter" | "learner" | "observer" | null;
   readonly leader: boolean;
   readonly health: "healthy" | "unhealthy" | "unknown";
-  /** Its node is in maintenance, so it counts as unhealthy. */
+  /** The member's node is in maintenance, so the member counts as unhealthy. */
   readonly maintenance?: true;
   readonly version: string | null;
   readonly desired: boolean;
   readonly recorded: boolean;
-  /** Its data differs from that of the majority. */
+  /** The member's data differs from that of the majority. */
   readonly diverged?: true;
-  /** Why it counts as unhealthy although it answers (S5). */
+  /** Why the member counts as unhealthy although it answers (S5). */
   readonly cannotWrite?: string;
-  /** Why the margin does not count it although it is healthy (S5). */
+  /** Why the margin does not count the member although it is healthy (S5). */
   readonly unproven?: string;
-  /** This and the following are left out where they are not known. */
+  /** The member's address. This field and the following ones are omitted if they are unknown. */
   readonly address?: string;
   readonly databaseBytes?: number;
   readonly quotaBytes?: number;
-  /** Log entries that it is behind the leader. The two are read a moment apart, so a busy cluster shows some lag. */
+  /**
+   * How many log entries the member is behind the leader. The two are read a moment apart, so a busy cluster always
+   * shows some lag.
+   */
   readonly lag?: number;
   readonly uptimeSeconds?: number;
 }
@@ -226,13 +235,13 @@ function certificatesOf(seen: Observation): Pick<StatusDocument["services"][numb
 const timeOf = (ms: number | undefined): string | null =>
   ms === undefined ? null : new Date(ms).toISOString();
 
-/** The case in one word, as `plan` has it. */
+/** The verdict in one word, as in the output of `plan`. */
 function caseOf(verdict: Verdict): string {
   if (verdict.kind === "change") return verdict.change.case;
   return verdict.kind === "wait" ? "waiting" : verdict.kind;
 }
 
-/** The recorded members, and after them the desired ones that are not recorded. */
+/** The members in the member list, followed by the desired members that are not in it. */
 export const membersOf = (
   target: Target,
   seen: Observation,
@@ -278,7 +287,7 @@ function measuresOf(
   const own = seen.nodes[node]?.view;
   const leader = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""]?.view;
   const { bytes, quotaBytes } = own?.database ?? {};
-  // An index may contain the term, so it says nothing across terms.
+  // Compare indexes only within one term, because an index may encode the term, as ZooKeeper's zxid does.
   const lag = own?.index === undefined || leader?.index === undefined || own.term !== leader.term
     ? undefined
     : Math.max(0, Number(leader.index - own.index));
@@ -292,7 +301,10 @@ function measuresOf(
   };
 }
 
-/** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
+/**
+ * The exit code of `status --check`. Routine work that is due does not count as a problem, but a broken protection
+ * does.
+ */
 export function checkCode({ assessment: { severity }, protections = [], readiness }: CheckedService): number {
   if (severity === "outage") return exitCodeOf.quorumLost;
   if (severity === "needsOperator" || protections.some(({ state }) => state === "broken")) {
@@ -302,7 +314,7 @@ export function checkCode({ assessment: { severity }, protections = [], readines
   return failuresIn(readiness).length > 0 ? exitCodeOf.refused : exitCodeOf.steady;
 }
 
-/** The state of the unit on a node; a mask says more than what the unit is doing. */
+/** The state of the unit on a node. A masked unit is shown as masked, whatever it is doing. */
 export function unitText(facts: NodeFacts | undefined): string {
   if (!facts?.reached) return "unknown";
   const { load, active } = facts.unit;

@@ -17,7 +17,7 @@ import { count, votersText } from "../../report/format.ts";
 /** The result of a service's check, or why the check has failed. */
 export type StatusResult = CheckedService | { readonly service: string; readonly failed: string };
 
-/** The most urgent first. */
+/** The states of a service, the most urgent first. */
 const URGENCY = [
   "quorum lost",
   "failed",
@@ -54,27 +54,30 @@ const urgencyOf = (result: StatusResult): Urgency => {
     case "wait":
       return unlessBroken("waiting");
     case "change":
-      // A change that has failed is not only pending.
+      // If a pending change has already failed, report the service as failed.
       return failedChanges(memory ?? {}).length > 0 ? "failed" : unlessBroken("with changes pending");
     case "steady":
       return standing.length > 0 ? "with a problem" : unlessBroken("in sync");
   }
 };
 
-/** The most urgent first. Services of equal urgency keep their order. */
+/** Sorts the services, the most urgent first. Services of equal urgency keep their order. */
 export const byUrgency = (services: readonly StatusResult[]): readonly StatusResult[] =>
   URGENCY.flatMap((urgency) => services.filter((result) => urgencyOf(result) === urgency));
 
 export const nameOf = (result: StatusResult): string =>
   "failed" in result ? result.service : result.seen.service;
 
-/** Such as "quorum lost", in its style. */
+/** The service's state, such as "quorum lost", in its color. */
 export const urgencySpan = (result: StatusResult): Span => [style[urgencyOf(result)], urgencyOf(result)];
 
 const warningsIn = ({ assessment }: CheckedService): readonly Warning[] =>
   assessment.warnings.filter((warning) => !warning.minor && !isGoodNews(warning));
 
-/** One line says enough about it. A notice about a version is the same for a whole fleet, and `status SERVICE` shows it. */
+/**
+ * Whether one line says enough about this service. A notice about a version does not count: it is the same for a whole
+ * fleet, and `status SERVICE` shows it.
+ */
 export function isUneventful(result: StatusResult): boolean {
   if ("failed" in result || urgencyOf(result) !== "in sync") return false;
   const { assessment, target, unsent = [], readiness } = result;
@@ -83,7 +86,10 @@ export function isUneventful(result: StatusResult): boolean {
   return isReady && warningsIn(result).every(({ code }) => code === "version");
 }
 
-/** All services. A single service gets no summary. `verbose` also shows the steady ones in full. */
+/**
+ * Formats the status of all services, with a summary if there are several. `verbose` also shows the steady services in
+ * full.
+ */
 export function fleetText(services: readonly StatusResult[], options: ScreenOptions = {}): readonly Line[] {
   const isFleet = services.length > 1;
   const blocks: (readonly Line[])[] = isFleet ? [[summary(services)]] : [];
@@ -107,7 +113,7 @@ function briefLine(checked: CheckedService): Line {
   ];
 }
 
-/** "3 services: 1 quorum lost, 2 in sync". */
+/** The summary line, such as "3 services: 1 quorum lost, 2 in sync". */
 export function summary(services: readonly StatusResult[]): Line {
   const parts = URGENCY.flatMap((urgency) => {
     const total = services.filter((result) => urgencyOf(result) === urgency).length;

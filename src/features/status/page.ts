@@ -34,10 +34,13 @@ export interface StatusPage {
   readonly refreshSeconds?: number;
 }
 
-/** With more services, a quiet one opens only by its link. Unlike an open `details` element, that survives a reload. */
+/**
+ * With more services than this, a healthy service is collapsed, and opens by its link. Unlike an open `details`
+ * element, the link survives a reload.
+ */
 const ALWAYS_OPEN = 3;
 
-/** Renders the page. Services that need an operator come first, and the newest run. */
+/** Renders the page. It lists the services that need an operator first, and the newest run first. */
 export function statusPage(
   { services, audits = [], histories = [], runs, host, time, facts = [], refreshSeconds }: StatusPage,
 ): string {

@@ -12,7 +12,10 @@ import type { Warning } from "../../model/assessment.ts";
 
 type Fact = readonly [string, Span];
 
-/** The others have lines with more detail: `backup`, `copy`, `ready`, `alerts` and `timer`. */
+/**
+ * The labels of the protections that get a simple line. The other protections have more detailed lines: `backup`,
+ * `copy`, `ready`, `alerts` and `timer`.
+ */
 const LABELS: Readonly<Partial<Record<ProtectionName, string>>> = {
   spares: "spares",
   ca: "ca",
@@ -42,7 +45,10 @@ export const protectionFacts = ({ protections = [] }: CheckedService): readonly 
       : [[label, spanOf(protection)] as const];
   });
 
-/** The scheduler is left out: it is the same for all services, and is reported once. */
+/**
+ * The broken protections of a service. The scheduler is left out, because it is the same for all services, and is
+ * reported once.
+ */
 export const brokenIn = ({ protections = [] }: CheckedService): readonly Protection[] =>
   protections.filter(({ name, state }) => state === "broken" && name !== "scheduler");
 

@@ -8,7 +8,7 @@ import { bytes } from "../../report/format.ts";
 import type { Span, Style } from "../../report/lines.ts";
 import { type CheckedService, membersOf, type MemberStatus, unitText } from "./json_and_exit_code.ts";
 
-/** The first row is the heading. */
+/** A table of text. Its first row is the heading. */
 export type TextTable = readonly (readonly Span[])[];
 
 const MEASURES = ["DB/QUOTA", "LAG", "UP"];
@@ -20,7 +20,7 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
   unknown: "yellow",
 };
 
-/** `verbose` adds the ids. */
+/** The table of the members. `verbose` adds their ids. */
 export function memberTable({ target, seen, uptimes }: CheckedService, verbose: boolean): TextTable {
   const isListKnown = seen.members.length > 0 || seen.state === "never-formed";
   const members = membersOf(target, seen, uptimes).toSorted((a, b) => compareNames(nameOf(a), nameOf(b)));
@@ -79,24 +79,24 @@ function remarksOn(member: MemberStatus, isListKnown: boolean): readonly string[
   if (member.cannotWrite !== undefined) remarks.push("cannot write");
   if (member.unproven !== undefined) remarks.push(`unproven: ${member.unproven}`);
   const isUnlisted = member.node !== undefined && !member.desired && member.role !== "observer";
-  // The remark promises no removal, because a rule may refuse that.
+  // Do not say that the member will be removed, because a rule may refuse that.
   if (isUnlisted) remarks.push("not under members:");
   return remarks;
 }
 
 const nameOf = ({ node, name, id }: MemberStatus): string => node ?? (name || (id ?? ""));
 
-/** n2 comes before n10. */
+/** Compares names in natural order, so that n2 comes before n10. */
 export function compareNames(left: string, right: string): number {
   const padded = (name: string): string => name.replaceAll(/\d+/g, (digits) => digits.padStart(20, "0"));
   if (padded(left) === padded(right)) return 0;
   return padded(left) < padded(right) ? -1 : 1;
 }
 
-/** "1.2Gi", as Kubernetes writes it. */
+/** Formats a size as Kubernetes does, such as "1.2Gi". */
 const shortBytes = (size: number): string => bytes(size).replace(" ", "").replace("iB", "i");
 
-/** "45s", "17m", "5h", "120d". */
+/** Formats an age, such as "45s", "17m", "5h" or "120d". */
 export function shortAge(seconds: number): string {
   const units = [["d", 86_400], ["h", 3600], ["m", 60]] as const;
   const [unit, size] = units.find(([, length]) => seconds >= 2 * length) ?? ["s", 1];

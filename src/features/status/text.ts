@@ -34,7 +34,10 @@ interface StatusParts {
   readonly operation: readonly (readonly [string, Span])[];
 }
 
-/** `verbose` adds member ids, minor notices, and the readiness checks that have passed. */
+/**
+ * Builds the parts of a service's status. `verbose` adds member ids, minor notices, and the readiness checks that have
+ * passed.
+ */
 export function statusParts(checked: CheckedService, verbose: boolean): StatusParts {
   const { target, seen, assessment, unsent = [] } = checked;
   return {
@@ -62,7 +65,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
   };
 }
 
-/** "  label    value". */
+/** Formats a line with an indented label, padded to a fixed width, and its value. */
 export const labelled = (
   [label, value]: readonly [string, Span],
 ): Line => [["dim", `  ${label.padEnd(8)} `], value];
@@ -113,7 +116,10 @@ function stateFact(checked: CheckedService): Span {
   }
 }
 
-/** Faults between healthy members. Blocked ports have their warning (S28), and an unhealthy member has its diagnosis. */
+/**
+ * The network faults between healthy members. Blocked ports are left out, because they have their own warning (S28),
+ * and so are unhealthy members, which have a diagnosis.
+ */
 function networkFacts({ paths, seen }: CheckedService): StatusParts["facts"] {
   if (paths === undefined) return [];
   const isHealthy = (node: string): boolean => memberOn(seen, node)?.health === "healthy";

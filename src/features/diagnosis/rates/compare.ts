@@ -37,7 +37,7 @@ export function compareRates(
   }));
 }
 
-/** Whether a brief reading, or the time before it, justifies a whole measurement. */
+/** Whether a brief reading, or the kernel's counters from before it, justifies a full measurement. */
 export function showsSymptom(readings: readonly RateReading[], owners: Owners): boolean {
   const earlier = readings.map((reading) => ({ ...reading, ...reading.earlier }));
   const hasOutlier = (all: readonly RateReading[], rates: typeof RATE_LIST): boolean =>
@@ -70,7 +70,10 @@ function resent(nodes: readonly string[], links: readonly Link[]): MeasuredRate 
   };
 }
 
-/** Compares with the lower median of the peers, so that a second slow member does not hide the first. */
+/**
+ * Reports a member whose rate stands out. It compares with the lower median of the peers, so that a second slow member
+ * does not hide the first.
+ */
 function outlier(
   name: RateName,
   rate: Rate,
@@ -104,7 +107,8 @@ function lossAt(node: string, links: readonly Link[]): readonly Bottleneck[] {
   const compared = others.segments === 0 ? "" : ` (other links: ${others.resent} of ${others.segments})`;
   return [{
     resource: "network",
-    // One link does not show which of its ends has the fault. Without other links, the whole network may have it.
+    // A single lossy link does not show which of its ends has the fault. If there are no other links, the whole network
+    // may be at fault.
     subject: peers.length === 1 || others.segments === 0
       ? `the network between ${node} and ${peers.join(", ")}`
       : `the network of ${node}`,

@@ -13,7 +13,7 @@ export interface Link {
   readonly resent: number;
 }
 
-/** By IP address, the node that has it. */
+/** Maps each IP address to the node that has it. */
 export type Owners = ReadonlyMap<string, string>;
 
 const LEAST_RESENT = 3;
@@ -57,8 +57,8 @@ export const splitAt = (node: string, links: readonly Link[]): Split => ({
 });
 
 /**
- * The member whose links account for the loss. Followers may talk only to their leader. If a single link is lossy, the leader's
- * other links then lower its share, so the follower is chosen.
+ * The member whose links account for the packet loss. Followers may talk only to their leader. If a single link is
+ * lossy, the follower is chosen, because the leader's other links lower its share of the loss.
  */
 export const lossyMember = (links: readonly Link[]): Split | undefined =>
   totalOf(links).ends.map((node) => splitAt(node, links))

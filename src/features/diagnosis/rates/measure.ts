@@ -17,9 +17,9 @@ import functions from "./counters.sh" with { type: "text" };
 import type { Owners } from "./links.ts";
 import { type RateReading, readingOf } from "./reading.ts";
 
-/** Long enough to see a stall that is in progress. */
+/** The length of a brief measurement. It is long enough to see a stall that is in progress. */
 const BRIEF_SECONDS = 0.2;
-/** What a slow host gets beyond the interval. */
+/** The extra time that a slow host gets to answer, beyond the measured interval. */
 const GRACE_MS = 4_000;
 
 export async function measureRates(
@@ -32,13 +32,19 @@ export async function measureRates(
   return compareRates(nodes.map(({ name }) => name), readings, ownersOf(nodes, seen), seconds);
 }
 
-/** A slow follower passes the health check and causes no election, so only its host shows a symptom. */
+/**
+ * Whether a brief measurement on the hosts shows a symptom. A slow follower passes the health check and causes no
+ * election, so only its host reveals it.
+ */
 export async function hostsShowSymptom(run: ServiceRun, seen: Observation): Promise<boolean> {
   const nodes = measuredNodes(run, seen);
   return nodes.length > 1 && showsSymptom(await readAll(run, seen, BRIEF_SECONDS), ownersOf(nodes, seen));
 }
 
-/** Without a quorum there may be no member list. A member whose host does not answer may still run. The check reports a frozen one. */
+/**
+ * The nodes to measure: those whose member may be running, even if the host did not answer or there is no member list.
+ * A frozen member is left out, because the node check reports it.
+ */
 const measuredNodes = ({ target }: ServiceRun, seen: Observation): readonly HostNode[] =>
   target.nodes.filter(({ name }) =>
     seen.nodes[name]?.process !== "no" && !seen.nodes[name]?.activity?.stopped &&
@@ -46,7 +52,7 @@ const measuredNodes = ({ target }: ServiceRun, seen: Observation): readonly Host
       (seen.state !== "held" && target.desired.some((node) => node.name === name)))
   );
 
-/** An address that several hosts have, such as that of a container bridge, identifies none. */
+/** Maps each IP address to its node. It skips an address that several hosts have, such as that of a container bridge. */
 function ownersOf(nodes: readonly HostNode[], seen: Observation): Owners {
   const pairs = nodes.flatMap(({ name, address }) =>
     [address, ...seen.nodes[name]?.addresses?.all ?? []].flatMap((one) => canonicalIp(one) ?? [])
@@ -64,7 +70,7 @@ async function readAll(run: ServiceRun, seen: Observation, seconds: number): Pro
   const readings = await Promise.all(nodes.map(async (node) => {
     const facts = seen.nodes[node.name];
     const pid = /^\d+(?=@)/.exec(facts?.activity?.run ?? "")?.[0];
-    // Without root, no thread would seem to wait.
+    // Skip the node without root access, because the wait states of its threads could not be read.
     if (pid === undefined || facts?.notRoot) return [];
     const { dataDir, logDir = dataDir } = placedOn(service, node);
     const peers = owners.filter(([, owner]) => owner !== node.name).map(([ip]) => ip);
@@ -80,7 +86,7 @@ interface Subject {
   readonly logDir: string;
   /** The IP addresses of the other members. */
   readonly peers: readonly string[];
-  /** Empty: every connection to a peer counts. */
+  /** The ports whose connections are measured. If empty, every connection to a peer counts. */
   readonly ports: readonly number[];
   readonly seconds: number;
 }

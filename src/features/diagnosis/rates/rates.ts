@@ -8,15 +8,18 @@ import type { Resource } from "../../../model/diagnosis.ts";
 export interface Rate {
   readonly resource: Resource;
   readonly label: string;
-  /** A share is between 0 and 1. */
+  /** `share`: the values are fractions between 0 and 1. */
   readonly unit: "share" | "ms";
-  /** A lower value does no harm, however it compares with the peers. */
+  /** A value below this is harmless, however it compares with the peers. */
   readonly floor: number;
-  /** More work, or another program on the host, raises it too. So it may explain a problem, but it is none. */
+  /**
+   * A higher load, or another program on the host, also raises this rate. So it may explain a problem, but is not
+   * reported as one.
+   */
   readonly isIndirect?: true;
   /** The value to compare with if no peer has the counter. */
   readonly normal?: number;
-  /** Left out: the label and the value. */
+  /** Describes a value in words. The default is the label followed by the value. */
   describe?(value: string): string;
 }
 
@@ -28,7 +31,10 @@ const pressure = (resource: Resource, label: string): Rate => ({
   isIndirect: true,
 });
 
-/** A cause comes before its effects: a lack of memory makes a member wait for the disk, and a lack of CPU prolongs a JVM's pauses. */
+/**
+ * The rates, with causes listed before their effects. For example, a lack of memory makes a member wait for the disk,
+ * and a lack of CPU prolongs a JVM's pauses.
+ */
 const RATES = {
   stopped: {
     resource: "process",
@@ -42,7 +48,7 @@ const RATES = {
     label: "throttled CPU periods",
     unit: "share",
     floor: 0.25,
-    // A host without any quota may not enable the CPU controller.
+    // A peer without any quota may not enable the CPU controller, and so has no counter. Compare with 0 then.
     normal: 0,
     describe: (value) => `a cgroup quota throttled it in ${value} of the periods`,
   },

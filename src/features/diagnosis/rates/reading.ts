@@ -14,23 +14,23 @@ interface Traffic {
   readonly resent: number;
 }
 
-/** One member during one interval. */
+/** The measurements of one member during one interval. */
 export interface RateReading {
   readonly node: string;
   readonly rates: { readonly [Name in RateName]?: number | undefined };
   /** The longest wait of one thread for the disk. The true value may be up to two samples longer. */
   readonly longestStallMs: number;
   readonly traffic: readonly Traffic[];
-  /** What the kernel remembers of the time before the interval. It can justify a measurement, but never names a cause. */
+  /** The kernel's counters from before the interval. They can justify a measurement, but are never used to name a cause. */
   readonly earlier: Pick<RateReading, "rates" | "traffic">;
 }
 
 type Row = readonly string[];
-/** By section, the lines of an answer as words. */
+/** The answer of counters.sh by section, with each line split into words. */
 type Counters = ReadonlyMap<string, readonly Row[]>;
 
 const TICK_MS = 10;
-/** The mean of fewer events says little. */
+/** The minimum number of events for a meaningful average. */
 const LEAST_EVENTS = 5;
 /** counters.sh lists no more connections than this. */
 const MOST_SOCKETS = 200;
@@ -46,13 +46,19 @@ export const sum = (values: readonly number[]): number => values.reduce((total, 
 const ratio = (part = NaN, whole = NaN): number | undefined =>
   part >= 0 && whole > 0 ? part / whole : undefined;
 
-/** Some counters grow only when a wait ends, and then also by the part before the interval. */
+/**
+ * The ratio of `part` to `whole`, at most 1. Some counters grow only when a wait ends, and then include time from
+ * before the interval.
+ */
 function share(part?: number, whole?: number): number | undefined {
   const value = ratio(part, whole);
   return value && Math.min(1, value);
 }
 
-/** Undefined if the answer is incomplete, as after an exit of the process. */
+/**
+ * Computes one member's rates from the answer of counters.sh. Undefined if the answer is incomplete, as after an exit
+ * of the process.
+ */
 export function readingOf(node: string, asks: Asks): RateReading | undefined {
   const [before, after] = [asks.before, asks.after].map((one) =>
     countersOf(one?.out.replaceAll("/schedstat:", " ").replaceAll(/\w+=/g, ""))
@@ -63,7 +69,7 @@ export function readingOf(node: string, asks: Asks): RateReading | undefined {
   const pressure = (name: string) => share(growth("pressure").get(name)?.at(-1), ms * 1000);
   const recent = (name: string) =>
     share(Number(before.get("pressure")?.find(([key]) => key === name)?.[2]), 100);
-  // proc_stat(5): steal is the eighth time, and the later ones are parts of the first two.
+  // See proc_stat(5): steal is the eighth field, and the later fields are already included in the first two.
   const times = growth("cpu").get("cpu")?.slice(0, 8) ?? [];
   const [writes = 0, writeMs] = growth("disk").get("log") ?? [];
   const samples = rowsOf(asks.samples.out);
@@ -98,7 +104,10 @@ export function readingOf(node: string, asks: Asks): RateReading | undefined {
   };
 }
 
-/** By the first word of each row that both readings have: how much its other words have grown. */
+/**
+ * How much the counters in each row have grown between two readings, keyed by the row's first word. Rows that only one
+ * reading has are left out.
+ */
 function growthOf(
   before: readonly Row[] = [],
   after: readonly Row[] = [],
@@ -110,7 +119,10 @@ function growthOf(
   }));
 }
 
-/** A cgroup without a quota counts no periods, and an idle one only a few. */
+/**
+ * The share of CPU periods in which a cgroup was throttled. A cgroup without a quota counts no periods, and an idle one
+ * too few for a result.
+ */
 function throttledOf(groups: readonly (readonly number[])[]): number | undefined {
   const shares = groups.map(([periods = NaN, throttled = NaN]) => {
     if (throttled === 0) return 0;
@@ -119,14 +131,20 @@ function throttledOf(groups: readonly (readonly number[])[]): number | undefined
   return share(Math.max(...shares), 1);
 }
 
-/** Unlike the total wait, the mean wait of a thread does not grow with the work of a member, so a leader compares with followers. */
+/**
+ * The mean time that a thread waits for a CPU. Unlike the total wait, it does not grow with a member's load, so a
+ * leader can be compared with its followers.
+ */
 function cpuWaitOf(threads: readonly (readonly number[])[]): number | undefined {
   const waitedMs = sum(threads.map(([, waitedNs = NaN]) => waitedNs)) / 1e6;
   const runs = sum(threads.map(([, , count = NaN]) => count));
   return runs < LEAST_EVENTS ? undefined : ratio(waitedMs, runs);
 }
 
-/** A stall is a wait that two samples in a row show. A busy member flushes all the time, but on a fast disk never that long. */
+/**
+ * Finds the disk stalls: waits that appear in two samples in a row. A busy member flushes all the time, but on a fast
+ * disk never for that long.
+ */
 function stallsIn(
   samples: readonly Row[],
 ): { readonly stalled: number | undefined; readonly longestStallMs: number } {
@@ -144,13 +162,16 @@ function stallsIn(
   return { stalled: share(stalls, samples.length - 1), longestStallMs };
 }
 
-/** `ss` leaves out a counter that is 0, and prints `retrans:UNACKNOWLEDGED/TOTAL`. */
+/** Reads a counter from a row of `ss`, which omits a counter that is 0, and prints `retrans:UNACKNOWLEDGED/TOTAL`. */
 const countIn = (row: Row | undefined, name: string): number =>
   Number(row?.find((word) => word.startsWith(`${name}:`))?.split(/[:/]/).at(-1) ?? 0);
 
 const isSameSocket = (one: Row, other: Row): boolean => one[0] === other[0] && one[1] === other[1];
 
-/** If the first list has timed out or was cut, a connection that it lacks may be old, and its counters cover more than the interval. */
+/**
+ * The connections whose counters can be compared. If the first list is incomplete, a connection that it lacks may be
+ * old, and its counters would cover more than the interval.
+ */
 function comparable(before: readonly Row[] = [], after: readonly Row[] = []): readonly Row[] {
   const isWhole = before.length > 0 && before.length < MOST_SOCKETS;
   return isWhole ? after : after.filter((row) => before.some((old) => isSameSocket(old, row)));
@@ -162,9 +183,9 @@ function trafficOf(before: readonly Row[] = [], after: readonly Row[] = []): rea
     const old = before.find((one) => isSameSocket(one, row));
     const grown = (name: string): number => countIn(row, name) - countIn(old, name);
     const address = canonicalIp(remote.replace(/:\d+$/, "").replaceAll(/[[\]]|::ffff:/g, ""));
-    // A connection that delivers nothing is idle or cut. The path matrix reports a cut.
+    // Skip a connection that has delivered nothing. It is idle or blocked, and the path matrix reports blocked paths.
     if (address === undefined || grown("bytes_acked") <= 0) return [];
-    // A segment that arrived twice was late, and not lost.
+    // Subtract the segments that arrived twice, because they were only late, not lost.
     const resent = Math.max(0, grown("retrans") - grown("dsack_dups"));
     return [{ address, segments: grown("data_segs_out"), resent }];
   });

@@ -1,5 +1,6 @@
 /**
- * Tests whether the running members accept each other's certificates and logins. Each one connects from its own host, so no key leaves it.
+ * Tests whether the running members accept each other's certificates and logins. Each one connects from its own host,
+ * so no private key leaves a host.
  *
  * @module
  */
@@ -24,7 +25,7 @@ interface FailedHandshake extends Pick<Path, "from" | "to"> {
   readonly why: string;
 }
 
-/** `isTested` selects the pairs of nodes. */
+/** Tests the handshakes between members. `isTested` selects the pairs of nodes. */
 export async function testHandshakes(
   run: ServiceRun,
   seen: Observation,
@@ -64,7 +65,7 @@ function tlsPortsOn({ service, target }: ServiceRun, name: string): readonly Tls
   return (node && placedOn(service, node).certificates?.ports) ?? [];
 }
 
-/** The failures as one cause. The first one stands for the others. */
+/** Combines the failed handshakes into one cause, which quotes only the first failure. */
 export function handshakeProblems(failures: readonly FailedHandshake[]): readonly Problem[] {
   const [first, ...others] = failures;
   if (first === undefined) return [];

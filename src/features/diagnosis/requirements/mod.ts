@@ -16,15 +16,16 @@ import { handshakeProblems, testHandshakes } from "./handshakes.ts";
 import { pathProblems } from "./paths.ts";
 
 interface Requirements {
-  /** Left out: there are fewer than two members, or the paths were not tested. */
+  /** The tested network paths. Omitted if there are fewer than two members, or if the paths were not tested. */
   readonly paths?: PathMatrix | undefined;
   /** The requirements that have failed their tests, each with its advice. */
   readonly unmet: readonly Problem[];
 }
 
 /**
- * Only a fault between two running members, of which one does not serve, is a cause. `known`: connections that have just been tested.
- * With `allPaths`, the paths are measured even if there is no such pair.
+ * Tests the paths and handshakes between members. A fault counts as a cause only if it is between two running members,
+ * of which one does not serve. `known` has connections that were just tested. With `allPaths`, the paths are measured
+ * even if there is no such pair.
  */
 export async function testRequirements(
   run: ServiceRun,
@@ -34,7 +35,7 @@ export async function testRequirements(
     readonly allPaths?: boolean;
   } = {},
 ): Promise<Requirements> {
-  // No path leads to an address that no host has, whatever the network does.
+  // Skip a member whose host has lost its address, because the network is not to blame for that.
   const runs = (node: string): boolean => seen.nodes[node]?.process === "yes" && !hasMoved(seen.nodes[node]);
   const isOut = (node: string): boolean => memberOn(seen, node)?.health !== "healthy";
   const mayBeCause = ({ from, to }: Pick<Path, "from" | "to">): boolean =>
@@ -53,7 +54,7 @@ export async function testRequirements(
   return { paths, unmet: [...ofPaths, ...handshakeProblems(handshakes)] };
 }
 
-/** Adds the results to the diagnosis of each node. What was measured comes first, or after a first line that may name its cause. */
+/** Adds the test results to the diagnosis of each node. They come first, unless the first finding may name their cause. */
 export const withRequirements = (
   diagnoses: readonly Diagnosis[],
   { paths, unmet }: Requirements,

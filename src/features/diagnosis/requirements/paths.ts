@@ -41,7 +41,10 @@ const ADVICE: Readonly<Record<PathFault, (cells: readonly PathCell[]) => string>
   size: (cells) => `correct the MTU or the packet filter between ${endsOf(cells).join(", ")}`,
 };
 
-/** The first kind of fault, because it may cause the others. A member that is blocked for clients still votes. */
+/**
+ * Reports only the first kind of fault that occurs, because it may cause the others. Client ports are ignored, because
+ * a member that is blocked for clients still votes.
+ */
 export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Problem[] {
   const cells = matrix.cells.map((cell) => ({
     ...cell,
@@ -71,7 +74,10 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Pr
 
 const MOST_FINDINGS = 2;
 
-/** The member uses an address that its peer's host does not have. Behind NAT that is correct, so the advice names both cures. */
+/**
+ * Whether the member uses an address that its peer's host does not have. Behind NAT that is correct, so the advice
+ * names both possible fixes.
+ */
 function leadsElsewhere({ to, resolved }: PathCell, { nodes }: Observation): boolean {
   const addresses = nodes[to]?.addresses?.all;
   return Boolean(resolved) && addresses !== undefined && !addresses.includes(resolved ?? "");

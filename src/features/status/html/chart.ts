@@ -9,13 +9,13 @@ import { duration } from "../../../model/duration.ts";
 import { escaped } from "../../../report/html.ts";
 import type { History, MemberSpan, Period, QuorumSpan, TimelineMark } from "../../history/types.ts";
 
-/** "2026-01-31", in UTC. */
+/** Formats the date in UTC, such as "2026-01-31". */
 export const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
-/** "14:05:02", in UTC. */
+/** Formats the time of day in UTC, such as "14:05:02". */
 export const clockOf = (ms: number): string => new Date(ms).toISOString().slice(11, 19);
-/** "2026-01-31 14:05:02". */
+/** Formats a time in UTC, such as "2026-01-31 14:05:02". */
 export const timeOf = (ms: number): string => `${dayOf(ms)} ${clockOf(ms)}`;
-/** "2026-01-31 14:05:02 to 14:07:00". */
+/** Formats a period, such as "2026-01-31 14:05:02 to 14:07:00". */
 export const periodText = ({ fromMs, toMs }: Period): string =>
   `${timeOf(fromMs)} to ${dayOf(fromMs) === dayOf(toMs) ? clockOf(toMs) : timeOf(toMs)}`;
 
@@ -87,12 +87,15 @@ export const overlaps = (left: Period, right: Period): boolean =>
 const within = <T extends Period>(spans: readonly T[], { fromMs, toMs }: Period): readonly T[] =>
   spans.filter((span) => span.fromMs <= toMs && span.toMs > fromMs);
 
-/** From a time to a position in percent. */
+/** Maps a time to a horizontal position, in percent. */
 type Scale = (ms: number) => number;
 const scaleOf = ({ fromMs, toMs }: Period) => scaleUtc([fromMs, toMs], [0, 100]).clamp(true);
 const percent = (value: number): string => `${Number(value.toFixed(2))}%`;
 
-/** In percent; about two pixels. Things of one kind that are closer are drawn once, which limits the size of the page. */
+/**
+ * The resolution of the chart in percent, which is about two pixels. Items of one kind that are closer together are
+ * drawn once, which limits the size of the page.
+ */
 const GRAIN = 0.25;
 
 /** Joins the bars of a state that are too close to tell apart. */
@@ -122,7 +125,7 @@ const barsHtml = (bars: readonly Bar[], scale: Scale): string =>
     const title = `${word}: ${periodText(bar)}${detail}${
       bar.parts === 1 && bar.detail ? `: ${bar.detail}` : ""
     }`;
-    // The style shows the word only if the bar is wide enough for it.
+    // The CSS shows the label only if the bar is wide enough for it.
     const label = ["healthy", "full"].includes(bar.state)
       ? ""
       : `<b class="${word.length > 9 ? "long" : "short"}">${word}</b>`;
@@ -147,7 +150,10 @@ interface Flag {
   readonly anchor: string;
 }
 
-/** In percent: flags that are closer become one, and those that would touch on a phone go to another row. */
+/**
+ * Distances in percent. Flags closer than `SAME_FLAG` are merged, and flags closer than `FLAG_WIDTH`, which would touch
+ * on a phone, go to another row.
+ */
 const SAME_FLAG = 2.5;
 const FLAG_WIDTH = 15;
 
@@ -175,7 +181,7 @@ function flagsHtml(flags: readonly Flag[], scale: Scale): string {
 
 function axisOf(period: Period): { readonly grid: string; readonly labels: string } {
   const scale = scaleOf(period);
-  // A label at the very edge would leave the chart.
+  // Drop the ticks at the edges, because their labels would overflow the chart.
   const ticks = scale.ticks(6).map(Number).filter((ms) => ms % 1000 === 0 && scale(ms) > 3 && scale(ms) < 97);
   const hasSeconds = ticks.some((ms) => ms % 60_000 !== 0);
   const text = (ms: number): string =>
@@ -234,7 +240,7 @@ export function chartHtml(history: History, period: Period, flags: readonly Flag
   ].join("");
 }
 
-/** Only the quorum, for the list of services. The time before the first record is unknown. */
+/** A small chart of the quorum alone, for the list of services. The time before the first record is shown as unknown. */
 export function stripHtml(history: History | undefined, period: Period): string {
   const spans = within(history?.quorum ?? [], period);
   const firstMs = spans[0]?.fromMs ?? period.toMs;

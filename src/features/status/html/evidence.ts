@@ -37,8 +37,8 @@ export function diagnosisHtml({ node, findings, peers, healthyAt, gaps }: Diagno
 }
 
 /**
- * The faults that no diagnosis on the page names; healthy members can have them too. A host that does not answer over SSH either is
- * down, which is no fault of the network.
+ * The network faults that no diagnosis on the page names, including those of healthy members. A host that does not
+ * answer over SSH either is left out, because it is simply down.
  */
 export function pathFaultsHtml({ paths, seen, diagnoses = [] }: CheckedService): string {
   if (paths === undefined) return "";
@@ -53,7 +53,7 @@ export function pathFaultsHtml({ paths, seen, diagnoses = [] }: CheckedService):
 }
 
 export function pathsHtml(matrix: PathMatrix): string {
-  // An address that all other nodes agree on stands once, above its column.
+  // An address that all other nodes agree on is shown once, above its column.
   const common = new Map(matrix.nodes.map((node) => {
     const paths = matrix.cells.filter(({ from, to }) => to === node && from !== node);
     const [only, other] = new Set(paths.flatMap(({ resolved }) => resolved ?? []));

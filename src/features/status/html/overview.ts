@@ -23,7 +23,7 @@ const lastDay = (nowMs: number): Period => ({ fromMs: nowMs - DAY_MS, toMs: nowM
 const incidentsOf = ({ history }: Listed, nowMs: number): number =>
   history === undefined ? 0 : faultsIn(history, lastDay(nowMs)).length;
 
-/** Its row in the list says all that an operator needs to know. */
+/** Whether the service's row in the list says all that an operator needs to know. */
 export const isQuiet = (one: Listed, nowMs: number): boolean =>
   isUneventful(one.result) && incidentsOf(one, nowMs) === 0 &&
   !("paths" in one.result && one.result.paths?.cells.some(faultOf));

@@ -44,7 +44,7 @@ export function serviceHtml(
     }</div>\n`,
     result.paths === undefined ? "" : pathsHtml(result.paths),
     timelineHtml(history),
-    // Without a quorum, every row would be unknown.
+    // Show the audit only with a quorum, because without one every row would be unknown.
     ...audits.filter((audit) => audit.name === name && audit.state === "held").map(auditSection),
   ].join("");
 }

@@ -7,7 +7,7 @@ import { escaped, spanHtml } from "../../../report/html.ts";
 import { plainText } from "../../../report/lines.ts";
 import type { TextTable } from "../tables.ts";
 
-/** The cells of `rows` are HTML. */
+/** Renders a table. The cells of `rows` must already be HTML. */
 export function gridHtml(
   kind: string,
   heading: readonly string[],

@@ -1,6 +1,7 @@
 /**
- * The history of a service on the status page: a chart with a list of its incidents, and a timeline that has a closer chart of
- * each incident. An outage of seconds is only a line in the chart of a day, so its times are always written out.
+ * The history of a service on the status page: a chart with a list of its incidents, and a timeline that has a
+ * zoomed-in chart of each incident. An outage of seconds is only a line in the chart of a day, so its times are always
+ * written out.
  *
  * @module
  */
@@ -13,11 +14,11 @@ import { chartHtml, clockOf, dayOf, legendHtml, overlaps, periodText, signHtml, 
 import { gridHtml } from "./table.ts";
 
 export const DAY_MS = 86_400_000;
-/** The page keeps its size however much has happened. It says what it leaves out. */
+/** Limits on the size of the page, however much has happened. The page says what it leaves out. */
 const MOST_INCIDENTS = 12;
 const MOST_LINES = 40;
 
-/** Stops that Quorate has planned are lines of the timeline, and no incidents on the page. */
+/** The unplanned incidents in a period. Stops that Quorate has planned appear only as lines of the timeline. */
 export const faultsIn = (history: History, period: Period = history): readonly Incident[] =>
   history.incidents.filter((incident) => !incident.planned && overlaps(incident, period));
 
@@ -85,7 +86,7 @@ const omittedHtml = (what: string, command: string): string =>
 
 const isRoutine = (entry: TimelineEntry): boolean => entry.kind === "backup" && !entry.failed;
 
-/** Hourly backups would bury the other lines. */
+/** Drops repeated entries, because hourly backups would bury the other lines. */
 function withoutRepeats(entries: readonly TimelineEntry[]): readonly TimelineEntry[] {
   const groups: [TimelineEntry, ...TimelineEntry[]][] = [];
   for (const entry of entries) {
@@ -100,7 +101,10 @@ function withoutRepeats(entries: readonly TimelineEntry[]): readonly TimelineEnt
   });
 }
 
-/** A line has its date if that differs from the line before it. `day` is the date that the reader has already seen. */
+/**
+ * Renders timeline entries. A line shows its date only if that differs from the line before it. `day` is the date that
+ * the reader has already seen.
+ */
 function linesHtml(entries: readonly TimelineEntry[], day?: string): string {
   const lines = entries.map((entry, index) => {
     const before = entries[index - 1];
@@ -150,7 +154,7 @@ export function timelineHtml(history: History | undefined): string {
   const listed = new Set(incidents.flatMap(({ entries }) => entries.map(key)));
   const others = history.entries.filter((entry) => entry.atMs >= period.fromMs && !listed.has(key(entry)));
   if (others.length + incidents.length === 0) return "";
-  // The index of the incident that follows an entry.
+  // Group the other entries by the index of the incident that follows them.
   const gaps = Map.groupBy(others, ({ atMs }) => incidents.filter(({ fromMs }) => fromMs <= atMs).length);
   const gapHtml = (index: number): string => {
     const lines = withoutRepeats(gaps.get(index) ?? []);

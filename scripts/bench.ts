@@ -5,14 +5,14 @@
  * average beside the numbers.
  *
  * - `--against DIR` names the source of another version. `steady`, `operations`, `diagnosis`, `recover` and
- * `check-cost` measure both versions. `release` uses it instead of the last release, and `timeline` measures
- * only that version.
+ *   `check-cost` measure both versions. `release` uses it instead of the last release, and `timeline`
+ *   measures only that version.
  * - `--service`, `--size` and `--kind` select the rows of `repair`. Each takes a comma-separated list.
- * `--timelines` prints where the time of each repair goes.
+ *   `--timelines` prints where the time of each repair goes.
  * - `--size` also sets the megabytes for `backup` and `recover`. `--hosts` and `--kind` set the size and the
- * faults for `scale`.
+ *   faults for `scale`.
  * - `large` takes `--service`, and a list for `--size`: megabytes of etcd, or znodes. It needs 60 GB in the
- * temporary directory.
+ *   temporary directory.
  *
  * @module
  */

@@ -1,6 +1,7 @@
 /**
- * The steps that create a new storage cluster, which begins with its monitors. All its data is tied to its fsid for ever. So an
- * operator has to ask for it, and a trace of another cluster on any of these hosts forbids it.
+ * The steps that create a new Ceph cluster, which begins with its monitors. All data of the cluster is
+ * permanently tied to its fsid. So an operator has to ask for the creation, and a trace of another cluster on
+ * any of the hosts forbids it.
  *
  * @module
  */
@@ -78,7 +79,10 @@ function founderOf(change: ChangeOf<"bootstrap">, { seen, desired }: Context): H
   return byName(desired).find((host) => change.nodes.some(({ name }) => name === host.name));
 }
 
-/** Only for nodes that have never started: a founder that has started has its seed. */
+/**
+ * Creates the seed. This is only for nodes that have never started, because a founder that has started
+ * already has its seed.
+ */
 export function createSeed(host: HostNode, context: Context, change: ChangeOf<"bootstrap">) {
   const map = byName(context.desired).flatMap((
     member,

@@ -22,7 +22,10 @@ export interface Bound {
 
 export type Context = PlanContext<CephMonOptions>;
 
-/** A monitor that joins does not open the port of v1 if the cluster has turned that protocol off. */
+/**
+ * Builds the context for the steps. A joining monitor does not open the v1 port if the cluster has turned
+ * that protocol off.
+ */
 export function contextOf(facts: CaseContext<Bound>): Context {
   const urls = facts.seen.members.flatMap((m) => [...m.peerUrls, ...m.clientUrls]);
   const isV2Only = urls.length > 0 && urls.every((url) => url.startsWith("v2:"));
@@ -41,5 +44,5 @@ export const monitors = derived("monitors");
 /** The election epoch of the quorum that the rules have judged. A step fails if another election has followed. */
 export const election = derived("election");
 
-/** After a monitor has died, the others elect a leader, which takes 15 s. */
+/** Retries a command during an election. After a monitor has died, the others take 15 s to elect a leader. */
 export const duringElection = { forMs: 60_000, everyMs: 1_000, unserved: true } as const;

@@ -1,6 +1,6 @@
 import type { DetailsOf, PluginDetails } from "quorate";
 
-/** What a check reads of a monitor besides its settings. */
+/** The facts that the node check reads about a monitor, besides its settings. */
 interface MonitorFacts {
   /** The state that the monitor reports, e.g. `probing`. */
   readonly state: string;
@@ -24,7 +24,7 @@ interface MonitorFacts {
   readonly storedNetworks: Readonly<Record<string, string>>;
   /** `public_addr` or `public_addrv`, which Ceph prefers to `public_network`. */
   readonly ownAddress: string;
-  /** `public_bind_addr`: with it the monitor is known by an address that its host need not have. */
+  /** `public_bind_addr`. If it is set, the monitor may advertise an address that its host does not have. */
   readonly bindAddress: string;
   /** The host's addresses, separated by blanks. Not read while the monitor is in the quorum. */
   readonly addresses: string;

@@ -65,7 +65,7 @@ export function monitorForbids(
     case "restart":
       return mayNotStartSecond(change, seen);
     case "remove":
-      // The monitor would return under a new name.
+      // The monitor would return under a new name, which Proxmox VE cannot manage.
       return change.diskMayReturn && cannotRenameOnProxmox(change.member.node ?? "", seen);
     case "task": {
       const { node, requested } = change;

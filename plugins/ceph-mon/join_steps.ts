@@ -30,7 +30,7 @@ import {
 import { type Context, duringElection, layout, monitors } from "./context.ts";
 import { addressesOf, monitorOn } from "./options.ts";
 
-/** Starts a monitor on the node that the cluster does not notice. */
+/** Starts a test monitor on the node, isolated from the cluster. */
 export const preflight = (host: HostNode, { options }: Context) =>
   step(
     `try:${host.name}`,
@@ -53,8 +53,9 @@ export const stage = (node: HostNode, context: Context, before = sh``) =>
   );
 
 /**
- * Fences a unit that systemd keeps starting on its empty disk. Each try looks like a running monitor for a moment, so the step that
- * creates the store could be skipped. A blank monitor is fenced already.
+ * Fences a unit that systemd keeps restarting on its empty disk. Each attempt briefly looks like a running
+ * monitor, so the step that creates the store could be skipped. A monitor with a blank store is already
+ * fenced.
  */
 export function endRetries(node: HostNode, context: Context) {
   const { unit, data } = context.seen.nodes[node.name] ?? {};
@@ -64,18 +65,25 @@ export function endRetries(node: HostNode, context: Context) {
   );
 }
 
-/** The mark `joining` says that no operator has disabled the unit. */
+/**
+ * Stages the node, and writes the mark `joining`. The mark shows that the unit is disabled for the join, and
+ * not by an operator.
+ */
 export const stageToJoin = (node: HostNode, context: Context) =>
   stage(node, context, sh`quorate_mark ${context.service} joining && `);
 
-/** Creates an empty store with the key and the newest monmap, which only a quorum has. `wiped`: the member whose store it is. */
+/**
+ * Creates an empty store with the key and the newest monmap, which only a quorum has. `wiped` is the member
+ * that is being repaired, if any.
+ */
 export function createStore(host: HostNode, context: Context, wiped?: Member) {
   const { unit, dataDir } = layout(context, host);
   const create = sh`quorate_disable ${unit} && ceph_make ${monitorOn(host, context.options)} ${
     addressesOf(host, context.options)
   }`;
   const unmark = sh`quorate_unmark ${context.service} seed intent`;
-  // The marks of a bootstrap no longer apply. But `started` may be the only proof that a wiped member had data.
+  // Delete the marks of a bootstrap. A wiped member keeps the mark `started`, which may be the only proof
+  // that it had data.
   const action = wiped === undefined
     ? run(sh`${unmark} started && ${create}`, { of: sh`ceph_hand ${monitors}`, on: anyVoter() })
     : run(sh`${unmark} && ${create} && ceph_relatch ${context.service} ${dataDir}`, {
@@ -92,7 +100,7 @@ export function createStore(host: HostNode, context: Context, wiped?: Member) {
   });
 }
 
-/** The monitor copies the data first, and is in no monmap before it has the data. */
+/** Starts a new monitor. It copies the data first, and is added to the monmap only afterwards. */
 export const start = (host: HostNode, context: Context) =>
   step(`start:${host.name}`, run(sh`quorate_start ${layout(context, host).unit} later`), {
     title:
@@ -111,7 +119,7 @@ export const startAgain = (host: HostNode, context: Context) =>
     unless: up(host),
   });
 
-/** A large store takes long to copy. */
+/** Waits until the monitor is in the quorum. A large store takes a long time to copy. */
 export const waitJoined = (node: HostNode, context: Context) =>
   step(`wait-in-quorum:${node.name}`, wait(healthy(node)), {
     title: `wait until ${node.name} has the data, and is in the quorum`,

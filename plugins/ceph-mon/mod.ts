@@ -130,7 +130,8 @@ export const cephMon = definePlugin({
         withoutData: REBUILD_FROM_OSDS,
       },
       runbook: {
-        // An operator who follows a runbook judges the quorum of that moment, so no election is compared.
+        // An operator who follows a runbook checks the current quorum, so the runbook compares no election
+        // epoch.
         lateShell: (late) => late.late === "derived" && late.key === "election" ? "echo" : undefined,
       },
     };

@@ -44,7 +44,8 @@ const operations = {
       : [stageToJoin(host, context), createStore(host, context)],
   start: (host, context) => [start(host, context)],
   catchUp: (host, context) => [waitJoined(host, context), enable(host, context)],
-  // The removed monitor exits automatically. To stop it while the monmap names it would stop all writes for 15 s.
+  // The removed monitor exits automatically. Stopping it while it is in the monmap would block all writes for
+  // 15 s.
   remove: (member) => [
     q.removeStep(member, sh`ceph_do ${monitors} mon remove ${member.id} ${election}`, {
       title: `remove the monitor ${member.id}; writes pause for up to 5 s`,

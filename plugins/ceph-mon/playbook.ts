@@ -90,10 +90,11 @@ const {
 export default cephMonTable({
   bootstrap: [stage, writeIntent, configureNew, startNew, waitHealthy, enable, latch, clearIntent],
   add: [snapshot, stage, join, settle],
-  // A removed monitor exits. To stop it while the monmap names it would stop all writes for 15 s.
+  // A removed monitor exits automatically. Stopping it while it is in the monmap would block all writes for
+  // 15 s.
   remove: [snapshot, leave, decommission, settle],
   replace: {
-    // A dead monitor is removed only for a node that has shown that it can start one.
+    // A dead monitor is removed only after the new node has proven that it can start a monitor.
     dead: [snapshot, preflight, stage, leave, decommission, join, settle],
     healthy: [snapshot, stage, join, waitJoined, leave, decommission, settle],
   },
@@ -113,7 +114,7 @@ export default cephMonTable({
   prune: [prune],
 
   upgrade: [prepareUpgrade, install, switchVersion, endUpgrade],
-  // An earlier release cannot read the store of a later one.
+  // An earlier release cannot read the store of a later release.
   downgrade: null,
 
   // Ceph has no leadership transfer: the other members elect a leader.

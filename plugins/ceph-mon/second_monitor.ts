@@ -1,6 +1,7 @@
 /**
- * Handles the join of a second monitor. A single monitor can add the second one to its map at any moment, and then has no
- * quorum without it. Stopping or losing the second one before it has joined stops the service.
+ * Handles the join of a second monitor. A single monitor can add the second monitor to its map at any moment,
+ * and then has no quorum without it. So stopping or losing the second monitor during its join stops the
+ * service.
  *
  * @module
  */
@@ -55,11 +56,11 @@ export function startSecond(host: HostNode, context: Context, first: string) {
   });
 }
 
-/** The monitor exited before it had joined. */
+/** Whether the monitor exited before it had joined. */
 const hasInterruptedJoin = (facts: NodeFacts | undefined): boolean =>
   facts?.joining === true && facts.data.state === "blank";
 
-/** The monitor that this one was joining when it exited. */
+/** The existing monitor that this node's monitor was joining when it exited. */
 export const firstMonitor = (node: HostNode, seen: Observation): string | undefined =>
   hasInterruptedJoin(seen.nodes[node.name]) ? seen.members.find((m) => m.node !== node.name)?.id : undefined;
 

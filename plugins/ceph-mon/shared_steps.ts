@@ -32,7 +32,7 @@ export const mustBeSpare = (host: HostNode, context: Context) =>
     retry: untilSpare,
   });
 
-/** A monitor's name can be used again, so the latch also has the id of the store. */
+/** Writes the latch. A monitor's name can be reused, so the latch also has the id of the store. */
 export function latch(node: HostNode, context: Context) {
   const place = layout(context, node);
   const standard = q.latch(node, place, [...q.formerClusters(context.seen.nodes)]);

@@ -1,9 +1,9 @@
 import type { DetailsOf, PluginDetails } from "quorate";
 import type { PodDetails } from "./kubeadm/pod_details.ts";
 
-/** What a check reads of etcd besides its settings. */
+/** The facts that the node check reads about etcd, besides its settings. */
 interface Own {
-  /** The cluster is being downgraded: the version that it will have. */
+  /** The target version, if the cluster is being downgraded. */
   readonly downgrade: string;
   /** etcd 3.6 and later: the version in whose format the member's data is stored. */
   readonly stored: string;

@@ -25,7 +25,10 @@ export const ownEndpoint = (
   member.clientUrls.find((u) => !loopback.test(u)) ??
     (host === undefined ? member.clientUrls[0] : clientUrl(host, options));
 
-/** The only client URL of a member that runs with etcd's defaults, as after the loss of its settings. Only its own node reaches it. */
+/**
+ * The client URL of a member that runs with etcd's defaults, as after the loss of its settings. Only the
+ * member's own node can reach that URL.
+ */
 export const localEndpoint = ({ clientUrls: [url, ...more] }: Member): string | undefined =>
   more.length === 0 && url?.startsWith("http:") && loopback.test(url) ? url : undefined;
 
@@ -46,18 +49,21 @@ export const endpoints = (
     return ownEndpoint(member, nodes.find((n) => n.name === member.node), options) ?? [];
   }));
 
-/** etcdctl uses the scheme of its first endpoint for all. Members only differ in it while all of them serve https. */
+/**
+ * Gives all URLs the same scheme, because etcdctl uses the scheme of its first endpoint for all. Members have
+ * different schemes only while all of them serve https.
+ */
 export const withOneScheme = (urls: readonly string[]): readonly string[] =>
   urls.some((url) => url.startsWith("https:")) ? urls.map((url) => withScheme(url, "https")) : urls;
 
 /**
- * etcdctl with its endpoints and credentials. Those of `ctlEnv` are read on the node, and never leave it. With
- * `ctlEnv`, everything is passed in variables, because etcdctl rejects a flag beside its variable. In a step,
- * `etcdctl` is the function of tools.sh.
+ * Builds an etcdctl command with its endpoints and credentials. The credentials in `ctlEnv` are read on the
+ * node, and never leave it. With `ctlEnv`, everything is passed in variables, because etcdctl rejects a flag
+ * whose variable is also set. In a step, `etcdctl` is the function in tools.sh.
  */
 export function etcdctl(options: EtcdOptions, targets: readonly string[] | Late, prints?: "json"): Command {
   const urls = "late" in targets ? targets : targets.join(",");
-  // As a variable, because etcdctl refuses a flag beside one that the environment may have.
+  // Pass the format as a variable, because etcdctl rejects a flag if the environment also has its variable.
   const format = prints === undefined ? sh`ETCDCTL_API=3` : sh`ETCDCTL_API=3 ETCDCTL_WRITE_OUT=${prints}`;
   const isPlain = !("late" in targets) && targets.length > 0 &&
     targets.every((url) => url.startsWith("http:"));

@@ -32,7 +32,10 @@ import { unverifiedRecovery } from "./recovery/verified_releases.ts";
 import { rejectedSettingsForbid } from "./versions/rejected_settings.ts";
 import { besideSelfSigned } from "./settings/tls_transition.ts";
 
-/** All of etcd's objections to a change. Those about a start are judged with the version that the change installs. */
+/**
+ * All of etcd's objections to a change. Objections to a start are based on the version that the change
+ * installs.
+ */
 export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, seen: Observation) => {
   const { etcd: options } = bound;
   const version = versionInstalledBy(options, change, seen);
@@ -61,7 +64,7 @@ export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, 
   ]);
 };
 
-/** A node without etcd, for which the config has no version that fits. */
+/** Refuses a node without etcd, if the config has no suitable version to install. */
 function missingEtcdForbids(bound: Bound, change: Change, seen: Observation): Refusal | undefined {
   const node = nodeWithoutEtcd(bound, change, seen);
   return node && {

@@ -20,7 +20,10 @@ export function namesFor(key: string, options: EtcdOptions | undefined): (node: 
   };
 }
 
-/** A derived value, or undefined while it does not exist; only the linearizable record counts (S2). */
+/**
+ * Returns a derived value, or undefined while it does not exist yet. Only a member list from a linearizable
+ * read counts (S2).
+ */
 export function derive(
   key: string,
   seen: Observation,
@@ -40,9 +43,9 @@ export function derive(
 }
 
 /**
- * The list of all recorded members (S12). A member that has never started has no name, and gets its node's. etcd
- * merges entries with the same name, but compares only addresses. So a member that has another node's name is
- * listed by its id.
+ * Builds the initial cluster from all recorded members (S12). A member that has never started has no name,
+ * and gets its node's name. etcd merges entries with the same name, but compares only addresses. So a member
+ * that has another node's name is listed by its id.
  */
 function initialCluster(seen: Observation, nameOn: (node: string) => string): string | undefined {
   const hasNameOfOtherNode = (member: Member): boolean =>

@@ -55,7 +55,7 @@ export { kubeadmPhases, kubeadmTable } from "./kubeadm/operations.ts";
 export { etcdPhases, etcdTable } from "./operations.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";
 
-/** The built-in playbook, for both set-ups. */
+/** The built-in playbook, for both systemd and static pods. */
 export const etcdPlaybook = bySetUp(underSystemd, inStaticPods);
 
 const shell = [etcdShell, defragShell, backupShell, readinessShell].join("\n");
@@ -86,7 +86,7 @@ const withOptionsOfOtherNodes =
       to.optionsOn === undefined ? to : { ...to, options: { ...to.options, [ON_NODE]: to.optionsOn } },
     );
 
-/** Keeps etcd clusters, 3.4 and later. */
+/** Manages etcd clusters, version 3.4 and later. */
 export const etcd = definePlugin({
   name: "etcd",
   options: etcdOptions,
@@ -110,7 +110,7 @@ export const etcd = definePlugin({
         : { data: "member/snap/db", log: "*.wal" },
       process: "etcd",
       testsWrites: true,
-      // A round begins after up to two timeouts, and a split vote needs a second round.
+      // An election begins after up to two election timeouts, and a split vote needs a second round.
       electionMs: (settings) =>
         4 * Number(inEffect(settings, "ETCD_ELECTION_TIMEOUT")?.value ?? DEFAULT_ELECTION_TIMEOUT_MS),
       launch,
@@ -133,7 +133,7 @@ export const etcd = definePlugin({
         caughtUp,
         diskId: "etcd_disk_id",
         newIds: () => "always",
-        // etcd chooses the ids itself. An installer configures the names.
+        // etcd chooses the member ids itself, so an external installer needs only the member names.
         installerIds: { of: (member) => member.name, toJoin: (node) => memberName(node.name, options) },
         recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),
       },

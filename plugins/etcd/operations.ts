@@ -28,8 +28,9 @@ import { checkDataForJoin, checkDataForRestart } from "./upgrade/v2_store_and_le
 import { versionForBootstrap, versionToStart } from "./upgrade/version_to_install.ts";
 
 /**
- * etcd refuses member changes with these words for about five seconds after a start, and while a member is dead. Since 3.5.30,
- * 3.6.11 and 3.7 a dead member only matters if the connected members are no quorum of one more voter.
+ * etcd refuses member changes with "unhealthy cluster" for about five seconds after a start, and while a
+ * member is dead. Since 3.5.30, 3.6.11 and 3.7, a dead member matters only if the connected members would not
+ * be a quorum of the enlarged cluster.
  */
 const retry = { forMs: 30_000, everyMs: 300, when: "unhealthy cluster" };
 
@@ -63,7 +64,7 @@ export const operations = {
         ? install(node, context, firstVersion(node, context))
         : q.clearLatch(node, context.seen, layout(context)),
       ...q.discardPackageData(node, context.seen, layout(context)),
-      // In a join the preflight has written the unit.
+      // In a join, the preflight has already written the unit.
       ...isNew ? writeUnit(node, context) : [],
       q.stageNode(node, layout(context), sh`etcd_stage ${context.service} ${unit} ${dataDir} ${binary}`),
     ];

@@ -1,5 +1,5 @@
 /**
- * What an etcd service's `options:` say, and the URLs that follow from them.
+ * The options of an etcd service, and the URLs that follow from them.
  *
  * @module
  */
@@ -19,9 +19,11 @@ export interface EtcdTls {
   /** Default: `clientCertAuth`. */
   readonly peerClientCertAuth?: boolean;
   readonly issue?: Issue;
-  /** `peers` or `clients`: the other side has no certificates from a CA. */
+  /** `peers` or `clients`, if only that port uses certificates from a CA. */
   readonly only?: string;
-  /** Whether the client port also serves http. Left out: as long as it does. */
+  /**
+   * Whether the client port also serves plain http. If omitted, members that serve http now keep doing so.
+   */
   readonly plainClients?: boolean;
 }
 
@@ -45,7 +47,7 @@ export interface EtcdOptions extends ProgramSources {
   readonly peerPort: number;
   /** A file on the node with `ETCDCTL_*` variables: credentials never leave the node. */
   readonly ctlEnv?: string;
-  /** The user of the unit that Quorate renders where the node has only the binary. */
+  /** The user for the unit that Quorate writes if the node has only the binary. */
   readonly user: string;
   readonly binary: string;
   /** The folder with etcdctl and etcdutl, if they are not on the PATH. */
@@ -53,11 +55,11 @@ export interface EtcdOptions extends ProgramSources {
   readonly tls?: EtcdTls;
   /** `peers`, `clients` or `both`: etcd signs its own certificates for them. */
   readonly autoTls?: string;
-  /** False: members keep the settings that others gave them, and only nodes that join are configured. */
+  /** If false, existing members keep their settings, and Quorate configures only joining nodes. */
   readonly configureMembers: boolean;
   /** More `ETCD_*` variables that Quorate keeps in the environment file. */
   readonly env: Readonly<Record<string, string>>;
-  /** The options of another node, if they differ between nodes. */
+  /** Returns the options of another node, if the options differ between nodes. */
   readonly [ON_NODE]?: ((node: string) => EtcdOptions) | undefined;
   /** Set while TLS is being turned on (settings/tls_transition.ts). */
   readonly [TRANSITION]?: {

@@ -6,7 +6,8 @@
 import { containerOption, issueOption, type OptionsSpec } from "quorate";
 
 /**
- * ETCD_* variables that follow from the other options or from the state of the cluster.
+ * The ETCD_* variables that `options.env` must not set, because they follow from other options or from the
+ * state of the cluster.
  */
 const OWN = [
   "NAME",

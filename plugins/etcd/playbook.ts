@@ -102,9 +102,10 @@ export default etcdTable({
   add: [preflight, [snapshot, stage], join, promote, settle],
   remove: [snapshot, leave, [decommission, settle]],
   replace: {
-    // A dead member adds no fault tolerance, so it leaves before the new one joins.
+    // A dead member adds no fault tolerance, so it leaves before the new member joins.
     dead: [preflight, [snapshot, stage], leave, [decommission, join], promote, settle],
-    // A healthy member keeps its vote until the new one has joined. An only voter leaves in the next change.
+    // A healthy member keeps its vote until the new member has joined. If it is the only voter, it leaves in
+    // the next change.
     healthy: [preflight, [snapshot, stage], join, promote, waitJoined, leave, [decommission, settle]],
   },
   retire: [fence, setAside],
@@ -113,7 +114,8 @@ export default etcdTable({
   restart: [repairSettings, start, waitQuorum],
   // A setting or an interrupted upgrade may be the cause of the crash.
   repairCrashed: [repairSettings, startOrRollBack],
-  // The node joins with a new id. The removal comes first: a later run could not tell its two entries apart.
+  // The node joins with a new id. Its old member is removed first, because a later run could not tell two
+  // entries for one node apart.
   repairWiped: [preflight, [snapshot, fence], checkEmpty, leave, setAside, stage, join, promote, settle],
   // `repairWiped` follows.
   rebuild: [transfer, latchIfMissing, fence, setAside],
@@ -127,7 +129,8 @@ export default etcdTable({
     checkUnit, cancelDowngrade, checkFiles, checkData, snapshotOnce, copy, install, prepareCluster,
     adaptSettings, switchVersion, endUpgrade,
   ],
-  // An earlier version cannot read the data of a later one, so the data is converted before the installation.
+  // An earlier version cannot read the data of a later version, so the data is converted before the
+  // installation.
   downgrade: [
     checkUnit, checkFiles, snapshotOnce, copy, enableDowngrade, install, adaptSettings, switchVersion,
     endUpgrade,
@@ -139,7 +142,7 @@ export default etcdTable({
   stopMember: [stop],
 
   quorumLost: [refuse],
-  // Both test their data before anything is fenced.
+  // `recover` and `restore` both test their data before anything is fenced.
   recover: [readdress, rehearse, fenceAll, prepareData, activate, startAlone],
   restore: [writeUnit, readdress, configureAlone, unpackSnapshot, fenceAll, activate, startAlone],
 });

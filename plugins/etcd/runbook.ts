@@ -51,7 +51,7 @@ export function lateShell(
     case "heir":
       return idOf(nextLeader(seen, desired)?.node);
     case "clusterId":
-      // Only the fields of 3.4 and 3.5 name it, in decimal.
+      // In 3.4 and 3.5, only the output format `fields` shows the cluster id, in decimal.
       return `printf %x "$(${ctl} member list -w fields | sed -n 's/^"ClusterID" : //p')"`;
     default:
       return undefined;

@@ -37,7 +37,10 @@ export const snapshot = (context: Context, leaving?: Member) =>
     };
   });
 
-/** etcdctl needs the leader among its endpoints to transfer leadership, and a leader may not count as healthy. */
+/**
+ * Transfers leadership away from the member. etcdctl needs the leader among its endpoints, so the leader is
+ * added even if it does not count as healthy.
+ */
 export function transfer(member: Member, context: Context) {
   const own = ownEndpoint(member, context.nodes.find((node) => node.name === member.node), context.options);
   const unhealthy = member.health !== "healthy" && takesPart(member) && own !== undefined ? [own] : [];

@@ -17,7 +17,7 @@ export const toolsPath = ({ toolsDir }: EtcdOptions): string =>
 const pathFor = (command: string): string =>
   command.includes("certs_restarted") ? "" : 'PATH="$PATH$(etcd_trusted_tools)"\n';
 
-/** Extends the plugin's description by the option. */
+/** Adds support for the option `toolsDir` to the plugin's description. */
 export const withToolsDir =
   <B>(describe: (to: Binding<EtcdOptions>) => Described<B>) => (to: Binding<EtcdOptions>): Described<B> => {
     const usual = describe(to);
@@ -34,10 +34,12 @@ export const withToolsDir =
   };
 
 /**
- * If etcdctl is not on the PATH, looks for it beside the binary of each etcd process, and reports that folder as `tools`.
- * `quorate_processes` prints `PID host UNIT` for a process outside a container, so `owner` is the unit.
+ * If etcdctl is not on the PATH, this probe looks for it beside the binary of each etcd process, and reports
+ * that folder as `tools`. `quorate_processes` prints `PID host UNIT` for a process outside a container, so
+ * `owner` is the unit.
  *
- * Any user can call a process `etcd`, so the tool counts only if it is root's, or if that process is the main one of a system unit.
+ * Any user can name a process `etcd`. So etcdctl counts only if root owns it, or if that process is the main
+ * process of a system unit.
  */
 const PROBE = `command -v etcdctl || for id in $(quorate_processes etcd | sed -n 's| host .*||p'); do
 \towner=$(quorate_processes etcd | sed -n "s|^$id host ||p")

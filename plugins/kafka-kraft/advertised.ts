@@ -14,7 +14,10 @@ import { endpoint, endpointOf, type KafkaKraftOptions } from "./options.ts";
 
 type Settings = NodeFacts["settings"];
 
-/** The advertised.listeners with which a controller keeps this `HOST:PORT`; undefined if it needs no entry, or has one. */
+/**
+ * The value of advertised.listeners with which a controller keeps this `HOST:PORT`. Undefined if the
+ * controller needs no entry, or already has one.
+ */
 export function advertisedWith(
   wanted: string,
   settings: Settings,
@@ -44,7 +47,10 @@ export function advertising(
   return value === undefined || detailsOf(facts).overridesAdvertised ? [] : [`advertised.listeners=${value}`];
 }
 
-/** How to correct a `recorded` endpoint that Kafka has derived, and that is not the node's. */
+/**
+ * Advice for correcting a `recorded` endpoint that Kafka has derived, and that differs from the node's
+ * endpoint.
+ */
 export function advertisingAdvice(
   node: HostNode,
   recorded: string | undefined,

@@ -1,5 +1,5 @@
 /**
- * What the steps of the controllers are made from.
+ * The context from which the controllers' steps are built.
  *
  * @module
  */

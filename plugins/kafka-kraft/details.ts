@@ -2,7 +2,7 @@ import type { DetailsOf, PluginDetails, Problem } from "quorate";
 
 /** A `format` that runs before each start. */
 export interface Format {
-  /** The unit or the script that has it. */
+  /** The unit or the script that contains the command. */
   readonly source: string;
   readonly flag: string | undefined;
 }
@@ -20,12 +20,15 @@ export interface Unsupported extends Problem {
   readonly unblock: string;
 }
 
-/** What a check reads of a controller besides its settings. */
+/** The facts that the node check reads about a controller, besides its settings. */
 interface Own {
   readonly unsupported: Unsupported;
   /** The member ids of the brokers and other observers that are fetching from the leader. */
   readonly observers: readonly string[];
-  /** What its unit runs before each start. Not read while Kafka runs under the start guard. */
+  /**
+   * The `format` command that the unit runs before each start. It is not read while Kafka runs under the
+   * start guard.
+   */
   readonly format: Format | "none";
   /** Kafka is installed in Confluent's layout. */
   readonly confluent: true;
@@ -39,7 +42,10 @@ interface Own {
   readonly metadataLevel: number;
   /** The flag with which `kafka-features` reaches this cluster. Only the leader is asked. */
   readonly featuresVia: string;
-  /** The offset of the log at which this disk became a static voter. Left out: Quorate has not repaired it. */
+  /**
+   * The log offset at which this disk became a static voter. It is omitted unless Quorate has repaired that
+   * voter.
+   */
   readonly voterSince: number;
   /** By node id, the `HOST:PORT` that each controller's present process advertises. Only the leader is asked. */
   readonly registered: Readonly<Record<string, string>>;

@@ -19,7 +19,10 @@ import { joinsWithOwnList, SERVERS } from "./settings/bootstrap_servers.ts";
 import { listenersLikePeers, lostWithFile, type PeersContext } from "./settings/like_peers.ts";
 import { fromLines, toLines } from "./settings/lines.ts";
 
-/** Java exits with 143 when it is stopped. After a fatal error Kafka exits with 1, which is left to `repairCrashed`. */
+/**
+ * The unit for a node that has none. Java exits with 143 when it is stopped. After a fatal error Kafka exits
+ * with 1, and the restart is left to `repairCrashed`.
+ */
 function unitFile({ unit, user, home, config }: KafkaKraftOptions, isConfluent = false): string {
   const logs = unit.replace(/\.service$/, "").replaceAll(":", "-");
   return `[Unit]
@@ -55,7 +58,7 @@ export function writeUnit(node: HostNode, { seen, options }: Context) {
   })];
 }
 
-/** The directory of a broker stays as it is. */
+/** Prepares the node for a join. The data directory of a broker is left unchanged. */
 export function stage(node: HostNode, context: Context) {
   const { service, options: { unit, dataDir } } = context;
   // `[_b]*` matches what an interrupted `format` leaves: __cluster_metadata-0 and bootstrap.checkpoint.
@@ -77,7 +80,8 @@ export function propertiesToJoin(node: HostNode, cluster: PeersContext): q.Setti
   const common = {
     "node.id": nodeIdOf(node, cluster),
     ...fromLines(withoutAutoJoin(node, seen)),
-    // With that list and an empty log, the controller would act as a voter of a static quorum.
+    // Empty controller.quorum.voters, because with that list and an empty log the controller would act as a
+    // voter of a static quorum.
     ...current["controller.quorum.voters"] && { "controller.quorum.voters": "" },
     ...options.settings,
   };
@@ -123,7 +127,7 @@ export function activate(node: HostNode, { service, seen, options }: Context, cl
   return sh`kafka_activate ${service} ${options.unit} ${options.dataDir} ${cluster}${mode}`;
 }
 
-/** A command that ends in `&&`, or nothing. */
+/** The command prefix that checks or formats a broker's topic directories. It ends in `&&`, or is empty. */
 const ownTopicDirs = (action: "check" | "format", node: HostNode, context: Context, cluster: Arg) =>
   topicDirs(action, node, nodeIdOf(node, context), cluster, context);
 
@@ -133,7 +137,10 @@ export const FORMAT_MS = 180_000;
 const clusterId = q.derived("clusterId");
 const voterEndpoints = q.derived("healthyEndpoints");
 
-/** A joining controller is an observer with a new directory id, so it cannot cast the vote of a disk that was lost. */
+/**
+ * Tests a node before it joins. A joining controller is an observer with a new directory id, so it cannot
+ * cast the vote of a lost disk.
+ */
 export function preflight(node: HostNode, context: Context) {
   const checkTopicDirs = ownTopicDirs("check", node, context, clusterId);
   const formatObserver = format(
@@ -164,8 +171,8 @@ export function configure(node: HostNode, context: Context) {
 }
 
 /**
- * The ids of a new cluster are made from the random token of its intent, so a resumed bootstrap uses the same ones. Kafka's ids are
- * 22 digits of base64, of which the last has only two bits.
+ * The ids of a new cluster are derived from the random token of its intent, so a resumed bootstrap uses the
+ * same ids. Kafka's ids are 22 digits of base64, of which the last has only two bits.
  */
 const newClusterId = (token: string): string => `${token.slice(0, 21)}A`;
 const newDirectoryId = (token: string, nodeId: string): string =>

@@ -77,7 +77,7 @@ const shell = [
   wireShell,
 ].join("\n");
 
-/** Keeps the controllers of a KRaft quorum, in Kafka 3.9 and later. */
+/** Manages the controllers of a KRaft quorum, in Kafka 3.9 and later. */
 export const kafkaKraft = definePlugin({
   name: "kafka-kraft",
   options: kafkaKraftOptions,
@@ -108,7 +108,7 @@ export const kafkaKraft = definePlugin({
     derived: (key, seen) => seen.state === "held" ? derivedValue(key, seen) : undefined,
     membership: {
       admitsOlder: readsMetadata,
-      // Its own check has waited for a record that the leader committed meanwhile.
+      // The learner's own check has already waited for a record that the leader committed during that check.
       caughtUp: (learner) => learner.linearizable,
       askPeers: (members, from) => askPeers(options, members, from),
       readPeers,

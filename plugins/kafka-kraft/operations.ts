@@ -49,7 +49,10 @@ const removeLearner = (member: Member, name: string, context: Context) =>
 const othersFollow = (member: Member) =>
   member.health === "healthy" ? sh`kafka_others_follow ${q.derived("leader")} ${member.id} && ` : sh``;
 
-/** A removed voter runs on as an observer until it is fenced. With the mark of an interrupted join, it would pass for a learner. */
+/**
+ * Removes a voter, and first deletes a leftover `joining` mark. A removed voter keeps running as an observer
+ * until it is fenced, and with that mark it would count as a learner.
+ */
 const removeVoter = (member: Member, context: Context) => [
   ...given(
     context.nodes.find(({ name }) => name === member.node && detailsOf(context.seen.nodes[name]).joining),
@@ -82,7 +85,8 @@ const operations = {
   context: contextOf,
   layout,
   parallel: true,
-  // `forbids` refuses every change of an unsupported node. This also holds for a step that was planned without asking it.
+  // `forbids` refuses every change of an unsupported node. Treat such a node as shared too, so that a step
+  // planned without `forbids` cannot fence it.
   sharesProcess: (node, context) =>
     combinedOn(node, context.seen) || detailsOf(context.seen.nodes[node.name]).unsupported !== undefined,
 
@@ -106,7 +110,8 @@ const operations = {
     stage(node, context),
   ],
   configure: (node, context) => [configure(node, context), ...restartBroker(node, context)],
-  // A join that is resumed after `policy.joinTimeout` has 1 s left, in which no JVM starts.
+  // A join that is resumed after `policy.joinTimeout` has only 1 s left, which is too short for a JVM to
+  // start.
   catchUp: (
     node,
     context,
@@ -141,7 +146,8 @@ export const kafkaKraftPhases = {
   checkAutoJoin: (change: ChangeOf<"remove" | "replace">, context: Context) =>
     checkAutoJoin(change.member, change.case === "remove" ? change.node : change.oldNode, context.seen),
   unregister: (change: ChangeOf<"remove" | "replace">, context: Context) =>
-    // The successor may have the same node id, and has registered under it.
+    // Keep the registration if the successor has the same node id, because the successor has registered under
+    // it.
     given(
       change.case === "remove" || nodeIdOf(change.node, context) !== nodeIdIn(change.member.id),
       () => unregister(change.member, context),
@@ -166,7 +172,7 @@ export const kafkaKraftPhases = {
 /** The tasks that make a static quorum dynamic. */
 export const kafkaKraftTasks: readonly q.Task<Bound>[] = [advertise, conversion];
 
-/** A broker of this cluster that has lost its vote. */
+/** Whether the node is a broker of this cluster that has lost its vote. */
 function isOwnBroker({ node, impostor }: ChangeOf<"retire">, { seen }: Context): boolean {
   const { latch } = seen.nodes[node.name] ?? {};
   return combinedOn(node, seen) && typeof latch === "object" && latch.clusterId === seen.clusterId &&

@@ -17,8 +17,9 @@ const RESERVED_KEYS = [
   "metadata\\.max\\.idle\\.interval\\.ms",
 ];
 /**
- * The commands of a plan contain the values of `settings`, so the config format refuses these keys. This pattern hides nothing
- * (src/model/secret.ts does), and it must not grow: a config that a release has accepted has to load.
+ * The keys that may hold secrets. The config format rejects them, because a plan's commands contain the
+ * values of `settings`. This pattern does no masking (src/model/secret.ts does). It must not grow, because a
+ * config that a release has accepted has to keep loading.
  */
 const SECRET_KEYS = ".*(password|secret|jaas\\.config|\\.key)";
 

@@ -100,11 +100,11 @@ export default kafkaKraftTable({
   add: [preflight, [snapshot, stage], join, promote, settle],
   remove: [checkAutoJoin, snapshot, leave, [decommission, settle], unregister],
   replace: {
-    // A dead member adds no fault tolerance, so it leaves before the new one joins.
+    // A dead member adds no fault tolerance, so it leaves before the new member joins.
     dead: [
       checkAutoJoin, preflight, [snapshot, stage], leave, [decommission, join], promote, settle, unregister,
     ],
-    // A healthy member keeps its vote until the new one has joined.
+    // A healthy member keeps its vote until the new member has joined.
     healthy: [
       checkAutoJoin, preflight, [snapshot, stage], join, promote, waitJoined, leave, [decommission, settle],
       unregister,
@@ -120,12 +120,12 @@ export default kafkaKraftTable({
 
   restart: [start, waitQuorum],
   repairCrashed: [start, waitHealthy],
-  // The node joins with a new directory id, after its former one is removed.
+  // The node joins with a new directory id, after its former voter is removed.
   repairWiped: {
     dedicated: [preflight, [snapshot, fence], checkEmpty, leave, setAside, stage, join, promote, settle],
     // A broker's directories also hold topics, so `join` replaces the remains of the metadata log in place.
     broker: [preflight, snapshot, checkEmpty, leave, stage, join, promote, settle],
-    // A static quorum cannot remove a voter. These two need `quorate rebuild --yes`.
+    // A static quorum cannot remove a voter. The two static variants need `quorate rebuild --yes`.
     static: [preflightVoter, [snapshot, fence], checkEmpty, setAside, rejoinVoter, settle],
     staticBroker: [preflightVoter, snapshot, checkEmpty, rejoinVoter, settle],
   },
@@ -151,7 +151,7 @@ export default kafkaKraftTable({
 
   quorumLost: [refuse],
   recover: {
-    // The config has `unofficialRecovery: true`.
+    // This variant runs if the config has `unofficialRecovery: true`.
     allowed: [checkLog, fenceAll, prepareData, activate, startAlone],
     other: [refuseRecovery],
   },

@@ -1,12 +1,15 @@
 /**
- * Addresses of servers, comparable however they were written. ZooKeeper gives IPv6 addresses back as Java writes them:
- * `fd00::14` as `fd00:0:0:0:0:0:0:14`.
+ * Normalizes server addresses, so that they can be compared. ZooKeeper returns IPv6 addresses in Java's
+ * format: `fd00::14` becomes `fd00:0:0:0:0:0:0:14`.
  *
  * @module
  */
 import type { NodeFacts } from "quorate";
 
-/** A host in one spelling: names in lower case, IPv6 addresses in their short form, and those that stand for IPv4 as that. */
+/**
+ * Normalizes a host: a name to lower case, an IPv6 address to its short form, and an IPv4-mapped address to
+ * IPv4.
+ */
 export function plainHost(host: string): string {
   if (!host.includes(":")) return host.toLowerCase();
   const address = `http://[${host.replace(/%.*$/, "")}]`;
@@ -16,7 +19,7 @@ export function plainHost(host: string): string {
   return four?.flatMap((word) => [word >> 8, word & 255]).join(".") ?? six;
 }
 
-/** The host stands for all addresses: `0.0.0.0`, or `::` in any spelling. */
+/** Whether the host is a wildcard: `0.0.0.0`, or `::` in any spelling. */
 export const isWildcard = (host: string | undefined): boolean =>
   host !== undefined && /^(0\.0\.0\.0|::)$/.test(plainHost(host));
 
@@ -26,11 +29,11 @@ export const bracketed = (host: string): string => host.includes(":") ? `[${host
 export const hostIn = (address: string): string =>
   /^(?:\[([^\]]+)\]|([^:]+)):/.exec(address)?.slice(1).find((one) => one !== undefined) ?? address;
 
-/** `HOST:PORT…` with its host in one spelling. */
+/** Normalizes the host in `HOST:PORT…`. */
 export const plainAddress = (address: string): string =>
   address.replace(/^(\[[^\]]+\]|[^:]+)(?=:)/, () => bracketed(plainHost(hostIn(address))));
 
-/** As Java writes it. */
+/** Formats a host as Java does, with IPv6 addresses written in full. */
 export function javaHost(host: string): string {
   const plain = plainHost(host);
   const [before = "", after] = plain.split("::").map((part) => part === "" ? [] : part.split(":"));

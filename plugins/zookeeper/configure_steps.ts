@@ -72,7 +72,7 @@ export const writeUnit = (host: HostNode, context: Context) =>
     ];
   });
 
-/** S12: all that can fail on a node fails here, before the ensemble notices the node. */
+/** S12: prepares the node, so that any fault of the host shows before the ensemble is involved. */
 export const stage = (
   node: HostNode,
   context: Context,
@@ -101,7 +101,10 @@ export function stageStep(node: HostNode, context: Context, justFenced = false) 
   );
 }
 
-/** A server gets a wildcard in its own line if the others have one. A dynamic ensemble has none left when a server joins. */
+/**
+ * A server gets a wildcard in its own line if the other servers have one in theirs. A dynamic ensemble has no
+ * wildcards left by the time a server joins.
+ */
 function wildcardWords(node: HostNode, { seen, options }: Context): Command {
   const wildcard = wildcardIn(seen);
   if (wildcard === undefined) return sh``;
@@ -166,7 +169,7 @@ export function configureCommand(
   return sh`${preventVote}${defaults} && ${write} ${context.service} ${options.unit} ${options.dataDir} ${options.config} ${id} ${ensemble} ${servers} ${settings}`;
 }
 
-/** The static list for a member that has lost its own. */
+/** The static server list for a member that has lost its own list. */
 const listToRestore = (node: HostNode, { seen }: Context): Late =>
   mayReuseId(seen) ? derived(`led:${node.name}`) : listFor(node);
 
@@ -181,7 +184,7 @@ export function configureRecorded(
   const command = configureCommand(node, context, id, ensemble, list);
   const weights = weighedAs(context.seen);
   if (weights === undefined) return command;
-  // zoo.cfg may have other weights, which no server runs with.
+  // Replace the weights in zoo.cfg, which may differ from those that the running servers use.
   const words = weights.length === 0 ? sh`` : sh` ${weights}`;
   return sh`zk_weigh ${context.options.config}${words} && ${command}${words}`;
 }
@@ -196,7 +199,7 @@ export function configure(node: HostNode, context: Context) {
     : listFor(node);
   const list = voters(context.seen).length === 1 ? derived(`joining:${node.name}`) : asVoter;
   const title = `configure ${node.name} with the live list of servers`;
-  // The record does not show whether a server has ever started.
+  // The member list does not show whether a server has ever started, so it cannot be the guard of this step.
   return {
     ...configureStep(node, layout(context), configureRecorded(node, context, list), { title }),
     unless: running(node),

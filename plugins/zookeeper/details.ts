@@ -1,6 +1,6 @@
 import type { DetailsOf, PluginDetails } from "quorate";
 
-/** What a check reads of a ZooKeeper server besides its settings. */
+/** The facts that the node check reads about a ZooKeeper server, besides its settings. */
 interface Own {
   /** The version of the newest member list, in hexadecimal. */
   readonly listVersion: string;
@@ -8,7 +8,7 @@ interface Own {
   readonly highest: string;
   /** The highest id in the list in the node's files, which an operator may have extended since the last run. */
   readonly listed: string;
-  /** The ensemble has no name yet, and this server uses the one that the options would give it. */
+  /** The ensemble has no name yet, so this server is reported under the name from the options. */
   readonly unnamed: true;
   /** The node of a running server has no credentials that may reconfigure (`zk_with`). */
   readonly noSuperUser: true;
@@ -18,15 +18,21 @@ interface Own {
   readonly loginError: string;
   /** zoo.cfg has changed since the server started. */
   readonly restartDue: true;
-  /** The lists of a static ensemble, as `listText` writes them: the one that the server runs with, that of zoo.cfg, and that of `/quorate`. */
+  /**
+   * The list that a static server runs with, in the format of `listText`. The next two fields have the list
+   * in zoo.cfg and the list in `/quorate`.
+   */
   readonly running: string;
   readonly written: string;
   readonly servers: string;
   /** How the running server counts votes: `KEY=VALUE` words; "" with plain majorities. */
   readonly counts: string;
-  /** How its next start would count them by zoo.cfg, as `votesIn` writes it; only of a static ensemble, whose list is there. */
+  /**
+   * How the next start would count votes according to zoo.cfg, in the format of `votesIn`. It is set only in
+   * a static ensemble, whose list is in zoo.cfg.
+   */
   readonly nextCounts: string;
-  /** The wildcard in the server's own line, as a list spells it. */
+  /** The wildcard address in the server's own line, such as `0.0.0.0`. */
   readonly wildcard: string;
   /** The server's own line binds its client port to one address. */
   readonly boundInList: true;

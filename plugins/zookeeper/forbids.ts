@@ -28,7 +28,7 @@ import { failedLoginForbids, missingSuperUserForbids } from "./super_user.ts";
 import { beforeItsName, isUnnamed } from "./adopt/ensemble_name.ts";
 import { idsAreWritten, noId, plannedHighestId } from "./server_ids.ts";
 
-/** Ports that differ between servers, and what helps. */
+/** The refusal for ports that differ between servers. */
 export const PORTS = {
   evidence:
     "the ports differ between the servers, but Quorate writes only one set of ports into the lists of servers",
@@ -46,7 +46,7 @@ export function portsForbid(all: readonly ZooKeeperOptions[]): Refusal | undefin
   };
 }
 
-/** Why this change must not be made with the settings that are there, or undefined. */
+/** Why the servers' settings forbid this change, or undefined. */
 export function zookeeperForbids(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
@@ -121,7 +121,8 @@ function serversForbid(
   const nameRefusal = plannedHighestId(options, seen) === undefined
     ? beforeItsName(change, seen, options)
     : undefined;
-  // A restart by hand needs no name, but it needs the quorum.
+  // Advice for a manual restart needs no ensemble name, but the restart must keep the quorum. So report both
+  // objections.
   if (nameRefusal !== undefined) return allObjections([nameRefusal, weighedForbids(change, seen)]);
   const unsupported = allObjections([
     change.case === "repairConfig" && !change.latchOnly ? switchedAtOnce(change, seen) : undefined,
@@ -186,7 +187,10 @@ function reconfigDisabled(seen: Observation): Refusal | undefined {
   };
 }
 
-/** S8: a replacement registers the new server first, even for a dead one, so it cannot begin while another server joins. */
+/**
+ * S8: a replacement registers the new server first, even if the old server is dead. So it cannot begin while
+ * another server joins.
+ */
 function behindAnotherJoin({ name }: HostNode, seen: Observation): Refusal | undefined {
   const other = seen.members.find((m) => m.role === "learner" && m.node !== name);
   return other && {
@@ -198,7 +202,7 @@ function behindAnotherJoin({ name }: HostNode, seen: Observation): Refusal | und
   };
 }
 
-/** Changes of the list, and of `/quorate`, are made through any healthy server. */
+/** Whether the change edits the member list or `/quorate`, which is done through any healthy server. */
 const goesThroughServers = (options: ZooKeeperOptions, change: Change, seen: Observation): boolean =>
   joins(change) || change.case === "remove" ||
   (change.case === "repairConfig" && (isStatic(options) || isUnnamed(seen)));

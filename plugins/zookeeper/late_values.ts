@@ -20,7 +20,10 @@ import { weighedAs } from "./settings/weights.ts";
 import { plannedHighestId } from "./server_ids.ts";
 import { detailsOf } from "./details.ts";
 
-/** A derived value, or undefined while it does not exist; only the linearizable record counts (S2). */
+/**
+ * Returns a derived value, or undefined while it does not exist yet. Only a member list from a linearizable
+ * read counts (S2).
+ */
 export function derive(
   key: string,
   seen: Observation,
@@ -54,14 +57,14 @@ export function derive(
 const hasPlannedMember = (seen: Observation): boolean => seen.members.some((m) => m.peerUrls.length === 0);
 
 /**
- * The values of a static ensemble. These are lists for the zoo.cfg of NODE:
+ * The late values of a static ensemble. These keys give lists for the zoo.cfg of NODE:
  *
- * - `servers:NODE`: all voters and its own server, as a voter.
- * - `joining:NODE`: the same, with its own server as an observer until it is one.
- * - `led:NODE`: the list that the leader works with, and its own server, as an observer if that list does not name it.
+ * - `servers:NODE`: all voters, and the node's own server as a voter.
+ * - `joining:NODE`: all voters, and the node's own server as an observer until it is promoted.
+ * - `led:NODE`: the leader's running list, and the node's own server as an observer if that list lacks it.
  *
- * What `/quorate` is to hold next: `registering:NODE`, `registering:NODE:ID` (with the id of a former server, and no other),
- * `promoting:NODE`, `leaving:NODE`, `removing:ID`.
+ * These keys give the next content of `/quorate`: `registering:NODE`, `registering:NODE:ID` (which reuses
+ * exactly that id), `promoting:NODE`, `leaving:NODE` and `removing:ID`.
  */
 function deriveStatic(
   key: string,
@@ -132,7 +135,10 @@ function leadersListFor(
   return [...recorded, ...former].join(" ");
 }
 
-/** The id of the next server that joins. Only in a static ensemble it may be that of a dead server that it replaces (`vacated`). */
+/**
+ * The id of the next joining server. Only a static ensemble may reuse the id of the dead server that is being
+ * replaced (`vacated`).
+ */
 export function idToJoin(
   seen: Observation,
   replaced: Member | undefined,

@@ -1,5 +1,5 @@
 /**
- * Instructions for work by hand, in words that several refusals and notes share.
+ * Shared wording for the manual instructions in several refusals and notes.
  *
  * @module
  */

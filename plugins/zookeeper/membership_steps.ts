@@ -31,7 +31,7 @@ import { takesOver } from "./static/server_list.ts";
 const version = derived("version");
 const ensemble = derived("clusterId");
 
-/** Another reconfiguration came first. The retry uses the new version. */
+/** Retries if another reconfiguration came first. The retry uses the new version of the list. */
 const onVersionConflict = { forMs: 30_000, everyMs: 300, when: "is not valid" };
 
 /** `next` is the key of the late value that a static ensemble records; see late_values.ts. */
@@ -42,8 +42,9 @@ const membershipCommand = (context: Context, next: string, reconfig: Command): C
   );
 
 /**
- * `id`: the id that the server takes over in a static ensemble. The others count its vote from its first start, so such a
- * registration has no undo. The record names the server until it is a voter, or is fenced (`removeStatic`).
+ * Registers a new server. `id` is the id that it takes over in a static ensemble. The others count that id's
+ * vote from its first start, so such a registration has no undo. The server stays recorded until it is a
+ * voter, or is fenced (`removeStatic`).
  */
 export function register(
   node: HostNode,
@@ -69,7 +70,10 @@ export function register(
   );
 }
 
-/** It fails while the server has only just begun to follow, and during an election. */
+/**
+ * Promotes an observer. The command fails if the server has only just begun to follow, and during an
+ * election, so it is retried.
+ */
 export function promote(node: HostNode, context: Context) {
   const reconfig = sh`zk_promote ${memberId({ node: node.name })} ${
     serverSpec(node, "participant", context.options)
@@ -105,8 +109,8 @@ export const replaceWildcards = (context: Context) =>
   ]);
 
 /**
- * An id that an operator has assigned must not be used again either, even after its server is removed. Without a super user
- * it cannot be recorded, and that must not hold up the latches.
+ * Records the ids that an operator has assigned, so that they are not reused after their servers are removed.
+ * Without a super user they cannot be recorded, and that must not block the latches.
  */
 export function recordIds(context: Context) {
   const hasSuperUser = Object.values(context.seen.nodes).every((f) => detailsOf(f).noSuperUser !== true);

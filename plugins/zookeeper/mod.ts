@@ -143,7 +143,7 @@ export const zookeeper = definePlugin({
       readPeers,
       caughtUp,
       diskId: "zk_disk_id",
-      // In containers, Quorate changes no list of servers.
+      // In containers, Quorate never changes the server list, so it assigns no new ids.
       ...!options.container &&
         { newIds: () => "onJoin" as const },
       installerIds: {
@@ -169,7 +169,8 @@ export const zookeeper = definePlugin({
         const drift = withPause(zookeeperDrift(options, facts, seen, list), member, { seen, nodes, options });
         // A server that has to join with the leader's list serves no clients, so its restart stops nothing.
         const mayStop = drift.shared && list !== listText(seen.members);
-        // No change of the list begins before every server reports its own, also a server that is to leave.
+        // A list change can begin only when every server reports its list through `conf`, including a server
+        // that is to leave.
         const needsConf = isStatic(options) && member.health === "healthy" &&
           COMMAND_WHITELIST in drift.settings &&
           detailsOf(facts).running === undefined;

@@ -72,7 +72,10 @@ export const zookeeperPhases = {
     ...stage(host, context, context.seen.nodes[host.name]?.data.state === "blank"),
     configureAgain(host, context),
   ],
-  /** The check is part of this phase, so that no copy can lose it. `db.autocreate=false` keeps the server from voting before it is in sync. */
+  /**
+   * The quorum check is part of this phase, so that a custom playbook cannot omit it. `db.autocreate=false`
+   * keeps the server from voting before it is in sync.
+   */
   startEmpty: (
     change: ChangeOf<"repairWiped">,
     context: Context,

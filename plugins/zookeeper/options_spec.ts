@@ -5,7 +5,10 @@
  */
 import { containerOption, issueOption, type OptionsSpec, packageOptions } from "quorate";
 
-/** Keys of zoo.cfg that follow from the other options or from the state of the ensemble. */
+/**
+ * The keys of zoo.cfg that `options.settings` must not set, because they follow from other options or from
+ * the state of the ensemble.
+ */
 const OWN = [
   "dataDir",
   "dataLogDir",

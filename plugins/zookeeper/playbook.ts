@@ -95,9 +95,10 @@ export default zookeeperTable({
   add: [snapshot, replaceWildcards, stage, recordIds, join, promote, settle],
   remove: [snapshot, replaceWildcards, leave, decommission, settle],
   replace: {
-    // There is no preflight: the new server shows as an observer that it can serve, before the dead one leaves.
+    // There is no preflight, because the new server proves as an observer that it can serve, before the dead
+    // server leaves.
     dead: [snapshot, replaceWildcards, stage, recordIds, join, leave, decommission, promote, settle],
-    // A healthy server keeps its vote until the new one has joined.
+    // A healthy server keeps its vote until the new server has joined.
     healthy: [
       snapshot, replaceWildcards, stage, recordIds, join, promote, waitJoined, leave, decommission, settle,
     ],
@@ -111,12 +112,14 @@ export default zookeeperTable({
   // behind, and acknowledged writes would be lost. Once a majority has served without it, every such write is
   // on that majority. So the quorum is checked after the disk was seen empty and the process was gone.
   repairWiped: [fenceRemains, checkEmpty, setRemainsAside, restage, startEmpty, settle],
-  // To stop a leader causes an election, so its data is set aside only after that. `repairWiped` follows.
+  // Stopping a leader causes an election, so its data is set aside only after the election. `repairWiped`
+  // follows.
   rebuild: [latchIfMissing, fence, waitElection, setAside],
   repairConfig: {
     withRestart: [reconfigure, waitHealthy, latch],
     withoutRestart: [nameEnsemble, recordIds, latch],
-    // No latch yet: it may have to wait for the list of servers, which waits for the end of the upgrade.
+    // No latch is written yet. The latch may have to wait for the server list, which in turn waits for the
+    // end of the upgrade.
     interruptedUpgrade: [settleVersion],
   },
   prune: [prune],

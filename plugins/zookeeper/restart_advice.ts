@@ -5,7 +5,7 @@
  */
 import type { Member, Observation, Refusal } from "quorate";
 
-/** The member is down, and its host cannot be reached. */
+/** Whether the member is down, and its host cannot be reached. */
 export const isLost = (seen: Observation, member: Member): boolean =>
   member.health === "unhealthy" && seen.nodes[member.node ?? ""]?.reached !== true;
 

@@ -74,12 +74,12 @@ function dynamicValueShell(
     case "ensemble":
       return `${lines} | ${ONLY_MEMBERS} | ${JOIN_LINES}`;
     case "addressed":
-      // No server reports this list.
+      // No server reports this list, so the runbook gets the current value as a literal.
       return `echo ${quote(derive(key, seen, options, nodes) ?? "")}`;
     case "clusterId":
       return `${nameAndHighest} | cut -d ' ' -f 1`;
     case "nextId": {
-      // A person may have given an id that /quorate does not know of.
+      // An operator may have assigned an id that /quorate does not record.
       const usedIds = `{ ${nameAndHighest} | cut -d ' ' -f 2; ${lines} | ${ONLY_IDS}; }`;
       const highestId = `${usedIds} | sort -n | tail -n 1`;
       return `echo $(( $(${highestId}) + 1 ))`;

@@ -28,14 +28,17 @@ export const snapshot = (context: Context, leaving?: Member) =>
     command: through(context, sh`zk_backup ${context.options.dataDir} ${file}`),
   }));
 
-/** Starts a server on its own data. After a recovery, that data brings its list of servers. */
+/** Starts a server on its own data. After a recovery, the server list is taken from that data. */
 export const startCommand = ({ options }: Context): Command =>
   sh`zk_start ${options.unit} ${options.dataDir} ${options.config}`;
 
 export const startOwn = (node: HostNode, context: Context) =>
   q.startOwn(node, context.seen, layout(context), startCommand(context));
 
-/** A leader stays down until the others have elected another. A static server first checks that the others can spare it. */
+/**
+ * Restarts a server. A leader stays down until the others have elected a new leader. A static server first
+ * checks that the others keep the quorum without it.
+ */
 export const restart = (host: HostNode, context: Context) =>
   isStatic(context.options) ? reload(`restart:${host.name}`, host, context) : step(
     `restart:${host.name}`,
@@ -49,7 +52,7 @@ export const restart = (host: HostNode, context: Context) =>
     },
   );
 
-/** In an adopted ensemble, its name is written beside the data first. */
+/** Writes the latch. In an adopted ensemble, the ensemble's name is written beside the data first. */
 export function latch(node: HostNode, context: Context) {
   const writeName = sh`zk_named ${context.options.dataDir} ${derived("clusterId")} ${
     memberId({ node: node.name })

@@ -45,7 +45,7 @@ interface MonitorHost {
   /** The monitor's name. */
   readonly id: string | undefined;
   readonly peerUrls: readonly string[];
-  /** The addresses of all monitors: from its map, or else from `mon_host`. */
+  /** The addresses of all monitors, from this monitor's map. */
   readonly inMap: readonly string[];
   readonly inConfig: readonly string[];
   readonly obstacle: SetupProblem | undefined;
@@ -65,7 +65,8 @@ function readHost(host: FoundHost, wishes: Wishes): MonitorHost {
     id: member?.id ?? status?.name ?? nameInUnit(host, wishes),
     peerUrls: entry?.peerUrls ?? [],
     inMap: map.flatMap(({ peerUrls }) => hostOf(peerUrls[0] ?? "") ?? []),
-    // A stopped monitor has its map only in its store, and a wiped one has none.
+    // Use `mon_host` as a fallback, because a stopped monitor has its map only in its store, and a wiped
+    // monitor has no map.
     inConfig: asks !== undefined && !isMapComplete ? monHostIn(asks) : [],
     obstacle: isObstacle ? result : undefined,
   };
@@ -90,7 +91,8 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
 
 function optionsOf(hosts: readonly MonitorHost[]): WrittenOptions {
   const renamed = hosts.filter(({ id, name }) => id !== undefined && id !== name);
-  // A single monitor may lack one of the two protocols. If all lack the legacy one, the port 0 turns it off.
+  // A single monitor may lack one of the two protocols. If no monitor has the legacy protocol v1,
+  // `legacyPort` is 0, which turns it off.
   const urls = hosts.flatMap(({ peerUrls }) => peerUrls);
   const port = portOf(urls, "v2") ?? cephMonOptions.port.default;
   const legacyPort = portOf(urls, "v1") ?? 0;
@@ -101,7 +103,10 @@ function optionsOf(hosts: readonly MonitorHost[]): WrittenOptions {
   };
 }
 
-/** Such files only block the creation of a new store, so they are no obstacle to adoption. */
+/**
+ * Reports unknown files in the data directory. They only block the creation of a new store, so they are no
+ * obstacle to adoption.
+ */
 function foreignFileNotes({ name, asks }: FoundHost): readonly SetupProblem[] {
   const files = linesOf(asks?.strangers?.out);
   return files.length === 0 ? [] : [{

@@ -34,7 +34,10 @@ export function nameInUnit({ name, asks = {} }: FoundHost, adoptOptions: Wishes)
   return "kind" in found ? undefined : UNIT.exec(found.unit)?.[1];
 }
 
-/** Finds a monitor that runs outside any unit. Its new unit adds `-f`, without which the monitor would detach. */
+/**
+ * Finds a monitor that runs outside any unit. The unit that Quorate suggests adds `-f`, without which the
+ * monitor would detach.
+ */
 export function unitlessOn({ name: host, asks = {} }: FoundHost): readonly Unitless[] {
   const [only, ...others] = processesOf(asks).filter(({ where }) => where === "host");
   const unit = asks[`unit-for.${only?.pid}`]?.out;

@@ -1,5 +1,5 @@
 /**
- * The plugin's part of the node check, and the questions to members about others (S4).
+ * The plugin's part of the node check, and the queries with which a member checks other members (S4).
  *
  * @module
  */
@@ -9,7 +9,10 @@ import { askMonHost } from "../settings/mon_host.ts";
 import { askNames } from "../settings/new_name.ts";
 
 const ASK_STORE_SIZE = '[ -z "$pid" ] || ask size 0 du -sk --apparent-size -- "$dir/store.db/"\n';
-/** On a node without a latch, searches for files of any storage cluster. They forbid the creation of a new one. */
+/**
+ * On a node without a latch, searches for files of any Ceph cluster. Such files forbid the creation of a new
+ * cluster.
+ */
 const ASK_CLUSTER_TRACE = '[ -e "/var/lib/quorate/$service/latch" ] || ask trace 0 ceph_trace "$dir"\n';
 /** The port of an address such as `v2:10.0.0.11:3300/0`. */
 const PORT = /:(\d+)(?:\/\d+)?$/;
@@ -43,12 +46,15 @@ export const rareFunctions: readonly string[] = [
 ];
 
 /**
- * Removes the brackets, so that a client tries each address. With them it tries only v2, and a monitor that was created
- * with `monmaptool --add` listens only on v1.
+ * Removes the brackets, so that a client tries each address. With brackets it tries only protocol v2, but a
+ * monitor that was created with `monmaptool --add` listens only on v1.
  */
 const asSeparateAddresses = (addresses: string): string => addresses.slice(1, -1);
 
-/** The shell text with which the node `from` reads who is in its quorum, and connects to each of these members. */
+/**
+ * The shell text with which the node `from` reads which monitors are in its quorum, and connects to each of
+ * these members.
+ */
 export function askPeers(
   options: CephMonOptions,
   members: readonly RecordedMember[],

@@ -10,8 +10,8 @@ import { fieldsOf, parseJson } from "./mon_status.ts";
 const SKEW_LINE = /^\{"time_skew_status".*/m;
 
 /**
- * `record`: the output of `ceph_record`. Ceph measures against the leader, so it does not say which clock is wrong. Each node's own
- * check does.
+ * Reports clock skew from `record`, the output of `ceph_record`. Ceph measures against the leader, so it
+ * cannot say which clock is wrong. The clock check of each node does that.
  */
 export function skewNotices(record: string): readonly Notice[] {
   const { time_skew_status } = fieldsOf(parseJson(SKEW_LINE.exec(record)?.[0]));

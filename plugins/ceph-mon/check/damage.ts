@@ -26,7 +26,9 @@ const DAMAGE = [
 
 const namesDamage = (error: string): boolean => new RegExp(DAMAGE).test(error);
 
-/** The shell function `ceph_proves_damage`, which judges the error on its standard input in the same way. */
+/**
+ * The shell function `ceph_proves_damage`, which matches the error on its standard input against `DAMAGE`.
+ */
 export const provesDamageShell: string = `ceph_proves_damage() {
 	grep -qE '${DAMAGE}'
 }
@@ -53,13 +55,13 @@ const ERROR = /^\s*(?:-?\d+> )?\d{4}-\S+ [0-9a-f]+ -1 (.*)/;
 const ABORT = /^\S+: \d+: (?:ceph_abort_msg\("(.*)"\)|(FAILED .*))/;
 /** Lines that Ceph logs as errors, but that name no cause. */
 const NOISE = /In function '|\*\*\* (Caught signal|Got Signal)|^received +signal|^WARNING/;
-/** These lines follow one that names the cause. */
+/** Lines that only report a consequence. An earlier line names the cause. */
 const EFFECT =
   /^(error opening mon data directory|unable to bind monitor|failed to initialize)|commit suicide!$/;
 
 /** Finds the cause of the last exit in the unit's journal. */
 export function fatalLine(log: string): FatalLine | undefined {
-  // An earlier start may have had another store.
+  // Use only the last start, because an earlier start may have had another store.
   const lastStart = log.split(/^Started .*$/m).at(-1) ?? "";
   const errors = lastStart.split("\n").flatMap((line) => {
     const [, aborted, asserted] = ABORT.exec(line) ?? [];

@@ -1,5 +1,6 @@
 /**
- * What monitors answer in JSON: `mon_status` over the admin socket, and `mon dump` through the cluster.
+ * Parses the JSON answers of monitors: `mon_status` over the admin socket, and `mon dump` through the
+ * cluster.
  *
  * @module
  */
@@ -24,11 +25,11 @@ interface MonitorMap {
   readonly quorum: readonly string[];
   /** The monitor with the lowest rank leads the quorum. That is Ceph's default election strategy. */
   readonly lowestLeads: boolean;
-  /** Stretch mode: monitors have locations, and none joins without one. */
+  /** Whether the cluster is in stretch mode, in which every monitor needs a location to join. */
   readonly stretched: boolean;
   /** The lowest major version that may join. */
   readonly minRelease: number | undefined;
-  /** The features that a monitor needs to join. A patch release can add one. */
+  /** The features that a monitor needs to join. A patch release can add a feature. */
   readonly features: readonly string[];
 }
 
@@ -105,7 +106,10 @@ function recordedOf(monitor: NamedMonitor): RecordedMember {
   return { id: monitor.name, name: monitor.name, role: "voter", peerUrls: addresses, clientUrls: addresses };
 }
 
-/** A monitor that was created without a map lists each one of `mon_initial_members` at 0.0.0.0:0 until it has met it. */
+/**
+ * Whether an entry is a placeholder. A monitor that was created without a map lists each of the
+ * `mon_initial_members` at 0.0.0.0:0 until it has contacted that member.
+ */
 export const isPlaceholder = ({ peerUrls }: RecordedMember): boolean =>
   peerUrls.some((url) => url.includes(":0.0.0.0:0"));
 

@@ -13,7 +13,7 @@ import type { MonitorStatus } from "./mon_status.ts";
 const IP_AND_PORT = /(?:\[[\da-f:]+\]|[\d.]{7,}):\d+/;
 /** Addresses such as `127.0.1.1`. */
 const LOOPBACK = /^(127\.|::1$)/;
-/** What a monitor logs when another one answers its login with errno 13, "Permission denied". */
+/** The log line of a monitor whose login another monitor rejects with errno 13, "Permission denied". */
 const LOGIN_DENIED = /handle_auth_bad_method .*\(13\)/;
 
 type CurableProblem = Problem & { readonly unblock: string };

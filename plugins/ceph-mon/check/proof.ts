@@ -30,7 +30,7 @@ export function proofOf(
   if (logState === undefined) {
     return { durable: "unknown", trouble: "its admin socket has stopped answering" };
   }
-  // Requests also wait while there is no quorum.
+  // Cap the wait at the age of the quorum, because requests also wait while there is no quorum.
   const waitedS = state === "peon" ? Math.min(Number(requestAgeS), quorumAgeS ?? 0) : 0;
   const why = "it is in the quorum, but the requests of its clients hang";
   if (waitedS >= FAULTY_S) {

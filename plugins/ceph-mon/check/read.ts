@@ -54,7 +54,7 @@ const DISK_IDS = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/;
 /** The first line of JSON that `ceph_record` prints is the monitor map. */
 const MONMAP_LINE = /^\{.*/m;
 
-/** `id`: the name of the node's monitor. */
+/** Reads the state of the monitor named `id` from the answers of its node check. */
 export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
   const [statusAnswer, versionAnswer, ...configured] = answersIn(asks);
   const status = readStatus(statusAnswer);
@@ -158,7 +158,10 @@ function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string |
 
 const isInQuorum = ({ state }: MonitorStatus): boolean => state === "leader" || state === "peon";
 
-/** `readCluster`: the cluster that has answered the read, if any. */
+/**
+ * Whether a linearizable read has succeeded. `readCluster` is the id of the cluster that answered the read,
+ * if any.
+ */
 function readResult(status: MonitorStatus | undefined, readCluster: string | undefined): Tri {
   if (status === undefined) return "unknown";
   // A failed read proves nothing about the quorum: the host may be busy, or its key rejected.
@@ -172,7 +175,7 @@ function leaderOf({ state, name, quorum, lowestLeads }: MonitorStatus): string |
   return lowestLeads ? quorum[0] : undefined;
 }
 
-/** The node check has ended the command, or `timeout` in `ceph_ask` has. */
+/** Whether the command timed out, either in the node check or by the `timeout` in `ceph_ask`. */
 const isTimedOut = (asked: Asked | undefined): boolean =>
   asked?.code === "timedOut" || asked?.code === TIMED_OUT;
 

@@ -40,7 +40,7 @@ export function holdsStrangers(
   };
 }
 
-/** In stretch mode, a new monitor needs a location. A repaired one keeps the location that the monmap has. */
+/** In stretch mode, a new monitor needs a location. A repaired monitor keeps its location from the monmap. */
 export const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection | undefined =>
   Object.values(seen.nodes).every((f) => detailsOf(f).stretched === undefined) ? undefined : {
     rule: "S22",

@@ -10,7 +10,7 @@ import { keyCommand } from "../settings/cephx.ts";
 
 export { default as readinessShell } from "./tests.sh" with { type: "text" };
 
-/** The needs of a healthy monitor. */
+/** The readiness requirements of a healthy monitor. */
 export const memberNeeds = (service: string, options: CephMonOptions): TestOn<"member"> => (node, seen) => {
   const id = monitorOn(node, options);
   const { dataDir } = placeOf(id);
@@ -40,7 +40,10 @@ export const memberNeeds = (service: string, options: CephMonOptions): TestOn<"m
   ];
 };
 
-/** The needs of a node that joins. The rules report missing binaries, and a release that does not fit. */
+/**
+ * The readiness requirements of a joining node. Missing binaries and an incompatible release are reported by
+ * the rules instead.
+ */
 export const joinNeeds = (options: CephMonOptions): TestOn<"join"> => (node, seen) => {
   const joins = { neededFor: ["replace", "repair"], atBootstrap: true } as const;
   return [

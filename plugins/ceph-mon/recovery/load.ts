@@ -1,5 +1,6 @@
 /**
- * Before a recovery stops anything, a monitor loads a copy of the store in a private network, and answers to the key in that copy.
+ * Before a recovery stops anything, a test monitor loads a copy of the store in a private network, and must
+ * accept the key in that copy.
  *
  * @module
  */
@@ -19,7 +20,10 @@ export function loadCommand(
   return sh`quorate_load_copy ${[service, unit, dataDir]} ceph_load ${id} ${auth}`;
 }
 
-/** The version of the store needs no correction, because the survey reads it with Ceph's own tool. */
+/**
+ * Loads a copy of the store, and reads its OSD map epoch. The surveyed Paxos version needs no correction,
+ * because the survey uses Ceph's own tool.
+ */
 export const monitorLoad = (service: string, options: CephMonOptions): DiskLoad => ({
   command: (node, seen) => loadCommand(service, options, node, seen),
   read(line, estimate) {

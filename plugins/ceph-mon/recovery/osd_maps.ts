@@ -145,7 +145,10 @@ function behindOsd(
   };
 }
 
-/** Unlike a store that is rebuilt from the OSDs, this one keeps its keys, its settings and its file systems. */
+/**
+ * Advises how to catch up with the OSDs' maps. Unlike a store that is rebuilt from the OSDs, the surviving
+ * store keeps its keys, its settings and its file systems.
+ */
 function catchUpAdvice({ node, surveyed }: RecoverySource, osd: NewestOsd, options: CephMonOptions): string {
   const current = Object.keys(surveyed).find((name) =>
     typeof surveyed[name]?.log === "object" && surveyed[name].gap === undefined &&

@@ -20,7 +20,7 @@ const UNBLOCK =
   `if a monitor still has its store, \`quorate audit\` compares it with the OSDs. If all stores are lost, ${PROCEDURE}. ` +
   "Only if no OSD has a newer map than your snapshot, set `restoreBesideOsds: true` under `options:` for that one restore";
 
-/** Any OSD is a reason to refuse, because even an unreadable one is probably ahead of the snapshot. */
+/** Any OSD is a reason to refuse, because even an unreadable OSD is probably ahead of the snapshot. */
 const objection = (found: string): Objection => ({
   rule: "S22",
   evidence: `${found}, ${NEWER_MAPS}`,

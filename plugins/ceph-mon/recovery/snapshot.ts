@@ -18,7 +18,7 @@ const OLD_MAPS =
   "only the monitor map gets a new epoch. OSDs and clients keep their newer OSD maps and ignore the restored ones, so " +
   'restart the clients. If there are OSDs, first read "Recovery using OSDs" in Ceph\'s documentation';
 
-/** An invalid file is reported as `damage`, and causes no exception. */
+/** Reads a snapshot. An invalid file is reported as `damage`, and causes no exception. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
   const unread = { revision: undefined, hash: file.skipChecks ? undefined : await file.sha256(file.size) };
   const found = new Set<string>();
@@ -68,7 +68,7 @@ function parseDescription(description: string): Omit<SnapshotSight, "hash"> {
   };
 }
 
-/** A monitor cannot read the store of a newer release. */
+/** Refuses a snapshot from a newer release, because a monitor cannot read such a store. */
 export function cannotRestore(
   { version }: SnapshotSight,
   { node, installed }: NodeFacts,

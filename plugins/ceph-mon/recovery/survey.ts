@@ -52,19 +52,25 @@ export const monitorSurvey = (options: CephMonOptions): Survey => {
 const CORRUPT =
   "this store has a corrupt table, and cannot be used for a recovery; choose another node with --from";
 
-/** An operator may have changed the map since the latches were written. */
+/**
+ * Reads the members from the store's own map, because an operator may have changed the map since the latches
+ * were written.
+ */
 function storedMembers(asked: Asked | undefined): Pick<Surveyed, "members"> {
   const members = membersIn(outputOf(asked) ?? "");
   return members.length === 0 ? {} : { members };
 }
 
-/** The position of a store is its last commit times this, plus its accepted proposal, which has 64 bits. */
+/**
+ * The multiplier that ranks stores: a store's position is its last commit times this value, plus its accepted
+ * 64-bit proposal number.
+ */
 const PROPOSALS = 2n ** 65n;
 
 /**
- * Ranks a store. Paxos has one write in progress at a time: a store that has committed it is ahead of one that has only
- * accepted it, and that is ahead of one without it. Of two accepted writes the later proposal wins, as in Ceph, because
- * the earlier one may have reached no majority.
+ * Ranks a store. Paxos has one write in progress at a time. A store that has committed that write is ahead of
+ * a store that has only accepted it, which is ahead of a store without it. Of two accepted writes the later
+ * proposal wins, as in Ceph, because the earlier proposal may have reached no majority.
  */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "why"> {
   const [, last, proposal] = LOG_END_LINE.exec(outputOf(asked) ?? "") ?? [];
@@ -72,7 +78,7 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "w
   const more = proposal === undefined ? "" : `, and one more accepted (proposal ${proposal})`;
   const accepted = proposal === undefined ? 0n : BigInt(proposal) + 1n;
   return {
-    // A store that is not the latched one may be the newest of all.
+    // Count the store even if it is not the store in the latch, because it may be the newest of all.
     complete: true,
     log: { term: 0n, index: BigInt(last) * PROPOSALS + accepted, called: `version ${last}${more}` },
   };

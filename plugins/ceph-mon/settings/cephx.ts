@@ -1,5 +1,6 @@
 /**
- * Authentication among monitors: a key that they reject, and a node that would use another method than they do.
+ * Checks authentication between monitors: a key that they reject, and a node that would use a different
+ * method.
  *
  * @module
  */
@@ -12,7 +13,10 @@ import { detailsOf } from "../details.ts";
 export const isLoginRefused = (asked: Asked | undefined): boolean =>
   asked !== undefined && asked.code !== 0 && /\[errno (13|95)\]/.test(asked.err);
 
-/** `ceph auth get -o FILE` would empty the file if it failed. */
+/**
+ * The command that writes the key. It avoids `ceph auth get -o FILE`, which would empty the file on a
+ * failure.
+ */
 export const keyCommand = (dataDir: string): string =>
   `\`key=$(ceph auth get mon.) && echo "$key" >${dataDir}/keyring\``;
 

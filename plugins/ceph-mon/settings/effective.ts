@@ -1,6 +1,6 @@
 /**
- * The settings of a monitor by their effect: as the running monitor reports them, or as Ceph's own tool evaluates them for one that
- * is not running.
+ * Reads the effective settings of a monitor. A running monitor reports them, and for a stopped monitor Ceph's
+ * own tool evaluates them.
  *
  * @module
  */
@@ -31,7 +31,7 @@ export function settingsIn(
   // Ceph prints `-` for an address that is not set.
   const get = (name: string): string => (textOf(values.get(name)) ?? "").trim().replace(/^-$/, "");
   const supported = SUPPORTED_FEATURES.exec(outputOf(asks.features) ?? "")?.[1] ?? "";
-  // The old setting overrules the new ones.
+  // The legacy setting `auth_supported` overrides the newer `auth_*_required` settings.
   const auth = AUTH.map((name) => [name, get("auth_supported") || get(name)] as const);
   return {
     settings: Object.fromEntries(auth.filter(([, value]) => value !== "")),

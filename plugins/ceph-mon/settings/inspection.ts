@@ -1,5 +1,6 @@
 /**
- * Asks a running monitor for the settings that its host gives it: by ceph.conf, by flags or by variables. The cluster keeps the others.
+ * Asks a running monitor for the settings that come from its host: from ceph.conf, flags or variables. All
+ * other settings are stored in the cluster.
  *
  * @module
  */
@@ -16,13 +17,13 @@ const PRINT_HOST_SETTINGS = String.raw`perl -0777 -ne '
     print "$key=$1\n" if $sources =~ /"(?:file|env|cmdline)":/ && $sources =~ /"final":\s*"?(.*?)"?\s*$/m;
   }'`;
 
-/** A monitor that has a store does not use these. */
+/** A monitor that has a store does not use these settings. */
 const IGNORED = /^mon_(host|initial_members)$/;
 
 export const monitorEffective = (options: CephMonOptions): EffectiveSettingsReader => ({
   ask(node) {
     const readDiff = `ceph_socket ${quote(monitorOn(node, options))} 'config diff'`;
-    // The variable keeps a failure of the query from being lost in the pipe.
+    // Capture the output in a variable first, because a pipe would hide a failure of the query.
     return askSettings(
       "running",
       `ceph_diff=$(${readDiff}) && printf '%s\\n' "$ceph_diff" | ${PRINT_HOST_SETTINGS}`,

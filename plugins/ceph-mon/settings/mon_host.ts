@@ -13,7 +13,10 @@ const IP_ADDRESS = /(?:^|[[:])(\d+(?:\.\d+){3})(?![\w.-])|\[([\da-f:]+)\]/i;
 /** The key, the quotes and the comment in a line such as `mon_host = "10.0.0.11" # n1`. */
 const AROUND_VALUE = /^[^=]*=|[#;].*|["']/g;
 
-/** The daemons of Ceph's packages, such as `ceph-osd@0`. Those of cephadm have the fsid in their names, and their own files. */
+/**
+ * Matches the daemons of Ceph's packages, such as `ceph-osd@0`. The daemons of cephadm have the fsid in their
+ * names, and use their own config files.
+ */
 export const clientConfig = {
   units: "ceph-[mor]*@*",
   file: "/etc/ceph/ceph.conf",
@@ -29,7 +32,10 @@ export const newClient = (): NewClient => ({
   connect: `ceph_client_connect ${clientConfig.file} "$dir" "$cluster"`,
 });
 
-/** Reads the file, because a monitor reports the value that it started with. The timeout is for a shared file, as on Proxmox. */
+/**
+ * Reads `mon_host` from the file, because a monitor reports only the value that it started with. The timeout
+ * is for a file on a shared file system, as on Proxmox.
+ */
 export const askMonHost =
   `[ -z "$pid" ] || ask mon-host 2 grep -E '^[[:space:]]*mon[-_ ]host[[:space:]]*=' /etc/ceph/ceph.conf\n`;
 
@@ -45,7 +51,7 @@ export const monHostIn = (asks: Asks): readonly string[] =>
     .flatMap((line) => itemsOf(line.replace(AROUND_VALUE, "")))
     .flatMap((item) => addressIn(item) ?? []);
 
-/** Only a monitor in the quorum has the current map. */
+/** Warns if `mon_host` is outdated. Only a monitor in the quorum has the current map to compare it with. */
 export function monHostNotices(asks: Asks, status: MonitorStatus | undefined): readonly Notice[] {
   if (status?.state !== "leader" && status?.state !== "peon") return [];
   const current = new Set(ipsOf(status.members.flatMap((m) => m.clientUrls)));

@@ -6,7 +6,7 @@
 import type { HostNode, Objection } from "quorate";
 import { type CephMonOptions, monitorOn } from "../options.ts";
 
-/** With one name for two nodes, each would be matched with the other's monitor. */
+/** Refuses one monitor name for two nodes, because each node would be matched with the other's monitor. */
 export function nameTwice(options: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
   const nodesByMonitor = Map.groupBy(nodes, (node) => monitorOn(node, options));
   const sharing = nodesByMonitor.values().find((group) => group.length > 1);

@@ -21,8 +21,9 @@ export const askNames = (name: string): string =>
   `ask names 0 ceph_known_names "$service" ${quote(withoutGeneration(name))}\n`;
 
 /**
- * The monitor's actual name; undefined if that is the configured one. The name of an existing store takes precedence
- * over the marks, because an operator may have created the store later. If the node did not answer, `known` is kept.
+ * Returns the monitor's actual name, or undefined if it equals the configured name. The name of an existing
+ * store takes precedence over the marks, because an operator may have created the store later. If the node
+ * did not answer, `known` is kept.
  */
 export function newNameIn(asks: Asks, configured: string, known = configured): string | undefined {
   if (outputOf(asks.names) === undefined) return known === configured ? undefined : known;
@@ -47,7 +48,7 @@ export function withNewNames(options: CephMonOptions, { nodes }: Observation): C
 }
 
 /**
- * For the options of each config: `ids`, updated with the names that checks have found. It is kept here, because one
+ * A cache of each config's `ids`, updated with the names that checks have found. It is global, because one
  * command binds a service several times.
  */
 const foundIds = new WeakMap<CephMonOptions, Record<string, string>>();

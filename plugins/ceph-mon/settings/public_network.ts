@@ -14,7 +14,7 @@ const IP_AND_PORT = /(?:\[[0-9a-f:]+\]|[\d.]{7,}):\d+/gi;
 
 const LOOPBACK_OR_LINK_LOCAL = /^(127\.|::1$|fe80:)/;
 
-/** One spelling for each address; undefined for the name of a host. */
+/** Returns the canonical spelling of an IP address, or undefined for a host name. */
 export function ipOf(text: string): string | undefined {
   if (/^\d+(\.\d+){3}$/.test(text)) return text;
   if (!text.includes(":")) return undefined;
@@ -70,7 +70,10 @@ export function staleAddressOf(own: RecordedMember | undefined, details: Monitor
   return cannotBind(recorded, details) ? recorded[0] : undefined;
 }
 
-/** As in Ceph, the node's own setting comes first. A node without one takes the config database's, or that of the members' files. */
+/**
+ * Returns the public networks for a node. As in Ceph, the node's own setting comes first, then the config
+ * database, and then the files of the members.
+ */
 function networksFor(node: HostNode, seen: Observation, options: CephMonOptions): readonly string[] {
   const members = healthyNodes(seen).map(detailsOf);
   const stored = [
@@ -140,7 +143,10 @@ function outsideNetwork(node: HostNode, seen: Observation, options: CephMonOptio
   };
 }
 
-/** S22: a join or a recovery would write an address into the map that the monitor cannot listen on. */
+/**
+ * S22: refuses a join or a recovery that would put an address into the map on which the monitor cannot
+ * listen.
+ */
 export function lacksAddress(node: HostNode, seen: Observation): Objection | undefined {
   const address = ipOf(node.address);
   const details = detailsOf(seen.nodes[node.name]);

@@ -12,7 +12,7 @@ export const monitorBackup: BackupCommands<{ readonly ceph: CephMonOptions }> = 
   take: ({ options, node, dir, file }) =>
     sh`ceph_backup ${monitorOn(node, options.ceph)} ${file} ${`${dir}/contents`}`,
   verify: ({ options, node, dir, file }) => sh`ceph_verify ${monitorOn(node, options.ceph)} ${dir} ${file}`,
-  // The archive itself has the version that the store must have.
+  // `verify` needs no expected version, because the archive records the version that its store must have.
   readBack: (facts) => monitorBackup.verify(facts),
 };
 

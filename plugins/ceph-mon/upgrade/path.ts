@@ -17,7 +17,10 @@ import { detailsOf } from "../details.ts";
 const FIRST_WITHOUT_LEVELDB = 17;
 
 const RELEASES = [16, 17, 18, 19, 20];
-/** A monitor refuses a store that is more than two releases older. Stable versions of Ceph have the minor number 2. */
+/**
+ * The supported upgrade paths. A monitor refuses a store that is more than two releases older. Stable
+ * versions of Ceph have the minor number 2.
+ */
 const paths = RELEASES.flatMap((from) =>
   RELEASES.filter((to) => to > from && to <= from + 2).map((to) => [`${from}.2`, `${to}.2`] as const)
 );

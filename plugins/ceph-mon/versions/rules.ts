@@ -9,8 +9,9 @@ import { healthyNodes, itemsOf } from "../settings/effective.ts";
 import { detailsOf } from "../details.ts";
 
 /**
- * A recovery writes a new map of monitors, and what a map holds changes with the release: one that Ceph 20.2.4 creates locks out all
- * older keys. These are the releases on which the tests on real hosts recover and restore a cluster.
+ * The releases on which the tests on real hosts recover and restore a cluster. A recovery writes a new
+ * monitor map, whose contents depend on the release. For example, a map that Ceph 20.2.4 creates locks out
+ * all older keys.
  */
 const VERIFIED = ["16.2", "18.2", "20.2"];
 

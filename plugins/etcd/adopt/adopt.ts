@@ -115,7 +115,10 @@ const noEtcdctl = (host: string): SetupProblem => ({
   unblock: "name its folder with --option toolsDir=/PATH, or install it (Debian: etcd-client)",
 });
 
-/** The readiness checks judge only the installed version, and this obstacle may come with an upgrade. */
+/**
+ * Notes members whose HTTP gateway is off. The readiness checks consider only the installed version, but this
+ * becomes an obstacle after an upgrade to 3.6.
+ */
 function withoutGateway(hosts: readonly HostWithEtcd[]): readonly SetupProblem[] {
   const names = hosts.filter(({ etcd: { settings } }) =>
     !isOn(settings.ETCD_ENABLE_GRPC_GATEWAY ?? "true") && !isOn(settings.ETCD_CLIENT_CERT_AUTH)

@@ -22,20 +22,20 @@ import { etcdOptions } from "../options_spec.ts";
 
 /** One running etcd. */
 export interface FoundEtcd {
-  /** The default name if no unit runs it. */
+  /** The unit that runs etcd, or the default unit name if no unit does. */
   readonly unit: string;
   readonly unitless: Unitless | undefined;
-  /** It is stopped, or waits for a quorum, so it answers no client. */
+  /** The member answers no client, because it is stopped or waits for a quorum. */
   readonly isSilent: boolean;
   readonly user: string | undefined;
   readonly binary: string | undefined;
-  /** Absolute; undefined if it is unknown. */
+  /** The absolute path of the data directory, or undefined if it is unknown. */
   readonly dataDir: string | undefined;
   /** Its settings as `ETCD_…` variables, whether they come from variables, flags or a config file. */
   readonly settings: Readonly<Record<string, string>>;
-  /** The same, with the initial cluster that its files have now. */
+  /** The settings for the next start: `settings`, with the initial cluster that the files have now. */
   readonly next: Readonly<Record<string, string>>;
-  /** Its environment file; the first that names etcd's variables. */
+  /** The first environment file of the unit that sets etcd's variables. */
   readonly envFile: string | undefined;
   /** The settings that a node check will see: the variables of that file, and flags. */
   readonly checkedSettings: EtcdSettings;
@@ -43,7 +43,7 @@ export interface FoundEtcd {
   readonly ctlEnv: string | undefined;
 }
 
-/** A host on which it was found. */
+/** A host on which etcd was found. */
 export interface HostWithEtcd {
   readonly name: string;
   readonly etcd: FoundEtcd;
@@ -52,7 +52,7 @@ export interface HostWithEtcd {
 const isUnit = new RegExp(etcdOptions.unit.pattern);
 const isUser = new RegExp(etcdOptions.user.pattern);
 
-/** What runs on a host, or why it cannot be taken over. */
+/** Returns the etcd that runs on a host, or the reason why it cannot be adopted. */
 export function findEtcd(
   host: string,
   asks: Asks,
@@ -141,7 +141,7 @@ export function findEtcd(
   };
 }
 const DATABASE = "/member/snap/db";
-/** In a unit, this flag would remove all other members at each start. */
+/** Drops `--force-new-cluster`. In a unit, that flag would remove all other members at each start. */
 const withoutForceFlag = (args: readonly string[]): readonly string[] =>
   args.filter((word) => !/^--?force-new-cluster/.test(word));
 

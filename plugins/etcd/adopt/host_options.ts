@@ -8,7 +8,9 @@ import { etcdOptions } from "../options_spec.ts";
 import type { FoundEtcd } from "./discovery.ts";
 import type { Scheme } from "./tls.ts";
 
-/** A host, what runs there, and its URLs: those of the member list, or else those of its settings. */
+/**
+ * A host with its etcd and its URLs. The URLs come from the member list, or else from the host's settings.
+ */
 export interface MemberHost extends Pick<FoundHost, "name" | "member"> {
   readonly etcd: FoundEtcd | undefined;
   readonly peer: Url | undefined;
@@ -32,13 +34,16 @@ export const ownOptions = ({ etcd, client, peer }: MemberHost): WrittenOptions =
   binary: etcd?.binary,
 });
 
-/** Where there is no environment file, one of the unit's own name, for nodes that join. */
+/**
+ * Returns the environment file. If there is none, it returns a path named after the unit, which joining nodes
+ * will use.
+ */
 function envFileOf(etcd: FoundEtcd): string {
   const fileName = etcd.unit.replace(/\.service$/, "").replace(/[^A-Za-z0-9_.-]/g, "-") || "etcd";
   return etcd.envFile ?? `/etc/default/${fileName}`;
 }
 
-/** Undefined if the log is in its usual place. */
+/** The directory of the write-ahead log, or undefined if the log is in its usual place. */
 function logOf({ etcd }: MemberHost): string | undefined {
   const wal = etcd?.settings.ETCD_WAL_DIR?.replace(/\/+$/, "");
   return !wal || wal === `${etcd?.dataDir}/member/wal` ? undefined : wal;
@@ -82,7 +87,8 @@ export function hostOptions(hosts: readonly MemberHost[]): ReturnType<typeof com
   };
   const common = (of: (host: MemberHost) => WrittenOptions) =>
     commonOptions(hosts.map((host) => ({ name: host.name, options: of(host) })));
-  // Other nodes get the common value. That is wrong for a log that only some hosts have, and for a name without a pattern.
+  // Joining nodes get the common value. That would be wrong for a log directory that only some hosts have,
+  // and for a name without a pattern.
   const allHaveLog = hosts.every((host) => host.etcd === undefined || walDir(host) !== undefined);
   const pattern = common((host) => ({ memberName: memberName(host) })).options.memberName;
   const hasPattern = String(pattern).includes("{node}");

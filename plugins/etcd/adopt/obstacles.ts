@@ -34,7 +34,8 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wish
   } else if (isNowhere(peer.host) && member !== undefined) {
     const url = `${peer.scheme}://ADDRESS:${peer.port}`;
     problems.push({
-      // Only a note if the only member is down: the fix needs a serving member, and its repair needs this config.
+      // If the only member is down, this is only a note. The fix needs a serving member, and repairing the
+      // member needs this config.
       kind: isOnlyMember && etcd?.isSilent ? "note" : "stop",
       host: host.name,
       evidence: `its peer URL names ${peer.host}, so no other host could ever join`,
@@ -49,7 +50,9 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wish
   return [...problems, ...unsupportedLog(host)];
 }
 
-/** The schemes of the members, and what keeps one config from describing them. */
+/**
+ * Returns the URL schemes of the members, and the problems that keep one config from describing all members.
+ */
 export function commonSchemes(hosts: readonly MemberHost[], givenOptions: Wishes) {
   const problems = hosts.flatMap((host) => obstaclesOf(host, hosts.length === 1, givenOptions));
   const unblock = "finish the change to TLS first, which needs restarts";

@@ -30,7 +30,7 @@ const FILES = {
   peerKey: "ETCD_PEER_KEY_FILE",
 } as const;
 
-/** What the options say of TLS on these hosts. */
+/** Derives the TLS options from these hosts. */
 export function tlsOf(
   running: readonly HostWithEtcd[],
   schemes: Readonly<Record<"peers" | "clients", Scheme>>,
@@ -38,7 +38,8 @@ export function tlsOf(
 ): Tls {
   const ctlEnv = same(running.map((h) => h.etcd.ctlEnv));
   const withEnv = ctlEnv === undefined ? [] : [{ ctlEnv }];
-  // Credentials that cannot be tried must be those that are least likely to be rejected, which are the last ones.
+  // If no member answers, the credentials cannot be tried. Then the last candidates come first, because they
+  // are least likely to be rejected.
   const ordered = <T>(candidates: readonly T[]): readonly T[] =>
     running.every((h) => h.etcd.isSilent) ? candidates.toReversed() : candidates;
   const peers = securityOf(running, schemes.peers, "ETCD_PEER_");
@@ -113,8 +114,8 @@ export function tlsOf(
     on: (host) => optionsAt(running.findIndex(({ name }) => name === host)),
     autoTls,
     env: trusted === undefined ? {} : { ETCD_TRUSTED_CA_FILE: trusted },
-    // A server's certificate may not be for clients; a peer's is for both, as peers connect with it.
-    // A peer's certificate from another CA is the least likely.
+    // A server certificate may not be valid for client authentication, but a peer certificate always is. A
+    // peer certificate from another CA is the least likely to work.
     candidates: optionsAt(0).peerCa === undefined
       ? ordered([candidate({}), ...asPeer, ...withEnv.map((envOption) => candidate(envOption))])
       : [...ordered([candidate({}), ...withEnv.map((envOption) => candidate(envOption))]), ...asPeer],
@@ -122,7 +123,7 @@ export function tlsOf(
   };
 }
 
-/** How one side is secured. `prefix` begins the names of its settings. */
+/** How the peer port or the client port is secured. `prefix` is the prefix of that port's settings. */
 function securityOf(
   running: readonly HostWithEtcd[],
   scheme: Scheme,
@@ -140,7 +141,7 @@ function sidesWith(onPeers: boolean, onClients: boolean): "both" | "peers" | "cl
   return onClients ? "clients" : undefined;
 }
 
-/** Whether any host has a separate file for its peers. */
+/** Whether any host uses a different file for peers than for clients. */
 const differs = (peerPaths: readonly string[] | undefined, clientPaths: readonly string[]): boolean =>
   peerPaths?.some((path, index) => path !== clientPaths[index]) ?? false;
 

@@ -41,7 +41,7 @@ export function urlsOf(
 }
 
 /**
- * Chooses among the advertised URLs whose scheme and port the member listens on. The others may belong to a proxy, or
+ * Chooses an advertised URL whose scheme and port the member listens on. Other URLs may belong to a proxy, or
  * be wrong. The member list has no client URLs before the first election.
  */
 function clientUrlOf(advertised: readonly string[], listening: readonly string[]): Url | undefined {

@@ -45,7 +45,8 @@ export function toQueryOf(
     return `${setAdvice("tls.ca")} to the CA of etcd's certificate, which must name the member's address. ` +
       "Set tls.clientCert and tls.clientKey to a certificate that etcd accepts";
   }
-  // The port has a listener, and the kernel accepts connections even for a member that hangs.
+  // The port has a listener, and the kernel accepts connections even for a member that hangs. So a refused
+  // connection points to a firewall.
   if (failed.err.includes("connection refused") && !failed.err.includes("learner")) {
     return "let the host's firewall accept its own connections to the client port";
   }

@@ -13,11 +13,11 @@ import { clientUrl, type EtcdOptions } from "../options.ts";
 
 interface RaisedAlarm {
   readonly name: string;
-  /** Lower-case hex; undefined where etcd does not know which member it is. */
+  /** The member id in lower-case hex, or undefined if etcd does not name the member. */
   readonly member: string | undefined;
 }
 
-/** `memberID:14139728114674954106 alarm:NOSPACE ` among the errors of a status. */
+/** Parses the alarms among the errors of a status, such as `memberID:14139728114674954106 alarm:NOSPACE `. */
 const raisedIn = (status: JsonObject | undefined): readonly RaisedAlarm[] =>
   textsOf(status?.errors).flatMap((error) => {
     const [, member, name] = /(?:memberID:(\d+)\s+)?alarm:([A-Z]+)/.exec(error) ?? [];

@@ -8,7 +8,7 @@ import { type Asks, type Notice, type Validity, validityOf } from "quorate";
 import { certificates } from "./check.ts";
 import type { EtcdOptions } from "../options.ts";
 
-/** When each certificate is valid, against the node's clock, in milliseconds since 1970. */
+/** A certificate file, with its validity and the node's clock in milliseconds since 1970. */
 interface CertificateFile {
   readonly file: string;
   readonly now: number;
@@ -19,7 +19,7 @@ interface CertificateFile {
 /** The PEM text of each certificate file that the check could read. */
 function certificateTexts(asks: Asks, options: EtcdOptions): ReadonlyMap<string, string> {
   const files = certificates(options);
-  // Each file's name stands on a line before what it holds.
+  // In the answer, each file's name is on a line before its contents.
   const found = new Map<string, string>();
   let file = "";
   for (const line of asks.certificates?.out.split("\n") ?? []) {
@@ -36,7 +36,7 @@ function readCertificates(asks: Asks, options: EtcdOptions): readonly Certificat
   return certificates(options).map((file) => ({ file, now, valid: validityOf(found.get(file) ?? "") }));
 }
 
-/** Certificates that are not valid yet by the node's clock, and files without any. */
+/** Reports certificates that are not valid yet by the node's clock, and files that contain no certificate. */
 export const certificateNotices = (asks: Asks, options: EtcdOptions): readonly Notice[] =>
   readCertificates(asks, options)
     .filter(({ now, valid }) => valid === undefined || valid.from > now)
@@ -46,7 +46,9 @@ export const certificateNotices = (asks: Asks, options: EtcdOptions): readonly N
       text: whyInvalid(certificate) ?? `${certificate.file} cannot be read`,
     }));
 
-/** The certificates that etcd and its clients refuse by the node's clock: etcdctl would only say that time ran out. */
+/**
+ * Names the certificates that are invalid by the node's clock. etcdctl itself would only report a timeout.
+ */
 export function invalidCertificates(asks: Asks, options: EtcdOptions): string | undefined {
   const reasons = readCertificates(asks, options).flatMap((certificate) => whyInvalid(certificate) ?? []);
   return reasons.length === 0 ? undefined : reasons.join(", ");

@@ -1,9 +1,9 @@
 /**
- * etcd's part of the node check, and the questions to healthy members about others (S4).
+ * etcd's part of the node check, and the queries with which healthy members check other members (S4).
  *
- * The check asks a member for its status, then for a linearizable read, and only then for the member list: before
- * 3.5, etcd answers that from local state (S2). It uses HTTP (gateway.ts), and etcdctl if that is not enough. It
- * asks nothing if no process runs.
+ * The check asks a member for its status, then for a linearizable read, and only then for the member list,
+ * because before 3.5 etcd returns that list from local state (S2). It uses HTTP (gateway.ts), and falls back
+ * to etcdctl. It sends no query if no process runs.
  *
  * @module
  */
@@ -44,7 +44,7 @@ ${checkRevocationLists}${askCertificates(options)}`;
 
 /** The functions that the check of a healthy voter does not call. `version` is that of the config. */
 export const rareFunctions = ({ ctlEnv }: EtcdOptions, version: string | undefined): readonly string[] => [
-  // The member is stopped, or the gateway does not prove its health.
+  // These are needed only if the member is stopped, or the gateway does not prove its health.
   "etcd_asked",
   "etcd_election_age",
   "etcd_find_voters",
@@ -53,11 +53,11 @@ export const rareFunctions = ({ ctlEnv }: EtcdOptions, version: string | undefin
   "etcd_without_leader",
   "quorate_listening",
   "quorate_pids",
-  // Its data is missing, or has never been a part of a cluster.
+  // These are needed only if the data is missing, or has never been part of a cluster.
   "etcd_blank",
   "etcd_no_data",
   "etcd_unwritten",
-  // It is alone, its settings are wrong, or it is being upgraded.
+  // These are needed only if the member is alone, has wrong settings, or is being upgraded.
   "etcd_check_alone",
   "etcd_forced",
   "etcd_unproven",
@@ -73,7 +73,7 @@ function askCertificates(options: EtcdOptions): string {
   return files === "" ? "" : `ask certificates 0 sed -n -s -e 1F -e '${pem}' -- ${files}\n`;
 }
 
-/** The certificates of a service, each once. */
+/** The paths of a service's certificates, without duplicates. */
 export const certificates = (options: EtcdOptions): readonly string[] =>
   options.tls === undefined ? [] : [
     ...new Set([
@@ -84,8 +84,9 @@ export const certificates = (options: EtcdOptions): readonly string[] =>
   ];
 
 /**
- * Shell text that asks from one member's node whether others answer: a linearizable read through each voter; a
- * learner's status, since a learner serves no reads. A member that never started has no client URL to ask at.
+ * Shell text with which one member's node checks whether other members answer. It sends a linearizable read
+ * to each voter, and a status request to a learner, which serves no reads. A member that has never started
+ * has no client URL, and is skipped.
  */
 export function etcdAskPeers(
   options: EtcdOptions,

@@ -65,8 +65,9 @@ export function revisionAtIndex(
 }
 
 /**
- * The median of the voters' revisions. Every voter has it after a linearizable read, unless its data has diverged. The lowest
- * one may be compacted by now, and the highest one may be that of a member that has applied entries twice.
+ * The median of the voters' revisions. Every voter has it after a linearizable read, unless its data has
+ * diverged. The lowest revision may be compacted by now, and the highest may belong to a member that has
+ * applied entries twice.
  */
 function commonRevision(seen: Observation): bigint | undefined {
   const revisions = voters(seen).flatMap((voter) => {

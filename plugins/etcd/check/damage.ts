@@ -23,7 +23,10 @@ const DAMAGE = [
   ...BAD_DATABASE,
 ];
 
-/** etcd wraps every error of its log in these words, also those of the host. So the error inside decides. */
+/**
+ * etcd wraps every error of its write-ahead log in these words, even errors of the host. So only the inner
+ * error shows whether the data is damaged.
+ */
 const UNREPAIRED = /cannot be repaired|failed to repair WAL/;
 const BAD_RECORD = "proto: |unexpected EOF|unexpected block type|conflicting metadata";
 
@@ -43,7 +46,10 @@ export const DAMAGED_COPY: string = [
   ]),
 ].join("|");
 
-/** The entry that the member has acknowledged according to this error, or 0. Only the leader knows it, so no copy fails for it. */
+/**
+ * Returns the index of the entry that the member has acknowledged according to this error, or 0. Only the
+ * leader knows that index, so a test on a copy of the data cannot reproduce the error.
+ */
 export const acknowledgedIn = (error: string): string => /tocommit\((\d{1,18})\)/.exec(error)?.[1] ?? "0";
 
 /** Reading a mapped page beyond the end of a file raises this signal, and the database is the only file that etcd maps. */

@@ -11,8 +11,8 @@ const DEFAULT_QUOTA_BYTES = 2n * 1024n ** 3n;
 const WARN_FROM_PERCENT = 80;
 
 /**
- * 3.6 reports its quota. Before, it comes from the setting, where 0 means the default of 2 GiB. A negative quota
- * is unlimited.
+ * Returns the database's size and quota. etcd 3.6 reports its quota. For earlier versions it comes from the
+ * setting, where 0 means the default of 2 GiB. A negative quota is unlimited.
  */
 export function databaseOf(
   status: JsonObject | undefined,

@@ -18,7 +18,7 @@ import text from "./gateway.sh" with { type: "text" };
 /** A program for bash: `URL IDS CLUSTER PORT`; credentials come as `ETCDCTL_…` variables. */
 export const gatewayShell: string = text;
 
-/** The answers of a check, as if etcdctl had given those of the gateway. */
+/** Converts the gateway's answers into the answers that etcdctl would have given. */
 export function withGateway(asks: Asks): Asks {
   if (asks.gateway?.code !== 0) return asks;
   const [status = "", get, members, later] = asks.gateway.out.split("\n").filter((line) => line !== "");

@@ -23,7 +23,8 @@ export function leaderlessOf(asks: Asks, status: JsonObject | undefined): Tri {
   const metrics = outputOf(asks.metrics) ?? "";
   const hasLeader = HAS_LEADER_METRIC.exec(metrics)?.[1];
   const answeringId = SERVER_ID_METRIC.exec(metrics)?.[1];
-  // The metrics count only if they come from the member whose data is on the disk. That answer is `CLUSTER_ID MEMBER_ID`.
+  // The metrics count only if they come from the member whose data is on the disk. The answer `disk` is
+  // `CLUSTER_ID MEMBER_ID`.
   const ownId = outputOf(asks.disk)?.split(/\s/)[1] ?? answeringId;
   if (hasLeader !== undefined && answeringId === ownId) return hasLeader === "0" ? "yes" : "no";
   // The seconds since the last election in the member's log.

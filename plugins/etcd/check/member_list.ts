@@ -15,7 +15,10 @@ export function identityOf(header: Json | undefined): Identity | undefined {
   return clusterId === undefined || memberId === undefined ? undefined : { clusterId, memberId };
 }
 
-/** All members, or undefined: an unreadable member must not be mistaken for a missing one. */
+/**
+ * Returns all members, or undefined if any entry is unreadable. An unreadable member must not be mistaken for
+ * a missing member.
+ */
 export function membersIn(json: string, clusterId?: string): readonly RecordedMember[] | undefined {
   const list = objectOf(parseJson(json));
   const cluster = identityOf(list.header)?.clusterId;

@@ -16,7 +16,7 @@ export function etcdNewClient(options: EtcdOptions): NewClient | undefined {
     setting: "ETCDCTL_ENDPOINTS",
     addresses: `${terse(shell)}etcd_client_endpoints ${quote(file)}`,
     connect: `${askingShell(options)}${terse(shell)}etcd_client_connect ${quote(file)} "$cluster"`,
-    // Kubespray gives each member such a file.
+    // Kubespray gives each member a file that lists only the member's own endpoint.
     mayBeLocal: true,
   };
 }

@@ -31,8 +31,8 @@ const numberIn = (asked: Asked | undefined): string | undefined =>
   /^(\d+)\n$/.exec(outputOf(asked) ?? "")?.[1];
 
 /**
- * The commit index, if this member is the leader and has committed an entry between the two statuses. Any other index
- * may lag: that of a follower, and that of a leader before its first commit in its own term.
+ * The commit index, if this member is the leader and has committed an entry between the two statuses. The
+ * index of a follower may lag, and so may the index of a leader before its first commit in its own term.
  */
 function leadersIndex(first: JsonObject, later: JsonObject): bigint | undefined {
   const leader = idOf(first.leader);

@@ -52,7 +52,7 @@ export function troubleOf(
     return `etcd does not accept the user and the password in ${ctlEnv}`;
   }
   const rejection = LOGIN_ERROR.exec(failed.err)?.[0];
-  // A file that etcdctl may not read has the same words as a missing right.
+  // "permission denied" can also mean that etcdctl cannot read a file, which is not a rejection by etcd.
   if (rejection === undefined || /open \S+: permission denied/.test(error)) return error;
   const lack = ctlEnv === undefined
     ? "options.ctlEnv is not set"

@@ -101,7 +101,10 @@ export function readEtcd(
   };
 }
 
-/** A node that has never run has no setting yet. */
+/**
+ * The directory of the write-ahead log that is in use. Undefined for a node that has never run, and has no
+ * setting for it.
+ */
 const logInUse = (
   configured: EtcdSettings,
   view: ServiceView | undefined,

@@ -34,11 +34,12 @@ type Pair = readonly [key: string, value: string];
 type Variables = ReadonlyMap<string, string>;
 
 /**
- * Reads the answers `env` (the environment file), `told` (sources.sh) and `unit`. Undefined where the file could not be read.
+ * Reads the settings from the answers `env` (the environment file), `told` (sources.sh) and `unit`. Returns
+ * undefined if the file could not be read.
  *
- * What the process was started with counts, not what the file says by now: a run that was killed between writing the file
- * and the restart would otherwise leave a member that never takes the settings. `ETCD_INITIAL_*` only matters before a first
- * start, so there the file is right.
+ * The values of the running process take precedence over the file. Otherwise a run that was killed between
+ * writing the file and the restart would leave a member that never gets the new settings. `ETCD_INITIAL_*`
+ * only matters before a first start, so those values come from the file.
  */
 export function readTold(asks: Asks, options: EtcdOptions): NodeReading["settings"] {
   const { env, told, unit } = asks;
@@ -51,7 +52,7 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
   const passed = new Map(assignmentsIn(told));
   const withRunningValue = ([key, value]: Pair): readonly Pair[] => {
     if (!isRunning || !key.startsWith("ETCD_") || isOfFirstStart(key) || key === FORCE) return [[key, value]];
-    // The next version may call it by another name, and is not running yet.
+    // The file may already have the variable's name in the next version, which is not running yet.
     const running = passed.get(key) ?? passed.get(otherName(key) ?? "");
     return running === undefined ? [] : [[key, running]];
   };
@@ -77,7 +78,10 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
 const withPrefix = (prefix: string, pairs: readonly Pair[]): readonly Pair[] =>
   pairs.map(([key, value]) => [prefix + key, value]);
 
-/** What the check found out about the settings. It is stored among them, under the keys that sources.ts explains. */
+/**
+ * Returns the check's findings about the settings. They are stored with the settings, under the keys that
+ * sources.ts explains.
+ */
 function findingsOf(
   asks: Asks,
   envFile: string,
@@ -101,7 +105,10 @@ function findingsOf(
   return findings;
 }
 
-/** The answer names each file that could be read, and its errors say why another could not. */
+/**
+ * Whether the file does not exist. The answer lists each file that could be read, and its errors say why
+ * other files could not.
+ */
 function isMissingFile(file: string, answer: Asked | undefined): boolean {
   if (answer === undefined || answer.out.split("\n").includes(file)) return false;
   const errors = answer.err.split("\n").filter((line) => line.includes(`${file}:`));
@@ -137,8 +144,8 @@ export const assignmentsIn = (asked: Asked | undefined): readonly Pair[] =>
   });
 
 /**
- * The settings of the process, with those that can forbid its next start as the unit has them now. Otherwise a refusal would
- * outlast the correction that it asks for.
+ * Returns the settings of the process, but takes those that can block the next start from the unit's current
+ * files. Otherwise a refusal would persist after the operator has corrected the files.
  */
 function atNextStart(passed: Variables, next: Asked | undefined): Variables {
   if (next?.code !== 0) return passed;
@@ -153,7 +160,10 @@ function atNextStart(passed: Variables, next: Asked | undefined): Variables {
   return new Map([...[...passed].filter((pair) => !forbids(pair)), ...now]);
 }
 
-/** Without the gateway, etcdctl shows it: it logs a warning for a user that it did not need. */
+/**
+ * Whether password authentication is on. Without the gateway, etcdctl reveals that: it logs a warning if it
+ * was given a user that it did not need.
+ */
 const hasPasswords = ({ gateway, user, status }: Asks): boolean =>
   gateway?.err.includes("authentication is on") === true ||
   (user?.code === 0 && status?.code === 0 && !status.err.includes("authentication is not enabled"));
@@ -164,7 +174,7 @@ const hasNoListenSetting = (passed: Variables): boolean =>
 
 /** The line of the file that names another data or log directory than the running process uses, if any. */
 function movedDirectory(file: Readonly<Record<string, string>>, passed: Variables): readonly Pair[] {
-  // A process that systemd has just made is not etcd yet, and knows none of its settings.
+  // A process that systemd has only just forked is not etcd yet, and has none of etcd's settings.
   if (passed.size === 0 || passed.has("ETCD_CONFIG_FILE")) return [];
   const withoutFinalSlash = (path: string | undefined): string => (path ?? "").replace(/\/+$/, "");
   const key = ["ETCD_DATA_DIR", "ETCD_WAL_DIR"].find((key) =>
@@ -181,11 +191,14 @@ export const isUnread = (unitProperties: string, envFile: string): boolean =>
 const isOverruled = (unitProperties: string, envFile: string): boolean =>
   filesOf(unitProperties).includes(envFile) && filesOf(unitProperties).at(-1) !== envFile;
 
-/** Without Quorate's file for a join, which ends with that join. */
+/** The unit's environment files, without Quorate's temporary file for a join. */
 const filesOf = (unitProperties: string): readonly string[] =>
   environmentFilesOf(unitProperties).filter((file) => !file.endsWith("/zz-quorate-first.env"));
 
-/** 3.6 and later tell it in their status: `"storageVersion":"3.6.0","downgradeInfo":{"enabled":true,"targetVersion":"3.5.0"}`. */
+/**
+ * Reads a downgrade from the status, which etcd 3.6 and later report:
+ * `"storageVersion":"3.6.0","downgradeInfo":{"enabled":true,"targetVersion":"3.5.0"}`.
+ */
 function downgradeIn(status: Asked | undefined): EtcdDetails {
   if (status?.code !== 0 || !/"(?:storageVersion|downgradeInfo)"/.test(status.out)) return {};
   const [first] = listOf(parseJson(status.out));

@@ -39,14 +39,15 @@ function missingKeys(
   node: HostNode,
   options: EtcdOptions,
 ): readonly string[] {
-  // Without `configureMembers`, only a node that joins gets settings. It has no address to listen on yet.
+  // Without `configureMembers`, Quorate writes settings only on a joining node, which has no listen address
+  // yet.
   if (!options.configureMembers && (given.has(LISTEN_PEER) || given.has(LISTEN_CLIENT))) return [];
   return Object.entries(ownSettings(options, node)).filter(([key, wanted]) => {
     const names = [key, otherName(key) ?? key];
     if (names.some((name) => given.has(flagOf(name)))) return false;
     const value = names.map((name) => given.get(name)).find((found) => found !== undefined);
     if (value === undefined) return !isDefault(wanted);
-    // Hosts may name other addresses, so of a list of URLs only TLS counts.
+    // Hosts may use other addresses than the config, so URL lists are compared only by their use of TLS.
     return key.endsWith("_URLS")
       ? wanted.startsWith("https:") && !value.includes("https:")
       : !sameSetting(key, value, wanted);

@@ -30,7 +30,7 @@ import { etcdFaults } from "../versions/advisories.ts";
 import { crlWarnings } from "../versions/crl.ts";
 import { ignoredBy, rejectedBy } from "../versions/settings.ts";
 
-/** `installed`: the program that the next start runs. */
+/** `installed` is the version of the binary that the next start runs. */
 export const etcdNotices = (
   view: ServiceView | undefined,
   installed: string | undefined,
@@ -59,7 +59,7 @@ function pendingVersionNotices(runs: string | undefined, installed: string | und
   return [{ code: "version", certainty: "proven", text: `${both}: the next start ${effect}` }];
 }
 
-/** A member that was upgraded and is not healthy. */
+/** Returns a notice for a member that was upgraded and is not healthy. */
 function rollbackNotices(
   view: ServiceView | undefined,
   installed: string | undefined,
@@ -139,7 +139,10 @@ function settingNotices(
 const flagText = (unit: string, settings: EtcdSettings, key: string): string =>
   `${unit} passes ${flagOf(key)}=${flagged(settings, key)}`;
 
-/** `init --from` may write this variable into the config, where it outlives a later change of `options.tls`. */
+/**
+ * Warns if `options.env` overrides the trusted CA. `init --from` may write that variable into the config,
+ * where it stays after a later change of `options.tls`.
+ */
 function overriddenCa(options: EtcdOptions): readonly string[] {
   const tls = tlsFor(options, "clients");
   const file = options.env.ETCD_TRUSTED_CA_FILE;
@@ -162,7 +165,10 @@ function plainPeersByFlag(settings: EtcdSettings, options: EtcdOptions): readonl
   ];
 }
 
-/** The settings of the config that have no effect. Of a list of URLs only the scheme counts, because hosts may name other addresses. */
+/**
+ * The settings of the config that a later environment file overrides. URL lists are compared only by their
+ * scheme, because hosts may use other addresses.
+ */
 function overriddenByLaterFile(settings: EtcdSettings, options: EtcdOptions): readonly string[] {
   if (!options.configureMembers || configFileOf(settings) !== undefined) return [];
   const later = (key: string): string | undefined => settings[IN_LATER_FILE + key];

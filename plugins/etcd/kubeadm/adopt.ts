@@ -31,7 +31,7 @@ function manifestOn({ asks = {} }: FoundHost): PodManifest | undefined {
   return text === undefined || hasUnit(asks) ? undefined : readManifest(text);
 }
 
-/** Uses `usual`, unless a host has kubeadm's manifest. */
+/** Uses the discovery `usual`, unless a host has kubeadm's manifest. */
 export const orKubeadm = (usual: Discovery): Adopt =>
   adoptWith({
     ...usual,

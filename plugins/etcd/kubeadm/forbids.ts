@@ -50,7 +50,7 @@ export function podForbids(options: EtcdOptions, change: Change, seen: Observati
   const busy = kubeadmRuns(seen);
   if (busy !== undefined) return busy;
   if (change.case === "bootstrap") return NO_BOOTSTRAP;
-  // Without a quorum, every member that can start helps.
+  // Without a quorum, the restart is allowed if at least one member can start.
   if (change.case === "restart") {
     return change.nodes.some((n) => !cannotStart(n, seen, options))
       ? undefined
@@ -68,7 +68,10 @@ export function podForbids(options: EtcdOptions, change: Change, seen: Observati
   ]) ?? etcdForbids(change, seen);
 }
 
-/** kubeadm changes members and rewrites manifests, and takes no lock. */
+/**
+ * Refuses changes while kubeadm runs on a node, because it changes members and rewrites manifests without
+ * taking a lock.
+ */
 function kubeadmRuns({ nodes }: Observation): Objection | undefined {
   const node = Object.values(nodes).find((facts) => podOf(facts)?.hasKubeadm)?.node;
   return node === undefined ? undefined : {
@@ -107,7 +110,7 @@ const dataDirForbids = (node: string, own: EtcdOptions, common: EtcdOptions): Re
     "use the same dataDir on all nodes, and keep the write-ahead log inside that directory",
   );
 
-/** The part of these refusals that follows from the options alone. */
+/** The refusals for static pods that follow from the options alone. */
 export function unsupportedForPods({ options, nodes, optionsOn }: Binding<EtcdOptions>): Refusal | undefined {
   if (options.manifest === undefined) return undefined;
   const optionsOf = optionsOn ?? (() => options);
@@ -138,7 +141,10 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
   );
 }
 
-/** Also asked before a restart, which must not stop a member that would stay down. */
+/**
+ * Why the pod on this node could not start. This is also checked before a restart, which must not stop a
+ * member that would stay down.
+ */
 export function cannotStart(node: HostNode, seen: Observation, options: EtcdOptions): Objection | undefined {
   const { name } = node;
   const facts = seen.nodes[name];

@@ -40,7 +40,7 @@ import { cannotStart, NO_BOOTSTRAP, NO_UPGRADE } from "./forbids.ts";
 import { isSealed } from "./manifest.ts";
 import { podOf } from "./reading.ts";
 
-/** A stop of the pod, and a start by the kubelet. */
+/** The time allowed for stopping the pod, and for the kubelet to start it again. */
 const RESTART_MS = 180_000;
 /** A pod counts as started before etcd listens, so a join whose time is nearly over still waits this long. */
 const LISTEN_MS = 30_000;
@@ -67,7 +67,7 @@ function preflight(host: HostNode, { seen, options }: Context, change: ChangeOf<
       title: `check the kubelet, the certificates and the network of ${host.name}`,
       on: node(host),
       effect: preflightOn(host),
-      // The former member of a wiped node is still recorded.
+      // The former member of a wiped node is still recorded, so `recorded` cannot be the guard.
       ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(host) }),
     }),
   ]);

@@ -84,16 +84,18 @@ export default kubeadmTable({
   add: [preflight, [snapshot, stage], join, promote, settle],
   remove: [snapshot, leave, [decommission, settle]],
   replace: {
-    // A dead member adds no fault tolerance, so it leaves before the new one joins.
+    // A dead member adds no fault tolerance, so it leaves before the new member joins.
     dead: [preflight, [snapshot, stage], leave, [decommission, join], promote, settle],
-    // A healthy member keeps its vote until the new one has joined. An only voter leaves in the next change.
+    // A healthy member keeps its vote until the new member has joined. If it is the only voter, it leaves in
+    // the next change.
     healthy: [preflight, [snapshot, stage], join, promote, waitJoined, leave, [decommission, settle]],
   },
   retire: [fence, setAside],
 
   restart: [start, waitQuorum],
   repairCrashed: [start, waitHealthy],
-  // The node joins with a new id. The removal comes first: a later run could not tell its two entries apart.
+  // The node joins with a new id. Its old member is removed first, because a later run could not tell two
+  // entries for one node apart.
   repairWiped: [preflight, [snapshot, fence], checkEmpty, leave, setAside, stage, join, promote, settle],
   // `repairWiped` follows.
   rebuild: [transfer, latchIfMissing, fence, setAside],

@@ -50,7 +50,10 @@ export function readPodMember(
 
 const IMPOSTOR_TEXT = "etcd has started a cluster of its own, without this member's data";
 
-/** Nothing that an impostor reports may count: neither its health nor its member list. */
+/**
+ * Discards everything that an impostor (an empty cluster on a wiped disk) reports, including its health and
+ * its member list.
+ */
 function asImpostor(reading: NodeReading, isNew: boolean, service: string): NodeReading {
   const text = isNew
     ? `${IMPOSTOR_TEXT}; \`quorate apply\` stops that cluster. If you created the cluster on purpose, delete /var/lib/quorate/${service} on this node`

@@ -1,15 +1,16 @@
 /**
- * Checks that etcd can start on a new node before a member is removed or registered for it (S12). A member that cannot
- * start counts against the quorum, and the vote of one that was removed for it is missing.
+ * Checks that etcd can start on a new node before a member is removed or registered for it (S12). A
+ * registered member that cannot start counts against the quorum, and the vote of the member that it replaced
+ * is missing.
  *
  * The test runs on the node, and takes about half a second:
  *
- * - `known_obstacles.sh` looks for another process on etcd's ports, a missing route to the members, and a certificate that they do
- *   not trust or that names another address.
- * - `preflight.sh` starts etcd as a cluster of one, with its own unit and settings. It gets a private network with the node's
- *   addresses, and an empty data directory. All other files are read-only.
+ * - `known_obstacles.sh` looks for another process on etcd's ports, a missing route to the members, and a
+ *   certificate that they do not trust or that names another address.
+ * - `preflight.sh` starts etcd as a cluster of one, with its own unit and settings. It gets a private network
+ *   with the node's addresses, and an empty data directory. All other files are read-only.
  *
- * It comes before the snapshot, because each run repeats it for as long as it fails.
+ * The test comes before the snapshot, because each run repeats the test for as long as it fails.
  *
  * @module
  */
@@ -49,7 +50,7 @@ const clusterOfOne = (node: HostNode, cluster: SettingsContext): string =>
 /** The server's `ETCD_CERT_FILE`, and all files for peers, such as `ETCD_PEER_KEY_FILE`. */
 const TESTED_FILE_SETTING = /^ETCD_(PEER_\w+|CERT)_FILE$/;
 
-/** The certificates that a join does not write into the settings. A member that keeps its own has them tested all the same. */
+/** The certificate settings that a join leaves unchanged on the node. The preflight tests those files too. */
 function keptFiles(node: HostNode, cluster: SettingsContext): Settings {
   const written = settingsToJoin(node, cluster, undefined);
   const present = cluster.seen.nodes[node.name]?.settings ?? {};
@@ -84,7 +85,7 @@ export function preflight(node: HostNode, context: Context, change: Change) {
       on: onNode(node),
       effect: preflightOn(node),
       timeoutMs: 120_000,
-      // The former member of a wiped node is still recorded.
+      // The former member of a wiped node is still recorded, so `recorded` cannot be the guard.
       ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(node) }),
     }),
   ]);

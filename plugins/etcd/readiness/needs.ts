@@ -20,7 +20,10 @@ const rootRoleNeed = (options: EtcdOptions, url: string, neededFor: Need["needed
   test: sh`etcd_needs_root ${clientText(options, url)}`,
 });
 
-/** A join must be able to pass its settings through the unit. A static pod has none, and a container gets them in its command. */
+/**
+ * A join must be able to pass its settings through the unit. A static pod has no unit, and a container gets
+ * its settings in its command.
+ */
 const unitNeeds = (options: EtcdOptions, neededFor: Need["neededFor"]): readonly Need[] =>
   options.manifest !== undefined ? [] : [{
     id: "unit",
@@ -38,7 +41,7 @@ function howToGetEtcdutl({ manifest, container }: EtcdOptions): string {
   return "install the etcdutl of this etcd release on the PATH, or in options.toolsDir";
 }
 
-/** The needs of a healthy member. */
+/** The readiness requirements of a healthy member. */
 export function memberNeeds(options: EtcdOptions, node: HostNode, seen: Observation): readonly Need[] {
   const member = memberOn(seen, node.name);
   const { installed } = seen.nodes[node.name] ?? {};
@@ -76,7 +79,10 @@ export function memberNeeds(options: EtcdOptions, node: HostNode, seen: Observat
   return needs;
 }
 
-/** The needs of a node that joins. The rules report missing binaries, and a release that does not fit. */
+/**
+ * The readiness requirements of a joining node. Missing binaries and an incompatible release are reported by
+ * the rules instead.
+ */
 export function joinNeeds(
   options: EtcdOptions,
   nodes: readonly HostNode[],
@@ -88,7 +94,7 @@ export function joinNeeds(
   const start = settingsAtStart(node, { seen, nodes, options });
   const [peer = ""] = start.ETCD_INITIAL_ADVERTISE_PEER_URLS?.split(",") ?? [];
   const [client = clientUrl(node, options)] = start.ETCD_ADVERTISE_CLIENT_URLS?.split(",") ?? [];
-  // Certificates that Quorate issues, and tools that it installs, come with the join.
+  // Certificates that Quorate issues, and tools that it installs, need not exist before the join.
   const hasFiles = options.tls?.issue === undefined && options[TRANSITION] === undefined;
   const file = (key: string): string => hasFiles ? start[`ETCD_${key}_FILE`] ?? "" : "";
   const peerFiles = ["PEER_CERT", "PEER_KEY", "PEER_TRUSTED_CA"].map(file);

@@ -63,7 +63,7 @@ function emptyStart(settings: EtcdSettings, members: number): NonNullable<Outloo
   const count = listed > 1 ? listed : "no other";
   const evidence = `initial-cluster-state is ${state}, and initial-cluster lists ${count} members`;
   if (state === "existing") {
-    // A list that differs from the cluster's ends the start with "member count is unequal".
+    // If the list differs from the cluster's list, etcd exits with "member count is unequal".
     return listed > 1 && listed === members
       ? { does: "votes", why: `${evidence}: on an empty disk etcd starts under its former id` }
       : { does: "exits", why: `${evidence}: on an empty disk etcd exits` };

@@ -1,6 +1,7 @@
 /**
- * What a new etcd cluster means for its clients. Older data brings back the leases of that time, and so the locks of former
- * leaders: Patroni then promotes a stale replica. So those leases are revoked before a client can connect.
+ * Protects the clients of a recovered etcd cluster. Older data brings back the leases of that time, and so
+ * the locks of former leaders. Patroni would then promote a stale replica. So those leases are revoked before
+ * a client can connect.
  *
  * @module
  */
@@ -22,9 +23,15 @@ import { v2KeysIn } from "./survey.ts";
 /** The loopback address of the temporary etcd that prepares the data (clients.sh). */
 const TEMPORARY_ADDRESS = "127.83.79.83:2379";
 
-/** A lease was partly used up when the data was current, and the recovery itself takes time. */
+/**
+ * A safety margin for the age of leases. A lease was partly used up when the data was current, and the
+ * recovery itself takes time.
+ */
 const MARGIN_SECONDS = 60;
-/** Data of unknown age loses at least the leases of leader locks, which last seconds or a few minutes. Longer ones often hold data. */
+/**
+ * If the age of the data is unknown, leases up to this length are revoked. That covers leader locks, which
+ * last seconds or a few minutes. Longer leases often hold data.
+ */
 const LOCK_SECONDS = 300;
 
 /** Leases of up to this many seconds count as expired in data of this age. */
@@ -66,7 +73,10 @@ function revokedLeasesText(behind: NonNullable<RecoverySource["behind"]>): strin
     "first stop all except the last primary, and start them when it leads again";
 }
 
-/** A snapshot never has these keys, so only a disk or the version can show that the cluster had none. 3.6 has removed the API. */
+/**
+ * Whether the cluster had keys of the v2 API, which 3.6 has removed. A snapshot never contains v2 keys, so
+ * only a disk or the version can show that there were none.
+ */
 function hasV2Keys({ surveyed, snapshot, seen, node }: RecoverySource): Tri {
   const disks = Object.values(surveyed).filter(({ log }) => log !== "none").map(v2KeysIn);
   if (disks.includes("yes")) return "yes";

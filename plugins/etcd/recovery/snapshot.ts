@@ -40,7 +40,10 @@ const DATABASE_CAVEAT =
   "this is a copy of a member's database, not a snapshot. Writes that were only in the member's log are lost. " +
   "The file has no checksum, and may be inconsistent if it was copied while etcd was writing";
 
-/** Reads a snapshot, or a copy of `member/snap/db`; never throws for what the file holds. */
+/**
+ * Reads a snapshot, or a copy of `member/snap/db`. Invalid contents are reported as damage, and cause no
+ * exception.
+ */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
   const damaged = (hash: string | undefined, damage: string) => ({ revision: undefined, hash, damage });
   const hasSum = file.size % SECTOR === CHECKSUM_BYTES && file.size > CHECKSUM_BYTES;
@@ -100,7 +103,7 @@ async function membersOf(tree: BoltTree): Promise<readonly RecordedMember[] | un
   return members.length === 0 ? undefined : members;
 }
 
-/** 0 for a database that nobody has written to. */
+/** The revision of the database, or 0 if it has never been written to. */
 async function revisionOf(tree: BoltTree): Promise<bigint | undefined> {
   const last = await lastKey(tree, await bucketIn(tree, "key"));
   if (last === "none") return await compactedIn(tree);
@@ -132,7 +135,10 @@ async function landmarksOf(tree: BoltTree, revision: bigint): Promise<SnapshotSi
   return found;
 }
 
-/** The changes of one transaction share a revision, and a compaction may remove only some. So the sub revision is the fraction. */
+/**
+ * The position of a change: its revision, with the sub revision as a fraction. The changes of one transaction
+ * share a revision, and a compaction may remove only some of them.
+ */
 function positionOf(key: Uint8Array): number {
   const view = viewOf(key);
   const sub = key.length < KEY_BYTES ? 0 : Number(view.getBigUint64(SUB_REVISION_OFFSET));

@@ -30,7 +30,7 @@ import { initialSettings } from "../settings/first_start.ts";
 import { STALE } from "../settings/sources.ts";
 import { withTemporaryClient } from "./clients.ts";
 
-/** A copy of all data, and the replay of its log. */
+/** The time allowed for copying all data and replaying its log. */
 const REPLAY_MS = 3_600_000;
 
 const WEEK_MS = 7 * 86_400_000;
@@ -92,7 +92,10 @@ export const recoveryPhases = {
 const startWithLog = ({ options }: Context) =>
   options.walDir === undefined ? {} : { start: afterLogMove(options, sh`quorate_start_own ${options.unit}`) };
 
-/** If the host has a new address, its certificates and its settings have to name it before the old cluster is given up. */
+/**
+ * If the host has a new address, its certificates and settings must have that address before the old cluster
+ * is abandoned.
+ */
 function atNewAddress(node: HostNode, { seen, options }: Context) {
   const hasNewAddress = seen.nodes[node.name]?.settings?.[STALE] !== undefined;
   const checkCertificates = given(hasNewAddress && options.tls, ({ cert, peerCert = cert }) => {
@@ -113,7 +116,7 @@ function revisionBumpArgument({ ageMs = 0 }: KeptSnapshot) {
   return weeks > 1 ? sh` ${weeks * REVISIONS_PER_WEEK}` : sh``;
 }
 
-/** A host that never was a member has no settings yet. Those of a former member stay as they are. */
+/** Writes the settings on a host that never was a member. A former member keeps its settings. */
 function configureAlone(node: HostNode, context: Context) {
   const options = context.options;
   const facts = context.seen.nodes[node.name];

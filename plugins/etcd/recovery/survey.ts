@@ -1,7 +1,7 @@
 /**
- * Looks at a lost etcd cluster (S19). How far the log of each disk goes is read without etcd, because a member that was
- * started without a quorum answers nobody. It also finds out whether etcd still answers on hosts that the management
- * node cannot reach.
+ * Surveys an etcd cluster that has lost its quorum (S19). The end of each disk's log is read without etcd,
+ * because a member that was started without a quorum answers no request. The survey also finds out whether
+ * etcd still answers on hosts that the management node cannot reach.
  *
  * @module
  */
@@ -86,7 +86,10 @@ function isReplayable(asks: Asks): boolean {
   return asks.whole?.code === 0 && asks.revision?.code === 0;
 }
 
-/** Each write changes both files, and votes change only the log. A database that has lost writes says nothing about their time. */
+/**
+ * Estimates the time since the last write from the ages of the log and the database. Each write changes both
+ * files, but a vote changes only the log. The age of a database that has lost writes is ignored.
+ */
 function ageOf(asks: Asks): Pick<Surveyed, "ageMs"> {
   const [, log, database] = /^(-?\d+) (-?\d+)$/m.exec(outputOf(asks.ages) ?? "") ?? [];
   if (log === undefined) return {};
@@ -95,7 +98,10 @@ function ageOf(asks: Asks): Pick<Surveyed, "ageMs"> {
 
 /** The exit code of `etcd_log_survey` for a disk without a log. */
 const NO_LOG = 1;
-/** Its output begins with the last entry's term and index. A line `gap` follows if later entries are unreadable. */
+/**
+ * The output of `etcd_log_survey` begins with the last entry's term and index. A line `gap` follows if later
+ * entries are unreadable.
+ */
 const LOG_END = /^(\d+) (\d+) .+ \d+ \d+\n(gap\n)?$/;
 
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "gap"> {
@@ -113,7 +119,10 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "gap"> 
   };
 }
 
-/** A failed start leaves an empty database in place of a missing one. A test without a result rules nothing out. */
+/**
+ * Reads the state of the database. A failed start replaces a missing database with an empty database. If the
+ * integrity test has no result, the database is not ruled out.
+ */
 function databaseOf(asks: Asks): Pick<Surveyed, "revision" | "database"> {
   const revision = /^\d+$/m.exec(outputOf(asks.revision) ?? "")?.[0];
   if (revision === undefined) return {};

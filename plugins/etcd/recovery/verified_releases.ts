@@ -10,7 +10,7 @@ import { type Change, minorOf, type Observation, parseVersion, type Refusal } fr
 const FIRST_MINOR = 304;
 const LAST_MINOR = 307;
 
-/** An unknown version passes. */
+/** Whether Quorate knows the file format of this version. An unknown version is accepted. */
 export function hasKnownFormat(installed: string | undefined): boolean {
   const version = parseVersion(installed);
   return version === undefined || (minorOf(version) >= FIRST_MINOR && minorOf(version) <= LAST_MINOR);

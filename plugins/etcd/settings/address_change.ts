@@ -1,9 +1,10 @@
 /**
- * A host that got another address. Its member still listens on the old one, so it cannot start; and the other members know it by
- * the old one, which only a quorum or a recovery can change.
+ * Handles a host whose address has changed. Its member is still configured to listen on the old address, so
+ * it cannot start. The other members also know it by the old address, which only a quorum or a recovery can
+ * change.
  *
- * Quorate replaces the old address in the environment file. It edits no unit and no config file: for those, a refusal names the
- * place and the new values.
+ * Quorate replaces the old address in the environment file. It edits no unit and no config file. For those, a
+ * refusal names the place and the new values.
  *
  * @module
  */
@@ -36,9 +37,12 @@ const urlsOf = (setting: Setting | undefined): readonly string[] =>
   setting?.value.split(",").map((url) => url.trim()) ?? [];
 
 interface Stale {
-  /** Addresses that the host does not have. If there are any, the node's address is among them if the host lacks that too. */
+  /**
+   * The member's addresses that the host does not have. If there are any, the list also includes the node's
+   * configured address if the host lacks that too.
+   */
   readonly all: readonly string[];
-  /** The one by which the other members know this member. */
+  /** The stale address by which the other members know this member, if any. */
   readonly recorded: string | undefined;
 }
 
@@ -59,7 +63,8 @@ export function readStale(
     local.size > 0 && isIp(host) && !local.has(host) && !LOOPBACK_OR_WILDCARD.test(host);
   const hostsOf = (keys: readonly string[]) =>
     keys.flatMap((key) => urlsOf(inEffect(settings, key))).flatMap((url) => hostIn(url) ?? []);
-  // Behind NAT a host does not have the address by which others reach it, so the address of the config always counts.
+  // The address in the config is never stale, because behind NAT a host does not have the address by which
+  // others reach it.
   const address = canonicalIp(node.address) ?? node.address;
   const peers = own?.peerUrls.flatMap((url) => hostIn(url) ?? []) ?? [];
   const recorded = peers.every((host) => host !== address && isGone(host)) ? peers[0] : undefined;
@@ -80,11 +85,16 @@ export function staleKeys(asks: Asks, { all }: Stale): EtcdSettings {
 
 interface Correction extends Setting {
   readonly key: string;
-  /** Undefined if the config does not say which address of the host to listen on. */
+  /**
+   * The corrected value, or undefined if the config does not say which of the host's addresses to listen on.
+   */
   readonly wanted: string | undefined;
 }
 
-/** etcd binds only to IP addresses. A wildcard in place of the old one would expose the member more than before. */
+/**
+ * Returns the address to listen on. etcd binds only to IP addresses, and a wildcard instead of the old
+ * address would expose the member more than before.
+ */
 function addressToBind(settings: EtcdSettings, node: HostNode, options: EtcdOptions): string | undefined {
   const address = canonicalIp(node.address);
   if (address === undefined) return options.configureMembers ? settings[RESOLVED] : undefined;
@@ -106,7 +116,7 @@ function correctionsOf(settings: EtcdSettings, node: HostNode, options: EtcdOpti
     if (setting === undefined || !urlsOf(setting).some(isStale)) return [];
     const newHost = to?.includes(":") ? `[${to}]` : to;
     const moved = urlsOf(setting).map((url) => isStale(url) ? url.replace(URL_HOST, `//${newHost}`) : url);
-    // Nothing can listen on a port beside a listener on all addresses.
+    // A listener on all addresses cannot share its port with another listener.
     const wildcard = moved.find((url) => hostIn(url) === "0.0.0.0");
     const port = (url: string): string => url.slice(url.lastIndexOf(":"));
     const kept = moved.filter((url) =>
@@ -120,7 +130,10 @@ const isWritable = ({ by, wanted }: Correction, settings: EtcdSettings): boolean
   wanted !== undefined && settings[UNREAD] === undefined && settings[OVERRULED] === undefined &&
   (by === "envFile" || by === "unit");
 
-/** Corrections that only an operator can make. A member with data ignores its initial peer URL, and one that joins gets it from us. */
+/**
+ * The corrections that only an operator can make. The initial peer URL is not among them: a member with data
+ * ignores it, and Quorate writes it for a joining member.
+ */
 const manualCorrections = (
   settings: EtcdSettings,
   node: HostNode,
@@ -130,7 +143,10 @@ const manualCorrections = (
     !isWritable(correction, settings) && !correction.key.startsWith("ETCD_INITIAL_")
   );
 
-/** The address that keeps a member from serving although Quorate starts it. */
+/**
+ * Returns a stale address that Quorate cannot correct, and that would keep the member from serving after a
+ * start.
+ */
 export const lastingAddress = (
   stale: Stale,
   settings: EtcdSettings,
@@ -164,7 +180,10 @@ export function readdress(node: HostNode, seen: Observation, options: EtcdOption
   ]);
 }
 
-/** The same before an existing member is started: only if Quorate owns its settings. The address may be away only for a while. */
+/**
+ * Runs `readdress` before an existing member is started, but only if Quorate manages its settings. The old
+ * address may be missing only temporarily.
+ */
 export const updateOwnAddress = (node: HostNode, seen: Observation, options: EtcdOptions) =>
   options.configureMembers ? readdress(node, seen, options) : [];
 
@@ -176,7 +195,8 @@ export function staleSettings(options: EtcdOptions, change: Change, seen: Observ
   });
   const [first] = nodes;
   if (first === undefined || first.corrections.length === 0) return undefined;
-  // The other nodes join next, so the operator can edit all of them at once.
+  // List the edits for all nodes, because the other nodes join next and the operator can edit all of them at
+  // once.
   const edits = nodes.flatMap(({ node, settings, corrections }) => {
     const byPlace = Map.groupBy(corrections, (correction) => placeOf(correction, settings, options));
     return [...byPlace].map(([place, group]) => `on ${node.name}, in ${place}: ${editText(node, group)}`);

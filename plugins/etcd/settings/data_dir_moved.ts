@@ -16,7 +16,10 @@ export function movedDataEvidence(settings: EtcdSettings, { envFile }: EtcdOptio
   return line && `${file} has ${line}, but the data of the running member is not at that path`;
 }
 
-/** Refuses to restart a member that would not find its data. One that is stopped is judged by its disk (S3). */
+/**
+ * Refuses to restart a member that would not find its data. A stopped member is judged by its disk instead
+ * (S3).
+ */
 export function wouldMove(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const start = startOf(change);
   if (start?.how !== "restart") return undefined;

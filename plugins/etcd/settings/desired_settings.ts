@@ -24,14 +24,15 @@ export const INITIAL_CLUSTER = "ETCD_INITIAL_CLUSTER";
 const TRUSTED_CA = "ETCD_TRUSTED_CA_FILE";
 export const ADVERTISE_CLIENT = "ETCD_ADVERTISE_CLIENT_URLS";
 
-/** The keys that Quorate writes on every node, and keeps as they are. */
+/** The settings that Quorate writes and maintains on every node. */
 export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> {
   const listener = { ...node, address: isIp(node.address) ? node.address : "0.0.0.0" };
   const clients = tlsFor(options, "clients");
   const loopbackUrl = `${scheme(options)}://127.0.0.1:${options.clientPort}`;
   const ownUrl = clientUrl(listener, options);
   const clientListeners = isAnyHost(ownUrl) || ownUrl === loopbackUrl ? [ownUrl] : [ownUrl, loopbackUrl];
-  // etcd serves both schemes on one port. Clients that read the member list keep http until it ends.
+  // etcd can serve http and https on one port. Clients that read the member list keep using http until it is
+  // turned off.
   const isPlainToo = clients !== undefined &&
     (clients.plainClients === true || options[TRANSITION]?.hasPlainClients(node.name) === true);
   return {

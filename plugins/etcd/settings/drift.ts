@@ -1,5 +1,5 @@
 /**
- * Finds the settings in etcd's environment file that differ from the desired ones.
+ * Finds the settings in etcd's environment file that differ from the desired settings.
  *
  * @module
  */
@@ -32,8 +32,9 @@ import {
 } from "./desired_settings.ts";
 
 /**
- * The settings to write on a member. Its name and `ETCD_INITIAL_*` matter only before its first start, so they are not compared,
- * unless the start guard has no effect. Neither is the data directory: a member that restarts on another one has lost its data (S3).
+ * The settings to write on a member. Its name and `ETCD_INITIAL_*` matter only before its first start, so
+ * they are not compared, unless the start guard has no effect. The data directory is not compared either,
+ * because a member that restarts on another directory has lost its data (S3).
  */
 export function etcdDrift(
   options: EtcdOptions,
@@ -54,7 +55,7 @@ export function etcdDrift(
     ...isWritable(present, options) && FORCE_OFF,
   };
   const withoutRestart = Object.keys(firstStart).length > 0 ? { firstStart } : {};
-  // No restart could bring a file into effect that the unit does not read.
+  // If the unit does not read the environment file, a restart would change nothing.
   if (present[UNREAD] !== undefined) return { settings: {}, ...withoutRestart };
 
   // If the file has no listening address, flags configure the member, unless the host has lost its settings.
@@ -102,7 +103,7 @@ const hasLostSettings = (
   wantedPeer: string,
 ): boolean => present[UNHEARD] !== undefined && sameSet(peerUrls, [wantedPeer]) && !isLocal(wantedPeer);
 
-/** The environment file has settings that Quorate keeps. */
+/** Whether the environment file has the listen addresses, which Quorate maintains. */
 export const inFile = (present: EtcdSettings): boolean => LISTEN_PEER in present || LISTEN_CLIENT in present;
 
 /**
@@ -120,8 +121,9 @@ const KNOWN_AT_FIRST_START =
   /^ETCD_(INITIAL_(CLUSTER(_STATE|_TOKEN)?|ADVERTISE_PEER_URLS|ELECTION_TICK_ADVANCE)|DISCOVERY_FALLBACK)$/;
 
 /**
- * With `existing` and a list of the others, etcd starts on an empty disk under its former id, with its vote (seen on 3.5). With `new`
- * it asks the others first, and exits. Earlier releases of Quorate wrote `existing` beside such a list.
+ * Resets the initial cluster state to `new`. With `existing` and a list of the other members, etcd starts on
+ * an empty disk under its former id, with its vote (seen on 3.5). With `new`, it asks the others first, and
+ * exits. Earlier releases of Quorate wrote `existing` together with such a list.
  */
 const resetStateToNew = (present: EtcdSettings): Readonly<Record<string, string>> =>
   present[INITIAL_STATE] === "existing" && flagged(present, INITIAL_STATE) === undefined
@@ -129,11 +131,12 @@ const resetStateToNew = (present: EtcdSettings): Readonly<Record<string, string>
     : {};
 
 /**
- * The settings that keep etcd from starting on an empty disk, as far as they can be written. They also hold where the start guard
- * does not, as for a start outside the unit. Without a list, etcd takes the member alone for the list, so none is added.
+ * The settings that keep etcd from starting on an empty disk, as far as they can be written. They also work
+ * where the start guard does not, such as for a start outside the unit. If no initial cluster is set, etcd
+ * lists only the member itself, so no list is added.
  *
- * Nothing is written beside a flag that says `new`: with the member alone in its list, etcd would begin a cluster of its own. Nor is
- * `existing` written beside a flag that lists others.
+ * Nothing is written if a flag sets the state `new`, because with only itself in the list, etcd would create
+ * a new cluster. And `existing` is not written if a flag lists other members.
  */
 function settingsAgainstEmptyStart(
   present: EtcdSettings,
@@ -149,7 +152,7 @@ function settingsAgainstEmptyStart(
   return Object.fromEntries(writable.filter(([key, value]) => present[key] !== value));
 }
 
-/** The settings of a formed member would let it start after the loss of its disk. */
+/** Whether a member's settings would let it start after the loss of its disk. */
 export function startsEmpty(present: EtcdSettings): boolean {
   const list = flagged(present, INITIAL_CLUSTER) ?? present[INITIAL_CLUSTER];
   const state = flagged(present, INITIAL_STATE) ?? present[INITIAL_STATE];

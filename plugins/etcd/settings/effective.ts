@@ -9,7 +9,7 @@ import { configFileOf, type EtcdSettings, flagged, flagOf, IN_CONFIG, IN_UNIT, U
 
 export interface Setting {
   readonly value: string;
-  /** As it is written on the node: `ETCD_WAL_DIR`, `--wal-dir` or `wal-dir`. */
+  /** The name of the setting as it is written on the node: `ETCD_WAL_DIR`, `--wal-dir` or `wal-dir`. */
   readonly name: string;
   readonly by: "configFile" | "flag" | "unit" | "envFile";
 }

@@ -14,7 +14,7 @@ const ASSIGNMENT = new RegExp(`^${NAME.source}=(?<quoted>(?:${QUOTED.source})*)$
 
 /** A backslash continues the line, or escapes the next character, which is captured. */
 const PLAIN_ESCAPE = /\\(?:\n|(.))/gs;
-/** The same within double quotes, where only four characters can be escaped. */
+/** An escape within double quotes, where only four characters can be escaped. */
 const DOUBLE_QUOTED_ESCAPE = /\\(?:\n|(["\\`$]))/g;
 
 /** The last assignment of a variable counts. The reader on the node is tested with the same samples. */

@@ -1,5 +1,6 @@
 /**
- * What Quorate writes for etcd on a node: the settings of a first start, and a unit where there is only the binary.
+ * The files that Quorate writes for etcd on a node: the settings of a first start, and a unit if the node has
+ * only the binary.
  *
  * @module
  */

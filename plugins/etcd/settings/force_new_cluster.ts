@@ -20,7 +20,7 @@ import type { EtcdOptions } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { configFileOf, type EtcdSettings, FORCE, FORCED, isOn, OVERRULED, UNREAD } from "./sources.ts";
 
-/** The setting that turns it off. */
+/** The setting that turns `force-new-cluster` off. */
 export const FORCE_OFF = { [FORCE]: "false" } as const;
 
 /** Whether the setting is on, and Quorate can turn it off in the environment file. */
@@ -44,7 +44,7 @@ export function forceNewClusterSource(
   return source === undefined ? undefined : { setting: source, file: `${unit} and the files that it reads` };
 }
 
-/** Nodes whose etcd a change starts, at once or when it has joined. */
+/** The nodes on which a change starts etcd, either directly or as part of a join. */
 function started(change: Change): readonly HostNode[] {
   if (change.case === "bootstrap" || change.case === "restart") return change.nodes;
   const start = startOf(change);
@@ -54,7 +54,7 @@ function started(change: Change): readonly HostNode[] {
 /** Refuses to start a member that would leave its cluster, where Quorate cannot prevent that. */
 export function wouldLeave(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   for (const { name } of started(change)) {
-    // The only member removes nobody.
+    // If the node has the only member, there is no other member to remove.
     if (seen.members.length > 0 && seen.members.every((member) => member.node === name)) continue;
     const settings = seen.nodes[name]?.settings;
     const source = settings === undefined || isWritable(settings, options)

@@ -17,8 +17,9 @@ import { isVersioned, otherName } from "../versions/settings.ts";
 import { flagOf, keyOf } from "./sources.ts";
 
 /**
- * Flags, which are also reported as variables; the settings of a first start, which every repair writes again; and the
- * directories, which the node check has already compared (S3).
+ * Matches the settings that are not compared: flags, which are also reported as variables; the settings of a
+ * first start, which every repair writes again; and the directories, which the node check has already
+ * compared (S3).
  */
 const NOT_COMPARED =
   /^(--|ETCD_(INITIAL_(CLUSTER.*|ADVERTISE_PEER_URLS)|DISCOVERY.*|FORCE_NEW_CLUSTER|DATA_DIR|WAL_DIR)$)/;
@@ -36,7 +37,8 @@ export const etcdEffective: EffectiveSettingsReader = {
   ask: () => askSettings("running", PRINT_RUNNING_SETTINGS),
   read({ running }) {
     const settings = settingsOf(running, NOT_COMPARED);
-    // An upgrade drops the prefix of some variables, and a switch that is off is etcd's default.
+    // Normalize the settings: an upgrade drops the prefix of some variables, and `false` is etcd's default
+    // for a switch.
     const normalized = Object.entries(settings ?? {})
       .filter(([key, value]) => !(/(CERT_AUTH|AUTO_TLS)$/.test(key) && value === "false"))
       .map(([key, value]) => [
@@ -57,8 +59,9 @@ const BAD_VALUE = /^invalid (boolean )?value /;
 const FLAG_IN_ERROR = /(flag )?-[a-z0-9-]+:/;
 
 /**
- * etcd maps each variable to a flag, and only logs one that has none. With `--version` it parses its flags and exits, so it reports an
- * unknown name or a bad value without a start. `version` is that of the config: a setting may be meant for an upgrade that is due.
+ * Tests the settings without a start: with `--version`, etcd parses its flags and exits, so it reports an
+ * unknown name or a bad value. etcd maps each variable to a flag, and only logs a variable that has no flag.
+ * `version` is the version in the config, because a setting may be meant for a pending upgrade.
  */
 export const etcdSettingsTest = (options: EtcdOptions, version: string | undefined): SettingsTest => ({
   option: "options.env",

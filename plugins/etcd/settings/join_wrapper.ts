@@ -34,7 +34,7 @@ const OF_ONE_START = [
   "ETCD_INITIAL_CLUSTER_STATE",
 ];
 
-/** The environment file alone does not tell this node's etcd which cluster to join. */
+/** Whether the environment file alone cannot configure which cluster this node's etcd joins. */
 export const needsJoinWrapper = (settings: EtcdSettings): boolean =>
   configFileOf(settings) !== undefined || settings[UNREAD] !== undefined ||
   settings[OVERRULED] !== undefined ||

@@ -1,5 +1,5 @@
 /**
- * The URLs at which a node without settings listens, and those that it advertises, as the other members state theirs.
+ * Derives the listen URLs and advertised URLs of a node without settings from the URLs of the other members.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { clientUrl, type EtcdOptions, hostIn, isIp, peerUrl } from "../options.t
 import { ADVERTISE_CLIENT, LISTEN_PEER } from "./desired_settings.ts";
 import { inEffect } from "./effective.ts";
 
-/** A node that is to join, and what is known of it. */
+/** A joining node, with the facts about it and its peers. */
 export interface Joiner {
   readonly node: HostNode;
   readonly facts: NodeFacts | undefined;
@@ -33,7 +33,10 @@ export const isLocalOnly = (urls: readonly string[]): boolean =>
   urls.every((url) => isLoopbackAddress(hostIn(url) ?? "localhost"));
 const portIn = (url: string): string | undefined => /:(\d+)\/?$/.exec(url)?.[1];
 
-/** The member list has what a member advertises, whatever its files say by now. */
+/**
+ * Returns a peer's value of a setting. Advertised URLs come from the member list, because the peer's files
+ * may have changed since its start.
+ */
 const valueOf = ({ member, settings }: Peer, key: string): string | undefined =>
   key === ADVERTISE_CLIENT ? member.clientUrls.join(",") || undefined : inEffect(settings, key)?.value;
 
@@ -43,7 +46,7 @@ export function arePeersNarrow(peers: readonly Peer[], key: string): boolean {
   return values.length > 0 && !values.some(isWide);
 }
 
-/** A listener on all addresses ranks as if it were this many single ones. */
+/** When peers are ranked by exposure, a listener on all addresses counts as this many single addresses. */
 const WILDCARD_EXPOSURE = 100;
 
 /** The URLs of the peer that exposes the least, with the addresses and ports of the node. Undefined if no peer has the setting. */
@@ -94,6 +97,7 @@ function hostFor({ node, facts, peers }: Joiner, peer: Peer, key: string, host: 
   const isOnlyPeerListener = peerListeners.length === 1 && peerListeners[0] === host;
   if (own !== undefined && isOnlyPeerListener) return own;
   const nearest = counterpart === node.address ? own ?? hostLike(host, node, node, facts) : counterpart;
-  // A further network may be missing on this host, but not the only one.
+  // A secondary network may be missing on this host. If the peers use only one network, fall back to the
+  // node's own address.
   return nearest ?? (remoteHosts(key).length === 1 ? own : undefined);
 }

@@ -34,7 +34,7 @@ import {
 } from "./listen_like_peers.ts";
 import { configFileOf, type EtcdSettings, overriding, STALE, UNHEARD, UNREAD } from "./sources.ts";
 
-/** What a step or a check knows of the service. */
+/** The facts about the service that a step or a check uses to derive settings. */
 export interface SettingsContext {
   readonly seen: Observation;
   readonly nodes: readonly HostNode[];
@@ -53,7 +53,10 @@ function entryOf(node: HostNode, { seen, options }: SettingsContext): Member | u
   return member && includesIgnoringScheme(member.peerUrls, peerUrl(node, options)) ? member : undefined;
 }
 
-/** A package's defaults listen on localhost, and a copy of another host's files advertises that host. */
+/**
+ * Whether the node's settings were written for this node. A package's defaults listen on localhost, and a
+ * copy of another host's files advertises that other host.
+ */
 export function hasOwnSettings(
   node: HostNode,
   nodeSettings: EtcdSettings,
@@ -69,10 +72,13 @@ export function hasOwnSettings(
   return includesIgnoringScheme(urlsIn(advertised), url);
 }
 
-/** etcd takes two members of one name for one, so a member gives up a name that is not only its own. */
+/**
+ * Returns the name with which the node joins. etcd treats two members with the same name as one member, so a
+ * name that another member also has is not kept.
+ */
 export function nameToJoin(joiner: HostNode, cluster: SettingsContext): string {
   const { seen, options } = cluster;
-  // The list of a new cluster has the names of the config.
+  // In a new cluster, the names come from the config.
   if (seen.members.length === 0) return memberName(joiner.name, options);
   const own = memberOn(seen, joiner.name);
   const settings = seen.nodes[joiner.name]?.settings ?? {};
@@ -89,7 +95,10 @@ export function nameToJoin(joiner: HostNode, cluster: SettingsContext): string {
     : memberName(joiner.name, options);
 }
 
-/** A member may have peer URLs in several networks. The node's own is the first. */
+/**
+ * The peer URLs with which the node joins. A member may have URLs in several networks, and the URL with the
+ * node's own address comes first.
+ */
 export function peerUrlsToJoin(node: HostNode, cluster: SettingsContext): readonly string[] {
   const url = peerUrl(node, cluster.options);
   const nodeSettings = cluster.seen.nodes[node.name]?.settings ?? {};
@@ -102,7 +111,10 @@ export function peerUrlsToJoin(node: HostNode, cluster: SettingsContext): readon
   return isKept && stated.includes(url) ? [url, ...stated.filter((other) => other !== url)] : [url];
 }
 
-/** All but the settings of the first start. `program` is the version that will start: some variables have other names in others. */
+/**
+ * The settings of a joining node, except those for the first start. `program` is the version that will start,
+ * because some variables have other names in other versions.
+ */
 export function settingsToJoin(
   node: HostNode,
   cluster: SettingsContext,
@@ -129,7 +141,8 @@ export function settingsToJoin(
       return own(key);
     }
     const like = urlsLikePeers(joiner, key);
-    // The config's address is narrower than a wildcard, and enough for a new member.
+    // For a new member, listen on the configured address even if the peers use a wildcard, because that is
+    // narrower and sufficient.
     const isEnough = !returns && isWide(like) && isIp(node.address) &&
       urlsIn(own(ADVERTISE_CLIENT) ?? advertised()).every((url) => hostIn(url) === node.address);
     return isEnough ? undefined : like;
@@ -158,7 +171,10 @@ export function settingsToJoin(
   };
 }
 
-/** What all peers have besides the config. Their version may be another one, and TLS follows from the options. */
+/**
+ * The settings that all peers share, and that the config does not have. Version-specific settings and TLS
+ * settings are not copied.
+ */
 function lostWithFile(joiner: Joiner, nodeSettings: EtcdSettings, wanted: Settings): Settings {
   const mayCopy = (key: string): boolean =>
     new RegExp(etcdOptions.env.keys).test(key) && !isVersioned(key) &&
@@ -171,8 +187,9 @@ function lostWithFile(joiner: Joiner, nodeSettings: EtcdSettings, wanted: Settin
 }
 
 /**
- * For a member that has its data, and gets an address to listen on from nowhere: all that it needs. Otherwise nothing. Without
- * `configureMembers`, the peers must show that the environment file is the place for these settings.
+ * Returns all settings for a member that has its data but has lost its listen addresses, and nothing for any
+ * other member. Without `configureMembers`, the peers must show that these settings belong in the environment
+ * file.
  */
 export function lostSettings(node: HostNode, cluster: SettingsContext): Settings {
   const { seen, nodes, options } = cluster;

@@ -18,7 +18,7 @@ export function movesToMissingAddress(
     const ip = canonicalIp(host ?? "");
     return ip !== undefined && !isLoopbackAddress(ip) && !own.includes(ip);
   };
-  // Behind NAT, the host has neither the old address nor the new one.
+  // Behind NAT, the host has neither the old address nor the new address.
   if (!isMissing(address) || change.member.peerUrls.map(hostIn).every(isMissing)) return undefined;
   return {
     rule: "S12",

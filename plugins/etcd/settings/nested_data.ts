@@ -64,7 +64,7 @@ export function unmovableData(options: EtcdOptions, change: Change, seen: Observ
   }
 }
 
-/** The nodes whose data a change sets aside, and those on which it begins a member. */
+/** The nodes whose data a change sets aside, and the nodes on which it starts a new member. */
 function touched(
   change: Change,
 ): { readonly leaving: readonly HostNode[]; readonly joining: readonly HostNode[] } {

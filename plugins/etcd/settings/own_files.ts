@@ -36,14 +36,17 @@ import { otherName } from "../versions/settings.ts";
 
 const ADVERTISE_PEER = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
 
-/** A container does not get the variables of its unit. */
+/**
+ * Whether a join leaves the node's own settings files unchanged. That is impossible for a container, which
+ * does not get the variables of its unit.
+ */
 function keepsItsFiles(node: HostNode, cluster: SettingsContext): boolean {
   const facts = cluster.seen.nodes[node.name];
   return !cluster.options.container && facts?.unit.load !== "not-found" &&
     hasOwnSettings(node, facts?.settings ?? {}, cluster);
 }
 
-/** Of these settings, those that a join must write: a node's own spelling of a value stays. */
+/** Returns the settings that a join must write. A value that the node only spells differently is kept. */
 export function toWrite(node: HostNode, cluster: SettingsContext, settings: Settings): Settings {
   if (!keepsItsFiles(node, cluster)) return settings;
   const present = cluster.seen.nodes[node.name]?.settings ?? {};
@@ -58,7 +61,10 @@ export function toWrite(node: HostNode, cluster: SettingsContext, settings: Sett
   return Object.fromEntries(Object.entries(settings).filter(([key, wanted]) => mustWrite(key, wanted)));
 }
 
-/** An installer that numbers its hosts gives a successor the name of the member that leaves. That name is free after the replacement. */
+/**
+ * Whether the node keeps its configured name. An installer that numbers its hosts gives a successor the name
+ * of the leaving member, which is free after the replacement.
+ */
 function keepsItsName(node: HostNode, { seen, desired }: Context): boolean {
   const name = inEffect(seen.nodes[node.name]?.settings ?? {}, "ETCD_NAME")?.value;
   const holders = seen.members.filter((member) => member.name === name);
@@ -91,7 +97,10 @@ export function joinCommand(
   return sh`${amend} && etcd_first_start ${unit} ${envFile} ${first} ETCD_INITIAL_CLUSTER_STATE=existing`;
 }
 
-/** After its first start, which needs the list of all members, a learner must not start on an empty disk again. */
+/**
+ * Seals a learner after its first start, so that it cannot start on an empty disk again. Only that first
+ * start needs the list of all members.
+ */
 export function sealStep(node: HostNode, context: Context) {
   const isKept = keepsItsFiles(node, context);
   const { unit, envFile, dataDir } = context.options;

@@ -21,7 +21,7 @@ export type EtcdSettings = Readonly<Record<string, string>>;
 const flags = new Map<string, string>();
 const MAX_CACHED_FLAGS = 1_000;
 
-/** `--data-dir` of `ETCD_DATA_DIR`. */
+/** Converts a variable name to its flag: `ETCD_DATA_DIR` becomes `--data-dir`. */
 export function flagOf(key: string): string {
   const known = flags.get(key);
   if (known !== undefined) return known;
@@ -29,17 +29,17 @@ export function flagOf(key: string): string {
   if (flags.size < MAX_CACHED_FLAGS) flags.set(key, flag);
   return flag;
 }
-/** `ETCD_DATA_DIR` of `data-dir`, `-data-dir` or `--data-dir`. */
+/** Converts a flag to its variable name: `data-dir`, `-data-dir` and `--data-dir` become `ETCD_DATA_DIR`. */
 export const keyOf = (flag: string): string =>
   `ETCD_${flag.replace(/^--?/, "").toUpperCase().replaceAll("-", "_")}`;
 
-/** The value of this setting's flag. If there is one, its variable must not be set. */
+/** The value of this setting's flag. If the flag is given, the variable must not be set. */
 export const flagged = (settings: EtcdSettings, key: string): string | undefined => settings[flagOf(key)];
 
 /** The unit does not read the environment file that Quorate writes. */
 export const UNREAD = "unread";
 
-/** The unit reads other files after that one, and their values win. */
+/** The unit reads other files after Quorate's environment file, and their values win. */
 export const OVERRULED = "overruled";
 
 /**
@@ -51,10 +51,13 @@ export const UNHEARD = "unheard";
 /** The start guard has no effect on this node, so only its settings can keep etcd from starting on an empty disk. */
 export const UNGUARDED = "unguarded";
 
-/** The variable for a start that is to remove all other members (force_new_cluster.ts). */
+/** The variable that makes the next start remove all other members (force_new_cluster.ts). */
 export const FORCE = "ETCD_FORCE_NEW_CLUSTER";
 
-/** Where the next start gets that setting: `--force-new-cluster`, {@linkcode FORCE}, or the path of the config file. */
+/**
+ * Where the next start gets `force-new-cluster` from: the flag, {@linkcode FORCE}, or the path of the config
+ * file.
+ */
 export const FORCED = "forced";
 
 /** The line of the environment file or the config file that names another data directory than the running process uses. */
@@ -69,7 +72,7 @@ export const OLD_CRL = "oldCrl";
 /** Addresses that the member is configured or recorded with and that its host does not have (address_change.ts), with commas between them. */
 export const STALE = "staleAddresses";
 
-/** With those: the address of the host that the node's name resolves to. */
+/** Set together with {@linkcode STALE}: the address of the host that the node's name resolves to. */
 export const RESOLVED = "resolvedAddress";
 
 /** Prefix of a variable that the unit sets in another place than the environment file (effective.ts). */
@@ -85,13 +88,13 @@ export const overriding = (settings: EtcdSettings, key: string): string | undefi
 /** Prefix of a setting of etcd's config file, named as its variable (effective.ts). */
 export const IN_CONFIG = "config:";
 
-/** The variable matters only for a start on an empty disk. */
+/** Whether the variable matters only for a start on an empty disk. */
 export const isOfFirstStart = (key: string): boolean => /^ETCD_(INITIAL_|DISCOVERY)/.test(key);
 
 /** Whether a boolean setting is true, as Go's `strconv.ParseBool` reads it. */
 export const isOn = (value: string | undefined): boolean => /^(1|t|T|true|True|TRUE)$/.test(value ?? "");
 
-/** The config file that makes etcd ignore all else. */
+/** The path of etcd's config file, if it has one. etcd then ignores all flags and variables. */
 export const configFileOf = (settings: EtcdSettings): string | undefined =>
   settings["--config-file"] ?? settings.ETCD_CONFIG_FILE;
 

@@ -62,8 +62,9 @@ export function reconfigure(host: HostNode, context: Context, change: Changes["r
 }
 
 /**
- * Puts the former values of `options.env` back if a healthy member does not start with the new ones. Quorate keeps only the variables
- * that the config lists, so a wrong one would otherwise stay on the node after the operator has deleted it.
+ * Restores the former values of `options.env` if a healthy member does not start with the new values. Quorate
+ * manages only the variables that the config lists, so a wrong variable would otherwise stay on the node
+ * after the operator has deleted it from the config.
  */
 function undoSettings(
   node: HostNode,

@@ -36,7 +36,7 @@ const allPlain = (urls: readonly string[]): boolean => urls.length > 0 && urls.e
 const valueOn = (member: Member, { nodes }: Observation, key: string): string | undefined =>
   inEffect(nodes[member.node ?? ""]?.settings ?? {}, key)?.value;
 
-/** The options for the next change. They are those of the config unless members still use http. */
+/** The options for the next change. They equal the config's options, unless members still use http. */
 export function inTransition(options: EtcdOptions, seen: Observation | undefined): EtcdOptions {
   if (options.tls === undefined || !options.configureMembers || seen === undefined) return options;
   if (seen.state !== "held") return asConfigured(options, seen);
@@ -45,7 +45,7 @@ export function inTransition(options: EtcdOptions, seen: Observation | undefined
   const plainClients = tlsFor(options, "clients")
     ? members.filter((member) => allPlain(member.clientUrls))
     : [];
-  // Invented observations, as for `explain`, have http URLs and no settings.
+  // Sample observations, such as those for `explain`, have http URLs and no settings.
   const isObserved = members.some((member) => valueOn(member, seen, "ETCD_LISTEN_CLIENT_URLS") !== undefined);
   if (plainPeers.length + plainClients.length === 0 || !isObserved) return options;
   const allCallTls = members.every((member) =>
@@ -57,7 +57,7 @@ export function inTransition(options: EtcdOptions, seen: Observation | undefined
   /** `plain`: the members that use http now. */
   function keepsHttp(name: string, plain: readonly Member[], maySwitch: boolean): boolean {
     const member = seen && memberOn(seen, name);
-    // A node that joins starts with http while any member has it, and switches when it is a voter.
+    // A joining node starts with http while any member uses http, and switches once it is a voter.
     if (member === undefined) return plain.length > 0;
     return plain.includes(member) && (!maySwitch || member.role === "learner");
   }
@@ -123,7 +123,10 @@ export function preflightTls(
   ]);
 }
 
-/** A member with a peer CA can neither call nor accept a peer that signs its own certificate, so they cannot switch one by one. */
+/**
+ * Refuses a switch from self-signed peer certificates to a CA. A member with a peer CA can neither call nor
+ * accept a self-signed peer, so the members cannot switch one by one.
+ */
 export function besideSelfSigned(
   options: EtcdOptions,
   change: Change,

@@ -66,7 +66,7 @@ interface StartProblem extends Problem {
   readonly preconditions: readonly [Precondition];
 }
 
-/** etcd takes two members of one name for one member with two addresses. */
+/** Finds a member name that two nodes share. etcd would treat them as one member with two addresses. */
 function sharedName(
   { name }: HostNode,
   options: EtcdOptions,
@@ -148,7 +148,7 @@ function conflictingFlag(
     ETCD_NAME: memberName(node.name, options),
     ETCD_DATA_DIR: options.dataDir,
     ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrl(node, options),
-    // These change during the bootstrap, so no value of a flag fits.
+    // These settings change during the bootstrap, so a flag with any fixed value is an obstacle.
     ETCD_INITIAL_CLUSTER: undefined,
     ETCD_INITIAL_CLUSTER_STATE: undefined,
     ETCD_INITIAL_CLUSTER_TOKEN: undefined,

@@ -8,8 +8,9 @@ import { etcdctl } from "../etcdctl.ts";
 import type { EtcdOptions } from "../options.ts";
 
 /**
- * The etcdctl command for one member, as text that `etcd_client` evaluates. Its callers set the timeout and the output format
- * by flags, and etcdctl refuses a flag beside its variable. `etcd_by_flags` makes tools.sh drop those variables.
+ * The etcdctl command for one member, as text that `etcd_client` evaluates. Its callers set the timeout and
+ * the output format by flags, and etcdctl rejects a flag whose variable is also set. `etcd_by_flags` makes
+ * tools.sh drop those variables.
  */
 export const clientText = (options: EtcdOptions, url: string): string =>
   renderCommand(etcdctl(options, [url]), () => "")

@@ -40,7 +40,10 @@ type Facts = TaskFacts<Bound>;
 
 /** A smaller cluster loses its quorum while one member is defragmented. */
 const MIN_VOTERS = 3;
-/** For this long after a compaction, an alarm that Quorate has not cleared counts as the same one. */
+/**
+ * For this long after a compaction, an alarm that Quorate has not cleared counts as the same alarm, and not
+ * as a new one.
+ */
 const SAME_ALARM_MS = 1_800_000;
 /** A compaction that has freed too little is repeated after this time. */
 const COMPACT_AGAIN_MS = 30_000;
@@ -48,7 +51,10 @@ const COPY_OVERHEAD = 1.1;
 const LOG_SEGMENT_BYTES = 64 * MIB;
 /** Longer than the timeout of etcdctl in defrag.sh. */
 const TIMEOUT_MS = 660_000;
-/** The alarm stays while a member is above this share of its quota: it would be raised again at once. */
+/**
+ * The alarm is not cleared while a member is above this share of its quota, because etcd would raise it again
+ * at once.
+ */
 const FULL_SHARE = 0.9;
 /** Each commit leaves a few pages unused, also right after a defragmentation. */
 const SLACK_BYTES = MIB / 4;
@@ -83,7 +89,10 @@ const isWorthDefragmenting = (space: Space, policy: DefragPolicy): boolean =>
 
 const unused = ({ size, inUse }: Space): number => size - inUse;
 const unusedText = (space: Space): string => `${mib(unused(space))} of ${mib(space.size)} are unused`;
-/** A defragmentation would free at least the usual slack, and 2 % of the file or the quota, whichever is smaller. */
+/**
+ * Whether a defragmentation would free enough: at least `SLACK_BYTES`, and 2 % of the file or of the quota,
+ * whichever is smaller.
+ */
 const isReclaimable = (space: Space): boolean =>
   unused(space) >= Math.max(SLACK_BYTES, Math.min(space.quota, space.size) / 50);
 const isFull = ({ size, quota }: Space): boolean => size >= quota * FULL_SHARE;
@@ -119,7 +128,8 @@ function defragObstacle(
       preconditions: [{ kind: "installed", version: fixed.join(".") }],
     };
   }
-  // etcd writes a second file beside the first, and its log needs room for another segment meanwhile.
+  // etcd writes a second database file beside the first, and its log needs room for another segment
+  // meanwhile.
   const needed = space.inUse * COPY_OVERHEAD + LOG_SEGMENT_BYTES;
   return disk.freeBytes >= needed ? undefined : {
     rule: "node",
@@ -136,7 +146,10 @@ function defragObstacle(
 const probeSeconds = (host: NodeFacts | undefined): number | undefined =>
   podOf(host)?.manifest?.livenessSeconds;
 
-/** A restart loses no data, so this stops only routine work. An operator's request and the end of NOSPACE are tried. */
+/**
+ * Refuses a routine defragmentation that would outlast the pod's liveness probe. A restart loses no data, so
+ * an operator's request and the repair of NOSPACE still go ahead.
+ */
 function probeObstacle({ node: { name }, host }: Facts, { inUse }: Space): Refusal | undefined {
   const seconds = probeSeconds(host);
   return seconds === undefined || inUse / SLOW_DISK <= seconds ? undefined : {
@@ -152,8 +165,8 @@ function probeObstacle({ node: { name }, host }: Facts, { inUse }: Space): Refus
 }
 
 /**
- * Why a compaction would discard the history and leave the alarm: the file shrinks only in a defragmentation. How much disk space
- * that needs is not known before the compaction.
+ * Why a compaction would discard the history without clearing the alarm: the file shrinks only in a
+ * defragmentation. The disk space that the defragmentation needs is not known before the compaction.
  */
 function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
   const count = voters(seen).length;
@@ -179,7 +192,7 @@ function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
 const clientOf = ({ etcd }: Bound, member: Member, host: HostNode): string =>
   clientText(etcd, ownEndpoint(member, host, etcd) ?? clientUrl(host, etcd));
 
-/** A step that takes no vote away. */
+/** A step on one node that does not interrupt its member. */
 const onNode = (id: string, title: string, host: HostNode, command: Command): Step =>
   step(id, run(command), { title, on: node(host), effect: nothing, idempotent: true, timeoutMs: TIMEOUT_MS });
 
@@ -208,7 +221,10 @@ function spaces({ seen }: Facts): readonly (Space & { readonly node: string })[]
   return known.length === seen.members.length ? known : undefined;
 }
 
-/** The facts alone decide whether these are due, so that they resume after a crash. */
+/**
+ * The NOSPACE tasks have no interval. Only the facts decide whether they are due, so they resume after a
+ * crash.
+ */
 const duringAlarm = { cures: "NOSPACE", every: "1ms" } as const;
 
 const compact: Task<Bound> = {

@@ -7,11 +7,11 @@ import type { DetailsOf, NodeReading } from "quorate";
 import { databaseOf } from "../check/database_size.ts";
 import { type JsonObject, wholeOf } from "../check/json.ts";
 
-/** In bytes. The quota counts the whole file, not the part that is in use. */
+/** The sizes of a database, in bytes. The quota applies to the whole file, not only to the part in use. */
 export interface Space {
   readonly size: number;
   readonly inUse: number;
-  /** Infinity if there is none. */
+  /** The quota, or Infinity if there is none. */
   readonly quota: number;
 }
 

@@ -30,7 +30,7 @@ import { reinstallArguments } from "./install.ts";
 import { detailsOf } from "../details.ts";
 import { cancellation } from "./refusals.ts";
 
-/** Installs the version that the member runs again. */
+/** Reinstalls the version that the member is running. */
 export function reinstallRunningVersion(host: HostNode, context: Context) {
   const { installed } = context.seen.nodes[host.name] ?? {};
   const { unit, binary } = context.options;
@@ -95,8 +95,9 @@ function hasPendingVersion({ name }: HostNode, { seen }: Context): boolean {
 }
 
 /**
- * Refuses a join during a downgrade that Quorate must not cancel. Without `version:`, the downgrade is an
- * operator's. And an earlier version that an operator has installed could not start after the cancellation.
+ * Refuses a join during a downgrade that Quorate must not cancel. That is the case if the config has no
+ * `version:`, because an operator then began the downgrade. It is also the case if an operator has installed
+ * an earlier version, which could not start after the cancellation.
  */
 export function cancelForbids(
   bound: Bound,

@@ -39,8 +39,8 @@ export function enableDowngrade(
   const format = `${minorText(minor)}.0`;
   const ctl = etcdctl(context.options, endpoints(context));
   const nodes = context.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
-  // etcdctl before 3.6 has no `downgrade`, and may already be installed on the first node. Prefer a member's node
-  // then, because only members have a status.
+  // etcdctl before 3.6 has no `downgrade`, and the first node may already have that version. Then use another
+  // node, preferably a member's, because only members report their version.
   const hasLaterVersion = ({ name }: HostNode): boolean =>
     (minorIn(seen.nodes[name]?.installed) ?? 0) > minor;
   const isDowngraded = minorIn(seen.nodes[host.name]?.installed) === minor;

@@ -1,9 +1,10 @@
 /**
- * Installs another version of etcd on a node. A running etcd is not restarted by this.
+ * Installs another version of etcd on a node, without restarting a running etcd.
  *
- * The former programs stay beside the new ones, so a member can go back without a download. After that, the package manager would
- * still have the new version on record, and its next update could install yet another one. So the former package is installed
- * again afterwards. Its files are copied to the node before anything is replaced.
+ * The former binaries stay beside the new ones, so a member can roll back without a download. After a
+ * rollback, the package manager would still have the new version on record, and its next update could install
+ * yet another version. So the former package is then installed again. Its files are copied to the node before
+ * anything is replaced.
  *
  * @module
  */
@@ -45,7 +46,10 @@ const programsOf = ({ service, options }: Context): Programmed => ({
 const archiveOf = (version: string, context: Context): string =>
   `${programFolder(programsOf(context), version)}.tar.gz`;
 
-/** `from`: the version that may have to be put back. No steps if the config does not say where `version` comes from. */
+/**
+ * Copies the files of `version` to the node, and those of `from` for a rollback. There are no steps if the
+ * config has no source for `version`.
+ */
 export function copyVersion(node: HostNode, version: string, context: Context, from?: string) {
   const source = sourceOf(context.options, version);
   if (source === undefined) return [];
@@ -111,8 +115,8 @@ export function reinstallArguments(context: Context, version: string): readonly 
 }
 
 /**
- * Verifies the archives of all versions after `next`, up to `wanted`, so that a damaged one does not stop the
- * upgrade halfway. The files of `next` are verified when they are copied.
+ * Verifies the archives of all versions after `next`, up to `wanted`, so that a damaged archive does not stop
+ * the upgrade halfway. The files of `next` are verified when they are copied.
  */
 export function verifyLaterArchives(next: string, wanted: string | undefined, { options }: Context) {
   const from = parseVersion(next);

@@ -19,8 +19,9 @@ const DELETE_FORMER = "is not needed";
 /**
  * The drift that an interrupted upgrade has left on the node of a healthy member.
  *
- * If the installed version is not the running one, the next crash would start it unsupervised. `findBegunUpgrade`
- * comes first, and continues the upgrade if it can. Otherwise the upgrade starts over later.
+ * If the installed version differs from the running version, the next crash would start the installed version
+ * with no rollback. `findBegunUpgrade` comes first, and continues the upgrade if it can. Otherwise the
+ * upgrade starts over later.
  */
 export function leftover(
   { details, installed }: Pick<NodeFacts, "details" | "installed">,

@@ -1,6 +1,7 @@
 /**
- * The next stage on the way from the versions that the members run to the version in the config. The way goes up or down by one
- * minor version at a time. Before each, all members need the patch that the next minor version requires.
+ * Computes the next stage from the versions that the members run to the version in the config. Each stage
+ * moves up or down by one minor version. Before each stage, all members need the patch release that the next
+ * minor version requires.
  *
  * @module
  */
@@ -79,13 +80,19 @@ function patchStage(
   return running.some(lacksPatch) ? { minor, least, due: lacksPatch } : undefined;
 }
 
-/** The acceptable versions of a minor version on the way. Before the last one, the patch must allow the next change. */
+/**
+ * The acceptable versions within one minor version. For an intermediate minor version, the patch must be
+ * recent enough for the next stage.
+ */
 function rangeFor(minor: number, { minor: last, exact }: WantedVersion): VersionRange {
   if (minor === last) return { minor, exact };
   return { minor, least: minor < last ? patchBefore[minor + 1] : PATCH_BEFORE_DOWNGRADE[minor] };
 }
 
-/** The stages after this one. A node has only one version installed, so the config must say where the later ones come from. */
+/**
+ * The stages after this stage. A node has only one version installed, so the config must have a source for
+ * each later version.
+ */
 export function laterStages(
   { minor }: Pick<UpgradeStage, "minor">,
   wanted: WantedVersion,

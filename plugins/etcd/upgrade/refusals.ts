@@ -42,7 +42,7 @@ export const noSuchVersion = (version: string): Refusal => ({
   preconditions: [{ kind: "configured", key: "version" }],
 });
 
-/** A downgrade needs a permission, because the config may just be old. */
+/** Refuses a downgrade without an explicit permission, because the config may just be outdated. */
 export function downgradeForbids(
   { member, version }: RunningMember,
   { text, minor }: WantedVersion,

@@ -1,9 +1,10 @@
 /**
- * Some variables have another name in the next version of etcd, which ignores the old one. Quorate renames those of `options.env`
- * in the environment file, right before the member restarts with that version. Variables that a person wrote there are refused by
- * name instead (`forbids.ts`).
+ * Some variables have another name in the next version of etcd, which ignores the old name. Quorate renames
+ * the variables of `options.env` in the environment file, right before the member restarts with that version.
+ * If an operator wrote such a variable, the change is refused instead (`forbids.ts`).
  *
- * The former version can still start: 3.6 has both names, and the versions before and after it ignore what they do not know.
+ * The former version can still start: 3.6 has both names, and the versions before and after it ignore unknown
+ * variables.
  *
  * @module
  */
@@ -25,7 +26,7 @@ import type { Context } from "../context.ts";
 import { configFileOf, type EtcdSettings } from "../settings/sources.ts";
 import { namedForVersion, otherName } from "../versions/settings.ts";
 
-/** The variables to rename before this version starts: the present name, and the one that it has then. */
+/** The variables to rename before this version starts, as pairs of the current name and the new name. */
 export function renames(
   { configureMembers, env }: EtcdOptions,
   settings: EtcdSettings,
@@ -52,7 +53,7 @@ export const renamed = (
     ]),
   );
 
-/** Renames them on the node of a member that is about to restart with this version. */
+/** Renames the variables on the node of a member that is about to restart with this version. */
 export function renameOn(host: HostNode, version: string, { seen, options }: Context) {
   const pairs = renames(options, seen.nodes[host.name]?.settings ?? {}, parseVersion(version));
   const words = pairs.map(([former, name]) => text`${former}=${name}`);

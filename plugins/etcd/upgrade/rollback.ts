@@ -27,8 +27,8 @@ import { detailsOf } from "../details.ts";
 import { ETCD_3_5 } from "../versions/minors.ts";
 
 /**
- * The rollback for a start in a later run. A version that has worked is rolled back only while other members run
- * the former one. After that, the upgrade is over, and the member has failed for another reason.
+ * The rollback for a start in a later run. A version that has worked is rolled back only while other members
+ * run the former version. After that, the upgrade is over, and the member has failed for another reason.
  */
 export function rollbackInLaterRun(node: HostNode, context: Context, putBack?: Command): Pick<Step, "undo"> {
   const { installed } = context.seen.nodes[node.name] ?? {};

@@ -45,7 +45,10 @@ export const transferBeforeUpgrade = (member: Member, context: Context) =>
     })
   );
 
-/** Restarts a member with the program that is installed by then. The former program is put back if it does not get healthy. */
+/**
+ * Restarts a member with the newly installed binary. The former binary is restored if the member does not
+ * become healthy.
+ */
 export function restartWithNewVersion(
   { node: host, from, to, seen }: Facts<"upgrade", unknown>,
   context: Context,
@@ -58,7 +61,7 @@ export function restartWithNewVersion(
     effect: effect("restarts", host),
     idempotent: true,
     timeoutMs: 90_000,
-    // If the operator's own tools installed the new program, there may be no former one.
+    // If the operator's own tools installed the new binary, there may be no former binary to restore.
     ...rollback(host, context, facts?.installed === to ? detailsOf(facts).former : from, to),
   });
 }
@@ -90,7 +93,7 @@ export const hasReachedVersion = (version: string | undefined, from: string, to:
     : !below(runs, wanted);
 };
 
-/** From now on, an unhealthy member is no reason to put its former program back. */
+/** Records that the new version works. From then on, an unhealthy member is not rolled back. */
 export const recordUpgradeSuccess = (host: HostNode, version: string, { options }: Context) =>
   step(`works:${host.name}`, run(sh`etcd_works ${options.binary}`), {
     title: `record that etcd ${version} works on ${host.name}`,
@@ -107,7 +110,10 @@ export const deleteFormerBinary = (host: HostNode, { service, options }: Context
     idempotent: true,
   });
 
-/** Installs a version that fits the members on a new node. No etcd runs there, so the former program is deleted at once. */
+/**
+ * Installs a version that fits the members on a new node. No etcd runs there, so the former binary is deleted
+ * at once.
+ */
 export const install = (
   node: HostNode,
   context: Context,
@@ -119,7 +125,7 @@ export const install = (
     deleteFormerBinary(node, context),
   ]);
 
-/** What the title adds if etcd cannot go back after this restart. */
+/** The warning that is added to the step's title if this restart makes a rollback impossible. */
 export function lastMemberWarning(from: string, to: string): string {
   const former = parseVersion(from);
   const next = parseVersion(to);
@@ -143,7 +149,8 @@ export const waitForClusterVersion = (
   const next = parseVersion(to);
   // An unknown running version counts as the minor version before the next one.
   const [, minor] = parseVersion(from) ?? [3, (next?.[1] ?? 0) - 1];
-  // 3.4 cannot be asked, and 3.5 joins a cluster of any 3.4.
+  // etcd 3.4 cannot be asked for its cluster version, and 3.5 can join any 3.4 cluster, so no wait is needed
+  // there.
   const mustWait = next !== undefined && minor >= 5 && next[1] > minor;
   const minorBefore = `3.${minor - 1}`;
   return given(mustWait, () => [
@@ -177,9 +184,10 @@ export function startOrRollBack(node: HostNode, context: Context) {
 }
 
 /**
- * Starts a member while the quorum is lost. If another member failed during this one's upgrade, only the former
- * version may restore the quorum. No member is healthy then, so the rollback depends on whether the process is up.
- * The node checks that again right before, because an election may have restored the quorum.
+ * Starts a member while the quorum is lost. If another member failed during this member's upgrade, only the
+ * former version may be able to restore the quorum. No member is healthy then, so the rollback depends on
+ * whether the process is up. The node checks that again right before the rollback, because an election may
+ * have restored the quorum.
  */
 export function startTogetherOrRollBack(node: HostNode, context: Context) {
   const { undo } = rollbackInLaterRun(node, context, sh`etcd_put_back_unless_up`);

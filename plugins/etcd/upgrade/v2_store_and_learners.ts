@@ -43,7 +43,10 @@ export function checkDataForJoin(node: HostNode, context: Context) {
   return given(next === ETCD_3_6 && hasOlderMember, () => checkAndRewrite(context));
 }
 
-/** The same before a member of 3.5 is restarted for its settings, and starts a 3.6 that somebody has installed. */
+/**
+ * Runs the checks of `checkDataForUpgrade` before a 3.5 member is restarted for its settings, if an operator
+ * has installed 3.6 on its node.
+ */
 export const checkDataForRestart = (node: HostNode, version: string | undefined, context: Context) =>
   given(
     minorIn(version) === ETCD_3_5 && minorIn(installedOn(node, context)) === ETCD_3_6,
@@ -61,7 +64,7 @@ const checkEachMember = ({ seen, nodes, options }: Context) => {
       step(`check-data:${host.name}`, run(sh`etcd_check_data ${host.name} ${options.dataDir} ${ids}`), {
         title: `check that etcd 3.6 can start with the data of ${host.name}`,
         on: node(host),
-        // It reads all data of a voter, so it must not run on all voters at the same time.
+        // The check reads all data of a voter, so it must not run on all voters at the same time.
         effect: preflightOn(host, { once: true }),
         idempotent: true,
         timeoutMs: 600_000,

@@ -20,7 +20,10 @@ import type { EtcdOptions } from "../options.ts";
 import { detailsOf } from "../details.ts";
 import { startOf } from "../versions/rules.ts";
 
-/** Undefined if nothing is installed: the present program fits, or no archive has one that does. */
+/**
+ * The version that a change installs. Undefined if the installed version fits, or if no archive has a version
+ * that fits.
+ */
 export function versionInstalledBy(
   options: EtcdOptions,
   change: Change,
@@ -31,7 +34,10 @@ export function versionInstalledBy(
   return start?.how === "join" ? versionForJoin(options, start.node, seen) : undefined;
 }
 
-/** The version to install on a new node: exactly that of the members, else the newest available one of their minor version. */
+/**
+ * The version to install on a new node: exactly the members' version, or else the newest available patch of
+ * their minor version.
+ */
 export function versionForJoin(options: EtcdOptions, node: HostNode, seen: Observation): string | undefined {
   const running = versionsIn(seen.members.filter((m) => m.node !== node.name).map((m) => m.version))
     .toSorted(compareVersions);
@@ -52,8 +58,8 @@ export const versionToStart = (
 ) => versionForJoin(cluster.options, node, cluster.seen) ?? cluster.seen.nodes[node.name]?.installed;
 
 /**
- * The version to install on a node of a first cluster that has no etcd: that of the other nodes, else the newest that
- * `version:` allows.
+ * The version to install in a bootstrap on a node without etcd: the version of the other nodes, or else the
+ * newest version that `version:` allows.
  */
 export function versionForBootstrap(
   { etcd, version }: { readonly etcd: EtcdOptions; readonly version?: string | undefined },

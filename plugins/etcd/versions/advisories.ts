@@ -1,5 +1,5 @@
 /**
- * Known faults of etcd's versions. docs/advisories.md is made of this list.
+ * The known bugs of etcd's versions. docs/advisories.md is generated from this list.
  *
  * @module
  */

@@ -21,7 +21,10 @@ import { startOf } from "./rules.ts";
 
 const isStrict = (version: string | undefined): boolean => minorOf(parseVersion(version) ?? [3, 0, 0]) >= 306;
 
-/** Without `node`, the problem is worded for a warning about that node. */
+/**
+ * Describes a revocation list that 3.6 cannot read. Without `node`, the text is worded as a warning on the
+ * affected node.
+ */
 function crlProblem(
   settings: EtcdSettings | undefined,
   node?: string,

@@ -54,7 +54,10 @@ export function rejectedSettingsForbid(
   };
 }
 
-/** Refuses settings that the new version silently ignores. One may turn on a check of the data, which would then be off. */
+/**
+ * Refuses settings that the new version silently ignores. Such a setting may enable a corruption check, which
+ * would then be off.
+ */
 function ignoredSettingsForbid(
   options: EtcdOptions,
   name: string,

@@ -1,10 +1,10 @@
 /**
- * The rules of etcd's versions, as data (S22). They are checked before each start of etcd on a node: when a member joins,
- * restarts for its settings, or starts after a crash. Its binary may have been replaced meanwhile, and then a start is an
- * upgrade.
+ * The rules of etcd's versions, as data (S22). They are checked before each start of etcd on a node: when a
+ * member joins, restarts for its settings, or starts after a crash. Its binary may have been replaced
+ * meanwhile, and then the start is an upgrade.
  *
- * A version that is not known forbids nothing here: a member that cannot start stays a learner that is evicted, and costs no
- * quorum.
+ * An unknown version forbids nothing here. A new member that cannot start stays a learner and is evicted,
+ * which does not affect the quorum.
  *
  * @module
  */
@@ -28,7 +28,10 @@ import { detailsOf } from "../details.ts";
 
 /** A start of etcd on a node, beside members that run. */
 interface Start {
-  /** `join`: for the first time; `restart`: it runs until then; `start`: it was stopped. */
+  /**
+   * `join` is the member's first start. `restart` applies to a running member, and `start` to a stopped
+   * member.
+   */
   readonly how: "join" | "restart" | "start";
   /** The version that starts. */
   readonly next: Version;
@@ -36,11 +39,11 @@ interface Start {
   readonly running: readonly Version[];
   /** The target of an enabled downgrade. */
   readonly downgrade: Version | undefined;
-  /** Members ask for passwords, as far as is known. */
+  /** Whether the members are known to require passwords. */
   readonly passwords: boolean;
 }
 
-/** Two versions that must not meet, or a version that must not do something. */
+/** A rule that forbids a combination of versions, or an action with a certain version. */
 interface VersionRule {
   /** A stable identifier for JSON output. */
   readonly code: string;
@@ -51,10 +54,13 @@ interface VersionRule {
   readonly source: string;
 }
 
-/** The patch that all members run before the first one gets a minor version: etcd's upgrade guides of 3.6 and 3.7. */
+/**
+ * The patch release that all members need before the first member is upgraded to a minor version. Source:
+ * etcd's upgrade guides of 3.6 and 3.7.
+ */
 export const patchBefore: Readonly<Record<number, Version>> = { 306: [3, 5, 32], 307: [3, 6, 11] };
 
-/** This start is the first one of a newer minor version in the cluster. */
+/** Whether this is the first start of a newer minor version in the cluster. */
 const upgradesTo = ({ next, running }: Start, minor: number): boolean =>
   minorOf(next) === minor && running.length > 0 && running.every((v) => minorOf(v) < minor);
 
@@ -77,7 +83,8 @@ export const versionRules: readonly VersionRule[] = [
   },
   {
     code: "notOlder",
-    // A stopped member may start: in an upgrade, it may be the last one with the old version. If it cannot, etcd says so.
+    // A stopped member may always start, because in an upgrade it may be the last member with the old
+    // version. If it cannot run, etcd reports that.
     when: ({ how, next, running, downgrade }) =>
       how !== "start" && running.length > 0 && running.every((v) => minorOf(v) > minorOf(next)) &&
       (downgrade === undefined || minorOf(next) < minorOf(downgrade)),
@@ -161,7 +168,7 @@ const changesMembers = (change: Change): boolean =>
   change.case === "add" || change.case === "remove" || change.case === "replace" ||
   change.case === "repairWiped";
 
-/** Why this change must not be made with the versions that are there, or undefined. */
+/** Why the installed and running versions forbid this change, or undefined. */
 export function etcdForbids(change: Change, seen: Observation): Refusal | undefined {
   return learnerForbidsUpdate(change, seen) ?? versionMixForbids(change, seen) ??
     knownFaultForbids(change, seen) ??
@@ -203,7 +210,8 @@ function knownFaultForbids(change: Change, seen: Observation): Refusal | undefin
     const fault = etcdFaults.of(version).find((a) => a.how === "refused");
     if (fault === undefined) continue;
     const fixed = etcdFaults.mendedIn(version, [fault]);
-    // Compared by identity: if a member has the same version, it is found first, and the new node is not named.
+    // `includes` compares by identity. If a member has the same version, that object is found first, and the
+    // new node is not blamed.
     const joining = !upgrades && next.includes(version) ? start?.node : undefined;
     return {
       rule: "S22",

@@ -17,7 +17,7 @@ interface VersionedSetting {
   readonly instead?: string;
 }
 
-/** `ETCD_EXPERIMENTAL_…` that lost the prefix in 3.6, and whose old names went with 3.7. */
+/** The `ETCD_EXPERIMENTAL_…` variables that lost their prefix in 3.6. etcd 3.7 removed the old names. */
 const RENAMED = [
   "BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES",
   "COMPACT_HASH_CHECK_TIME",
@@ -38,7 +38,7 @@ const RENAMED = [
   "WATCH_PROGRESS_NOTIFY_INTERVAL",
 ];
 
-/** `ETCD_EXPERIMENTAL_…` that became a name in `ETCD_FEATURE_GATES`. */
+/** The `ETCD_EXPERIMENTAL_…` variables that became feature gates in `ETCD_FEATURE_GATES`. */
 const GATES: Readonly<Record<string, string>> = {
   COMPACT_HASH_CHECK_ENABLED: "CompactHashCheck",
   ENABLE_LEASE_CHECKPOINT: "LeaseCheckpoint",
@@ -48,10 +48,13 @@ const GATES: Readonly<Record<string, string>> = {
   TXN_MODE_WRITE_WITH_SHARED_BUFFER: "TxnModeWriteWithSharedBuffer",
 };
 
-/** Variables that got another name in 3.6. The old name went with 3.7. */
+/** The variables that were renamed in 3.6. etcd 3.7 removed the old names. */
 const renamed = RENAMED.map((name) => ({ old: `ETCD_EXPERIMENTAL_${name}`, now: `ETCD_${name}` }));
 
-/** The name of a variable in this version. 3.6 has both names, and exits if both are set, so the one in use stays. */
+/**
+ * The name of a variable in this version. 3.6 accepts both names but exits if both are set, so the name in
+ * use is kept.
+ */
 function nameFor(version: Version, key: string, settings: EtcdSettings): string {
   const names = renamed.find(({ old, now }) => key === old || key === now);
   if (names === undefined) return key;
@@ -98,12 +101,12 @@ const REMOVED: readonly VersionedSetting[] = [
     since: "3.7.0",
     instead: `${gate}=… in ETCD_FEATURE_GATES`,
   })),
-  // Only the first start of a cluster needed them.
+  // Only the first start of a cluster needed the discovery settings.
   { key: "ETCD_DISCOVERY", since: "3.7.0" },
   { key: "ETCD_DISCOVERY_PROXY", since: "3.7.0" },
 ];
 
-/** 3.5 has it by neither name. */
+/** etcd 3.5 has this setting under neither its experimental name nor its final name. */
 const UNARY = "ETCD_EXPERIMENTAL_WARNING_UNARY_REQUEST_DURATION";
 
 /** Settings that earlier versions do not know (downgrade guides). */
@@ -119,7 +122,7 @@ const ADDED: readonly VersionedSetting[] = [
   ...[UNARY, "ETCD_WARNING_UNARY_REQUEST_DURATION"].map((key): VersionedSetting => ({ key, since: "3.6.0" })),
 ];
 
-/** Feature gates that came with 3.7. 3.6 exits on a gate that it does not know. */
+/** The feature gates that were added in 3.7. etcd 3.6 exits on a gate that it does not know. */
 const LATER_GATES = ["FastLeaseKeepAlive", "PriorityRequest"];
 
 /** Values with which etcd exits. */
@@ -131,7 +134,7 @@ const FATAL_VALUES = [
 
 const versioned = new Set([...REMOVED, ...ADDED, ...FATAL_VALUES].map(({ key }) => key));
 
-/** Some version rejects or ignores this setting. */
+/** Whether any version of etcd rejects or ignores this setting. */
 export const isVersioned = (key: string): boolean => versioned.has(key);
 
 interface SettingProblem extends Problem, Pick<Setting, "by"> {
@@ -153,7 +156,7 @@ const unknownTo = (version: Version): readonly VersionedSetting[] => [
 /** What keeps this version from starting with these settings. */
 export function rejectedBy(version: Version, settings: EtcdSettings): readonly SettingProblem[] {
   const name = `etcd ${versionText(version)}`;
-  // etcd parses its flags also if it then ignores them for a config file.
+  // etcd parses its flags even if a config file then overrides them.
   const passed = unknownTo(version).filter(({ key }) => flagged(settings, key) !== undefined);
   const flags = passed.map(({ key, instead }): SettingProblem => ({
     setting: flagOf(key),
@@ -229,7 +232,10 @@ export const ignoredBy = (
     }];
   });
 
-/** The setting switches nothing on, as in etcd's sample config file and in the templates of deployment tools. */
+/**
+ * Whether the setting enables nothing, like the defaults in etcd's sample config file and in the templates of
+ * deployment tools.
+ */
 const hasNoEffect = (key: string, value: string, settings: EtcdSettings): boolean =>
   key.startsWith("ETCD_PROXY")
     ? (inEffect(settings, "ETCD_PROXY")?.value ?? "off") === "off"

@@ -1,6 +1,6 @@
 /**
- * Predicts when etcd rejects `member add` with "unhealthy cluster", which it does while another member is missing. So no
- * member is removed for one that cannot be added.
+ * Predicts when etcd rejects `member add` with "unhealthy cluster", which it does while another member is
+ * down. That way, no member is removed for a replacement that cannot be added.
  *
  * @module
  */
@@ -56,9 +56,9 @@ function votersAtRegistration(change: Change, seen: Observation): readonly Membe
 }
 
 /**
- * Whether the member is down, and no repair will come first: its host is unreachable, or it stays stopped with its
- * data, as with a disabled unit. Quorate would already have started a member that can start, and a wiped one
- * rejoins.
+ * Whether the member is down, and will not be repaired first: its host is unreachable, or it stays stopped
+ * with its data, as with a disabled unit. Quorate would already have started a member that can start, and a
+ * wiped member rejoins.
  */
 function isSilent(member: Member, seen: Observation): boolean {
   const facts = seen.nodes[member.node ?? ""];

@@ -27,7 +27,10 @@ export const hasAutoJoin = (settings: Readonly<Record<string, string>> | undefin
 export const withoutAutoJoin = ({ name }: HostNode, seen: Observation): readonly string[] =>
   hasAutoJoin(seen.nodes[name]?.settings) ? [`${KEY}=false`] : [];
 
-/** systemd does not restart this controller, and the removal fences it. A broker is never fenced. */
+/**
+ * Whether the controller will stay stopped until the removal fences it, because systemd does not restart it.
+ * That never holds for a broker, which is not fenced.
+ */
 function staysStopped({ node = "", health }: Member, seen: Observation): boolean {
   const facts = seen.nodes[node];
   if (health !== "unhealthy" || facts?.process !== "no" || isBroker(facts.settings)) return false;
@@ -54,7 +57,10 @@ export function forbidsRemoval(change: Change, seen: Observation, config: string
   };
 }
 
-/** The first step of a removal. The file may have changed since the start, so the process is asked, by a voter if SSH fails. */
+/**
+ * Checks, as the first step of a removal, that auto-join is off. The file may have changed since the start,
+ * so the running process is asked. If SSH to its node fails, a voter's node asks.
+ */
 export const checkAutoJoin = (member: Member, host: HostNode | undefined, seen: Observation) =>
   given(member.health === "healthy" && host, (host) => [
     step(

@@ -1,5 +1,5 @@
 /**
- * What the unit of a controller starts: with which properties, and after which `format`.
+ * Reads how the unit of a controller starts Kafka: with which properties, and after which `format` command.
  *
  * @module
  */
@@ -7,7 +7,10 @@ import { type Asks, type HostNode, outputOf } from "quorate";
 import type { Format, Unsupported } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 
-/** A script may keep its flags in variables, so they count wherever they are. The most dangerous flag is reported. */
+/**
+ * Finds the `format` command of a unit. A script may keep its flags in variables, so a flag counts anywhere
+ * in the script. The most dangerous flag is reported.
+ */
 export function formatIn({ command }: Asks): Format | undefined {
   const lines = outputOf(command)?.split("\n") ?? [];
   const at = lines.indexOf("format");
@@ -35,7 +38,7 @@ export function emptyStart(format: Format | undefined, isStatic: boolean) {
   return { does: "exits", why: `${runs}, which gives an empty disk no vote` } as const;
 }
 
-/** The keys after `--override`. Only those that the check reads have their value. */
+/** The keys after `--override`. Values are included only for the keys that the check reads. */
 export function overridesIn(asks: Asks): ReadonlyMap<string, string | undefined> {
   const text = (outputOf(asks.arguments) || outputOf(asks.command) || "").replaceAll("\0", "\n");
   const found = text.matchAll(/--override[=\s]+["']?([\w.-]+)(?:=(.*))?/g);

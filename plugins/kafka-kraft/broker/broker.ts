@@ -1,5 +1,5 @@
 /**
- * What the properties of a node say about its broker.
+ * Reads the broker role and the broker listeners from a node's properties.
  *
  * @module
  */
@@ -25,7 +25,7 @@ const hasRole = (settings: Settings, role: string): boolean =>
 export const isBroker = (settings: Settings): boolean => hasRole(settings, "broker");
 export const isCombined = (settings: Settings): boolean =>
   isBroker(settings) && hasRole(settings, "controller");
-/** The node is a combined one, or a broker that becomes one if it joins. */
+/** Whether the node is both broker and controller, or is a broker that would become both if it joined. */
 export const combinedOn = ({ name }: HostNode, seen: Observation): boolean =>
   isBroker(seen.nodes[name]?.settings);
 
@@ -50,15 +50,18 @@ export const listenersIn = (value: string | undefined): readonly Listener[] =>
       : [{ name: name.toUpperCase(), host: WILDCARD_HOST.test(host) ? undefined : host, port: Number(port) }];
   });
 
-/** A listener of a broker, with two `HOST:PORT`. */
+/** A listener of a broker, with its bound and its advertised `HOST:PORT`. */
 interface BrokerListener {
   readonly name: string;
   readonly bound: string;
-  /** Other nodes use this one, and the broker's certificate has its name. */
+  /** The address that other nodes use. The broker's certificate has its host name. */
   readonly advertised: string;
 }
 
-/** The broker's listeners that other nodes can connect to. The inter-broker one comes first, because the node has credentials for it. */
+/**
+ * The broker's listeners that other nodes can connect to. The inter-broker listener comes first, because the
+ * node has credentials for it.
+ */
 export function brokerListeners(node: HostNode, settings: Settings): readonly BrokerListener[] {
   const controllerNames = listIn(settings?.["controller.listener.names"]?.toUpperCase());
   const interBroker = settings?.["inter.broker.listener.name"] ??

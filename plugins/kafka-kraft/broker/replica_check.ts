@@ -1,6 +1,7 @@
 /**
- * Fetches the facts for replica_verdict.ts, and words its finding. One step asks a broker for the partitions, and then every broker for
- * `min.insync.replicas`. The node connects, because it has the credentials.
+ * Fetches the facts for replica_verdict.ts, and turns its finding into a message. One step asks a broker for
+ * the partitions, and then asks every broker for `min.insync.replicas`. The requests are sent from the node,
+ * because it has the credentials.
  *
  * @module
  */
@@ -19,7 +20,7 @@ import {
   replicaVerdict,
 } from "./replica_verdict.ts";
 
-/** What a command of the check was sent for. */
+/** The state of the check, which is carried from one of its commands to the next. */
 interface Question {
   readonly purpose: Purpose;
   readonly node: string;
@@ -43,7 +44,7 @@ const RETRY_PAUSES_S = [2, 4, 8];
 /** bash needs quadratic time to encode a request. */
 const TOPICS_PER_REQUEST = 50;
 
-/** What an operator checks instead. */
+/** The advice for checking the replicas by hand, if Quorate cannot check them. */
 function byHand({ purpose, tools }: Question): string {
   const condition = purpose === "stop"
     ? "each partition of this broker has min.insync.replicas in-sync replicas on other brokers"
@@ -63,7 +64,7 @@ export function checkReplicas(
   const running = [node, ...nodes.filter(({ name }) => name !== node.name)]
     .map((broker) => ({ broker, facts: seen.nodes[broker.name] }))
     .filter(({ facts }) => isBroker(facts?.settings) && facts?.process === "yes");
-  // A node may not reach a public address, least of all its own.
+  // Offer the bound address too, because a node may be unable to reach a public address, especially its own.
   const offered = running.flatMap(({ broker, facts }) =>
     brokerListeners(broker, facts?.settings).flatMap(({ name, bound, advertised }) =>
       [...new Set(broker === node ? [bound] : [advertised, bound])].map((address) => ({ name, address }))

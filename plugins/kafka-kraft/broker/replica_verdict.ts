@@ -11,7 +11,7 @@ export type Purpose = "stop" | "join";
 export interface ReplicaFacts {
   readonly self: number;
   readonly partitions: readonly Partition[];
-  /** The brokers that Kafka lists. A dead one stays listed for seconds. */
+  /** The brokers that Kafka lists. A dead broker stays listed for some seconds. */
   readonly listed: readonly number[];
   /** The brokers that have just answered. */
   readonly answering: readonly number[];
@@ -23,11 +23,14 @@ export interface ReplicaFacts {
   readonly folders: readonly string[];
 }
 
-/** Metadata silently omits the topics that a client may not see. So a question about this topic tests the permission. */
+/**
+ * A topic name that tests the client's permission to describe topics. A Metadata response silently omits the
+ * topics that a client may not see.
+ */
 export const NO_SUCH_TOPIC = "quorate-no-such-topic";
 const TOPIC_AUTHORIZATION_FAILED = 29;
 
-/** The worst comes first. */
+/** The kinds of finding, from the worst to the least severe. */
 const KINDS = [
   "unknown",
   // Before a stop:
@@ -52,7 +55,7 @@ export const NOTHING_KNOWN: PartitionFinding = { kind: "unknown", partitions: ["
 
 const nameOf = ({ topic, index }: Partition): string => `${topic}-${index}`;
 
-/** The worst finding, with all partitions that it applies to. Undefined: nothing stands in the way. */
+/** The worst finding, with all partitions that it applies to. Undefined if there is no obstacle. */
 export function replicaVerdict(purpose: Purpose, facts: ReplicaFacts): PartitionFinding | undefined {
   const isPermitted = facts.minimums.some(({ topic, error }) =>
     topic === NO_SUCH_TOPIC && error !== TOPIC_AUTHORIZATION_FAILED
@@ -88,7 +91,10 @@ function highestMinimums(minimums: readonly Minimum[]): ReadonlyMap<string, numb
   return highest;
 }
 
-/** Counts the other replicas. One that is offline although its broker answers is on a failed disk, and will not return. */
+/**
+ * Counts the other replicas. A replica that is offline although its broker answers is on a failed disk, and
+ * will not return.
+ */
 function othersOf(partition: Partition, { self, answering, running }: ReplicaFacts) {
   const alive = partition.replicas.filter((id) =>
     id !== self && (answering.includes(id) ? !partition.offline.includes(id) : running.includes(id))
@@ -97,7 +103,7 @@ function othersOf(partition: Partition, { self, answering, running }: ReplicaFac
   return { inSync, returning: alive.length - inSync };
 }
 
-/** `minimum` is 0 if no broker has named it. */
+/** Checks one partition before a stop. `minimum` is 0 if no broker has reported `min.insync.replicas`. */
 function beforeStop(partition: Partition, minimum: number, facts: ReplicaFacts): Kind | undefined {
   if (!partition.inSync.includes(facts.self)) return undefined;
   if (minimum === 0) return "unknown";

@@ -35,7 +35,7 @@ function roleProperties(node: HostNode, { seen, options }: Context): readonly st
   return [...lines, ...withoutAutoJoin(node, seen)];
 }
 
-/** A process that is younger may still be reading the log. */
+/** A process younger than this may still be reading the log. */
 const STARTING_MS = 60_000;
 
 /**
@@ -55,7 +55,10 @@ export const restartBroker = (node: HostNode, context: Context) => [
   }]),
 ];
 
-/** If Kafka does not run with the new properties, the broker starts again with its former ones. */
+/**
+ * Restarts a broker with the controller role. If Kafka does not run with the new properties, the broker is
+ * started again with its former properties.
+ */
 const gainRole = (node: HostNode, context: Context) =>
   q.given(lacksRole(node, context) && context.options, ({ config, unit }) => [
     step(

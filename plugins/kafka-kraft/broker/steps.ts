@@ -16,7 +16,9 @@ import { endpointOf } from "../options.ts";
 import { brokerListeners, combinedOn, isBroker, isCombined, logDirsIn } from "./broker.ts";
 import { checkReplicas } from "./replica_check.ts";
 
-/** The command that checks whether the partitions allow a planned stop. Undefined if the node is no broker. */
+/**
+ * The command that checks whether the partitions allow a planned stop. Undefined if the node is not a broker.
+ */
 export function stopCheck(
   node: HostNode,
   nodes: readonly HostNode[],
@@ -29,7 +31,10 @@ export function stopCheck(
     : undefined;
 }
 
-/** Kafka starts the controller first. The broker may still fail on new properties or a new release, and then ends the process. */
+/**
+ * Waits for the broker. Kafka starts the controller first, and the broker may still fail on new properties or
+ * a new release, which ends the whole process.
+ */
 export function waitBroker(node: HostNode, context: Context) {
   const addresses = brokerListeners(node, context.seen.nodes[node.name]?.settings)
     .map(({ name, bound }) => `${name}://${bound}`);
@@ -78,8 +83,9 @@ export function topicDirs(
 }
 
 /**
- * A broker that returns empty as the last in-sync replica becomes the leader, and the other replicas then delete their records. An
- * `add` may be the rest of an interrupted repair; that repair had another broker to ask.
+ * Checks the partitions before a broker joins. A broker that returns empty as the last in-sync replica
+ * becomes the leader, and the other replicas then delete their records. An `add` is checked too if another
+ * broker exists, because it may continue an interrupted repair.
  */
 export function joinCheck(node: HostNode, nodeId: string, context: Context, isRepair: boolean) {
   const hasOthers = context.nodes.some(({ name }) =>

@@ -22,9 +22,10 @@ export function accessOf(
 }
 
 /**
- * From Kafka 4.0 on, a follower that cannot win a pre-vote keeps naming its last leader for ever. That name does not count if the
- * named controller denies that it leads, or accepts no connection from the follower's host. A controller that does lead names itself,
- * so it is never taken for leaderless.
+ * Whether the controller has no leader. From Kafka 4.0 on, a follower that cannot win a pre-vote keeps naming
+ * its last leader forever. That name does not count if the named controller denies that it leads, or accepts
+ * no connection from the follower's host. A controller that does lead names itself, so it never counts as
+ * leaderless.
  */
 function leaderlessOf(asks: Asks, { own, first }: Answers): Tri {
   if (own === undefined || own.error !== 0) return "unknown";

@@ -14,7 +14,7 @@ const CURRENT_LEADER_TAG = 1;
 interface Leadership {
   /** Kafka's error code for the whole request. */
   readonly error: number;
-  /** The node id; undefined if it knows no leader. */
+  /** The leader's node id, or undefined if the controller knows no leader. */
   readonly leader: number | undefined;
   readonly epoch: number | undefined;
 }
@@ -26,7 +26,10 @@ export interface Replica {
   readonly nodeId: number;
   /** The offset after its last record; -1 if it has not fetched from this leader. */
   readonly logEnd: bigint;
-  /** In milliseconds, by the leader's clock; -1 as above. */
+  /**
+   * The time of its last fetch in milliseconds, by the leader's clock; -1 if it has not fetched from this
+   * leader.
+   */
   readonly lastFetch: bigint;
 }
 
@@ -42,7 +45,9 @@ export interface DescribedQuorum {
   readonly endpoints: ReadonlyMap<number, ReadonlyMap<string, string>>;
 }
 
-/** Undefined: there was no usable answer. A number: Kafka's error code. */
+/**
+ * The decoded answers. Undefined means that there was no usable answer, and a number is Kafka's error code.
+ */
 export interface Answers {
   /** The answer of the node's own controller. */
   readonly own: Leadership | undefined;
@@ -51,7 +56,10 @@ export interface Answers {
   readonly last: DescribedQuorum | number | undefined;
 }
 
-/** The command may have failed after its first answers. */
+/**
+ * Decodes the output of `kafka_quorum`. The command may have failed after its first answers, so the exit code
+ * is ignored.
+ */
 export function answersIn(asked: Asked | undefined): Answers {
   const [own, first, last] = asked?.out.split("\n") ?? [];
   return {

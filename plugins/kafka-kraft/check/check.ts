@@ -1,5 +1,5 @@
 /**
- * The plugin's part of the node check, and the questions to members about others (S4).
+ * The plugin's part of the node check, and the queries with which a member checks other members (S4).
  *
  * @module
  */
@@ -18,7 +18,7 @@ export function controllerCheck(options: KafkaKraftOptions, node: HostNode): str
  * That matters only on a node that is meant for a controller: it has an id in the config, or a properties file.
  */
 function portCheck(options: KafkaKraftOptions, node: HostNode): string {
-  // The format of /proc/net/tcp.
+  // /proc/net/tcp shows a port as four upper-case hex digits.
   const hexPort = options.port.toString(16).toUpperCase().padStart(4, "0");
   const isRunning = '[ -n "$pid" ]';
   const lacksFile = `[ ! -e ${quote(options.config)} ]`;
@@ -26,7 +26,10 @@ function portCheck(options: KafkaKraftOptions, node: HostNode): string {
   return `${skipIf} || ask port 0 kafka_listens ${hexPort}\n`;
 }
 
-/** These take 2 s in all, after which a follower would give up on the leader too (`controller.quorum.fetch.timeout.ms`). */
+/**
+ * The polls take 2 s in all, after which a follower would give up on the leader too
+ * (`controller.quorum.fetch.timeout.ms`).
+ */
 const PEER_POLLS = 8;
 
 /** The shell text with which the node `from` asks its leader whether these members still fetch records. */

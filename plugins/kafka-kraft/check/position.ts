@@ -17,8 +17,9 @@ export const committedPosition = ({ highWatermark, epoch }: DescribedQuorum): Po
 });
 
 /**
- * What the disk of a controller without a leader proves. `logEnds`: the output of `kafka_log_ends`, whose last line may be the
- * uncommitted end of the log. That proves only its epoch. A snapshot has only committed records.
+ * The positions that the disk of a leaderless controller proves to be committed. `logEnds` is the output of
+ * `kafka_log_ends`. Its last line may be the uncommitted end of the log, which proves only its epoch. A
+ * snapshot has only committed records.
  */
 export function storedPositions(logEnds: string): readonly Position[] {
   const ends = [...logEnds.matchAll(/^(\d+) (\d+)$/gm)]

@@ -24,7 +24,7 @@ export function progressIn({ first, last }: Answers): Progress | undefined {
   return keyOf(first) === keyOf(last) && leaderOf(first) !== undefined ? { first, last } : undefined;
 }
 
-/** Undefined while the leader is removing itself. */
+/** The leader's entry among the voters. Undefined while the leader is removing itself. */
 export const leaderOf = ({ voters, leader }: DescribedQuorum): Replica | undefined =>
   voters.find(({ nodeId }) => nodeId === leader);
 

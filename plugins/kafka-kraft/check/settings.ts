@@ -53,7 +53,10 @@ function parseProperties(text: string): Settings {
 const NOT_YET = "Quorate does not support that yet, and changes nothing";
 const BY_HAND = "use Kafka's own tools for this cluster";
 
-/** The first reason why Quorate must not change this node. A node without a unit and a properties file has none. */
+/**
+ * The first reason why Quorate must not change this node. There is no such reason if the node has neither a
+ * unit nor a properties file.
+ */
 export function unsupportedOn(
   node: HostNode,
   asks: Asks,

@@ -136,7 +136,10 @@ const memberOf = (id: string, role: RecordedMember["role"], url: string | undefi
   return { id, name: `controller ${nodeIdIn(id)}`, role, peerUrls: urls, clientUrls: urls };
 };
 
-/** Observers are left out: the leader lists brokers, removed controllers and joining ones alike. */
+/**
+ * Returns the voters as members. Observers are left out, because the leader does not distinguish brokers,
+ * removed controllers and joining controllers.
+ */
 const membersOf = (
   { voters, endpoints }: DescribedQuorum,
   options: KafkaKraftOptions,

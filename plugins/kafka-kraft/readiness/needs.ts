@@ -15,14 +15,14 @@ export { default as readinessShell } from "./tests.sh" with { type: "text" };
 /** Tells the shell tests that the quorum is static. A unit may then run `format` without a flag for the voters. */
 const staticQuorumPrefix = (seen: Observation): Command => isStatic(seen) ? sh`kafka_static=yes && ` : sh``;
 
-/** The needs of a healthy controller. */
+/** The readiness requirements of a healthy controller. */
 export const memberNeeds = (options: KafkaKraftOptions): TestOn<"member"> => (_node, seen) => [{
   id: "tools",
   neededFor: ["repair"],
   test: sh`${staticQuorumPrefix(seen)}kafka_needs_tools ${options.home}`,
 }];
 
-/** The needs of a node that joins. */
+/** The readiness requirements of a joining node. */
 export const joinNeeds = (options: KafkaKraftOptions): TestOn<"join"> => ({ name }, seen) => {
   const joins = { neededFor: ["replace", "repair"], atBootstrap: true } as const;
   // Testing the release starts a JVM. A repair skips that if the node has a unit, because the `format` of its preflight
@@ -57,7 +57,10 @@ const TLS_MAPPING = /([\w-]+)\s*:\s*(?:SASL_)?SSL/g;
 /** The name in `CONTROLLER://:9093`. */
 const LISTENER_NAME = /[\w-]+(?=:\/\/)/g;
 
-/** The protocol map alone does not show this: its default names every protocol, also those that no listener has. */
+/**
+ * Whether any listener uses TLS. The protocol map alone does not show that, because its default names every
+ * protocol, even those that no listener uses.
+ */
 function hasTlsListener(settings: Settings): boolean {
   const protocols = `${settings["listener.security.protocol.map"]},SSL:SSL,SASL_SSL:SASL_SSL`.toUpperCase();
   const tlsNames = [...protocols.matchAll(TLS_MAPPING)].map(([, name]) => name);

@@ -26,7 +26,10 @@ const LOCAL_LOG_LINE = /^([^. \n]+)\S* (\d+) (\w+) (?:(\d+) (\d+)|- -) (\/.*)$/g
 /** The first word of `kafka_ids`, without the `.EPOCH` that a recovery adds. */
 const KAFKA_CLUSTER_ID = /^[^. ]+/;
 
-/** The end of a log on a disk, or of the records that a running broker has applied. The latter has no epoch. */
+/**
+ * The end of a log on a disk, or the last record that a running broker has applied. A running broker reports
+ * no epoch.
+ */
 interface Position {
   readonly epoch?: bigint;
   readonly offset: bigint;
@@ -85,7 +88,7 @@ function appliedEnd(answer: string): Position | undefined {
 const isAhead = ({ epoch, offset }: Position, log: LogEnd): boolean =>
   epoch === undefined || epoch === log.term ? offset > log.index : epoch > log.term;
 
-/** How far the metadata of one broker goes. */
+/** The end of one broker's metadata log. */
 interface BrokerLog {
   readonly id: string;
   /** Undefined if it could not be read. */
@@ -95,7 +98,10 @@ interface BrokerLog {
 }
 type KnownLog = BrokerLog & { readonly end: Position };
 
-/** What all nodes have found of this cluster's brokers, on their disks and by asking them. */
+/**
+ * The metadata logs of this cluster's brokers, as all nodes have found them on their disks or by asking the
+ * brokers.
+ */
 function brokerLogsOf({ surveyed }: RecoverySource, cluster: string | undefined): readonly BrokerLog[] {
   const registered = Object.values(surveyed).map(brokersOf)
     .filter((survey) => survey.cluster === cluster)
@@ -126,7 +132,7 @@ export function controllerConsequences(source: RecoverySource, options: KafkaKra
 
   const clients: string[] = [];
   if (known.length > 0) {
-    // A directory may be an old copy of a broker's, so the operator gets its path.
+    // A directory may be an old copy of a broker's directory, so the message shows its path.
     const places = known.flatMap(({ place }) => place ?? []).join(", ");
     const origin = places === "" ? "" : ` (read from ${places})`;
     clients.push(

@@ -17,15 +17,21 @@ const FATAL =
 /** The first line of an exception in a stack trace. */
 const EXCEPTION = /^(Caused by: )?(?:[a-z0-9_]+\.)+([\w$]*(?:Exception|Error)(?:: .*)?)$/;
 
-/** KafkaMetadataLog and RecordsIterator. */
+/** The errors of a damaged log, from Kafka's classes KafkaMetadataLog and RecordsIterator. */
 const BAD_LOG = /^CorruptRecordException|^IllegalStateException: Inconsistent snapshot state/;
-/** LogLoader, for a batch with a garbled offset, which no checksum covers. */
+/** The error of Kafka's LogLoader for a batch with a garbled offset, which no checksum covers. */
 const BAD_OFFSET = /^IllegalArgumentException: Split operation is only permitted for segments with overflow/;
-/** FileQuorumStateStore. An unknown `data_version` is left out, because a newer release may have written it. */
+/**
+ * The error of Kafka's FileQuorumStateStore for a damaged file. An unknown `data_version` does not count,
+ * because a newer release may have written it.
+ */
 const QUORUM_STATE = "Error while reading the Quorum status from the file";
 const GARBLED = /^(JsonParse|JsonEOF|MalformedInput|EOF)Exception/;
 
-/** The same errors in the output of a test, for `grep -E`. Kafka can read that copy, so the innermost cause need not be found. */
+/**
+ * The damage errors as a pattern for `grep -E`, to search the output of a test on a copy. That copy is
+ * readable, so the innermost cause need not be found.
+ */
 const DAMAGED_COPY = [BAD_LOG, BAD_OFFSET, GARBLED].map(({ source }) => source.replaceAll("^", "")).join("|");
 
 /** The tests before an unattended rebuild. */

@@ -18,11 +18,14 @@ import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 
-/** test/lab/kafka_recovery_test.ts must pass with each. The method depends on internals that any release may change. */
+/**
+ * The releases on which a recovery is allowed. test/lab/kafka_recovery_test.ts must pass with each, because
+ * the method depends on internals that any release may change.
+ */
 const VERIFIED: readonly string[] = ["3.9.2", "4.4.0"];
 
 const NOT_OFFICIAL = "Apache Kafka has no official recovery from a lost majority";
-/** `init` and `status` also print this for a healthy cluster. */
+/** The advice for a lost quorum. `init` and `status` also print it for a healthy cluster. */
 const BRING_BACK =
   "after a loss of the quorum, bring back a majority of the controllers with their disks, and do not format any of them";
 
@@ -54,7 +57,7 @@ function checkLog(change: Changes["recover"], context: Context) {
   ]);
 }
 
-/** See load.sh. */
+/** Loads a copy of the log before a recovery; see load.sh. */
 export const controllerLoad = (service: string, options: KafkaKraftOptions): q.DiskLoad => ({
   command: () => sh`quorate_load_copy ${[service, options.unit, options.dataDir]} kafka_load ${BRING_BACK}`,
   read(line) {
@@ -73,7 +76,10 @@ export const recoveryPhases = {
     }),
   ),
   checkLog,
-  /** `forbids` says the same with more advice. `simulate` reads from the steps whether a service can be recovered. */
+  /**
+   * `forbids` gives the same refusal with more advice. This step exists because `simulate` reads from the
+   * steps whether a service can be recovered.
+   */
   refuseRecovery: () => [q.step("refuse", q.refuse("playbook", NOT_OFFICIAL, BRING_BACK))],
 };
 
@@ -130,7 +136,10 @@ function limitOfMethod(
   return `${name} has Kafka ${release}, and the method is verified only with ${VERIFIED.join(" and ")}`;
 }
 
-/** A broker's directory has no mark of the recovery, so it would pass for data of the given-up quorum. */
+/**
+ * Refuses a broker's join after a recovery. Its directory has no mark of the recovery, so it would look like
+ * data of the abandoned quorum.
+ */
 export function forbidsBrokerAfterRecovery(node: string, seen: Observation): Objection | undefined {
   const wasRecovered = seen.clusterId?.includes(".");
   if (!wasRecovered || !isBroker(seen.nodes[node]?.settings)) return undefined;

@@ -63,7 +63,9 @@ export function votersOf(asked: Asked | undefined, listener: string): Pick<Surve
   return members?.length ? { members } : {};
 }
 
-/** The record follows its length, which is a zigzag varint of one or two bytes. */
+/**
+ * Extracts the record from the hex text. It follows its length, which is a zigzag varint of one or two bytes.
+ */
 function recordIn(hex: string): string {
   const bytes = (start: number, count: number): string => hex.slice(2 * start, 2 * (start + count));
   // Zigzag encoding doubles a positive number. Each byte has seven of its bits, and 128 is added if another byte follows.

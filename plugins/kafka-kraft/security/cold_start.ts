@@ -16,7 +16,7 @@ import { protocolIn, scramIn } from "./security.ts";
 type Settings = Readonly<Record<string, string>>;
 
 interface ColdStartProblem extends Problem {
-  /** The controller has just refused the node check in the way that this problem causes. */
+  /** Whether the controller has just rejected the node check with the error that this problem causes. */
   readonly isActive: boolean;
 }
 
@@ -62,7 +62,10 @@ function scramProblems(
   }];
 }
 
-/** Until it has loaded the ACLs, the authorizer throws AuthorizerNotReadyException for all but super users, whatever else it allows. */
+/**
+ * Until it has loaded the ACLs, the authorizer throws AuthorizerNotReadyException for everyone except super
+ * users, regardless of its other settings.
+ */
 function authorizerProblems(
   asks: Asks,
   settings: Settings,
@@ -99,7 +102,10 @@ function authorizerProblems(
 
 const ANONYMOUS = "User:ANONYMOUS";
 
-/** Undefined for a certificate, because Kafka's mapping rules decide its principal. */
+/**
+ * The principal with which the node logs in. Undefined for a certificate, because Kafka's mapping rules
+ * decide its principal.
+ */
 function principalOf({ user }: Asks, protocol: string): string | undefined {
   if (protocol === "PLAINTEXT") return ANONYMOUS;
   const name = /^([ -~]+)\n$/.exec(outputOf(user) ?? "")?.[1];

@@ -1,6 +1,7 @@
 /**
- * Decides whether `controller.quorum.bootstrap.servers` must be written. A controller uses that list only to find the leader, so its
- * order and spelling do not matter. The tool that generates the file would undo an edit, and restart Kafka.
+ * Decides whether `controller.quorum.bootstrap.servers` must be written. A controller uses that list only to
+ * find the leader, so its order and spelling do not matter. Needless edits are avoided, because a
+ * configuration management tool would undo them and restart Kafka.
  *
  * @module
  */
@@ -31,7 +32,10 @@ function listedOn(
 const serves = (seen: Observation, name: string): boolean =>
   memberOn(seen, name)?.role === "voter" && memberOn(seen, name)?.health === "healthy";
 
-/** The node's own list names all other voters that serve and stay. An observer of 3.9 may ask no others (KAFKA-19354). */
+/**
+ * Whether the node's own list names all other voters that serve and stay. An observer of Kafka 3.9 may ask
+ * only the listed voters (KAFKA-19354).
+ */
 function findsLeader(node: HostNode, context: Context): boolean {
   const listed = listedOn(node, context);
   const others = context.desired.filter(({ name }) => name !== node.name && serves(context.seen, name));

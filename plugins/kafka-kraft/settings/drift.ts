@@ -12,7 +12,10 @@ import { outdatedList } from "../static/voter_list.ts";
 
 export const NODE_ID = "node.id";
 
-/** The id on the disk of a latched member, if its properties have another one. An installer may number the hosts by their position. */
+/**
+ * The node id on the disk of a latched member, if its properties have a different id. That happens if an
+ * installer numbers the hosts by their position.
+ */
 export function identityDrift(facts: NodeFacts | undefined): Settings {
   const { latch, data, settings } = facts ?? {};
   const disk = data?.identity;

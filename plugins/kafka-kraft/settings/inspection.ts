@@ -16,7 +16,10 @@ import {
 } from "quorate";
 import type { KafkaKraftOptions } from "../options.ts";
 
-/** The voters are compared through the member list, and the directories by the check (S3). Scripts add flags for logs. */
+/**
+ * Matches the keys that are not compared. The voters are compared through the member list, and the
+ * directories by the node check (S3). Start scripts add flags for logging.
+ */
 const UNCOMPARED_KEYS =
   /^(controller\.quorum\.(voters|bootstrap\.servers)|(node|broker)\.id|(metadata\.)?log\.dirs?|advertised\.listeners|-D(?!java\.security\.|javax\.).*)$/;
 

@@ -44,8 +44,9 @@ const dedicatedPeers = (node: HostNode, { seen, nodes }: PeersContext) =>
   peersOf(node, seen, nodes).filter(({ settings }) => !isBroker(settings));
 
 /**
- * A new controller listens on its node's address, or in the network of its peers. One that returns also gets their wildcard, and
- * advertises the endpoint that the quorum has recorded.
+ * The listeners for a controller without properties. A new controller listens on its node's address, or in
+ * the network of its peers. A returning controller also copies the peers' wildcard, and advertises the
+ * endpoint that the quorum has recorded.
  */
 export function listenersLikePeers(node: HostNode, cluster: PeersContext): Settings {
   const { seen, options } = cluster;

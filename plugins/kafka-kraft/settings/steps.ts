@@ -28,7 +28,10 @@ const managedSettings = (settings: Settings, { options }: PeersContext): Setting
     Object.entries(settings).filter(([key]) => key === VOTERS || Object.hasOwn(options.settings, key)),
   );
 
-/** Quorate manages only the keys that the config lists. A wrong one is taken back, or it would stay after the operator has deleted it. */
+/**
+ * Writes the changed properties, and restarts the controller. Quorate manages only the keys that the config
+ * lists. So a wrong key is rolled back, or it would stay after the operator has deleted it from the config.
+ */
 export function reconfigure(node: HostNode, context: Context, { settings }: q.ChangeOf<"repairConfig">) {
   const changed = Object.entries(managedSettings(settings, context));
   const pairs = changed.map(([key, value]) => `${key}=${value}`);
@@ -57,17 +60,23 @@ export function reconfigure(node: HostNode, context: Context, { settings }: q.Ch
   ];
 }
 
-/** A dedicated voter of a dynamic quorum has its data, and no properties. With TLS or SASL, only an operator can write them. */
+/**
+ * Whether a dedicated voter of a dynamic quorum has its data, but no properties. With TLS or SASL, only an
+ * operator can write them.
+ */
 function hasLostItsFile(node: HostNode, { seen, options }: PeersContext): boolean {
   const { data, settings } = seen.nodes[node.name] ?? {};
   if (seen.state !== "held" || isStatic(seen) || data?.state !== "present") return false;
   if (settings?.["process.roles"] !== undefined || settings?.listeners !== undefined) return false;
-  // If other voters are brokers, this one may have been a broker too.
+  // If other voters are brokers, this voter may have been a broker too.
   const hasBrokers = q.voters(seen).some((voter) => isBroker(seen.nodes[voter.node ?? ""]?.settings));
   return !hasBrokers && cannotJoin([node], seen, options) === undefined;
 }
 
-/** The disk has the id, whatever the config says. */
+/**
+ * The properties for a voter that has lost its file. The node id comes from the member, because that is the
+ * id on the disk, whatever the config says.
+ */
 function lostProperties(node: HostNode, cluster: PeersContext): Settings {
   const id = nodeIdIn(q.memberOn(cluster.seen, node.name)?.id ?? "");
   return { ...propertiesToJoin(node, cluster), "node.id": id };
@@ -117,7 +126,10 @@ export function controllerWrites(change: q.Change, node: HostNode, cluster: Peer
   return propertiesToJoin(node, cluster);
 }
 
-/** The properties or the release of an interrupted change may be the reason why the controller has stopped. */
+/**
+ * Repairs the properties and the release before a start, because an interrupted change may be the reason why
+ * the controller has stopped.
+ */
 export const resume = (node: HostNode, context: Context) => [
   ...restoreLostFile(node, context),
   ...restoreId(node, context),
@@ -149,8 +161,9 @@ export const withBootstrapServers = (node: HostNode, context: Context, latch: Co
     : latch;
 
 /**
- * Writes what needs no restart: the id, and the bootstrap servers after a conversion. The latch step would write the servers too,
- * but no node check follows it, so the run would still see the line missing.
+ * Writes the properties that need no restart: the node id, and the bootstrap servers after a conversion. The
+ * latch step would write the servers too, but no node check follows that step, so the run would still see the
+ * line as missing.
  */
 export const addBootstrapServers = (
   { node, latchOnly, settings }: Omit<q.ChangeOf<"repairConfig">, "case">,

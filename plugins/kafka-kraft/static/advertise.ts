@@ -68,7 +68,10 @@ export function unadvertised(
   return undefined;
 }
 
-/** After the conversion, each voter has the endpoint that its process advertises. If that is another one, the others must reach it. */
+/**
+ * After the conversion, each voter has the endpoint that its process advertises. If that differs from the
+ * listed endpoint, these steps check that the others can reach it.
+ */
 export function endpointChecks(
   { node: leader, seen, service, options }: q.Facts<"task", Bound>,
 ): readonly q.Step[] {

@@ -42,7 +42,7 @@ export function completeId({ clusterId, memberId }: Identity, nodes: readonly No
   return memberId;
 }
 
-/** Of several disks with one node id, the one that Quorate has repaired last is the voter. */
+/** If several disks have the same node id, the disk that Quorate has repaired last is the voter. */
 function repairedLast(nodes: readonly NodeFacts[]): readonly NodeFacts[] {
   const repairOffset = (facts: NodeFacts): number => detailsOf(facts).voterSince ?? -1;
   const latest = Math.max(...nodes.map(repairOffset));

@@ -34,7 +34,7 @@ export const staticRefusal = (evidence: string, unblock: string): Objection => (
   isLimit: true,
 });
 
-/** An objection about one node, which this remedy ends. */
+/** An objection about one node, with the remedy that resolves it. */
 const withRemedy = (node: string, evidence: string, unblock: string, remedy: Remedy): Objection => ({
   rule: "S22",
   evidence: `the quorum is static, ${evidence}`,
@@ -113,7 +113,10 @@ export function staticForbids(
   };
 }
 
-/** A new node can take over the id of a lost voter. The others must hold the quorum meanwhile. */
+/**
+ * The advice for replacing a static voter as a lost host: a new node takes over its id, while the others hold
+ * the quorum.
+ */
 function asLostHost(change: ChangeOf<"remove" | "replace">, seen: Observation): string {
   if (change.case !== "replace" || seen.quorum.margin < 1) return "";
   return `. Or, while all other voters are healthy, power off ${memberText(change.member)} for good. ` +
@@ -171,7 +174,10 @@ function unreadableList(seen: Observation, { config }: KafkaKraftOptions): Objec
   );
 }
 
-/** Two disks have the id of a voter, and nothing shows which one counts. One that runs may be the voter. */
+/**
+ * Refuses to retire a node if two disks have the id of a voter, and nothing shows which disk counts. The
+ * running one may be the voter.
+ */
 function ambiguousVoterDisk(
   { node: { name } }: ChangeOf<"retire">,
   seen: Observation,
@@ -190,7 +196,10 @@ function ambiguousVoterDisk(
   );
 }
 
-/** Quorate never fences a broker. In a static quorum, this one would vote under the id that its successor has. */
+/**
+ * Refuses the repair while a broker has the voter's id. Quorate never fences a broker, and in a static quorum
+ * it would vote under the same id as its successor.
+ */
 function duplicateBroker(
   { node }: Pick<Repair, "node">,
   seen: Observation,
@@ -217,7 +226,8 @@ export function unconfirmedRepair(
   if (!isStatic(seen) || !isRepair(change)) return undefined;
   const { member, node } = change;
   const isReplace = change.case === "replace";
-  // Advice asks whether any node could replace a member, and names the member's own node for that.
+  // The advice code asks whether any node could replace a member, and passes the member's own node as a
+  // placeholder.
   if (isReplace && node.name === member.node) return undefined;
 
   const id = nodeIdIn(member.id);
@@ -237,7 +247,7 @@ export function unconfirmedRepair(
   };
 }
 
-/** What Quorate cannot check itself. */
+/** The conditions that Quorate cannot check itself, and that the operator must confirm. */
 function conditionsToConfirm(
   change: Repair,
   seen: Observation,

@@ -42,7 +42,7 @@ function listToRejoin(change: Rejoin, cluster: PeersContext): string {
   return ownList || leadersList;
 }
 
-/** The properties that the node lacks. A node that has kept its file needs none. */
+/** The properties that the node lacks. A node that has kept its file needs no further properties. */
 export function propertiesToRejoin(change: Rejoin, cluster: PeersContext): Settings {
   const current = cluster.seen.nodes[change.node.name]?.settings ?? {};
   const hasFile = current["process.roles"] !== undefined && current[VOTERS] !== undefined;
@@ -80,7 +80,10 @@ function currentOffset({ members, nodes }: q.Observation): bigint {
   return offset;
 }
 
-/** The mark shows later runs which disk is the voter, and which entries of the lists are outdated. */
+/**
+ * Writes the mark `successor`, which shows later runs which disk is the voter, and which entries of the voter
+ * lists are outdated.
+ */
 function markSuccessor(change: Rejoin, context: Context): q.Command {
   const { service, seen, options } = context;
   const unmoved = { to: endpointOf(change.node, options), from: [] };
@@ -94,7 +97,10 @@ function markSuccessor(change: Rejoin, context: Context): q.Command {
   return sh`quorate_mark ${service} successor ${lines}`;
 }
 
-/** The proof and the new directory are one command, so no voter exists that the proof does not cover. */
+/**
+ * Proves that the other voters are up to date, and creates the new directory. Both happen in one command, so
+ * the voter never exists without the proof.
+ */
 function configure(change: Rejoin, context: Context) {
   const { node, member } = change;
   const id = nodeIdIn(member.id);

@@ -43,7 +43,9 @@ export function successionIn(
 /** One entry of a list such as `1@n1:9093, 2@n2:9093`. */
 const ENTRY = /[^,\s]+/g;
 
-/** `list` with the entry of this node id at its new endpoint, if it is at one of the former ones. */
+/**
+ * Returns `list` with this node id's entry at its new endpoint, if the entry has one of the former endpoints.
+ */
 export function moved(list: string, id: string, { from, to }: SuccessorMark): string {
   const formerEntries = from.map((former) => `${id}@${former}`);
   return list.replace(ENTRY, (entry) => formerEntries.includes(entry) ? `${id}@${to}` : entry);
@@ -56,7 +58,7 @@ const afterMoves = (list: string, seen: Observation): string =>
     return succession === undefined ? text : moved(text, nodeIdIn(member.id), succession);
   }, list);
 
-/** The list for a node that has none: the leader's. */
+/** The voter list for a node that has none, which is the leader's list. */
 export function voterList(seen: Observation): string | undefined {
   const list = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""]?.settings?.[VOTERS];
   return list ? afterMoves(list, seen) : undefined;
@@ -70,7 +72,7 @@ export const endpointsOf = (id: string, seen: Observation): readonly string[] =>
   ),
 ];
 
-/** The list that this node needs, if its own still names the former host of a voter. */
+/** The voter list that this node needs, if its own list still names the former host of a voter. */
 export function outdatedList({ settings }: NodeFacts, seen: Observation): Settings {
   const list = settings?.[VOTERS] ?? "";
   const wanted = afterMoves(list, seen);

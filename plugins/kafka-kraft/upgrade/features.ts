@@ -52,7 +52,10 @@ function levels(reader: Reader) {
   };
 }
 
-/** Each feature has a name and two levels. The two lists of features have the higher level in different places. */
+/**
+ * Reads the highest level of metadata.version from a list of features. Each feature has a name and two
+ * levels, whose order differs between the two lists.
+ */
 function metadataLevelIn(features: Reader | undefined): number | undefined {
   const byName = new Map(
     features?.structs(() => [features.string(), Math.max(features.int16(), features.int16())]),
@@ -121,7 +124,10 @@ export function featuresIn(
   return { metadataLevel: finalized, featuresVia, registered, notices };
 }
 
-/** It follows the fence, because a running controller registers again. A failure leaves the removal complete, and `status` reports it. */
+/**
+ * Unregisters a removed controller. This follows the fence, because a running controller would register
+ * again. If it fails, the removal is still complete, and `status` reports the leftover registration.
+ */
 export const unregister = (member: q.Member, { seen }: Context) =>
   q.given(
     Object.values(seen.nodes).some((facts) =>

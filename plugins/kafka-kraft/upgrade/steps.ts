@@ -73,8 +73,8 @@ export function controllerUpgrade(change: q.Changes["upgrade" | "downgrade"], co
 }
 
 /**
- * After an interruption, the release that a healthy controller runs is installed again. Otherwise its next start would change the
- * release while no run is there to roll it back.
+ * After an interrupted upgrade, reinstalls the release that a healthy controller is running. Otherwise its
+ * next start would change the release while no run is there to roll it back.
  */
 export const endInterruptedUpgrade = (node: HostNode, version: string, context: Context) => [
   ...q.bringPackages(node, programOf(context), version),

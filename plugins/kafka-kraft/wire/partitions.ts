@@ -6,21 +6,21 @@
 import { endpoint } from "../options.ts";
 import { decode } from "./reader.ts";
 
-/** All lists have node ids. */
+/** A partition. Its leader and its replicas are given as node ids. */
 export interface Partition {
   readonly topic: string;
   readonly index: number;
-  /** -1 if there is none. */
+  /** The leader's node id, or -1 if there is no leader. */
   readonly leader: number;
   readonly replicas: readonly number[];
   readonly inSync: readonly number[];
-  /** Their broker is fenced, or their directory has failed. */
+  /** The replicas whose broker is fenced, or whose directory has failed. */
   readonly offline: readonly number[];
 }
 
 export interface Metadata {
   readonly clusterId: string;
-  /** Those that are not fenced, with `HOST:PORT` of the listener that was asked. */
+  /** The brokers that are not fenced, each with the `HOST:PORT` of the listener that was asked. */
   readonly brokers: readonly { readonly id: number; readonly address: string }[];
   readonly partitions: readonly Partition[];
 }

@@ -1,7 +1,7 @@
 /**
- * Where a node finds the few fields that it cannot leave to the decoders. A check has one round trip, so the node itself follows the
- * leader and waits for a commit. A removal counts the voters again at the last moment. And the command of a step has to fail on an
- * error of Kafka, also in a runbook.
+ * The byte offsets of the few fields that a node's shell must read itself, without the decoders. A check has
+ * only one round trip, so the node itself finds the leader and waits for a commit. A removal counts the
+ * voters again at the last moment. And a step's command has to fail on a Kafka error, even in a runbook.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { AUTO_JOIN, HOLE, string } from "./requests.ts";
 /** `OFFSET BYTES`, for `number` and `succeeded` in pipe.sh. An answer begins with its correlation id and empty tags, in 5 bytes. */
 const field = (offset: number, bytes: number): string => `${offset} ${bytes}`;
 
-/** The node's shell has a variable of each name. */
+/** Each of these becomes a shell variable of the same name on the node. */
 export const positions = {
   // Fetch v17. The leader's endpoint is a tagged field at the end, which is missing if the controller knows no leader.
   leaderEndpoint: field(90, 6),
@@ -26,11 +26,14 @@ export const positions = {
   firstVoterId: field(53, 4),
   firstVoterLogEnd: field(73, 8),
   voterBytes: 45,
-  /** A pattern whose second group is the log end of a replica. Holes: the member, and its node id. A static voter has no directory id. */
+  /**
+   * A pattern whose second group is the log end of a replica. Its placeholders are the member id and the node
+   * id, because a static voter has no directory id.
+   */
   logEndOfMember: `(${HOLE.member}|${HOLE.int32}0{32})(.{16})`,
   notAuthorized: 31,
 
-  // AddRaftVoter, RemoveRaftVoter, UpdateFeatures and UnregisterController.
+  // Offsets in the responses to AddRaftVoter, RemoveRaftVoter, UpdateFeatures and UnregisterController.
   changeError: field(9, 2),
   changeErrorText: 11,
 

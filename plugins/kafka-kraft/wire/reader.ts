@@ -18,7 +18,10 @@ export function decode<T>(hex: string | undefined, body: (reader: Reader) => T):
   }
 }
 
-/** ApiVersionsResponse is the only answer without tags in its header. This inserts empty ones, so that `decode` can read it. */
+/**
+ * ApiVersionsResponse is the only answer without tags in its header. This inserts an empty tag list, so that
+ * `decode` can read it.
+ */
 export const withHeaderTags = (hex: string): string => `${hex.slice(0, 8)}00${hex.slice(8)}`;
 
 /** The types of Kafka's flexible message versions. Throws RangeError at the end of the bytes. */
@@ -32,7 +35,7 @@ export class Reader {
   get isAtEnd(): boolean {
     return this.#offset === this.all.length;
   }
-  /** Passes over these bytes, and returns their offset. */
+  /** Skips `count` bytes, and returns the offset at which they begin. */
   #take(count: number): number {
     if (this.#offset + count > this.all.length) throw new RangeError("the answer is incomplete");
     const start = this.#offset;

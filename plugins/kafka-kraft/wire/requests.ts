@@ -1,14 +1,18 @@
 /**
- * Every message that Quorate sends to Kafka, apart from the SASL login of security/relay.py. Their schemas are in kafka-clients,
- * under common/message.
+ * Every message that Quorate sends to Kafka, apart from the SASL login of security/relay.py. Their schemas
+ * are in kafka-clients, under common/message.
  *
- * A message is hex text. It has a hole for each value that is known only on the node, or that the reader of a runbook fills in.
- * `encode` in pipe.sh replaces the holes with its arguments, as printf does.
+ * A message is hex text. It has a placeholder (a "hole") for each value that is known only on the node, or
+ * that the reader of a runbook fills in. `encode` in pipe.sh replaces the placeholders with its arguments, as
+ * printf does.
  *
  * @module
  */
 
-/** A compact string; the same as the value of a tagged field; the node id and the directory id of a member id; two integers. */
+/**
+ * The placeholders in a message. `string` is a compact string, and `taggedString` is such a string in a
+ * tagged field. `member` is the node id and the directory id of a member. The others are integers.
+ */
 export const HOLE = {
   string: " <string> ",
   taggedString: " <tagged> ",
@@ -74,14 +78,15 @@ const describeConfigs = (type: number, names: readonly string[], key: string): s
 export const describeMinimums = (topics: readonly string[]): string =>
   describeConfigs(TOPIC_RESOURCE, topics.map(string), "min.insync.replicas");
 
-/** The node's shell has a variable of each name. */
+/** Each of these becomes a shell variable of the same name on the node. */
 export const requests = {
-  /** Fetch v17 in epoch 0. Hole: the cluster id. */
+  /** Fetch v17 in epoch 0. Its placeholder is the cluster id. */
   fetchInEpochZero: [
     header(API_KEY.fetch, 17),
-    int32(0) + int32(0) + int32(0), // the wait, and the least and the most bytes
+    int32(0) + int32(0) + int32(0), // the maximum wait, and the minimum and maximum bytes
     int8(0) + int32(0) + int32(-1), // the isolation level, and no session
-    // Partition 0 of the metadata topic: the leader's epoch, the offset, the last epoch, the log's start, and the most bytes.
+    // Partition 0 of the metadata topic: the leader's epoch, the offset, the last epoch, the log's start, and
+    // the maximum bytes.
     array(struct(uuid(1), array(struct(int32(0), int32(0), int64(0), int32(0), int64(-1), int32(0))))),
     array() + string(""), // the forgotten topics, and the rack
     varint(1) + varint(0) + HOLE.taggedString, // one tagged field, with the tag 0
@@ -96,9 +101,9 @@ export const requests = {
   describeControllers: request(API_KEY.describeCluster, 1, FALSE, int8(2)),
   /** Metadata v9 for all topics. It creates none, and asks for no permissions. */
   describePartitions: request(API_KEY.metadata, 9, NULL, FALSE, FALSE, FALSE),
-  /** Hole: the controller's node id. */
+  /** The placeholder is the controller's node id. */
   describeAutoJoin: describeConfigs(BROKER_RESOURCE, [HOLE.string], AUTO_JOIN),
-  /** Holes: the cluster id, the member, and the name, host and port of its listener. */
+  /** The placeholders are the cluster id, the member, and the name, host and port of its listener. */
   addRaftVoter: request(
     API_KEY.addRaftVoter,
     0,
@@ -107,9 +112,9 @@ export const requests = {
     HOLE.member,
     array(struct(HOLE.string, HOLE.string, HOLE.uint16)),
   ),
-  /** Holes: the cluster id, and the member. */
+  /** The placeholders are the cluster id and the member. */
   removeRaftVoter: request(API_KEY.removeRaftVoter, 0, HOLE.string, HOLE.member),
-  /** UpdateFeatures v2 with a timeout of 10 s: an upgrade to level 1, which is not only validated. */
+  /** UpdateFeatures v2 with a timeout of 10 s. It upgrades kraft.version to level 1, and is not a dry run. */
   makeDynamic: request(
     API_KEY.updateFeatures,
     2,
@@ -117,11 +122,11 @@ export const requests = {
     array(struct(string("kraft.version"), int16(1), int8(1))),
     FALSE,
   ),
-  /** Hole: the node id. */
+  /** The placeholder is the node id. */
   unregisterController: request(API_KEY.unregisterController, 0, HOLE.int32),
   /**
-   * The VotersRecord v0 that a recovery appends to the log: one voter, which supports kraft.version 0 to 1. Holes: the member, and the
-   * name, host and port of its listener.
+   * The VotersRecord v0 that a recovery appends to the log: one voter, which supports kraft.version 0 to 1.
+   * The placeholders are the member, and the name, host and port of its listener.
    */
   votersRecord: struct(
     int16(0),

@@ -1,5 +1,6 @@
 /**
- * The node's byte pipe, with the messages and positions that its callers name.
+ * Builds the shell code that sends Kafka requests from a node, with the messages and byte offsets that its
+ * callers use.
  *
  * @module
  */

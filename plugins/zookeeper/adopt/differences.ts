@@ -89,7 +89,8 @@ const sharedValues = (first: FoundServer, givenOptions: Wishes): readonly Shared
   },
   {
     kind: "stop",
-    // Checks read the keys of a TLS client from one path of zoo.cfg.
+    // The node check reads the TLS client keys from zoo.cfg, so that file must have the same path on all
+    // hosts.
     valueOn: ({ zk }) => onlyByTls(first) ? givenOptions.config ?? zk?.config : undefined,
     evidence: "the paths of zoo.cfg differ",
     unblock: linkAdvice("config", first.config),

@@ -44,7 +44,7 @@ export const unsupportedRelease: NonNullable<Discovery["unsupportedRelease"]> = 
   };
 };
 
-/** What runs on a host, or why it cannot be taken over. */
+/** Returns the server that runs on a host, or the reason why it cannot be adopted. */
 export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundServer | SetupProblem {
   const stop = obstacleOn(host);
   const one = findProcess(host, asks, {
@@ -110,7 +110,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundSe
     flags: flags.filter((f) => isFlag.test(f) && !isClassPathFlag(f)),
     config,
     settings,
-    // Java takes blanks or a colon for the equals sign, too.
+    // In a Java properties file, a space or a colon can replace the equals sign.
     list: linesOf(list).map((line) => line.trim().replace(/^(\w+\.\d+)\s*[=:]?\s*/, "$1=")),
     myid: /^\d{1,3}$/.exec(answer("myid")?.trim() ?? "")?.[0],
     listedId: /^\d{1,3}$/.exec(answer("here")?.trim() ?? "")?.[0],
@@ -130,7 +130,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundSe
   };
 }
 
-/** In the order in which Java applies them. */
+/** The server's Java flags, in the order in which Java applies them. */
 function javaFlags({ variables, words }: ReturnType<typeof parseMemberStart>): readonly string[] {
   const flagsIn = (name: string): readonly string[] => variables[name]?.split(" ") ?? [];
   const beforeMainClass = words.slice(1, Math.max(1, words.indexOf(MAIN)));
@@ -147,7 +147,10 @@ function superUserOf(setting: FoundServer["property"]): FoundServer["superUser"]
   return setting("DigestAuthenticationProvider.superDigest") === undefined ? "none" : "digest";
 }
 
-/** `AuthenticationHelper`: one setting is short for the other two. */
+/**
+ * The login schemes that the server requires. In `AuthenticationHelper`, `sessionRequireClientSASLAuth` is
+ * short for the two `enforce.auth.*` settings.
+ */
 function loginsOf(setting: (key: string) => string | undefined): readonly string[] {
   if (isTrue(setting("sessionRequireClientSASLAuth"))) return ["sasl"];
   const schemes = setting("enforce.auth.schemes") ?? setting("enforce.auth.scheme") ?? "";

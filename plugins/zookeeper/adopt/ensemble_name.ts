@@ -35,8 +35,9 @@ export function beforeItsName(
   const serves = (member: Member): boolean =>
     (member.health === "healthy" || member.diverged === true) && member.node !== undefined &&
     seen.nodes[member.node]?.view?.identity?.memberId === member.id;
-  // A server that is out brings no other ensemble's data along if it has none, or if `options.unnamedData` accounts for it. Its
-  // latch would prove that the ensemble had a name, and so that the serving ones have lost its history.
+  // A server that is down cannot bring in another ensemble's data if it has no data, or if
+  // `options.unnamedData` accounts for it. If it has a latch, the ensemble once had a name, so the serving
+  // servers have lost their history.
   const isAccounted = ({ id, health, node = "" }: Member): boolean => {
     const { process, view, data, latch } = seen.nodes[node] ?? {};
     if (latch !== "none") return false;
@@ -46,7 +47,8 @@ export function beforeItsName(
       view?.leaderless !== "no";
     return isStuck && hasOwnData && unnamedData?.[node] === id;
   };
-  // A silent host may have the only real data, so only an operator can give it up. `init` never writes `goneServers`.
+  // An unreachable host may have the only real data, so only an operator can give it up. `init` never writes
+  // `goneServers`.
   const isSilent = ({ health, node = "" }: Member): boolean =>
     health === "unhealthy" && seen.nodes[node]?.reached === false;
   const isGone = (member: Member): boolean => isSilent(member) && gone?.[member.node ?? ""] === member.id;
@@ -90,7 +92,7 @@ export function beforeItsName(
   };
 }
 
-/** `/quorate` is not there, and never was; or a plan has not yet made it. */
+/** Whether the ensemble has no name yet: `/quorate` has never existed, or a plan has not created it yet. */
 export const isUnnamed = (seen: Observation): boolean =>
   Object.values(seen.nodes).some((f) => detailsOf(f).unnamed !== undefined);
 
@@ -115,7 +117,10 @@ export function nameAdoptedEnsemble(host: HostNode, context: Context) {
   );
 }
 
-/** The ACL of `/quorate`. A super user and Quorate's own user may write it. In a static ensemble without such a user, anybody. */
+/**
+ * The ACL of `/quorate`. A super user and Quorate's own user may write it. In a static ensemble without such
+ * a user, anybody may write it.
+ */
 export function nameAcl(options: ZooKeeperOptions): string {
   if (isAuthenticated(options)) return "world:anyone:r,auth::rwa";
   return isStatic(options) ? "world:anyone:rw" : "world:anyone:r";

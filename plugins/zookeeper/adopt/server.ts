@@ -11,7 +11,7 @@ import { hasWildcard, hostOf } from "../settings/wildcard_address.ts";
 
 /** A ZooKeeper server that adoption has found on a host. */
 export interface FoundServer {
-  /** It was read from a unit that is not running. */
+  /** The server was read from a unit that is not running. */
   readonly isStopped: boolean;
   /** The name of the ensemble that Quorate has written beside its data. */
   readonly writtenName: string | undefined;
@@ -21,7 +21,9 @@ export interface FoundServer {
   /** The init script from which systemd has generated the unit. */
   readonly script: string | undefined;
   readonly java: string | undefined;
-  /** With absolute entries. Undefined if it is unknown, or is no valid value of the option. */
+  /**
+   * The class path, with absolute entries. Undefined if it is unknown, or is not a valid value of the option.
+   */
   readonly classPath: string | undefined;
   /** Java's flags, without the class path and without those that were masked. */
   readonly flags: readonly string[];
@@ -31,9 +33,11 @@ export interface FoundServer {
   /** Lines `server.N=…`, `group.N=…`, `weight.N=…` of its files. */
   readonly list: readonly string[];
   readonly myid: string | undefined;
-  /** The id of the only line with an address of its host. Unknown for a server that serves. */
+  /**
+   * The id of the only `server.N` line that has an address of this host. It is not read for a serving server.
+   */
   readonly listedId: string | undefined;
-  /** It has been in a quorum with this disk. Unknown for a server that serves. */
+  /** The server has been in a quorum with this disk. It is not read for a serving server. */
   readonly hasEpochs: boolean;
   readonly runsStandalone: boolean;
   /** The directory of its open transaction log. */
@@ -46,7 +50,7 @@ export interface FoundServer {
   readonly superUser: "digest" | "anybody" | "none";
   /** A setting that ZooKeeper reads as a system property, from zoo.cfg or from a flag of Java. */
   readonly property: (key: string) => string | undefined;
-  /** Files in the directories of its data that are not ZooKeeper's. */
+  /** Files in the server's data directories that do not belong to ZooKeeper. */
   readonly foreign: readonly string[];
   /** Its user cannot write to the folder of zoo.cfg. */
   readonly readOnlyFolder: boolean;
@@ -94,7 +98,7 @@ export function boundTo(server: FoundServer): string | undefined {
   return plainHost(host.replace(BRACKETS, ""));
 }
 
-/** Its own line has `0.0.0.0` or `[::]` instead of its address. */
+/** Whether the server's own `server.N` line has `0.0.0.0` or `[::]` instead of its address. */
 export const hasOwnWildcard = (server: FoundServer): boolean => isWildcard(hostIn(ownLine(server) ?? ""));
 
 /** The voters' addresses in the server's files, by id. The address is undefined for a wildcard. */

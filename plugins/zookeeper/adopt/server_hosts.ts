@@ -54,7 +54,7 @@ function peerAddressOf(
   const inOwnLine = zk && ownLine(zk)?.split(";")[0]?.split("|");
   const [peer] = (member?.peerUrls ?? inOwnLine ?? []).flatMap((address) => parsePeer(address) ?? []);
   if (peer === undefined || zk === undefined || !hasOwnWildcard(zk)) return peer;
-  // Only the other servers list the real address.
+  // The server's own line has a wildcard, so only the other servers list its real address.
   const id = String(Number(zk.myid));
   const [host = peer.host] = servers.flatMap((other) => addressesIn(other).get(id) ?? []);
   return { ...peer, host };

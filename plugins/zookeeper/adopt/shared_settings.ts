@@ -27,7 +27,7 @@ export function sharedSettings(
   wishes: Wishes,
 ): { readonly settings: FoundServer["settings"]; readonly notes: readonly SetupProblem[] } {
   const keys = new Set(servers.flatMap(({ settings }) => Object.keys(settings)));
-  // The option clientPort has that port then.
+  // If clients can connect only over TLS, the option `clientPort` already has the secure port.
   if (servers.some(onlyByTls)) keys.delete("secureClientPort");
   const allowed = [...keys].filter((key) => ALLOWED_KEY.test(key)).sort();
   const byReason = Map.groupBy(allowed, (key) => whyLeftOut(key, servers));

@@ -49,7 +49,7 @@ export function limitsOf(
   all: readonly FoundServer[],
 ): readonly SetupProblem[] {
   const inEnsemble = isEnsemble(all);
-  // The other limits are read from the server's own line.
+  // Check this first, because the other limits are read from the server's own line.
   const misplaced = inEnsemble ? outsideOfList(zk, all) : undefined;
   if (misplaced !== undefined) return [{ ...misplaced, comesFirst: true }];
   if (hasTlsPort(ownLine(zk) ?? "")) return [noRestart(LISTED_TLS_PORT.evidence, LISTED_TLS_PORT.unblock)];
@@ -187,7 +187,7 @@ function foreignFiles(zk: FoundServer): SetupProblem | undefined {
   return undefined;
 }
 
-/** A server that does not run as the member that the ensemble has on its host. */
+/** Reports a server that does not run as the member that the ensemble expects on its host. */
 function outsideOfList(zk: FoundServer, all: readonly FoundServer[]): SetupProblem | undefined {
   const { config, list, listedId: listed, myid, settings: { dataDir } } = zk;
   const lines = list.filter((line) => line.startsWith("server."));
@@ -197,11 +197,12 @@ function outsideOfList(zk: FoundServer, all: readonly FoundServer[]): SetupProbl
       `${rejoinSafely(zk.unit)}. Both need a config: run init again once the lists are right`,
     );
   }
-  // A key that is used twice says nothing about this host.
+  // If two lines have the same `server.N` key, that key does not identify this host.
   if (lines.filter((line) => line.startsWith(`server.${listed}=`)).length > 1) return undefined;
   const found = myid && String(Number(myid));
-  // If the id of a stopped server is in the list, a config can be written, and the node check reports the mismatch.
-  // That takes a server that serves: without its record, this host would get the address in another server's line.
+  // If the id of a stopped server is in the list, a config can be written, and the node check reports the
+  // mismatch. That needs a serving server, because without its member list this host would get the address
+  // from another server's line.
   const isPlaced = zk.isStopped && ownLine(zk) !== undefined && all.some((one) => one.session !== undefined);
   if (listed === undefined || listed === found || !isPath(dataDir) || isPlaced) return undefined;
   const { text, cure } = idMismatch({ dataDir: trimmed(dataDir), found, listed });
@@ -243,7 +244,10 @@ function lockedOut(zk: FoundServer, { clientSasl }: Wishes): SetupProblem | unde
   );
 }
 
-/** The key is in a PEM file without a password. Without a type, ZooKeeper uses the extension of the file. */
+/**
+ * Whether the key is in a PEM file without a password. If no type is set, ZooKeeper uses the extension of the
+ * file.
+ */
 const hasPlainKey = ({ settings }: FoundServer): boolean =>
   (settings["ssl.keyStore.type"]?.toUpperCase() ??
       (settings["ssl.keyStore.location"]?.endsWith(".pem") ? "PEM" : "")) ===
@@ -251,7 +255,10 @@ const hasPlainKey = ({ settings }: FoundServer): boolean =>
   settings["ssl.keyStore.location"] !== undefined &&
   (settings["ssl.keyStore.password"] ?? settings["ssl.keyStore.passwordPath"]) === undefined;
 
-/** With a longer list the server would serve nothing until others run, and two empty ones could elect a leader without it. */
+/**
+ * The refusal for a standalone server. If its list were simply extended, it would serve nothing until others
+ * run, and two empty servers could elect a leader without it.
+ */
 const standalone = ({ settings, config, list }: FoundServer): SetupProblem => ({
   kind: "stop",
   evidence: `it is a standalone server: zoo.cfg lists no ${list.length > 0 ? "other " : ""}servers`,

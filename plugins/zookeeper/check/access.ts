@@ -20,14 +20,14 @@ export function accessOf(asks: Asks, options: ZooKeeperOptions): Pick<ServiceVie
   return { leaderless: leaderlessOf(asks), ...toQuery !== undefined && { toQuery } };
 }
 
-/** A server is read-only only while it has no leader. A standalone server accepts writes. */
+/** Whether the server has no leader. A read-only server has none, but a standalone server accepts writes. */
 function leaderlessOf(asks: Asks): Tri {
   const answer = outputOf(asks["other-srvr"] ?? asks.srvr) ?? "";
   if (WITHOUT_LEADER.test(answer)) return "yes";
   return ACCEPTS_WRITES.test(answer) ? "no" : "unknown";
 }
 
-/** The server's client port, if the config has another one. */
+/** The server's client port, if it differs from the port in the config. */
 export const otherPortIn = (asks: Asks): string | undefined =>
   asks["other-srvr"] && /:(\d+) /.exec(outputOf(asks["other-endpoint"]) ?? "")?.[1];
 
@@ -55,7 +55,8 @@ function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptio
     return `write a JAAS file with a Client section on each host, and ${setAdvice("clientSasl", "/PATH")}`;
   }
   if (leaderlessOf(asks) !== "unknown") return undefined;
-  // The port has a listener, and the kernel accepts connections even for a server that hangs.
+  // The port has a listener, and the kernel accepts connections even for a server that hangs. So a refused
+  // connection points to a firewall.
   if (srvr.err.includes("Connection refused")) {
     return "let the host's firewall accept its own connections to the client port";
   }

@@ -33,7 +33,7 @@ export function mayReconfigure(whoAmI: string | undefined, acl: string | undefin
 /** Reads an identity, such as the scheme `sasl` with the id `admin`. */
 const idIn = (reader: Reader) => ({ scheme: reader.text(), id: reader.text() });
 
-/** The entries of an answer's list; undefined where there is no whole answer, or an error. */
+/** The entries of an answer's list, or undefined if the answer is incomplete or an error. */
 function listIn<T>(packet: string | undefined, entry: (reader: Reader) => T): readonly T[] | undefined {
   if (packet === undefined || packet.slice(ERROR_OFFSET, BODY_OFFSET) !== NO_ERROR) return undefined;
   const reader = new Reader(packet.slice(BODY_OFFSET));

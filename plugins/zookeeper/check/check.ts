@@ -1,8 +1,9 @@
 /**
- * ZooKeeper's part of the node check, and the questions to healthy members about others (S4). It starts no JVM. `srvr`,
- * which every server allows by default, reports the server's own state. Everything else is read in one short session.
- * Opening a session is a write, so an answer proves a quorum (S2, S5), and the first byte of the session id is the
- * server's id. The connection uses bash's `/dev/tcp`, or openssl if clients need TLS.
+ * ZooKeeper's part of the node check, and the queries with which healthy members check other members (S4). It
+ * starts no JVM. `srvr`, which every server allows by default, reports the server's own state. Everything
+ * else is read in one short session. Opening a session is a write, so an answer proves a quorum (S2, S5), and
+ * the first byte of the session id is the server's id. The connection uses bash's `/dev/tcp`, or openssl if
+ * clients need TLS.
  *
  * @module
  */
@@ -11,7 +12,7 @@ import text from "./check.sh" with { type: "text" };
 import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
 import { askSample } from "./package_default.ts";
 
-/** Functions of the check that steps call, too. */
+/** The shell functions of the node check. Steps call some of them too. */
 export const checkShell: string = text;
 
 /** Shell text of ZooKeeper's part of the check on a node. */
@@ -27,7 +28,8 @@ export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): strin
   ];
   if (options.auth !== undefined) checkArguments.push(options.auth);
   const check = `zk_look ${checkArguments.map((word) => quote(String(word))).join(" ")}\n`;
-  // A secret stays on the node, unless the config has it too, and has to be compared with it.
+  // Secrets are masked on the node, except for keys that the config also sets, because their values must be
+  // compared.
   const maskSecrets = `quorate_mask_answers ${quote(Object.keys(options.settings).join("|"))} config.out\n`;
   const setGivenName = givenName(options, node.name);
   const askGivenDisk = setGivenName === "" ? "" : `${setGivenName}ask given-disk 0 zk_disk_id "$dir"\n`;
@@ -36,7 +38,7 @@ export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): strin
 
 /** The functions that the check of a healthy server does not call with these options. */
 export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
-  // The server is stopped, or does not serve.
+  // These are needed only if the server is stopped, or does not serve.
   "zk_check_elsewhere",
   "zk_check_failure",
   "zk_data_without_ids",
@@ -47,13 +49,16 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   "zk_last_sessions",
   "zk_log_heads",
   "zk_log_range",
-  // It is being upgraded.
+  // This is needed only during an upgrade.
   "zk_age",
   ...options.clientTls ? [] : ["zk_patience", "zk_reach_tls"],
   ...options.clientPortBound ? [] : ["zk_listener"],
 ];
 
-/** A line of shell text with the name for the data in `options.unnamedData`, on one node or on all; empty if there is none. */
+/**
+ * A line of shell text that sets the ensemble name for the data in `options.unnamedData`, for one node or for
+ * all. It is empty if there is no such data.
+ */
 export function givenName({ ensemble, unnamedData = {} }: ZooKeeperOptions, node?: string): string {
   const ids = Object.entries(unnamedData).filter(([name]) => node === undefined || name === node).map((
     [, id],
@@ -64,7 +69,7 @@ export function givenName({ ensemble, unnamedData = {} }: ZooKeeperOptions, node
   return `zk_given=${quote(nameAndIds)}\n`;
 }
 
-/** Shell text that opens a session at each of these members from another one's node. */
+/** Shell text that opens a session at each of these members, from the node of another member. */
 export function zookeeperAskPeers(members: readonly RecordedMember[]): string {
   const asks = members.flatMap((member) => {
     const address = hostAndPort(member.clientUrls[0] ?? "");

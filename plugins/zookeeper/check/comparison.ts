@@ -49,10 +49,11 @@ const counted = (zxid: bigint, znodes: number): Fingerprint => ({
 });
 
 /**
- * The fingerprints of a check. `srvr` reads the zxid first and the count after it, so under load the count may be newer. The count
- * is exact if the check's session got the very next zxid, because then no other write came in between. To open and to close that
- * session changes no znode, so the count also holds at those zxids, where the check of the next server may find them.
- * Any other count is approximate: the sessions of the other servers' checks often come in between.
+ * The fingerprints of a check. `srvr` reads the zxid first and the znode count after it, so under load the
+ * count may be newer. The count is exact if the check's session got the very next zxid, because then no other
+ * write came in between. Opening and closing that session changes no znode, so the count also holds at those
+ * zxids, where the check of the next server may find them. Any other count is approximate, because the
+ * sessions of the other servers' checks often come in between.
  */
 export function fingerprintsOf(srvr: string, session: ClientSession): readonly Fingerprint[] {
   const [, hex, count] = ZXID_AND_COUNT.exec(srvr) ?? [];
@@ -78,7 +79,10 @@ export const transactionsIn = (asks: Asks): readonly Fingerprint[] =>
       is: `written ${new Date(Number(`0x${time}`)).toISOString()} by session 0x${session}`,
     }));
 
-/** What `zk_log_range` has read. A standalone server begins a log with its first write. */
+/**
+ * Reads the zxid range of the newest log from `zk_log_range`. A standalone server begins a new log with its
+ * first write.
+ */
 export function newestLogIn(asks: Asks): Pick<NodeReading, "newestLog"> {
   const [first, last, snapshot] = LOG_RANGE.exec(outputOf(asks["log-range"]) ?? "")?.slice(1).map(BigInt) ??
     [];
@@ -104,7 +108,10 @@ export const zookeeperComparison = (options: ZooKeeperOptions): Comparison => ({
 const newestZxid = ({ nodes }: Observation): bigint =>
   Object.values(nodes).map((f) => f.view?.index ?? 0n).reduce((a, b) => a > b ? a : b, 0n);
 
-/** Only digests that are newer than the observation: that older ones are equal proves nothing about the data now. */
+/**
+ * Reads the digests that are newer than the observation. Equal older digests prove nothing about the current
+ * data.
+ */
 function digestsIn({ digests, since }: Asks): readonly Fingerprint[] {
   const after = BigInt(/^\d+/.exec(outputOf(since) ?? "")?.[0] ?? 0);
   return [...(outputOf(digests) ?? "").matchAll(DIGEST)]

@@ -9,7 +9,10 @@
  */
 import { type Asks, type FatalLine, type NodeReading, type Notice, outputOf } from "quorate";
 
-/** The line with which a server gives up (QuorumPeerMain, QuorumCnxManager, ZooKeeperCriticalThread), or Java does. */
+/**
+ * Matches the line with which a server exits (QuorumPeerMain, QuorumCnxManager, ZooKeeperCriticalThread), or
+ * with which Java fails.
+ */
 const FATAL =
   /exiting abnormally|Severe unrecoverable error|I'm leaving the listener|Leaving listener thread|^Error: (?!Could not create|A fatal)|^Error occurred during|^Exception in thread "main"|^Terminating due to|^Unrecognized (VM )?option/;
 /** The first line of an exception in a stack trace: `Caused by: java.io.IOException: CRC check failed`. */
@@ -77,7 +80,10 @@ export function fatalLine(log: string): FatalLine | undefined {
   };
 }
 
-/** A log file holds many starts. Each one that fails ends with {@linkcode EXIT}, and each one begins with its config. */
+/**
+ * Returns the lines of the last start in a log file. Each start begins with its config, and a failed start
+ * ends with {@linkcode EXIT}.
+ */
 function lastStart(lines: readonly string[]): readonly string[] {
   const end = lines.findLastIndex((line) => line !== "" && !SYSTEMD_MESSAGE.test(line));
   const before = lines.findLastIndex((line, index) =>
@@ -86,7 +92,10 @@ function lastStart(lines: readonly string[]): readonly string[] {
   return lines.slice(before + 1);
 }
 
-/** Without time, thread, level and class. Java gives the reason of some errors in a second line. */
+/**
+ * Removes the time, thread, level and class from a log line. Java gives the reason for some errors in a
+ * second line, which is kept.
+ */
 const withoutPrefix = ([first = "", second = ""]: readonly string[]): string =>
   printable(
     first.startsWith("Error occurred") ? `${first}: ${second}` : first.replace(LOG_PREFIX, ""),
@@ -99,7 +108,8 @@ export function failureOf(asks: Asks): Pick<NodeReading, "damage" | "lastError">
   const inFile = fatalLine(outputOf(asks["log-file"]) ?? "");
   const fatal = inFile ?? fatalLine(asks["last-log"]?.out ?? "");
   if (fatal === undefined) return {};
-  // The check runs as root, so permissions do not matter to it. ZooKeeper 3.4 writes no snapshot at first, but no latched server runs it.
+  // The check runs as root, so a missing snapshot is not a permission problem. ZooKeeper 3.4 writes no
+  // snapshot at first, but no latched server runs 3.4.
   const lostSnapshots = asks.latch?.code === 0 ? /^(torn|none)\n$/ : /^torn\n$/;
   const isConfirmed = NO_SNAPSHOT.test(fatal.line) && lostSnapshots.test(outputOf(asks.snapshots) ?? "");
   return {

@@ -1,6 +1,6 @@
 /**
- * Finds out which server a node has, and of which ensemble: from `/quorate`, from the file beside its data, or, for an
- * ensemble that others built, from the name that it is about to get.
+ * Finds out which server a node has, and to which ensemble it belongs. The name comes from `/quorate`, from
+ * the file beside the data, or, for an ensemble that is being adopted, from the options.
  *
  * @module
  */
@@ -82,7 +82,9 @@ export function writtenDisk(asks: Asks): NodeReading["disk"] {
     : { clusterId, memberId: String(Number(memberId)) };
 }
 
-/** There is data, and Quorate has written no name beside it, as in an ensemble that others built. */
+/**
+ * Whether there is data without an ensemble name beside it, as in an ensemble that was built without Quorate.
+ */
 const isUnnamed = (asks: Asks, written: NodeReading["disk"]): boolean =>
   written === "unknown" && (asks.disk?.code === NAMED_ONLY_BY_LATCH || asks.disk?.code === NO_ENSEMBLE_NAME);
 

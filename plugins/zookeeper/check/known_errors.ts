@@ -1,5 +1,5 @@
 /**
- * The errors of a start that ZooKeeper documents, with the settings that cure them.
+ * The documented errors of a ZooKeeper start, with the settings that fix them.
  *
  * @module
  */

@@ -24,11 +24,12 @@ export interface Ensemble {
 }
 
 /**
- * Reads `/zookeeper/config`: all members, or undefined, so that an unreadable one is not mistaken for a missing
- * one. `clientPort` applies to lines without a client address.
+ * Reads `/zookeeper/config`. Returns all members, or undefined if any line is unreadable, so that an
+ * unreadable member is not mistaken for a missing member. `clientPort` applies to lines without a client
+ * address.
  *
- * An observer on a host of the config (`isHost`) is an unfinished join, and counts as a learner (S8). Quorate does
- * not manage other observers.
+ * An observer on a host of the config (`isHost`) is an unfinished join, and counts as a learner (S8). Quorate
+ * does not manage other observers.
  */
 export function readEnsemble(
   text: string,
@@ -47,7 +48,7 @@ export const serverLines = (text: string): readonly string[] =>
     pair.join("=")
   );
 
-/** The servers among these lines, all of them or none. */
+/** Parses the servers in these lines. Returns undefined if any line is unreadable. */
 export function readServers(
   lines: readonly string[],
   clientPort: number,
@@ -87,7 +88,10 @@ function readServer(
   };
 }
 
-/** What `/quorate` says: `NAME HIGHEST`, and in a static ensemble the servers, `server.1=…`, once they were changed. */
+/**
+ * The content of `/quorate`: `NAME HIGHEST`. In a static ensemble whose list Quorate has changed, the
+ * `server.N` lines follow.
+ */
 export interface EnsembleRecord {
   readonly ensemble: string;
   /** The highest id that a server of this ensemble was ever given. */
@@ -104,8 +108,8 @@ export function readName(text: string): EnsembleRecord | undefined {
 }
 
 /**
- * A file as `java.util.Properties` reads it: a line that ends in a backslash goes on in the next one, a backslash before any
- * other character is left out, and of two values of one key the last counts.
+ * Parses a file as `java.util.Properties` does. A line that ends in a backslash continues on the next line, a
+ * backslash before any other character is dropped, and the last value of a key wins.
  */
 export function readProperties(text: string): Readonly<Record<string, string>> {
   return Object.fromEntries(

@@ -102,15 +102,16 @@ function listedId(asks: Asks, options: ZooKeeperOptions, node: HostNode): string
   const ownLines = servers.filter((server) =>
     hasWildcard(server) || server.peerUrls.includes(peerAddress(node, options))
   );
-  // A key that is used twice hides a line.
+  // If two lines have the same key, one of them is lost in parsing, so the result would be unreliable.
   return ownLines.length === 1 && servers.length === linesOf(outputOf(asks.list)).length
     ? ownLines[0]?.id
     : undefined;
 }
 
 /**
- * Whether it is safe to advise writing an id. It is not for a wiped server or a standalone one (which has no epoch
- * files), because the id would let it vote. Nor is it for a node with an intent or a fence, whose id is changing.
+ * Whether it is safe to advise writing an id into `myid`. It is unsafe for a wiped server or a standalone
+ * server (which has no epoch files), because the id would let it vote. It is also unsafe for a node with an
+ * intent or a fence, whose id is changing.
  */
 function hasMemberData({ epochs, disk, intent, fenced }: Asks): boolean {
   const hasEpochFiles = epochs?.code === 0;

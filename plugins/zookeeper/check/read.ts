@@ -80,7 +80,7 @@ export function readZooKeeper(
     hostOf(listed?.find((m) => m.id === ownId(asks))),
     isTrue(settings?.quorumListenOnAllIPs) ? node?.address : undefined,
   );
-  // A server that still runs standalone has advice of its own.
+  // A server that still runs standalone gets its own advice, so its transactions are not compared.
   const stored = isStandalone(asks) ? [] : transactionsIn(asks);
   // The writes of a server that runs alone are not those of the ensemble.
   const provesCommits = asks.sessions !== undefined && settings !== undefined &&
@@ -306,13 +306,13 @@ function readSettings(asked: Asked | undefined): Settings {
 
 const WARN_FROM_ID = 240;
 
-/** Ids end at 255, so this warns before a join fails. */
+/** Warns before the server ids, which end at 255, are used up and a join fails. */
 const usedIdsNotices = (name: EnsembleName | undefined): readonly Notice[] =>
   name === undefined || name.highest < WARN_FROM_ID
     ? []
     : [{ code: "alarm", certainty: "proven", text: `${name.highest} of 255 server ids have been used` }];
 
-/** The server may be healthy, but the next change through it would fail. */
+/** Reports a failed login. The server may be healthy, but the next change through it would fail. */
 const loginNotices = ({ read }: Asks): readonly Notice[] =>
   read?.code === NO_LOGIN ? [{ code: "tool", certainty: "proven", text: lastLine(read.err) }] : [];
 
@@ -320,7 +320,7 @@ const loginNotices = ({ read }: Asks): readonly Notice[] =>
 const installedVersion = (asks: Asks, { configureMembers }: ZooKeeperOptions): string | undefined =>
   configureMembers || asks.former !== undefined ? jarIn(asks) : undefined;
 
-/** Another version was installed, and the server still runs the former one. */
+/** Reports that another version was installed while the server still runs the former version. */
 function pendingVersionNotices(asks: Asks, options: ZooKeeperOptions): readonly Notice[] {
   const runs = versionOf(asks.srvr);
   const next = installedVersion(asks, options);
@@ -345,11 +345,12 @@ function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly No
   }];
 }
 
-// ---- what others say of a member ---------------------------------------------------------------------------------
+// ---- what the peers report about a member ----
 
 /**
- * Whether each server answers a healthy one (S4). "yes" needs a session with the server's own id. "no" means that
- * nothing answers or serves at its address. If the query failed on the asking side, the result is unknown.
+ * Whether each server answers a healthy server (S4). "yes" needs a session with the server's own id. "no"
+ * means that nothing answers or serves at its address. If the query failed on the asking side, the result is
+ * unknown.
  */
 export const readPeers = (asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> =>
   Object.fromEntries(

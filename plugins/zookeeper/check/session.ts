@@ -7,7 +7,7 @@
 import type { Tri } from "quorate";
 import { mayReconfigure } from "./acl.ts";
 
-/** What one znode held. */
+/** The content of one znode. */
 interface Znode {
   readonly text: string;
   /** The number of writes to its data, which `set -v` compares. */
@@ -15,11 +15,13 @@ interface Znode {
 }
 
 export interface ClientSession {
-  /** The id of the server that opened it, in decimal, as `server.N` has it. */
+  /** The id of the server that opened the session, in decimal as in `server.N`. */
   readonly server: string;
   /** The last transaction that this server had applied, as hexadecimal digits. */
   readonly zxid: string;
-  /** The same after the session was closed; undefined if that answer did not come. */
+  /**
+   * The last applied transaction after the session was closed, or undefined if that answer did not arrive.
+   */
   readonly closed: string | undefined;
   /** `/quorate`: the ensemble's name and the highest id that was ever given. */
   readonly own: Znode | "none" | "unreadable";
@@ -38,7 +40,7 @@ const NO_DATA = 0xffffffff;
 const ANSWER = { xid: [0, 8], zxid: [8, 24], error: [24, 32], dataLength: [32, 40] } as const;
 const HEADER_END = ANSWER.error[1];
 const DATA_START = ANSWER.dataLength[1];
-/** The same for the first answer, which opens the session. */
+/** The positions of the fields in the first answer, which opens the session. */
 const HELLO = { timeout: [8, 16], sessionId: [16, 32], serverId: [16, 18] } as const;
 /** In the metadata of a znode (its stat), the version follows two zxids and two times. */
 const STAT_VERSION = [64, 72] as const;
@@ -65,7 +67,7 @@ export function readSession(hex: string): ClientSession | undefined {
   };
 }
 
-/** How `zk_packets` and `zk_dialog` number these requests. */
+/** The request numbers that `zk_packets` and `zk_dialog` use. */
 const GET_OWN = 1;
 const GET_CONFIG = 2;
 const CLOSE = "00000003";
@@ -74,7 +76,7 @@ const GET_ACL = "00000007";
 const answerTo = (xid: string, packets: readonly string[]): string | undefined =>
   packets.find((packet) => packet.startsWith(xid));
 
-/** The payloads in hexadecimal, without an incomplete last one. */
+/** The payloads in hexadecimal. An incomplete last packet is dropped. */
 export function packetsOf(hex: string): readonly string[] {
   const packets: string[] = [];
   let offset = 0;

@@ -35,7 +35,8 @@ export function slowSyncNotices(asks: Asks, settings: NodeReading["settings"]): 
 
   const processAgeMs = Number(outputOf(asks["sync-age"])) * 1000;
   const isConnected = asks.syncs.out !== "";
-  // An epoch that is older than the process says nothing about its attempts. It may be the reason why it rejects the leader.
+  // An epoch that is older than the process says nothing about the process's attempts to synchronize. Such an
+  // epoch may be the reason why the server rejects the leader.
   const hasAcceptedEpoch = epochAgeMs < processAgeMs;
   const keepsRetrying = isConnected && hasAcceptedEpoch && unfinishedEpochs > 1 && processAgeMs > 2 * limitMs;
   return keepsRetrying || logShowsTimeout(asks, limitMs) ? [slowSyncNotice(ticks, limitMs)] : [];

@@ -17,6 +17,6 @@ export const zxidOf = (asked: Asked | undefined): bigint | undefined => {
 export const isNotServing = (asked: Asked | undefined): boolean =>
   outputOf(asked)?.includes("is not currently serving requests") === true;
 
-/** The server stopped serving between the session and the question `conf`. */
+/** Whether the server stopped serving between the session and the `conf` query. */
 export const hasStoppedServing = ({ conf }: Asks): boolean =>
   conf !== undefined && (outputOf(conf) === undefined || isNotServing(conf));

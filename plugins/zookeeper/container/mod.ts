@@ -49,7 +49,10 @@ export const orInContainer = <B>(describe: Describe<B>): Describe<B> => (binding
   });
 };
 
-/** Refuses all but latches, starts, repairs of wiped servers and backups, which `test/fleets/zookeeper-podman` shows to work. */
+/**
+ * In a container, refuses every change except latches, starts, repairs of wiped servers and backups. Only
+ * those are tested, by `test/fleets/zookeeper-podman`.
+ */
 function unverified(change: Change): Refusal | undefined {
   const onlyLatches = change.case === "repairConfig" && change.latchOnly;
   if (onlyLatches || ["restart", "repairCrashed", "repairWiped", "task"].includes(change.case)) {

@@ -11,7 +11,7 @@ import tests from "./tests.sh" with { type: "text" };
 
 export const readinessShell: string = `${classPath}\n${tests}`;
 
-/** These start a temporary server from the jars in the options. */
+/** These operations start a temporary server from the jars in the options. */
 const REPLAYS = ["verify", "recover", "restore"] as const;
 
 /** The last part of a path: `/zoo.cfg`. */
@@ -21,7 +21,7 @@ const AGENT_FLAG = /^-javaagent:(\/[^=]+)/;
 
 const need = (id: string, neededFor: Need["neededFor"], test: Command): Need => ({ id, neededFor, test });
 
-/** The needs of a healthy member. */
+/** The readiness requirements of a healthy member. */
 export function memberNeeds(service: string, options: ZooKeeperOptions): TestOn<"member"> {
   const { clientPort, java, classPath, dataDir, dataLogDir } = options;
   const agents = agentsIn(options);
@@ -58,7 +58,7 @@ const joinNeed = (id: string, test: Command): Need => ({
   atBootstrap: true,
 });
 
-/** The needs of a node that joins. The rules report a missing Java. */
+/** The readiness requirements of a joining node. A missing Java is reported by the rules instead. */
 export function joinNeeds(options: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
   const ports = [options.clientPort, options.quorumPort, options.electionPort];
   const needs = [joinNeed("start", sh`zk_needs_start ${ports}`)];
@@ -76,7 +76,10 @@ export function joinNeeds(options: ZooKeeperOptions, facts: NodeFacts | undefine
   return needs;
 }
 
-/** A unit that Quorate writes starts Java with the jars and flags of the options. An existing unit may have its own. */
+/**
+ * The requirements for a unit that Quorate writes, which starts Java with the jars and flags of the options.
+ * An existing unit may use other jars and flags.
+ */
 function javaNeeds(options: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
   const needs: Need[] = [];
   const writesUnit = facts?.unit.load === "not-found";

@@ -35,7 +35,8 @@ function loadedLog(line: string, { log }: Surveyed): Partial<Surveyed> {
   // The upper half of a zxid is the epoch, ZooKeeper's election term.
   const epoch = index >> 32n;
   const estimate = typeof log === "object" ? log : { term: 0n, index: 0n };
-  // The epoch file claims the whole history of that epoch's leader, which is false for data that has lost its end.
+  // The epoch file implies that the data has all writes up to that epoch. That is false if the end of the log
+  // is lost, so the loaded epoch counts then.
   const isShorter = index < estimate.index;
   const term = isShorter || epoch > estimate.term ? epoch : estimate.term;
   const loaded = { term, index, called: `epoch ${term}, zxid ${zxid}` };

@@ -26,7 +26,7 @@ const LARGEST_TEXT = 64 * 1024;
 /** A young ensemble reaches this epoch only through `recover` or `restore`. */
 const RECOVERED_EPOCH = 1_000n;
 
-/** Reads a snapshot; never throws for what the file holds. */
+/** Reads a snapshot. Invalid contents are reported as damage, and cause no exception. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
   const hash = await file.sha256(file.size);
   const none = { revision: undefined, hash };
@@ -58,7 +58,7 @@ interface Found {
   snapshotCount: number;
   /** The last transaction. */
   lastZxid: bigint;
-  /** What `zk_backup` wrote. */
+  /** The description of the ensemble that `zk_backup` wrote. */
   description: string;
   damage?: string;
 }

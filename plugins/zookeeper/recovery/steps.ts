@@ -45,8 +45,8 @@ const readyArguments = (
 };
 
 /**
- * A static ensemble can grow only if its servers report their list through `conf`. Allowing that later would need
- * a restart, for which the only server cannot be spared.
+ * The settings of the recovered server. A static ensemble can grow only if its servers allow `conf`. Allowing
+ * it later would need a restart of the only server.
  */
 function settingsOn(node: HostNode, { options, seen }: Context): Readonly<Record<string, string>> {
   const withTtl = keepingExpiring(options, seen);
@@ -61,7 +61,7 @@ const superUser = (context: Context): Command =>
     ? superWord(context)
     : sh`zk_own=${context.options.auth} && ${superWord(context)}`;
 
-/** Data that may be behind loses the sessions that would have expired since. */
+/** Passes the age of the data, so that the recovery ends the sessions that would have expired since. */
 const ageWord = ({ behind }: Changes["recover" | "restore"]): Command =>
   behind === undefined ? sh`` : sh`zk_age_ms=${Math.ceil(behind.ageMs)} && `;
 
@@ -90,7 +90,7 @@ function fromSnapshot(change: Changes["restore"], context: Context) {
   const { node, token, snapshot } = change;
   const options = context.options;
   const file = `/var/lib/quorate/${context.service}/restore.tgz`;
-  // A host that never was a member has no zoo.cfg yet. A former member keeps its own.
+  // A host that never was a member has no zoo.cfg yet. A former member keeps its zoo.cfg.
   const { noConfig: _none, unusable: _unusable, ...details } = detailsOf(context.seen.nodes[node.name]);
   const known = Object.values({ ...context.seen.nodes[node.name]?.settings, ...details });
   const isNewHost = known.every((value) => value === undefined);
@@ -112,7 +112,10 @@ function fromSnapshot(change: Changes["restore"], context: Context) {
   ];
 }
 
-/** The highest id in any node's data, latch or list. The recovered data adds the one in `/quorate`. */
+/**
+ * The highest id in any node's data, latch or list. The recovery also considers the highest id in the
+ * recovered `/quorate`.
+ */
 function highestKnown({ seen }: Context): number {
   const onNodes = Object.values(seen.nodes).flatMap((facts) => {
     const identities = [facts.view?.identity, facts.latch, facts.data.identity, ...facts.aside];

@@ -64,7 +64,7 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "revisi
 
 function ageOf(asked: Asked | undefined): Pick<Surveyed, "ageMs"> {
   const seconds = /^(\d+)\n$/.exec(outputOf(asked) ?? "")?.[1];
-  // The age 0 would mean that it is unknown.
+  // Report at least 1 ms, because the age 0 would mean that the age is unknown.
   return seconds === undefined ? {} : { ageMs: Math.max(1, Number(seconds) * 1_000) };
 }
 

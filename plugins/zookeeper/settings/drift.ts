@@ -11,7 +11,10 @@ import { optionsForTlsRound } from "./quorum_tls.ts";
 import { listText, RESTART, SERVERS } from "../static/server_list.ts";
 import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 
-/** A dynamic list has the client port, unless that uses TLS. Otherwise the port is in zoo.cfg. */
+/**
+ * The client port settings for zoo.cfg. A dynamic ensemble has the port in its server list instead, unless
+ * the port uses TLS.
+ */
 function clientPortSettings(options: ZooKeeperOptions): Readonly<Record<string, string>> {
   const port = String(options.clientPort);
   if (options.clientTls) {
@@ -29,8 +32,9 @@ export const ownSettings = (options: ZooKeeperOptions): Readonly<Record<string, 
   ...clientPortSettings(options),
   // A standalone server would serve without a quorum, and no other could join it.
   standaloneEnabled: "false",
-  // With this, an empty server has no vote until a leader has synchronized it. Otherwise a wiped voter and a lagging
-  // one could elect a leader. Only a bootstrap overrides it, with the file `initialize`.
+  // With this setting, an empty server has no vote until a leader has synchronized it. Otherwise a wiped
+  // voter and a lagging voter could elect a leader. Only a bootstrap overrides it, with the file
+  // `initialize`.
   "db.autocreate": "false",
   ...options.settings,
   ...amendedSettings(options),
@@ -40,8 +44,9 @@ export const ownSettings = (options: ZooKeeperOptions): Readonly<Record<string, 
 export const NO_NEW_FOLDERS = { "datadir.autocreate": "false" } as const;
 
 /**
- * What Quorate writes in place of configured values that would defeat it; `init --from` copies such values from zoo.cfg. A
- * static ensemble cannot change its members without `conf`. No server is restarted only for this difference.
+ * The values that Quorate writes instead of configured values that would block it. `init --from` copies such
+ * values from zoo.cfg. For example, a static ensemble cannot change its members without `conf`. No server is
+ * restarted only for this difference.
  */
 function amendedSettings(options: ZooKeeperOptions): Readonly<Record<string, string>> {
   const words = options.settings[WORDS];
@@ -52,7 +57,7 @@ function amendedSettings(options: ZooKeeperOptions): Readonly<Record<string, str
   };
 }
 
-/** The values of ZooKeeper's own sample. */
+/** The default values, from ZooKeeper's sample zoo.cfg. */
 export const SAMPLE: Readonly<Record<string, string>> = { tickTime: "2000", initLimit: "10", syncLimit: "5" };
 
 /** The four-letter words that `options.jvm` allows. */
@@ -107,8 +112,8 @@ export function zookeeperDrift(
 }
 
 /**
- * Whether this node's server is recorded at another node's address, as after two managers assigned the same id. In
- * a static ensemble that means an unfinished change of the list, which has its own rules.
+ * Whether this node's server is recorded at another node's address, as after two managers assigned the same
+ * id. In a static ensemble that means an unfinished list change, which has its own rules.
  */
 export const isElsewhere = (
   options: ZooKeeperOptions,

@@ -1,5 +1,6 @@
 /**
- * What Quorate writes for ZooKeeper on a node: the settings of a first start, and a unit where there is none.
+ * The files that Quorate writes for ZooKeeper on a node: the settings of a first start, and a unit if there
+ * is none.
  *
  * @module
  */
@@ -19,7 +20,7 @@ export const keysOf = (
 export const settingWords = (settings: Readonly<Record<string, string>>) =>
   Object.entries(keysOf(settings)).map(([key, value]) => text`${key}=${value}`);
 
-/** Where the data of a server is. */
+/** The settings for a server's data and log directories. */
 export const placeSettings = (
   { dataDir, dataLogDir }: ZooKeeperOptions,
 ): Readonly<Record<string, string>> => ({
@@ -35,9 +36,9 @@ export const ownWords = (options: ZooKeeperOptions) =>
  */
 export const FORCE_SNAPSHOTS = "-Dzookeeper.forceSnapshotSync=true";
 /**
- * A server repeats its vote after this many milliseconds if the others have not counted it. That happens if it is
- * the first to notice the loss of the leader, mostly after restarts. ZooKeeper's 200 ms make every second such
- * election 50 % longer.
+ * Makes a server repeat its vote after 50 ms if the others have not counted it. That happens if it is the
+ * first to notice the loss of the leader, mostly after restarts. With ZooKeeper's default of 200 ms, half of
+ * these elections take 50 % longer.
  */
 const REPEAT_VOTES = "-Dzookeeper.fastleader.minNotificationInterval=50";
 /** Allows the digests that the servers' data is compared by. A whitelist in `jvm` or in zoo.cfg overrides it. */
@@ -57,13 +58,16 @@ const mayExpire = ({ settings, jvm }: ZooKeeperOptions, { nodes }: Pick<Observat
   [settings, ...Object.values(nodes).map((f) => f.settings)].some((s) => isTrue(s?.extendedTypesEnabled)) ||
   isTrue(flagValue(jvm.split(" "), "extendedTypesEnabled"));
 
-/** The last id that a server may have: one less where znodes may expire (`EphemeralType.validateServerId`). */
+/**
+ * The highest valid server id, which is one lower if znodes with a TTL are enabled
+ * (`EphemeralType.validateServerId`).
+ */
 export const lastId = (options: ZooKeeperOptions, seen: Pick<Observation, "nodes">): number =>
   mayExpire(options, seen) ? 254 : 255;
 
 /**
- * Enables znodes with a TTL on a new server if the others have them. Otherwise it would delete them as soon as it
- * leads.
+ * Enables znodes with a TTL on a new server if the other servers have them enabled. Otherwise the new server
+ * would delete those znodes as soon as it leads.
  */
 export const keepingExpiring = (
   options: ZooKeeperOptions,
@@ -74,8 +78,8 @@ export const keepingExpiring = (
     : options;
 
 /**
- * Debian's package has no unit. Java exits with 143 on SIGTERM. After any other exit code, `repairCrashed` decides
- * about the restart.
+ * The unit for a node that has none, as with Debian's package. Java exits with 143 on SIGTERM. After any
+ * other exit code, `repairCrashed` decides about the restart.
  */
 export const unitFile = (options: ZooKeeperOptions, service: string): string =>
   `[Unit]

@@ -18,7 +18,7 @@ import { detailsOf } from "../details.ts";
 import { PLAIN, type ZooKeeperOptions } from "../options.ts";
 import { zookeeperOptions } from "../options_spec.ts";
 
-/** Without these, the admin server and the metrics listen on all addresses. */
+/** Without these keys, the admin server and the metrics listen on all addresses. */
 const ADDRESSES = ["admin.serverAddress", "metricsProvider.httpHost"];
 /** Keys such as `sslQuorum`, `secureClientPort` and `portUnification`. */
 const TLS_KEY = /ssl|secure|unification/i;

@@ -1,6 +1,6 @@
 /**
- * The keys of zoo.cfg that ZooKeeper reads as whole numbers. With another value it exits at once. A test start finds that too, but
- * is not possible on every host.
+ * The keys of zoo.cfg that ZooKeeper reads as integers. With any other value it exits at once. A test start
+ * finds that too, but is not possible on every host.
  *
  * @module
  */
@@ -31,7 +31,10 @@ const PURGE_INTERVAL = "autopurge.purgeInterval";
 export const purgesLogs = (settings: Readonly<Record<string, string>>): boolean =>
   Number.parseInt(settings[PURGE_INTERVAL] ?? "0") > 0;
 
-/** Refuses a value with which one of these versions does not start. Before a node check, it refuses what none accepts. */
+/**
+ * Refuses a value with which one of these versions does not start. If the versions are not known yet, it
+ * refuses only values that no version accepts.
+ */
 export function numbersForbid(
   { settings }: ZooKeeperOptions,
   versions?: readonly string[],

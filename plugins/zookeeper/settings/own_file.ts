@@ -37,17 +37,17 @@ export function toWrite(
     switch (key) {
       case NO_VOTE:
         return false;
-      // The start guard covers the log, too.
+      // The start guard also checks the log directory, so a missing key needs no change.
       case "datadir.autocreate":
         return current !== undefined && current !== value;
       case "reconfigEnabled":
         return isTrue(current);
-      // ZooKeeper reads it only beside a list with one voter.
+      // ZooKeeper reads this key only if the list has a single voter.
       case "standaloneEnabled":
         return current !== value && voters(seen).length < 2;
       case "clientPort":
         if (current !== undefined) return current !== value;
-        // The server's own line may have the port.
+        // The server's own `server.N` line may already have the client port.
         return !Object.values(present).some((line) =>
           line.startsWith(peerAddress(node, options)) && line.includes(";")
         );
@@ -61,7 +61,10 @@ export function toWrite(
   return Object.fromEntries(Object.entries(wanted).filter(([key, value]) => isNeeded(key, value)));
 }
 
-/** Comes before `myid` is written, without which no server starts. */
+/**
+ * Keeps an empty server from voting. This command comes before `myid` is written, because without `myid` no
+ * server starts.
+ */
 export function withoutVote(node: HostNode, { seen, options }: Context): Command {
   const present = ownFile(node, seen, options);
   const value = ownSettings(options)[NO_VOTE];
@@ -70,6 +73,9 @@ export function withoutVote(node: HostNode, { seen, options }: Context): Command
     : sh`zk_first_start ${options.unit} ${options.config} ${`${NO_VOTE}=${value}`} && `;
 }
 
-/** Follows the latch, which installs the start guard. */
+/**
+ * Removes the temporary settings of a first start. This command follows the latch, which installs the start
+ * guard.
+ */
 export const endFirstStart = ({ options }: Context): Command =>
   isStatic(options) ? sh` && zk_end_first_start ${options.unit} ${options.config}` : sh``;

@@ -2,9 +2,10 @@
  * Turns TLS between the servers on or off while they serve, and judges which servers can connect with TLS and
  * SASL.
  *
- * A server with `sslQuorum` connects with TLS and accepts nothing else; one without it neither connects nor listens that way.
- * So a server that was simply switched over could reach none of the others. With `portUnification` it accepts both. Hence
- * three rounds of restarts: all accept both, then all connect as they should, then all accept only what they should.
+ * A server with `sslQuorum` makes and accepts only TLS connections, and a server without it only plain
+ * connections. So a server that was simply switched over could reach none of the others. With
+ * `portUnification`, a server accepts both kinds. Hence three rounds of restarts: first all servers accept
+ * both kinds, then all connect with the new kind, and then all accept only the new kind.
  *
  * @module
  */
@@ -53,7 +54,10 @@ export function optionsForTlsRound(
   return acceptingBoth(options, allAcceptBoth ? options.settings : own.settings ?? {});
 }
 
-/** The same for a server without data. It must reach the others now, even if not all of them could be checked. */
+/**
+ * The options for a joining server without data. It must be able to reach the others now, even if not all of
+ * them could be checked.
+ */
 export function toJoin(
   options: ZooKeeperOptions,
   node: string,
@@ -70,7 +74,10 @@ export function toJoin(
   return allHaveSwitched && noneCanBeBehind ? options : acceptingBoth(options, others[0] ?? {});
 }
 
-/** A switch in one step is refused for the members (`switchedAtOnce`). A server that made it alone could not reach them. */
+/**
+ * Gives a joining server the TLS mode of the other servers. Their switch in one step is refused
+ * (`switchedAtOnce`), and a server that switched alone could not reach them.
+ */
 function likeOthers(options: ZooKeeperOptions, others: readonly Server[]): ZooKeeperOptions {
   const { sslQuorum } = options.settings;
   const isAlone = sslQuorum !== undefined && others.length > 0 &&
@@ -84,7 +91,9 @@ function likeOthers(options: ZooKeeperOptions, others: readonly Server[]): ZooKe
 const connectsAsWanted = (server: Server | undefined, wanted: Settings): boolean =>
   !server?.restartDue && isTrue(server?.sslQuorum) === isTrue(wanted.sslQuorum);
 
-/** A server that accepts both, and connects as these settings say. */
+/**
+ * The options of a server that accepts both TLS and plain connections, and connects as these settings say.
+ */
 const acceptingBoth = (options: ZooKeeperOptions, { sslQuorum }: Server): ZooKeeperOptions => ({
   ...options,
   settings: { ...options.settings, portUnification: "true", sslQuorum: String(isTrue(sslQuorum)) },
@@ -98,13 +107,14 @@ export const usesTls = ({ sslQuorum, portUnification }: Settings): boolean =>
 export const unseenVoter = (node: string, seen: Observation): Member | undefined =>
   voters(seen).find((m) => m.node !== node && settingsOn(m, seen) === undefined);
 
-/** A server with these settings can connect to the other one. */
+/** Whether a server with the settings `from` can connect to a server with the settings `to`. */
 type Reaches = (from: Settings, to: Settings) => boolean;
 const byTls: Reaches = (from, to) =>
   isTrue(to.portUnification) || isTrue(from.sslQuorum) === isTrue(to.sslQuorum);
 /**
- * A server that logs in can only connect to one that expects this (`SaslQuorumAuthLearner`). One that requires it refuses all
- * others (`SaslQuorumAuthServer`).
+ * A server that logs in with SASL can connect only to a server that has SASL enabled
+ * (`SaslQuorumAuthLearner`). A server that requires SASL refuses all servers that do not log in
+ * (`SaslQuorumAuthServer`).
  */
 export const bySasl: Reaches = (from, to) =>
   isTrue(from["quorum.auth.learnerRequireSasl"])

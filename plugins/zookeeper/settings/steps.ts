@@ -41,14 +41,15 @@ function hasPackageConfig(node: HostNode, { seen }: Pick<Context, "seen">): bool
 }
 
 /**
- * Puts the former values back if the server does not start with these settings. Quorate manages only the keys that the config
- * lists, so a wrong one would otherwise stay in zoo.cfg after the operator has deleted it.
+ * Restores the former values if the server does not start with these settings. Quorate manages only the keys
+ * that the config lists, so a wrong key would otherwise stay in zoo.cfg after the operator has deleted it
+ * from the config.
  */
 export function takeBack(node: HostNode, context: Context, settings: Settings): Pick<Step, "undo"> {
   const { latch, settings: present } = context.seen.nodes[node.name] ?? {};
   // Without a latch, zoo.cfg may be that of a package, and lack the settings that protect the ensemble.
   if (typeof latch !== "object" || present === undefined || hasNoConfig(node, context)) return {};
-  // Some of these keep a server without data from voting.
+  // Quorate's own settings are not rolled back, because some of them keep a server without data from voting.
   const own = { ...ownSettings({ ...context.options, settings: {} }), ...NO_NEW_FOLDERS };
   const former = Object.entries(settings).flatMap(([key, value]) => {
     const old = present[key];
@@ -66,7 +67,7 @@ export function takeBack(node: HostNode, context: Context, settings: Settings): 
   };
 }
 
-/** For a member that has lost its data or its files. */
+/** Configures a member again that has lost its data or its files. */
 export const configureAgain = (host: HostNode, context: Context) =>
   step(`configure:${host.name}`, run(configureRecorded(host, context)), {
     title: `configure ${host.name} with its old id and the live list of servers`,
@@ -76,7 +77,9 @@ export const configureAgain = (host: HostNode, context: Context) =>
     ...takeBack(host, context, context.options.settings),
   });
 
-/** A host that has lost its system disk gets the files of a new one. Its data shows which member it is. */
+/**
+ * Gives a host that has lost its system disk the same files as a new host. Its data shows which member it is.
+ */
 export const restoreLostFiles = (node: HostNode, context: Context) =>
   hasNoConfig(node, context) || hasPackageConfig(node, context)
     ? [...stage(node, context), configureAgain(node, context)]

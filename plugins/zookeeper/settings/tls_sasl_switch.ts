@@ -7,7 +7,10 @@ import type { Change, Observation, Refusal } from "quorate";
 import { bySasl, cutOff, unseenVoter } from "./quorum_tls.ts";
 import { detailsOf } from "../details.ts";
 
-/** One server after the other would lose the others, until none of them finds a majority. */
+/**
+ * Refuses a switch in one step. Each restarted server would lose its connections to the others, until no
+ * server finds a majority.
+ */
 export function switchedAtOnce(
   { node, settings }: Extract<Change, { readonly case: "repairConfig" }>,
   seen: Observation,

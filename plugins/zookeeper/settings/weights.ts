@@ -1,7 +1,7 @@
 /**
- * Quorums of groups and weights (`group.N`, `weight.N`). Quorate repairs such servers, but leaves changes of the
- * list to an operator. ZooKeeper accepts no incremental change of it, and a count of votes does not show whether
- * one is safe.
+ * Handles quorums with groups and weights (`group.N`, `weight.N`). Quorate repairs such servers, but leaves
+ * list changes to an operator. ZooKeeper accepts no incremental change of such a list, and counting votes
+ * does not show whether a change is safe.
  *
  * @module
  */
@@ -39,8 +39,8 @@ export const votesIn = (settings: Settings): string =>
   }).toSorted().join(" ");
 
 /**
- * These servers hold a quorum: more than half of the weight in each of more than half of the groups; a group without weight
- * does not count (`QuorumHierarchical.containsQuorum`).
+ * Whether the servers in `up` hold a quorum: more than half of the weight in each of more than half of the
+ * groups. A group without weight does not count (`QuorumHierarchical.containsQuorum`).
  */
 export function isQuorum(settings: Settings, up: ReadonlySet<string>): boolean {
   const weight = (ids: readonly string[]) =>
@@ -55,9 +55,11 @@ const weighingKey = (settings: Settings | undefined): string | undefined =>
   Object.keys(settings ?? {}).find((key) => /^(group|weight)\./.test(key));
 
 /**
- * How votes count for a server that serves; its zoo.cfg may have changed since it started. A server that lost its files gets the
- * same: with plain majorities it could go on leading without a quorum of the others, and these would elect a second leader.
- * Undefined if no healthy server reports it; empty with plain majorities.
+ * The groups and weights that the serving servers use, which may differ from their zoo.cfg by now. The result
+ * is empty with plain majorities, and undefined if no healthy server reports it.
+ *
+ * A server that has lost its files gets the same groups and weights. With plain majorities it could keep
+ * leading without a quorum of the others, which would elect a second leader.
  */
 export function weighedAs(seen: Observation): readonly string[] | undefined {
   const reported = voters(seen).filter((m) => m.health === "healthy")
@@ -65,10 +67,10 @@ export function weighedAs(seen: Observation): readonly string[] | undefined {
   return reported.length === 0 ? undefined : reported.find((words) => words !== "")?.split(" ") ?? [];
 }
 
-/** Why this change must not be made where votes are weighed, or undefined. */
+/** Why an ensemble with weighted votes forbids this change, or undefined. */
 export function weighedForbids(change: Change, seen: Observation): Refusal | undefined {
   if (change.case === "recover" || change.case === "restore") {
-    // Whether the quorum is lost was judged by plain majorities.
+    // The loss of the quorum was determined by plain majorities, so it may be wrong for weighted votes.
     const firstAdvice =
       "start ZooKeeper on all hosts that have their data: with their vote weights, those servers may form a quorum. If they do not, ";
     return leftoverGroupsForbid(Object.keys(seen.nodes), seen, change.case === "recover" ? firstAdvice : "");
@@ -146,7 +148,10 @@ function startedNodes(change: Change, seen: Observation): readonly string[] {
   }
 }
 
-/** A server that starts with other groups or weights than the others run with could lead beside their leader. */
+/**
+ * Refuses to start a server with other groups or weights than the running servers have, because it could
+ * become a second leader.
+ */
 function differsFromRunning(change: Change, seen: Observation): Refusal | undefined {
   const running = weighedAs(seen);
   if (running === undefined) return filesDiffer(change, seen);
@@ -187,8 +192,8 @@ function filesDiffer(change: Change, seen: Observation): Refusal | undefined {
 }
 
 /**
- * The server on such a node gets an id that is in none of these groups, and ZooKeeper would not start with them
- * (`QuorumHierarchical.parse`).
+ * Refuses a new server on a node whose zoo.cfg has leftover groups. Its id would be in none of those groups,
+ * and ZooKeeper would not start (`QuorumHierarchical.parse`).
  */
 function leftoverGroupsForbid(
   names: readonly string[],

@@ -195,7 +195,7 @@ export function ownAddressForbids(
   };
 }
 
-/** The change writes this node's address into the own line of its server. */
+/** Whether the change writes this node's address into its server's own `server.N` line. */
 function getsAddress(name: string, change: Change, seen: Observation): boolean {
   if (change.case === "bootstrap") return change.nodes.some((n) => n.name === name);
   if (change.case !== "add" && change.case !== "replace" && change.case !== "remove") return false;

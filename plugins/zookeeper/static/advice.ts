@@ -39,7 +39,7 @@ const CONF_WHILE_DIVERGED = "A server reports its list only if it allows `conf`,
 
 export const nameOf = (member: Member): string => member.node ?? `the host of server ${member.id}`;
 
-/** Adds the pause to a refusal that `options.allowPause` would lift. */
+/** Extends a refusal with the hint that `options.allowPause` would lift it. */
 export const orPause = (refusal: Refusal): Refusal => ({
   ...refusal,
   evidence: `${refusal.evidence}, and options.allowPause is not set`,
@@ -49,8 +49,8 @@ export const orPause = (refusal: Refusal): Refusal => ({
 });
 
 /**
- * For lost hosts that no single change of the list can exclude. The servers that serve have every acknowledged write, and the old and
- * the new list are never in use together, because all of these servers stop before the first one starts.
+ * The manual procedure for lost hosts that no single list change can exclude. It is safe because the serving
+ * servers have every acknowledged write, and all of them stop before the first one starts with the new list.
  */
 export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): string {
   const healthy = voters(seen).filter((m) => m.health === "healthy");
@@ -69,8 +69,9 @@ export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): stri
 }
 
 /**
- * For the refused rebuild of a diverged member. S27 refuses all restarts and joins meanwhile, so Quorate cannot finish an interrupted
- * change of the list. If the recorded list can spare that member, an operator can. It stops first, so that no server copies its data.
+ * The advice if the rebuild of a diverged member is refused. S27 refuses all restarts and joins meanwhile, so
+ * Quorate cannot finish an interrupted list change. An operator can finish it, if the recorded list has a
+ * quorum without that member. The diverged member is stopped first, so that no server copies its data.
  */
 export function finishByHand(
   options: ZooKeeperOptions,
@@ -107,7 +108,10 @@ export function finishByHand(
     "remove policy.paused, and repeat this command";
 }
 
-/** The latches prove which list a lost server had, but they name it by its node (`hasTheList`). */
+/**
+ * The advice for finding out which list a lost server had. The latches prove that, but they identify the
+ * server by its node (`hasTheList`).
+ */
 export function toLearnItsList(options: ZooKeeperOptions, member: Member, seen: Observation): string {
   const latched = Object.values(seen.nodes).flatMap(({ latch }) =>
     typeof latch === "string" ? [] : latch.voters
@@ -123,7 +127,7 @@ export function toLearnItsList(options: ZooKeeperOptions, member: Member, seen: 
   return `${makeReachable}. If it is gone for good, ${shrinkByHand(options, seen)}`;
 }
 
-/** For a server that cannot be fenced because the list of `silent` is unknown. */
+/** The advice for a server that cannot be fenced because the list of `silent` is unknown. */
 export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Member): Instruction {
   if (seen.nodes[silent.node ?? ""]?.reached !== true) {
     return { unblock: toLearnItsList(options, silent, seen) };
@@ -132,7 +136,7 @@ export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Me
     return { unblock: `try again once \`quorate status\` shows no problem on ${nameOf(silent)}` };
   }
   if (!voters(seen).some((m) => m.diverged)) return confByHand(options, seen);
-  // No change of the list by hand is safe either, because an unknown list may share no quorum with the new one.
+  // A manual list change is not safe either, because an unknown list may share no quorum with the new list.
   return { unblock: `the list of servers on ${nameOf(silent)} must be known first. ${CONF_WHILE_DIVERGED}` };
 }
 
@@ -142,7 +146,10 @@ const wordsWithConf = (options: ZooKeeperOptions, seen: Observation): string =>
     voters(seen).map((voter) => seen.nodes[voter.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(options)),
   );
 
-/** Also works after a change of the list, when a leader without `conf` may show an old list that holds Quorate's restarts back. */
+/**
+ * The advice for allowing `conf` by hand. It also works after a list change, when a leader without `conf` may
+ * report an old list that blocks Quorate's own restarts.
+ */
 export const confByHand = (options: ZooKeeperOptions, seen: Observation): Instruction => ({
   unblock: `write ${WORDS}=${
     wordsWithConf(options, seen)
@@ -150,7 +157,10 @@ export const confByHand = (options: ZooKeeperOptions, seen: Observation): Instru
   effect: restartsByHand(),
 });
 
-/** The line in zoo.cfg changes only if Quorate manages the settings of members, and may restart their servers. */
+/**
+ * The advice for allowing `conf`. Quorate can change that line of zoo.cfg only if it manages the members'
+ * settings, and may restart their servers.
+ */
 export function allowConf(options: ZooKeeperOptions, seen: Observation): Advice {
   const words = wordsWithConf(options, seen);
   const set = `set ${WORDS}: "${words}" under options.settings`;

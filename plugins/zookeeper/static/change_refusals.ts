@@ -51,7 +51,7 @@ import {
 } from "./preconditions.ts";
 import { lacksLeadersList, stillCounted, unfencedIdForbids } from "./reused_ids.ts";
 
-/** Why this change must not be made, or undefined. Asked of changes that concern members. */
+/** Why a static ensemble forbids this change of its members, or undefined. */
 export function staticForbids(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
@@ -67,7 +67,10 @@ export function staticForbids(
     : refusal;
 }
 
-/** A reinstalled host shows neither the list on the server's former disk, nor can it fence that disk. So the server counts as lost. */
+/**
+ * Treats the server of a reinstalled host as lost. That host can neither show the list on the server's former
+ * disk, nor fence that disk.
+ */
 function withoutReinstalledHost(seen: Observation, change: Change): Observation {
   const facts = change.case === "remove" && change.diskMayReturn && seen.nodes[change.member.node ?? ""];
   return facts ? { ...seen, nodes: { ...seen.nodes, [facts.node]: { ...facts, reached: false } } } : seen;
@@ -93,7 +96,8 @@ function forbids(
         ? stopForbids(seen, change.member.id)
         : undefined;
     case "rebuild": {
-      // The servers may still count a former member, so the record alone does not show whether this one can be spared.
+      // The servers may still count a former member, so the recorded list alone does not show whether this
+      // server can be stopped.
       if (seen.quorum.voters < 3) return undefined;
       const refusal = stopForbids(seen, change.member.id);
       if (refusal === undefined) return unknownListForbidsFence(options, seen, change.member);
@@ -220,7 +224,10 @@ function restartsForbid(
   }
 }
 
-/** No server with the new list follows a leader that the list lacks, and only a stop on its host makes it yield (`yieldFirst`). */
+/**
+ * Refuses a change if a leaving leader cannot be made to step down. Servers with the new list do not follow a
+ * leader that the list lacks, and only a stop on its host ends its leadership (`yieldFirst`).
+ */
 function cannotYield(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],

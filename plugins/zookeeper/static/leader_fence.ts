@@ -17,7 +17,10 @@ import { needsRecordedList, vacated } from "./server_list.ts";
 /** An election that can succeed takes well under a second. */
 const ELECTION_SECONDS = 3;
 
-/** The other serving voters that lack the recorded list, if `fenced` leads. A vacated id gets no votes, so it blocks no election. */
+/**
+ * The other serving voters that lack the recorded list, if `fenced` is the leader. A vacated id gets no
+ * votes, so it blocks no election.
+ */
 function lateElectors(fenced: Member, { seen, nodes, options }: Context): readonly HostNode[] {
   if (!isStatic(options) || !fenced.leader || vacated(seen, nodes, options) !== undefined) return [];
   const late = voters(seen).filter((member) =>
@@ -26,11 +29,11 @@ function lateElectors(fenced: Member, { seen, nodes, options }: Context): readon
   return nodes.filter((n) => late.some((m) => m.node === n.name));
 }
 
-/** Before the fence of `fenced`. */
+/** Before the leader `fenced` is fenced, writes the recorded list on the servers that lack it. */
 export const prepareElection = (fenced: Member, context: Context) =>
   lateElectors(fenced, context).map((n) => writeList(`elect-list:${n.name}`, n, context));
 
-/** After the fence of `fenced`. */
+/** After the leader `fenced` is fenced, restarts the servers that find no leader with their outdated list. */
 export const forceElection = (fenced: Member, context: Context) =>
   lateElectors(fenced, context).map((host) =>
     step(

@@ -38,7 +38,10 @@ const isTakeover = (change: ChangeOf<"replace">, context: Context): boolean =>
   change.dead && change.oldNode !== undefined &&
   canVacate(context.seen, change.member, change.oldNode, context.nodes);
 
-/** Only a takeover replaces a server in one change. Any other replacement begins with its `add` or its `remove`. */
+/**
+ * Only an id takeover replaces a server in one change. Any other replacement is split, and this returns its
+ * first `add` or `remove`.
+ */
 function firstPart(change: Membership, context: Context): Membership {
   if (change.case !== "replace" || isTakeover(change, context)) return change;
   return change.dead ? { case: "remove", member: change.member } : { case: "add", node: change.node };
@@ -65,8 +68,9 @@ export const staticPhases = {
     if (change.case === "add" || (change.case === "replace" && !change.dead)) return finishRoll(context);
     if (change.member.role !== "voter") return [];
     if (votes(change.member) || oldHost(change, context) === undefined) return finishRoll(context);
-    // After a fence, an interrupted change need not be finished: no server uses the fenced one's list (`shareQuorum`).
-    // With a pause all members leave a leader that is no member, so that leader need not yield first.
+    // After a fence, an interrupted change need not be finished, because no server uses the fenced server's
+    // list (`shareQuorum`). With a pause, all members abandon a leader that is not a member, so that leader
+    // need not step down first.
     return pauses(context, change.member) ? [] : yieldStray(context);
   },
   roll: (change: ChangeOf<"add" | "remove" | "replace">, context: Context) => {
@@ -96,7 +100,8 @@ export const staticPhases = {
 
   followLeader: (change: RepairConfig, context: Context) => followLeader(change.node, context),
   reconfigure: ({ node: host, settings, mayStop }: RepairConfig, context: Context) =>
-    // All servers without the recorded list get it, also those that will be removed: all must agree on who restarts last.
+    // Every server that lacks the recorded list gets it, including servers that will be removed, so that all
+    // agree on which server restarts last.
     settings[SERVERS] !== undefined ? finishRoll(context, host) : [
       {
         ...writeList(`configure:${host.name}`, host, context, settings),
@@ -112,7 +117,10 @@ export const staticPhases = {
     ),
 };
 
-/** No latch is written before all servers have the recorded list (`hasTheList`). */
+/**
+ * Whether the member needs a list other than the recorded list. No latch is written before all servers have
+ * the recorded list (`hasTheList`).
+ */
 function needsOtherList({ member, node, settings }: RepairConfig, { seen }: Context): boolean {
   const list = settings[SERVERS];
   return (member.health !== "healthy" && needsLeadersList(node, seen)) ||

@@ -32,8 +32,9 @@ interface Situation {
 }
 
 /**
- * Only a pause brings the next list into effect. `leaving`: the dead member that this list lacks. All other voters must serve:
- * otherwise a repair may make the pause unnecessary. So may a new server that takes over a vacated id.
+ * Whether the next list can take effect only with a pause of the service. `leaving` is the dead member that
+ * this list lacks. All other voters must serve, because otherwise a repair may make the pause unnecessary. A
+ * new server that takes over a vacated id may also make it unnecessary.
  */
 function needsPause({ seen, nodes, options }: Situation, leaving?: Member): boolean {
   const staying = voters(seen).filter((m) => m.id !== leaving?.id);
@@ -46,15 +47,15 @@ function needsPause({ seen, nodes, options }: Situation, leaving?: Member): bool
     .some((ids) => quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 1);
 }
 
-/** The servers get the next list although the service stops during their restarts. */
+/** Whether the servers get the next list even though the service stops during their restarts. */
 export const pauses = (situation: Situation, leaving?: Member): boolean =>
   growsAgain(situation.seen) || (situation.options.allowPause === true && needsPause(situation, leaving));
 
-/** The same for the list with one more server, once all servers have the recorded list. */
+/** Whether the service pauses for a list with one more server, once all servers have the recorded list. */
 export const pausesToGrow = (situation: Situation): boolean =>
   growsAgain(situation.seen) || (voters(situation.seen).length === 2 && pauses(situation));
 
-/** No server can be restarted without a pause, and no server is expected back from maintenance. */
+/** Whether no server can be restarted without a pause, and no server is expected back from maintenance. */
 export const hasNoneToSpare = (seen: Observation): boolean =>
   seen.quorum.healthy === seen.quorum.needed && voters(seen).length > 1 &&
   voters(seen).every((m) => m.health !== "unknown" && !m.maintenance);

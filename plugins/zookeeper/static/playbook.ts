@@ -105,20 +105,22 @@ export default staticTable({
   remove: {
     // The vote of a healthy server counts until it is out of every list, so the server is fenced last.
     voting: [snapshot, finishRoll, stepDown, leave, roll, fenceOld, setOldAside, settle],
-    // A server that does not serve is fenced first, which makes its own list harmless. So is an observer: it
-    // may have taken over an id that others count.
+    // A server that does not serve is fenced first, which makes its own list harmless. An observer is also
+    // fenced first, because it may have taken over an id that other servers count.
     notVoting: [
       snapshot, prepareElection, fenceOld, forceElection, finishRoll, leave, roll, setOldAside, settle,
     ],
   },
   replace: {
-    // While one of three servers is dead, no other can be restarted for a shorter list. But all lists have the
-    // id of the dead one. Once that server is fenced, the new one takes its id over, and its vote counts at once.
+    // While one of three servers is dead, no other server can be restarted for a shorter list. But all lists
+    // have the dead server's id. Once that server is fenced, the new server takes over its id, and its vote
+    // counts at once.
     dead: [
       preflight, snapshot, prepareElection, fenceOld, forceElection, leave, setOldAside, takeOverId, promote,
       roll, settle,
     ],
-    // The dead server cannot be fenced, or its data is not found. It is removed; the next change adds the new one.
+    // The dead server cannot be fenced, or its data is not found. It is removed, and the next change adds the
+    // new server.
     deadWithoutTakeover: [
       preflight, snapshot, prepareElection, fenceOld, forceElection, finishRoll, leave, roll, setOldAside,
       settle,
@@ -135,14 +137,17 @@ export default staticTable({
   // behind, and acknowledged writes would be lost. Once a majority has served without it, every such write is
   // on that majority. So the quorum is checked after the disk was seen empty and the process was gone.
   repairWiped: [fenceRemains, checkEmpty, setRemainsAside, restage, startEmpty, settle],
-  // To stop a leader causes an election, so its data is set aside only after that. `repairWiped` follows.
+  // Stopping a leader causes an election, so its data is set aside only after the election. `repairWiped`
+  // follows.
   rebuild: [prepareElection, latchIfMissing, fence, forceElection, waitElection, setAside],
   repairConfig: {
     withRestart: [reconfigure, waitHealthy, latch],
     withoutRestart: [nameEnsemble, latch],
-    // The server finds the leader only with the leader's list. No latch before all have the recorded list.
+    // The server can find the leader only with the leader's list. No latch is written until all servers have
+    // the recorded list.
     leadersList: [followLeader],
-    // No latch yet: it may have to wait for the list of servers, which waits for the end of the upgrade.
+    // No latch is written yet. The latch may have to wait for the server list, which in turn waits for the
+    // end of the upgrade.
     interruptedUpgrade: [settleVersion],
   },
   prune: [prune],

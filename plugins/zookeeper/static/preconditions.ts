@@ -75,7 +75,10 @@ export function reconfigEnabledForbids(seen: Observation): Refusal | undefined {
   return undefined;
 }
 
-/** What keeps each server from getting the new list. Of a server's objections, the later ones only follow from the first. */
+/**
+ * Why each server cannot get the new list. Only the first objection of each server is reported, because the
+ * others follow from it.
+ */
 export function unreadyServers(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
@@ -101,14 +104,15 @@ function listUnread(
   among: readonly Member[],
 ): Objection | undefined {
   const leaving = leavingMember(change);
-  // A member of a plan that does not exist yet has reported nothing.
+  // Skip a member that only the plan predicts, because it has reported nothing yet.
   const existing = among.filter((member) => /^\d+$/.test(member.id));
   const unreachable = existing.find((member) =>
     member.id !== leaving?.id && seen.nodes[member.node ?? ""]?.reached !== true
   );
   if (unreachable !== undefined) {
     const name = unreachable.node ?? `server ${unreachable.id}`;
-    // Of two dead servers, each would keep the list from which the other one is removed.
+    // If two servers are dead, each would keep an old list while the other is removed, so only a manual
+    // change helps.
     const ifGone = leaving?.health === "unhealthy" ? shrinkByHand(options, seen) : "replace it first";
     return {
       rule: "S24",
@@ -123,7 +127,7 @@ function listUnread(
     const facts = seen.nodes[member.node ?? ""];
     if (facts?.reached !== true) continue;
     if (member.health !== "healthy" || detailsOf(facts).running !== undefined) continue;
-    // It began to serve after its own check, but before its peers were asked about it.
+    // The server began to serve after its own check, but before its peers were asked about it.
     const { process, view } = facts;
     if (process === "yes" && view !== undefined && view.linearizable !== "yes" && view.local !== "unknown") {
       return {
@@ -229,7 +233,8 @@ function unfinished(
       reason: { kind: "listNotSeen", member: leaving.id },
     };
   }
-  // Without a list in /quorate, the lists that the servers run with are the record. A zoo.cfg that was edited differs.
+  // Without a list in /quorate, the running lists count as the recorded list. Find a server whose zoo.cfg was
+  // edited since its start.
   const edited = among.filter((member) => member.id !== leaving?.id).find((member) => {
     const there = detailsOf(seen.nodes[member.node ?? ""]);
     return there.servers === undefined && there.written !== undefined && there.running !== undefined &&

@@ -48,7 +48,7 @@ export function rollingRestartForbids(
   servingIds: Ids,
   vacatedId: string | undefined,
 ): Refusal | undefined {
-  // A server that has begun to reuse the id votes with it.
+  // Once a new server has begun to reuse the vacated id, that id can vote again.
   const neverVotes = seen.members.some((m) => m.id === vacatedId && m.role !== "voter")
     ? undefined
     : vacatedId;
@@ -57,7 +57,7 @@ export function rollingRestartForbids(
   // A leader that is no longer a member is stopped first (`yieldStray`).
   const stray = seen.nodes[strayLeader(seen) ?? ""]?.view?.identity?.memberId;
   const leaderRefusal = stray === undefined ? unknownLeaderForbids(seen) : stopForbids(seen, stray);
-  // With a pause all members leave that leader, and elect one of them.
+  // With a pause, all members abandon such a leader, and elect a leader among themselves.
   if (leaderRefusal !== undefined && !rolls.every((roll) => roll.pauses)) return leaderRefusal;
   let servingThen = servingIds;
   for (const { list: next, whom = next, pauses = growsAgain(seen) } of rolls) {
@@ -116,7 +116,10 @@ export function idReuseForbids(seen: Observation): Refusal | undefined {
 const countServing = (list: Ids, up: Ids): number => [...list].filter((id) => up.has(id)).length;
 const isMajority = (list: Ids, up: Ids): boolean => quorumOf(list.size, countServing(list, up)).margin >= 0;
 
-/** `NAME HIGHEST server.1=…` becomes `NAME HIGHEST`, so that used ids stay recorded. */
+/**
+ * The advice for deleting the list from `/quorate`. `NAME HIGHEST server.1=…` becomes `NAME HIGHEST`, so that
+ * the used ids stay recorded.
+ */
 const forgetList = inShell(
   'set /quorate "NAME HIGHEST": the first two words of `get /quorate`, with HIGHEST raised to the highest id in the new list',
 );
@@ -188,7 +191,7 @@ function unknownLeaderForbids(seen: Observation): Refusal | undefined {
   };
 }
 
-/** Refuses to stop this server if another one would then lack a majority of its own list (S6). */
+/** Refuses to stop this server if another server would then lack a majority of its own list (S6). */
 export function stopForbids(seen: Observation, id: string): Refusal | undefined {
   const up = without(voting(seen), id);
   const lists = [...knownLists(seen)].filter(([other]) => up.has(other)).map(([, list]): Ids =>
@@ -217,8 +220,9 @@ export function stopForbids(seen: Observation, id: string): Refusal | undefined 
 }
 
 /**
- * S24: `stopForbids` judges only by the lists that are known. A restart is checked again on the node, but a fence is not. So no
- * server that may run is fenced while another one may need its vote by an older list.
+ * S24: refuses to fence a server that may be running, while another server with an unknown list may need its
+ * vote. `stopForbids` considers only the known lists. A restart is checked again on the node, but a fence is
+ * not.
  */
 export function unknownListForbidsFence(
   options: ZooKeeperOptions,

@@ -39,8 +39,9 @@ import { joinsWithOlderList } from "./reused_ids.ts";
 import { formerLeader, needsRecordedList, restartRank, strayLeader, vacated } from "./server_list.ts";
 
 /**
- * Gives the list that is recorded by then to the servers that stay, and to a joined one that lacks it. Once per change, because
- * the leader is known only at its beginning. `withPause`: the service stops during the restarts.
+ * Brings the newly recorded list into effect on the remaining servers, and on a joined server that lacks it.
+ * A change may do this only once, because the leader is known only at its beginning. With `withPause`, the
+ * service stops during the restarts.
  */
 export function roll(
   context: Context,
@@ -63,7 +64,7 @@ export function roll(
       }]),
     ];
   }
-  // The leader remains the last one.
+  // Insert the joined server before the leader, which still restarts last.
   const outdated = joined !== undefined && joinsWithOlderList(joined, context)
     ? nodes.toSpliced(-1, 0, joined)
     : nodes;
@@ -115,7 +116,7 @@ function restartOrder({ seen }: Context): (left: Member, right: Member) => numbe
   return (left, right) => rank(left) - rank(right) || Number(left.id) - Number(right.id);
 }
 
-/** Another restart, or an election, is not over yet. */
+/** Retries while another restart or an election is still in progress. */
 const untilSpared = { forMs: 30_000, everyMs: 500, when: "not yet spared" };
 
 /** Writes the list and these settings. A mark records that a restart is due, in case the run is interrupted. */
@@ -149,7 +150,7 @@ const reloadWith = (node: HostNode, context: Context, list: Late) =>
     ),
   );
 
-/** Restarts a server with what its zoo.cfg says, if the others can spare it. */
+/** Restarts a server with its current zoo.cfg, if the others keep the quorum without it. */
 export const reload = <const Id extends string>(id: Id, host: HostNode, context: Context) =>
   step(
     id,
@@ -183,8 +184,8 @@ export const mustBeSpare = (host: HostNode, context: Context) =>
   );
 
 /**
- * The same as `reload` if no server can be spared and the service may stop for the restart (`pause.ts`). It takes the list from
- * zoo.cfg, because a late value needs a quorum, and there is none after the first of these restarts.
+ * Like `reload`, for the case that the service may stop during the restart (`pause.ts`). It takes the list
+ * from zoo.cfg, because a late value needs a quorum, which is lost after the first of these restarts.
  */
 const reloadWithPause = <const Id extends string>(id: Id, node: HostNode, context: Context) =>
   pausing(
@@ -193,7 +194,7 @@ const reloadWithPause = <const Id extends string>(id: Id, node: HostNode, contex
     through(context, sh`zk_renew ${context.service} ${context.options.unit} ${context.options.config}`),
   );
 
-/** The same for a setting: the list may stay as it is. */
+/** Restarts a server for a changed setting, with a pause of the service. The list need not change. */
 export const restartWithPause = <const Id extends string>(id: Id, node: HostNode, context: Context) =>
   pausing(id, node, sh`zk_restart ${context.service} ${context.options.unit}`);
 
@@ -207,8 +208,9 @@ const pausing = <const Id extends string>(id: Id, host: HostNode, command: Comma
   });
 
 /**
- * A server cannot follow a leader that its list lacks, so each restart would cost a vote. A leader that is about
- * to leave is therefore stopped first, while all lists still name it, until the others have elected another.
+ * A server cannot follow a leader that its list lacks, so each restart would cost a vote. A leader that is
+ * about to leave is therefore stopped first, while all lists still name it, until the others have elected a
+ * new leader.
  */
 export const yieldFirst = (leavingNode: HostNode | undefined, leaving: Member, context: Context) =>
   given(leavingNode, (host) => [
@@ -224,7 +226,10 @@ export const yieldFirst = (leavingNode: HostNode | undefined, leaving: Member, c
     waitSettled(`wait-yield:${host.name}`, [], context.seen),
   ]);
 
-/** The same for a leader that is no longer recorded, after an interrupted run or an unexpected election. */
+/**
+ * Stops a leader that is no longer a recorded member, until the others have elected a new leader. That can be
+ * needed after an interrupted run or an unexpected election.
+ */
 export const yieldStray = (context: Context) => {
   const stray = strayLeader(context.seen);
   return given(context.nodes.find((n) => n.name === stray), (host) => [
@@ -241,7 +246,10 @@ export const yieldStray = (context: Context) => {
   ]);
 };
 
-/** Restarts a server that finds no leader with the list that it was started with. It may find one with the list in its zoo.cfg. */
+/**
+ * Restarts a server that finds no leader with the list that it was started with. It may find the leader with
+ * the list in its zoo.cfg.
+ */
 export const restartLeaderless = (host: HostNode, context: Context) =>
   step(`start:${host.name}`, run(through(context, sh`zk_anew ${context.service} ${context.options.unit}`)), {
     title: `restart ZooKeeper on ${host.name} with the list of servers that is now in its zoo.cfg`,
@@ -269,7 +277,8 @@ export const followLeader = (host: HostNode, context: Context) => {
     }),
     formerLeader(context.seen) === undefined
       ? waitSettled("wait-all", [host], context.seen)
-      // No member can lead until the former one has stopped (`yieldStray`), and that needs this server's vote.
+      // No member can lead until the former leader has stopped (`yieldStray`), and that stop needs this
+      // server's vote.
       : step("wait-all", wait(healthy(host)), {
         title: `wait until ${host.name} is healthy`,
         timeoutMs: 120_000,

@@ -39,10 +39,10 @@ export const listText = (members: readonly Pick<RecordedMember, "id" | "role" | 
   members.filter((m) => m.role === "voter").toSorted((a, b) => Number(a.id) - Number(b.id))
     .map((m) => `${m.id}=${[...m.peerUrls].sort().join("|")}`).join(" ");
 
-/** The ids in such a text. */
+/** The ids in a list in the format of `listText`. */
 export const idsIn = (list: string): readonly string[] =>
   list === "" ? [] : list.split(" ").map((entry) => entry.slice(0, entry.indexOf("=")));
-/** Where server `id` of such a list is reached by its peers. */
+/** The peer address of server `id` in a list in the format of `listText`. */
 export const addressIn = (list: string, id: string): string | undefined =>
   list.split(" ").find((entry) => entry.startsWith(`${id}=`))?.slice(id.length + 1);
 
@@ -69,8 +69,8 @@ export function runningLists(seen: Observation): readonly string[] {
   return lists.size === 0 ? [listText(seen.members)] : [...new Set(lists.values())];
 }
 /**
- * Whether the ensemble is growing after a recovery (S19), and still uses a list of fewer than three servers. None
- * can be spared for a restart, so the service stops for some seconds. That endangers no data.
+ * Whether the ensemble is growing after a recovery (S19), and still uses a list of fewer than three servers.
+ * Each restart then stops the service for some seconds, which endangers no data.
  */
 export const growsAgain = (seen: Observation): boolean =>
   formerClusters(seen.nodes).size > 0 && runningLists(seen).some((list) => idsIn(list).length < 3);
@@ -116,9 +116,9 @@ const listOf = (facts: NodeFacts): string | undefined =>
   detailsOf(facts).running ?? (facts.process === "no" ? detailsOf(facts).written : undefined);
 
 /**
- * Whether this voter has the recorded list. An older list need not share a majority with the next one, so it could
- * elect a second leader. If the server cannot be asked, the other nodes' latches answer: a latch names new voters
- * only after all servers have that list.
+ * Whether this voter has the recorded list. An older list need not share a majority with the next list, so it
+ * could elect a second leader. If the server cannot be asked, the other nodes' latches decide, because a
+ * latch names new voters only after all servers have that list.
  */
 export function hasTheList(seen: Observation, member: Member): Tri {
   const facts = member.node === undefined ? undefined : seen.nodes[member.node];
@@ -145,11 +145,11 @@ export function hasTheList(seen: Observation, member: Member): Tri {
 export const hasRecordedList = (seen: Observation): boolean =>
   Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
 
-/** Whether this voter may serve with a list that is neither known nor the recorded one. */
+/** Whether this voter may be serving with an unknown list that differs from the recorded list. */
 export const mayUseOlderList = (seen: Observation, member: Member): boolean =>
   member.health !== "unhealthy" && hasTheList(seen, member) === "unknown";
 
-/** Whether this server serves and does not answer `conf`. No later run learns its list then. */
+/** Whether this server serves but does not answer `conf`. No later run can then learn its list either. */
 export function withholdsList(seen: Observation, member: Member): boolean {
   const facts = seen.nodes[member.node ?? ""];
   return facts?.view?.linearizable === "yes" && detailsOf(facts).running === undefined;
@@ -166,7 +166,10 @@ export const serving = (seen: Observation): ReadonlySet<string> =>
     ),
   ]);
 
-/** A recorded voter that is no voter in its own list (`listToJoin`). It serves clients, but counts toward no majority. */
+/**
+ * Whether a recorded voter is an observer in its own list (`listToJoin`). It serves clients, but counts
+ * toward no majority.
+ */
 function runsAsObserver(seen: Observation, id: string): boolean {
   const list = knownLists(seen).get(id);
   return list !== undefined && !idsIn(list).includes(id);
@@ -184,9 +187,9 @@ export function restartRank(seen: Observation, id: string, serves: boolean): num
 }
 
 /**
- * Whether a voter lacks the recorded list, and may be restarted for it. A server that runs without serving may
- * lack the leader in its list, and its restart costs no vote. One of unknown health may be serving, so it is left
- * alone.
+ * Whether a voter lacks the recorded list, and may be restarted to get it. A server that runs without serving
+ * may lack the leader in its list, and its restart costs no vote. A server of unknown health may be serving,
+ * so it is left alone.
  */
 export function needsRecordedList(seen: Observation, member: Member): boolean {
   const facts = member.node === undefined ? undefined : seen.nodes[member.node];
@@ -234,13 +237,13 @@ export const isCounted = (seen: Observation, id: string): boolean =>
   runningLists(seen).some((list) => idsIn(list).includes(id));
 
 /**
- * An id that servers still count, but that no server has: its voter is removed from the record, its host is
- * fenced, and its data is set aside. If that host prepares to join again, its unit is disabled instead of fenced,
- * until it is registered and configured.
+ * Returns an id that servers still count, but that no server has: its voter is no longer recorded, its host
+ * is fenced, and its data is set aside. If that host is preparing to join again, its unit is disabled instead
+ * of fenced, until it is registered and configured.
  *
- * An empty server may reuse this id, as a wiped one does its own. It has no vote until a leader has synchronized
- * it, and the others hold the quorum meanwhile. So a dead server of three can be replaced, although no other can
- * be spared for a restart.
+ * An empty server may reuse this id, just as a wiped server reuses its own id. It has no vote until a leader
+ * has synchronized it, and the others hold the quorum meanwhile. So a dead server of three can be replaced,
+ * although no other server can be restarted.
  */
 export function vacated(
   seen: Observation,
@@ -254,8 +257,8 @@ export function vacated(
 }
 
 /**
- * An id that servers count, but that is in no majority. Beside a second former member it cannot be reused (`vacated`), but it
- * still lets the old list share a quorum with the recorded one.
+ * Returns an id that servers still count, but that can be in no majority. If there is a second former member,
+ * the id cannot be reused (`vacated`), but it still lets the old list share a quorum with the recorded list.
  */
 export const retiredId = (
   seen: Observation,
@@ -313,6 +316,9 @@ export const strayLeader = (seen: Observation): string | undefined =>
     seen.members.every((m) => m.id !== view.identity?.memberId)
   )?.node;
 
-/** The same, unless a member leads: then the other leader belongs to another ensemble. */
+/**
+ * Like `strayLeader`, but undefined if a member leads, because the other leader then belongs to another
+ * ensemble.
+ */
 export const formerLeader = (seen: Observation): string | undefined =>
   seen.members.some((m) => m.leader) ? undefined : strayLeader(seen);

@@ -10,8 +10,9 @@ import { detailsOf } from "../details.ts";
 export const FORMER = "former";
 
 /**
- * The drift that an interrupted upgrade has left on the node of a healthy server, with its running version. The
- * run may not have recorded that this version works, or may have installed another one that never ran.
+ * The drift that an interrupted upgrade has left on the node of a healthy server. Its value is the running
+ * version. The interrupted run may not have recorded that this version works, or may have installed another
+ * version that has never run.
  */
 export function unsettled(
   { details, view }: Pick<NodeFacts, "details" | "view">,

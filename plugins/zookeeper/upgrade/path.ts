@@ -23,7 +23,8 @@ export const upgradesOf = (
   upgradesBy({
     called: "ZooKeeper",
     paths: [["3.8", "3.9"], ["3.9", "3.10"]],
-    // 3.8.0 was tried on the disk of a 3.9.6 that had led the ensemble, and 3.9.6 on that of a 3.10.0.
+    // A rollback is safe: 3.8.0 was tested on the disk of a 3.9.6 leader, and 3.9.6 on the disk of a 3.10.0
+    // server.
     mayGiveUp: true,
     sources: options,
     ifSilent: "add srvr to 4lw.commands.whitelist in that server's zoo.cfg",

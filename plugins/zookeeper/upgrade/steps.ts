@@ -40,7 +40,10 @@ const programOf = ({ service, options }: Context): Programmed => ({
   sources: options,
 });
 
-/** The config may no longer name a former version, whose packages are still on the node. */
+/**
+ * How to reinstall a former version. The config may no longer name that version, but its packages are still
+ * on the node.
+ */
 const howToReinstall = (context: Context, version: string): string =>
   howToInstall(programOf(context), version) ?? programFolder(programOf(context), version);
 
@@ -83,12 +86,14 @@ function settleCommand(node: HostNode, version: string, context: Context): Comma
 }
 
 /**
- * Ends the interrupted upgrade of a healthy server that runs `version`. Another installed version has never run, and the next
- * crash would start it unwatched. So `version` is installed again, and the upgrade starts over if the config still asks for it.
+ * Ends the interrupted upgrade of a healthy server that runs `version`. If another version is installed, it
+ * has never run, and the next crash would start it with no rollback. So `version` is installed again, and the
+ * upgrade starts over if the config still asks for it.
  */
 export function endInterruptedUpgrade(host: HostNode, version: string, context: Context) {
   const { installed = "another version" } = context.seen.nodes[host.name] ?? {};
-  // It is the only step, so without an effect the node would not be checked again.
+  // Declare an effect, because this is the only step, and without an effect the node would not be checked
+  // again.
   if (installed === version) {
     return [{ ...endUpgrade(host, version, context), effect: configures(host, "unchanged") }];
   }
@@ -118,7 +123,8 @@ export function startOrRollBack(host: HostNode, context: Context) {
         on: node(host),
         effect: starts(host, "itself"),
         timeoutMs: 900_000,
-        // It restarts the server, which may have become healthy since, while another one failed.
+        // The rollback restarts the server, so skip it if the server has become healthy meanwhile. Another
+        // server may have failed since.
         onlyIf: not(healthy(host)),
       }),
       waitSettled("wait-all", [host], context.seen),

@@ -1,6 +1,6 @@
 /**
- * Known faults of ZooKeeper's versions. docs/advisories.md is made of this list. Which release has a fix was looked up in
- * ZooKeeper's repository.
+ * The known bugs of ZooKeeper's versions. docs/advisories.md is generated from this list. The releases with
+ * each fix come from ZooKeeper's repository.
  *
  * @module
  */

@@ -23,7 +23,7 @@ export const limits: readonly Limit[] = [
     applies: ({ spots }) => [...spots.values()].some((s) => !s.reached && s.process),
     names: ["hostUp"],
   },
-  { name: "unreadable latches", applies: onAny((s) => !s.marks), names: ["readable"] },
+  { name: "unreadable identity records", applies: onAny((s) => !s.marks), names: ["readable"] },
   { name: "processes that cannot be listed", applies: onAny((s) => !s.scanned), names: ["readable"] },
   {
     name: "data of another cluster",

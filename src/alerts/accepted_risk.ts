@@ -23,11 +23,11 @@ interface Accepted {
   readonly run: string;
   readonly text: string;
   readonly refusal: Refusal;
-  /** At the check that raised the objection. */
+  /** The state of the service at the check that raised the objection. */
   readonly state: ServiceState | undefined;
 }
 
-/** Returns a warning for each channel at which the alert has not arrived. */
+/** Sends the alert, and returns a warning for each channel that did not receive it. */
 export async function alertAccepted(
   receivers: Receivers | undefined,
   { service, run, text, refusal, state }: Accepted,

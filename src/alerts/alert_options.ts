@@ -1,5 +1,5 @@
 /**
- * What decides the alerts of a run, apart from the run and its incidents.
+ * The settings and earlier results that decide the alerts of a run, apart from the run itself and its incidents.
  *
  * @module
  */
@@ -7,14 +7,17 @@ import type { AlertChannel, Audience } from "./incident.ts";
 import type { MissedChanges } from "./undelivered.ts";
 
 export interface AlertOptions extends Audience {
-  /** The management node. */
+  /** The name of the management node. */
   readonly host: string;
-  /** How long a problem that may end without an operator must have lasted. */
+  /** How long a problem that may clear without an operator must last before it is alerted. */
   readonly alertAfterMs: number;
   /** Completed routine tasks send a change alert, too. */
   readonly tasks?: boolean | undefined;
   /** Changes of earlier runs whose alert has not arrived. */
   readonly missed?: MissedChanges | undefined;
-  /** By channel: the fingerprint of the alert about an unfinished change. Later runs that continue it do not repeat the alert. */
+  /**
+   * By channel: the fingerprint of the alert that was sent about an unfinished change. Later runs that continue the
+   * change do not repeat that alert.
+   */
   readonly begun?: Readonly<Partial<Record<AlertChannel, string>>> | undefined;
 }

@@ -1,5 +1,5 @@
 /**
- * Sends alerts. Those about the management node are the same for all its services, so they are sent as one message.
+ * Sends alerts. An alert about the management node is the same for all its services, so it is sent as one message.
  *
  * @module
  */
@@ -18,24 +18,28 @@ interface Delivery {
 
 const isManagerProblem = ({ message }: Alert): boolean => isOfManager(message.service, message.fingerprint);
 
-/** Whether it is about the management node, and so about all its services. */
+/** Whether the alert is about the management node, and so about all its services. */
 const isCommon = (alert: Alert): boolean =>
   isManagerProblem(alert) || alert.message.protection === "metrics" ||
   alert.message.protection === "scheduler";
 
-/** A broken protection of the management node must not delay an alert about the service. */
+/**
+ * Whether these alerts wait for the other services' runs, so that they can be sent as one message. A broken protection
+ * of the management node must not delay an alert about the service itself.
+ */
 export const waitsForOthers = (alerts: readonly Alert[]): boolean =>
   alerts.some(isManagerProblem) || (alerts.length > 0 && alerts.every(isCommon));
 
 function batchKey({ alert, receivers, clusterKey }: Delivery): string | Alert {
   const { channel, message: { kind, protection, changes } } = alert;
   const goesToPager = channel === "webhook" && isPager(receivers.format);
-  // A change is reported for its own service, and a pager keeps a state for each service.
+  // Do not merge the alert if it reports changes, which belong to one service, or if it goes to a pager, which keeps a
+  // state for each service.
   if (!isCommon(alert) || changes.length > 0 || goesToPager || clusterKey !== undefined) return alert;
   return JSON.stringify([channel, receivers[channel], kind, protection]);
 }
 
-/** Returns the error of each alert that did not arrive. `dir` is the state directory. */
+/** Sends the alerts, and returns the error of each alert that did not arrive. `dir` is the state directory. */
 export async function sendInBatches(
   deliveries: readonly Delivery[],
   dir: string,

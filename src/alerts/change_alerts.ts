@@ -13,7 +13,10 @@ import { hashOf } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { withMissed } from "./undelivered.ts";
 
-/** One alert or none. While the service `hasProblems`, only completed changes count, so a failing attempt is not repeated. */
+/**
+ * The alert about a run's changes, if one is due. While the service has problems, only completed changes count, so that
+ * a failing attempt is not alerted again and again.
+ */
 export function changeAlerts(
   channel: AlertChannel,
   summary: RunSummary,
@@ -34,7 +37,7 @@ export function changeAlerts(
   );
   if (fingerprint === begun?.[channel] && !whole.done.some(isNews)) return [];
   const about = { host, fingerprint, ...missed && { since: missed.since } };
-  // The journal has no run that changed nothing.
+  // If this run changed nothing, it is not in the journal, so refer to the run that made the missed changes.
   const run = summary.changes.length === 0 ? missed?.run ?? summary.run : summary.run;
   return [{ channel, message: messageOf("change", { ...whole, changes, run }, about), reports: [] }];
 }

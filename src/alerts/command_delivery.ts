@@ -5,16 +5,19 @@
  */
 import type { Message } from "./message.ts";
 
-/** Turns the words of a command into those that are started. */
+/** Rewrites a command line before it is started, for example to run it under the timer's restrictions. */
 export type CommandWrapper = (words: readonly string[]) => readonly string[];
 
-/** The command gets the same environment from cron and systemd, and never the passphrase of a key file. */
+/**
+ * The fixed environment of an alert command. It is the same under cron and systemd, and never includes the passphrase
+ * of a key file.
+ */
 const ENVIRONMENT = { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" };
 const GRACE_S = 2;
 
 const REDIRECT_OUTPUT = 'output=$1; shift; exec "$@" >"$output" 2>&1';
 
-/** Returns why the command has failed, or undefined. Never throws. */
+/** Runs the alert command. Returns why it has failed, or undefined on success. Never throws. */
 export async function runCommand(
   [program = "", ...args]: readonly string[],
   message: Message,
@@ -22,7 +25,8 @@ export async function runCommand(
   dir: string,
   launch: CommandWrapper,
 ): Promise<string | undefined> {
-  // A file instead of a pipe, because a process that the command leaves running may continue to print.
+  // Capture the output in a file instead of a pipe, because a process that the command leaves running may continue to
+  // print.
   const output = await Deno.makeTempFile({ dir, prefix: ".alert-" }).catch(() => "/dev/null");
   try {
     const child = new Deno.Command("timeout", {
@@ -38,7 +42,7 @@ export async function runCommand(
       stderr: "null",
     }).spawn();
     const stdin = child.stdin.getWriter();
-    // A command need not read all its input, so a broken pipe is no error.
+    // A command need not read all its input, so a broken pipe is not an error.
     const written = stdin.write(new TextEncoder().encode(JSON.stringify(message) + "\n")).then(() =>
       stdin.close()
     );
@@ -54,7 +58,10 @@ export async function runCommand(
   }
 }
 
-/** `timeout` exits with 124 or 137, and the shell with 126 or 127. */
+/**
+ * Describes an exit code. 124 and 137 come from `timeout`, and 126 and 127 from a shell that could not start the
+ * command.
+ */
 function failureText(code: number, timeoutMs: number): string {
   if (code === 124 || code === 137) return `did not end within ${timeoutMs / 1000} s`;
   if (code === 126 || code === 127) return "could not be started";
@@ -63,7 +70,7 @@ function failureText(code: number, timeoutMs: number): string {
 
 const MAX_OUTPUT_BYTES = 1_000;
 
-/** The end of what was printed, in one line. */
+/** The end of the command's output, as one line. */
 async function tailOf(path: string): Promise<string> {
   if (path === "/dev/null") return "";
   using file = await Deno.open(path);

@@ -23,18 +23,18 @@ import { hashOf } from "./problems.ts";
 
 /** A file of a config, as a run has found it. */
 export interface LoadedFile extends ReadableParts {
-  /** Absolute. */
+  /** The absolute path of the file. */
   readonly path: string;
-  /** Undefined: the file has loaded. */
+  /** Why the file does not load. Undefined if it has loaded. */
   readonly refusal: Refusal | undefined;
-  /** Only playbooks have errors, so the services are still checked. */
+  /** True if only playbooks have errors, so that the file's services can still be checked. */
   readonly isCheckable: boolean;
 }
 
 export interface Occasion {
   readonly time: string;
   readonly run: string;
-  /** The management node. */
+  /** The name of the management node. */
   readonly host: string;
   /** The services that this run has checked. */
   readonly states: ReadonlyMap<string, ServiceState>;
@@ -48,7 +48,7 @@ export interface FileTransition extends Transition {
   readonly destinations: Destinations;
 }
 
-/** One transition for each file that exists, or that the record has. */
+/** The change of each file's incident, for every file that exists now or is in the record. */
 export function fileTransitions(
   record: ConfigRecord,
   files: readonly LoadedFile[],
@@ -88,7 +88,10 @@ const audienceOf = ({ alerts }: Destinations) => ({
   on: alerts?.on ?? [],
 });
 
-/** `sibling`: another file of the folder. Its receivers serve a file that has never loaded, and the folder itself. */
+/**
+ * Updates the incident of a file that does not load. `sibling` is another file in the folder. Its receivers are used
+ * for a file that has never loaded, and for the folder itself.
+ */
 function afterError(
   file: LoadedFile,
   refusal: Refusal,
@@ -98,7 +101,8 @@ function afterError(
 ): FileTransition {
   const { path, isCheckable } = file;
   const destinations = {
-    // Pagers know an incident by the name of its first service, so the names stay as they were reported.
+    // Keep the service names that were first reported, because pagers identify an incident by the name of its first
+    // service.
     services: reported?.services ?? valid?.services ?? file.services ?? [],
     alerts: file.alerts ?? valid?.alerts ?? reported?.alerts ??
       (valid === undefined ? sibling?.alerts : undefined),
@@ -130,7 +134,7 @@ function afterError(
   return { ...transition, path, isBroken: true, valid, destinations };
 }
 
-/** `valid` is undefined for a file that was removed from its folder. */
+/** Ends the incident of a file that loads again. `valid` is undefined if the file was removed from its folder instead. */
 function afterLoad(
   path: string,
   valid: Destinations | undefined,
@@ -150,7 +154,7 @@ function afterLoad(
   return { ...transition, path, isBroken: false, valid, destinations };
 }
 
-/** Without refusals, it is the end of the incident. */
+/** Builds the alert about a config file. Without refusals, it reports the end of the incident. */
 function configMessage(
   config: string,
   { services }: Destinations,

@@ -13,7 +13,10 @@ import { afterDelivery, type Alert } from "./incident.ts";
 import { withBrokenConfig } from "./metrics.ts";
 import { type MetricsOptions, updateMetricsFile } from "./metrics_file.ts";
 
-/** `config` is the absolute path of the file or the folder. Returns the heartbeat URLs of the files that do not load. */
+/**
+ * Sends the alerts and writes the metrics about a config's files. `config` is the absolute path of the file or the
+ * folder. Returns the heartbeat URLs of the files that do not load.
+ */
 export function reportConfig(
   config: string,
   files: readonly LoadedFile[],

@@ -12,7 +12,7 @@ import { type OpenRecord, openRecord } from "./fallback_record.ts";
 import type { AlertIncident } from "./incident.ts";
 import { hashOf } from "./problems.ts";
 
-/** Where one file of a config reports to. */
+/** Where the alerts and metrics of one config file go. */
 export interface Destinations {
   readonly services: readonly string[];
   readonly alerts?: Receivers | undefined;
@@ -20,14 +20,14 @@ export interface Destinations {
 }
 
 export interface FileRecord {
-  /** From the last time that the file loaded. */
+  /** The destinations from the last time that the file loaded. */
   readonly valid?: Destinations | undefined;
-  /** While it does not load, or the end of its incident is undelivered: where that was reported. */
+  /** Where the file's error was reported. Set while the file does not load, or the end of its incident is undelivered. */
   readonly reported?: Destinations | undefined;
   readonly incident?: AlertIncident | undefined;
 }
 
-/** By the absolute path of each file. */
+/** The record of each config file, by its absolute path. */
 export type ConfigRecord = Readonly<Record<string, FileRecord>>;
 
 const receivers = v.custom<Receivers>((value) =>
@@ -60,11 +60,14 @@ const schema = v.record(
 const storedForm = (record: ConfigRecord): object | undefined =>
   Object.keys(record).length === 0 ? undefined : record;
 
-/** `config` is the absolute path of a file or a folder, and `dir` the state directory. Only the owner can read the record. */
+/**
+ * Opens the record of a config, which only its owner can read. `config` is the absolute path of a file or a folder, and
+ * `dir` is the state directory.
+ */
 export async function openConfigRecord(dir: string, config: string): Promise<OpenRecord<ConfigRecord>> {
   const path = join(statePaths(dir).configs, `${hashOf(config)}.json`);
   const opened = await openRecord<ConfigRecord>(path, { schema, storedForm, empty: {} });
-  // The record names a command to run, so one that another user may have written is not used.
+  // Ignore a record that another user may have written, because it names a command to run.
   const file = await Deno.lstat(path).catch(() => undefined);
   const isOurs = file === undefined ||
     (file.isFile && file.uid === Deno.uid() && ((file.mode ?? 0) & 0o022) === 0);

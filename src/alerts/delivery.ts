@@ -59,7 +59,7 @@ async function post({ url, body }: PostRequest, timeoutMs: number): Promise<stri
       method: "POST",
       headers: { "content-type": "application/json", "user-agent": "quorate" },
       body: JSON.stringify(body) + "\n",
-      // An alert must not go to an address that the config does not name.
+      // Do not follow redirects, because an alert must not go to an address that the config does not name.
       redirect: "manual",
       signal: AbortSignal.timeout(timeoutMs),
     });
@@ -85,7 +85,7 @@ export function unreachedText(error: unknown, url: string, timeoutMs: number): s
   return `was not reached${why === "" || why.includes(url) ? "" : `: ${why}`}`;
 }
 
-/** Where a message goes, as far as that may be shown. */
+/** Names the receiver of a message, without the secret parts of its URL or command. */
 export const placeOf = (channel: AlertChannel, { webhook = "", command = [] }: Receivers): string =>
   channel === "webhook" ? `the webhook at ${hostOf(webhook)}` : `the command ${command[0]}`;
 

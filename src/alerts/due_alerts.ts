@@ -25,13 +25,13 @@ export interface AlertedRun {
 }
 
 interface DueAlerts {
-  /** Those of the service come first. */
+  /** The alerts to send. Those about the service itself come before those about its protections. */
   readonly alerts: readonly Alert[];
-  /** `errors` has the alerts that did not arrive. */
+  /** The record to store after sending. `errors` has the alerts that did not arrive. */
   recordAfter(errors: ReadonlyMap<Alert, string>): SentRecord;
 }
 
-/** `host` is the management node. */
+/** Decides the alerts of one run. `host` is the name of the management node. */
 export function dueAlerts(record: SentRecord, run: AlertedRun, host: string): DueAlerts {
   const { incidents, outage, missed, begun } = record;
   const { receivers, alertAfterMs } = run;
@@ -103,7 +103,7 @@ function unsentAfter(
   return CHANNELS.flatMap((channel) => {
     const former = unsent.find((one) => one.channel === channel);
     const own = alerts.filter((one) => one.channel === channel);
-    // Neither a run that left the service to another one nor one that continues has tried again.
+    // Keep the earlier failure if this run has yielded or is still running, because it has not retried the delivery.
     if (own.length === 0 && (end?.outcome === "yielded" || end?.isInterim)) return former ?? [];
     const [why] = own.flatMap((one) => errors.get(one) ?? []);
     return why === undefined ? [] : { channel, since: former?.since ?? time, why };

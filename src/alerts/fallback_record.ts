@@ -17,9 +17,9 @@ export interface OpenRecord<T> {
 
 interface Format<T> {
   readonly schema: v.GenericSchema<unknown, T>;
-  /** Returns undefined for "no file". */
+  /** Converts the record to its stored form. Undefined means that no file is needed. */
   storedForm(record: T): object | undefined;
-  /** An unreadable record counts as this one, which costs one repeated alert at most. */
+  /** The value to use if the record is unreadable. That costs at most one repeated alert. */
   readonly empty: T;
 }
 
@@ -29,7 +29,7 @@ export async function openRecord<T>(
 ): Promise<OpenRecord<T>> {
   const file = storedRecord(path, schema, storedForm);
   const key = hashOf(path);
-  // It exists only if the last write to the state directory has failed, so it is the newer one.
+  // Prefer the copy in `/dev/shm`. It exists only if the last write to the state directory has failed, so it is newer.
   const fallback = await readShared(key);
   return {
     record: (fallback === undefined ? file.read().value : parseRecord(schema, fallback)) ?? empty,

@@ -30,7 +30,7 @@ async function lock(path: string, patienceMs: number): Promise<Deno.FsFile | und
     }
     return file;
   } catch {
-    // The run itself reports a state directory that cannot be written.
+    // Continue without the lock. The run itself reports a state directory that cannot be written.
     return undefined;
   }
 }

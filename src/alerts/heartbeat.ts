@@ -11,11 +11,14 @@ import { hostOf, unreachedText } from "./delivery.ts";
 /** Healthchecks.io answers a request that it ignores with status 200, and one of these bodies. */
 const IGNORED = /^OK \((not found|rate limited)\)/;
 
-/** Healthchecks.io advises retries, so that one lost request raises no alarm. */
+/** How often the request is tried. Healthchecks.io advises retries, so that one lost request raises no alarm. */
 const ATTEMPTS = 3;
 const PAUSE_MS = 500;
 
-/** Returns why the request has failed, without the secret path of the URL. All attempts share `timeoutMs`. Never throws. */
+/**
+ * Sends the heartbeat. Returns why it has failed, without the secret path of the URL. All attempts share `timeoutMs`.
+ * Never throws.
+ */
 export async function sendHeartbeat(url: string, timeoutMs: number): Promise<string | undefined> {
   const signal = AbortSignal.timeout(timeoutMs);
   const monitor = `the heartbeat monitor at ${hostOf(url)}`;
@@ -36,7 +39,8 @@ interface Failure {
 }
 
 async function request(url: string, signal: AbortSignal): Promise<Failure | undefined> {
-  // A redirect may lead to a login page, whose status 200 would pass for a heartbeat.
+  // Do not follow redirects. A redirect may lead to a login page, whose status 200 would look like a successful
+  // heartbeat.
   const response = await fetch(url, { headers: { "user-agent": "quorate" }, redirect: "manual", signal });
   const body = response.body?.getReader();
   const [, ignored] = IGNORED.exec(new TextDecoder().decode((await body?.read())?.value)) ?? [];

@@ -1,10 +1,9 @@
 /**
- * The state machine of an incident. Each subject has its own incident: the service itself, and each of its protections. So no
- * subject hides or resolves the problems of another.
- *
- * A run makes one of three transitions: `raise` if it finds problems, `resolve` if it finds none, and `hold` if it cannot
- * say. `afterDelivery` then records which alerts have arrived, so that each channel gets each problem, and the end, once.
- * Times are ISO 8601 in UTC.
+ * The state machine of an incident. Each subject has its own incident: the service itself, and each of its protections.
+ * So no subject hides or resolves the problems of another.
+ *  A run makes one of three transitions: `raise` if it finds problems, `resolve` if it finds none, and `hold` if it
+ * cannot tell. `afterDelivery` then records which alerts have arrived, so that each channel gets each problem, and the
+ * end, once. Times are ISO 8601 in UTC.
  *
  * @module
  */
@@ -17,7 +16,7 @@ export type AlertChannel = typeof CHANNELS[number];
 /** The subject of a service's own incident. Every other subject is the name of a protection. */
 export const SERVICE = "service";
 
-/** Times by the key of a problem. */
+/** A time for each problem, by the problem's key. */
 export type Times = Readonly<Record<string, string>>;
 
 export interface AlertIncident {
@@ -26,30 +25,33 @@ export interface AlertIncident {
   readonly firstSeen: Times;
   /** By the key of a problem: the channels that have received it. */
   readonly sent: Readonly<Record<string, readonly AlertChannel[]>>;
-  /** Since when a problem has not been found, while others keep the incident open. */
+  /** When each problem was first found to be gone, while other problems keep the incident open. */
   readonly gone: Times;
-  /** The channels that know of the incident, and so must get its end. */
+  /** The channels that were notified of the incident, and so must also be notified of its end. */
   readonly notified: readonly AlertChannel[];
   /** The fingerprint of the newest alert. */
   readonly last?: string;
   /** Present once the incident has ended: the channels that have received its end. */
   readonly ended?: readonly AlertChannel[];
-  /** Only for a service: when a run last checked it, to an hour. */
+  /** Only for a service's own incident: when a run last checked the service, to the nearest hour. */
   readonly checked?: string;
-  /** Only for a service: the first release computed the keys from the text of its messages. */
+  /**
+   * Only for a service's own incident: true if the first release wrote it, which computed the keys from the text of its
+   * messages.
+   */
   readonly hasTextKeys?: boolean;
 }
 
-/** By subject. */
+/** The incidents by subject: the service itself, or the name of a protection. */
 export type Incidents = Readonly<Record<string, AlertIncident>>;
 
 /** A message that is due for one channel. */
 export interface Alert {
   readonly channel: AlertChannel;
   readonly message: Message;
-  /** The keys of all problems that it reports. */
+  /** The keys of all problems that this alert reports. */
   readonly reports: readonly string[];
-  /** The key of a problem that it resolves while the incident continues. */
+  /** The key of a problem that this alert resolves while the incident continues. */
   readonly resolves?: string;
 }
 
@@ -70,12 +72,13 @@ export const isSubscribed = (on: readonly MessageKind[], { kind, reason }: Track
   on.includes(kind) || (reason?.kind === "quorumUnknown" && on.includes("quorumLost"));
 
 /**
- * A problem that returns after this time is reported again, although the incident continues: a host that is down for weeks must
- * not hide a lost quorum. It is longer than the longest pause between two attempts of a change.
+ * A problem that returns after being gone this long is reported again, although the incident continues. Otherwise a
+ * host that is down for weeks would hide a second lost quorum. The time is longer than the longest pause between two
+ * attempts of a change.
  */
 const FORGET_AFTER_MS = 3_600_000;
 
-/** Negative if the clock was set back. */
+/** The milliseconds from `since` to `time`. Negative if the clock was set back. */
 export const ageOf = (since: string, time: string): number => Date.parse(time) - Date.parse(since);
 
 /** The entries whose key passes the test. */
@@ -103,7 +106,10 @@ export const newIncident = (since: string): AlertIncident => ({
 export const fingerprintOf = (incident: AlertIncident | undefined): string | undefined =>
   incident?.last ?? Object.keys(incident?.sent ?? {}).at(-1);
 
-/** The incident, if an alert was due and it has not ended. Otherwise the next problem starts a new one. */
+/**
+ * Returns the incident if it is open: an alert was due, and it has not ended. Otherwise the next problem starts a new
+ * incident.
+ */
 export const ifOpen = (incident: AlertIncident | undefined): AlertIncident | undefined =>
   incident?.ended === undefined && fingerprintOf(incident) !== undefined ? incident : undefined;
 
@@ -122,8 +128,8 @@ export const firstSeenOf = (
   }));
 
 /**
- * Notes which reported problems are no longer `found`, and forgets those that ended long ago. Only a check that `isComplete`
- * proves that a problem has ended.
+ * Notes which reported problems are no longer `found`, and forgets those that ended long ago. A problem counts as ended
+ * only if `isComplete` says that the check was complete.
  */
 export function withoutGone(
   incident: AlertIncident,
@@ -157,7 +163,10 @@ export function raise(
   return { alerts, incident };
 }
 
-/** Ends an incident for the channels that know of it. `firstSeen`: problems that are not due yet, and may start the next one. */
+/**
+ * Ends an incident, with an alert to each channel that was notified of it. `firstSeen` has the problems that are not
+ * due yet, and may start the next incident.
+ */
 export function resolve(
   incident: AlertIncident | undefined,
   { channels, on }: Audience,
@@ -185,7 +194,10 @@ export function hold(incident: AlertIncident | undefined, firstSeen: Times): Tra
   return { alerts: [], incident: kept && { ...kept, firstSeen } };
 }
 
-/** The incident once these alerts have arrived; undefined if every channel has its end and no problem is waiting. */
+/**
+ * The incident after these alerts have arrived. Undefined if every channel has received its end, and no problem is
+ * waiting.
+ */
 export function afterDelivery(
   { incident, alerts }: Transition,
   delivered: ReadonlySet<Alert>,

@@ -31,22 +31,28 @@ export interface Message {
   /** `test`: an operator requested it, and nothing has happened. */
   readonly kind: MessageKind | "test";
   readonly service: string;
-  /** Only if it is about several services: their names, `service` first. */
+  /** Only if the alert is about several services: their names, beginning with `service`. */
   readonly services?: readonly string[];
-  /** Only for a copy, or a further cluster with this service name: what distinguishes it. `fingerprint` ends with it. */
+  /**
+   * Only for a copy of a cluster, or another cluster with the same service name: the key that distinguishes it.
+   * `fingerprint` ends with this key.
+   */
   readonly clusterKey?: string;
   readonly outcome: Outcome;
   /** The whole alert in one line; chat programs show a field of this name. */
   readonly text: string;
-  /** The sentences with which `text` begins, after the name of the service. Left out in a test. */
+  /**
+   * The sentences about the service's state with which `text` begins, after the service's name. Omitted in a test
+   * alert.
+   */
   readonly state?: string;
   /** Identifies the problem. A recovery has the fingerprint of the newest problem. */
   readonly fingerprint: string;
-  /** When the incident began; ISO 8601 in UTC, as `time`. */
+  /** When the incident began. Like `time`, it is ISO 8601 in UTC. */
   readonly since?: string;
   readonly time: string;
   readonly run: string;
-  /** The management node. */
+  /** The name of the management node. */
   readonly host: string;
   readonly changes: RunSummary["changes"];
   readonly refusals: readonly Refusal[];
@@ -67,7 +73,10 @@ export interface Message {
 
 type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining">;
 
-/** A message of this kind about a run that has ended. `standing`: problems that did not decide how it ended. */
+/**
+ * Builds a message of this kind about a run that has ended. `standing` lists the problems that did not decide how the
+ * run ended.
+ */
 export function messageOf(
   kind: MessageKind,
   summary: RunSummary,
@@ -103,7 +112,10 @@ export function messageOf(
   };
 }
 
-/** The start of a protection's incident if it is broken, and otherwise the end. `changes`: those that it reports too. */
+/**
+ * The message that starts a protection's incident if the protection is broken, and otherwise ends it. `changes` lists
+ * changes that the message also reports.
+ */
 export function protectionMessage(
   { name, state, evidence, problems = [] }: Protection,
   summary: RunSummary,
@@ -136,7 +148,7 @@ export function protectionMessage(
   };
 }
 
-/** One message in place of the same one about each service. */
+/** Merges identical messages about several services into one. */
 export function joined(messages: readonly [Message, ...Message[]]): Message {
   const [first, ...others] = messages;
   if (others.length === 0) return first;
@@ -145,7 +157,10 @@ export function joined(messages: readonly [Message, ...Message[]]): Message {
   return { ...first, services, text: states + first.text.slice(`${first.service}: ${first.state}`.length) };
 }
 
-/** A copied config has the name and the receivers of the original, whose incidents the copy must not resolve. */
+/**
+ * Adds the cluster's key to a message. A copied config has the service name and the receivers of the original, and must
+ * not resolve the original's incidents.
+ */
 export function withClusterKey(message: Message, clusterKey: string | undefined): Message {
   if (clusterKey === undefined) return message;
   const { service, text, fingerprint, remaining } = message;
@@ -180,7 +195,7 @@ function sentencesOf(
   }
 }
 
-/** The alert that `quorate alert --test` sends. A program that reads only `text` takes it for any other alert. */
+/** The alert that `quorate alert --test` sends. A program that reads only `text` can handle it like any other alert. */
 export const testMessage = (services: readonly string[], host: string, time: string): Message => ({
   schemaVersion: 1,
   kind: "test",

@@ -9,7 +9,7 @@ import type { BackupStatus } from "../model/backup_policy.ts";
 import { matchesConfig, type RunSummary } from "./run_summary.ts";
 import { preconditionsOf } from "../model/refusal.ts";
 
-/** Each with its type and its help, in the order of the file. */
+/** The metric families, each with its type and its help text, in the order of the file. */
 const families = {
   quorate_build_info: ["gauge", "The version that wrote this file."],
   quorate_config_broken: [
@@ -136,12 +136,12 @@ export function withBackups(
   return samples;
 }
 
-/** `own`: the keys that the service had before. */
+/** Adds the samples of one run. `own` has the keys of the service's earlier samples. */
 function addRun(samples: Map<string, number>, own: readonly string[], summary: RunSummary): void {
   const { service, end, seen, refusals, time } = summary;
   addCheck(samples, own, summary);
   if (end === undefined) return;
-  // A run that yields before its check knows nothing of a refusal that stands.
+  // Keep the old refusals if the run yielded before its check, because it does not know whether they still apply.
   if (end.outcome !== "yielded" || seen !== undefined) clear(samples, own, ["quorate_refused"]);
   const set = (family: Family, value: number, labels: Labels = {}): void => {
     samples.set(keyOf(family, { service, ...labels }), value);
@@ -157,7 +157,7 @@ function addRun(samples: Map<string, number>, own: readonly string[], summary: R
     count("quorate_runs_total", outcome === end.outcome ? 1 : 0, { outcome });
   }
   count("quorate_changes_total", end.changed);
-  // An unknown state keeps its last value, as its incident stays open.
+  // A protection in an unknown state keeps its last value, just as its incident stays open.
   for (const { name: protection, state, spares } of summary.protections ?? []) {
     if (spares !== undefined) set("quorate_spares_ready", spares.ready.length);
     if (state === "notConfigured") {
@@ -167,7 +167,7 @@ function addRun(samples: Map<string, number>, own: readonly string[], summary: R
       set("quorate_protection_broken", state === "broken" ? 1 : 0, { protection });
     }
   }
-  // Neither the pause before the next try of a change nor the wait for a spare blocks anything.
+  // Do not count a wait as a refusal: the pause before the next try of a change, or the wait for a spare.
   for (const { rule, reason, actionable } of refusals) {
     const isWait = reason?.kind === "triedJustNow" ||
       (reason?.kind === "memberSilent" && actionable === false);
@@ -175,7 +175,7 @@ function addRun(samples: Map<string, number>, own: readonly string[], summary: R
   }
 }
 
-/** The newest check of a run, also of one that continues. */
+/** Adds the samples of a run's newest check, even if the run has not ended. */
 function addCheck(samples: Map<string, number>, own: readonly string[], summary: RunSummary): void {
   const { service, seen } = summary;
   if (seen === undefined) return;
@@ -194,7 +194,7 @@ function addCheck(samples: Map<string, number>, own: readonly string[], summary:
   set("quorate_voters_healthy", seen.quorum.healthy);
   if (seen.maintenance) set("quorate_voters_in_maintenance", seen.maintenance);
   if (seen.quorum.unproven) set("quorate_voters_unproven", seen.quorum.unproven);
-  // A run that no host answers does not know these: the last values stay.
+  // If no host has answered, the number of voters is unknown, so keep the last values.
   if (seen.state !== "unknown" || seen.quorum.voters > 0) {
     set("quorate_voters", seen.quorum.voters);
     set("quorate_voters_needed", seen.quorum.needed);
@@ -219,14 +219,14 @@ function clear(samples: Map<string, number>, own: readonly string[], names: read
 }
 
 /**
- * Undefined if members run but could not be read, so the metric keeps its value. False if no host answers at all, because
- * nothing else would raise an alert after a power failure.
+ * The value for the quorum metric. Undefined if members run but could not be queried, so that the metric keeps its
+ * value. False if no host answers at all, because nothing else would raise an alert after a power failure.
  */
 function quorumHeld(
   { state, outage }: NonNullable<RunSummary["seen"]>,
   { refusals, end }: RunSummary,
 ): boolean | undefined {
-  // In the middle of a run, a check may fall into a planned election.
+  // In the middle of a run, a check may coincide with a planned election, so only a proven outage counts.
   if (end === undefined && state !== "held") return outage === undefined ? undefined : false;
   const kinds = refusals.map((refusal) => refusal.reason?.kind);
   if (state === "held" || kinds.includes("membersUnread")) return true;
@@ -241,7 +241,10 @@ function quorumHeld(
 }
 
 type Labels = Readonly<Record<string, string>>;
-/** Names of services, nodes and rules have no character that would have to be escaped. */
+/**
+ * The key of a sample. Labels are not escaped, because the names of services, nodes and rules have no special
+ * characters.
+ */
 const keyOf = (family: Family, labels: Labels): string =>
   `${family}{${Object.entries(labels).map(([name, value]) => `${name}="${value}"`).join(",")}}`;
 
@@ -250,8 +253,8 @@ const escaped = (text: string): string =>
   text.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n");
 
 /**
- * The text of the file at this path. The path is a label of the one metric that has no service: several such files on a
- * machine would otherwise have it twice, which is an error of every scrape.
+ * Renders the metrics file at the path `file`. The one metric without a service label gets that path as a label.
+ * Otherwise two such files on a machine would define the same series, which fails every scrape.
  */
 export function metricsText(samples: Samples, version: string, file: string): string {
   const all = [[keyOf("quorate_build_info", { version, file: escaped(file) }), 1] as const, ...samples];

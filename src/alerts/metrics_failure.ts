@@ -1,6 +1,6 @@
 /**
- * Records why a run could not write its metrics. The scheduler's service may write to fewer folders than an operator's shell, so
- * `status` cannot find that out by a test of its own.
+ * Records why a run could not write its metrics. The scheduler's service may write to fewer folders than an operator's
+ * shell, so `status` cannot detect the failure by testing a write itself.
  *
  * @module
  */
@@ -19,7 +19,10 @@ export const metricsFailure = (dir: string, textfile: string): Promise<string | 
     throw error;
   });
 
-/** `why` is undefined after a success. Never throws: a state directory that cannot be written has its own report. */
+/**
+ * Records the result of writing a metrics file. `why` is undefined after a success. Never throws, because an unwritable
+ * state directory is reported separately.
+ */
 export async function recordMetricsWrite(
   dir: string,
   textfile: string,

@@ -19,7 +19,7 @@ export interface MetricsOptions {
   warn(text: string): void;
 }
 
-/** A failure is a warning, and is recorded for `status`. */
+/** Applies `update` to the samples in a metrics file. A failure is a warning, and is recorded for `status`. */
 export function updateMetricsFile(
   textfile: string,
   update: (samples: Samples) => Samples,

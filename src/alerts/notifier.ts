@@ -25,29 +25,38 @@ export interface Signals {
   onProtections(service: string, protections: readonly Protection[]): void;
   /** Writes the newest check of a run that continues into the metrics. */
   interimMetrics(service: string): Promise<void>;
-  /** Returns the function that sends the alerts for the check that is the newest now. `cures`: the run is about to end an alarm. */
+  /**
+   * Returns a function that sends the alerts for the run's newest check as of now. `cures` is set if the run is about
+   * to clear an alarm.
+   */
   interimAlerts(service: string, cures?: "alarm"): () => Promise<void>;
   /** Sends the alerts of a run that has ended. */
   ended(service: string): Promise<void>;
   /** Writes the metrics of the runs that have ended, and sends the alerts that waited for other runs. Each is done only once. */
   flush(): Promise<void>;
-  /** All runs have ended. */
+  /** Call this when all runs have ended. */
   close(): Promise<void>;
 }
 
 interface SignalOptions {
   /** The state directory. */
   readonly dir: string;
-  /** The state directory of a service's cluster. Left out: `dir`. */
+  /** The state directory of a service's cluster. Defaults to `dir`. */
   readonly dirOf?: (service: string) => string;
-  /** Undefined for the first cluster with a service's name. */
+  /**
+   * The key that distinguishes a service's cluster from others with the same name. Undefined for the first such
+   * cluster.
+   */
   readonly clusterKeyOf?: (service: string) => string | undefined;
-  /** The services whose samples belong to another cluster, so their runs write none. */
+  /**
+   * The services that are unconfirmed copies. Their runs write no metrics, because the existing samples belong to the
+   * original cluster.
+   */
   readonly unconfirmedCopies?: ReadonlySet<string>;
   readonly host: string;
   readonly version: string;
   readonly warn: (text: string) => void;
-  /** Some services could not be loaded. Their metrics stay, so that an alert on their age fires. */
+  /** True if some services could not be loaded. Their old metrics are kept, so that an alert on their age fires. */
   readonly torn: boolean;
   /** How long to wait for the lock of another process. */
   readonly patienceMs?: number;
@@ -105,14 +114,15 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     });
   }
 
-  /** Updates one file with those of these runs that belong to it. */
+  /** Updates one metrics file with the runs that belong to it. */
   async function writeMetrics(textfile: string, runs: readonly RunSummary[]): Promise<void> {
     const sharing = configs.filter(({ metrics }) => metrics?.textfile === textfile);
     const names = new Set(sharing.flatMap(({ services }) => services.map(({ name }) => name)));
     const copies = names.intersection(options.unconfirmedCopies ?? new Set());
     const ownRuns = runs.filter(({ service }) => names.has(service) && !copies.has(service));
     if (copies.size > 0 && ownRuns.length === 0) return;
-    // The original's config may have services that the copy's lacks.
+    // Keep the samples of other services if a config is broken or is a copy. The original's config may have services
+    // that the copy's lacks.
     const keepsOthers = torn || copies.size > 0;
     await updateMetricsFile(
       textfile,
@@ -127,7 +137,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     for (const name of services) summaries.delete(name);
     const textfiles = new Set(configs.flatMap(({ metrics }) => metrics?.textfile ?? []));
     for (const textfile of textfiles) await writeMetrics(textfile, finished);
-    // In the order of the configs, whichever run ended first: receivers know an incident by the first name.
+    // Use the order of the configs, whichever run ended first, because receivers identify an incident by its first
+    // service name.
     const inOrder = [...configured.keys()].flatMap((name) => byName.get(name) ?? []);
     if (inOrder.length > 0) await notify(inOrder, () => false);
   }
@@ -143,7 +154,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
         ?.textfile;
       const summary = summaries.get(service);
       if (textfile === undefined || summary === undefined) return;
-      // `close` counts the run.
+      // Leave out the run's end, so that the run is counted only once, by `close`.
       const { end: _, ...unended } = summary;
       await writeMetrics(textfile, [unended]);
     },

@@ -7,13 +7,13 @@ import { type Alert, type AlertChannel, type AlertIncident, union } from "./inci
 import { quorumFingerprint } from "./problems.ts";
 import type { QuorumLoss, RunSummary } from "./run_summary.ts";
 
-/** An outage as the record of sent alerts has it. */
+/** An outage as it is stored in the record of sent alerts. */
 export interface RecordedOutage extends QuorumLoss {
   /** These channels got the alert while a repair was running. If the repair fails, they get another one with the cause. */
   readonly provisional?: readonly AlertChannel[];
 }
 
-/** The summary with the start of an outage that an earlier run has found. */
+/** Adds the start time of an outage that an earlier run has found to this run's summary. */
 export function withOutage(summary: RunSummary, recorded: RecordedOutage | undefined): RunSummary {
   const { outage, heldSince } = summary;
   if (recorded === undefined || (recorded.until !== undefined && outage !== undefined)) return summary;
@@ -21,7 +21,10 @@ export function withOutage(summary: RunSummary, recorded: RecordedOutage | undef
   return { ...summary, outage: { since: recorded.since, ...until !== undefined && { until } } };
 }
 
-/** The incident as if these channels had not received the alert for the lost quorum yet. */
+/**
+ * The incident as if the `provisional` channels had not received the alert for the lost quorum yet, so that they get a
+ * second alert.
+ */
 export function withoutProvisional(
   incident: AlertIncident | undefined,
   { service, end }: RunSummary,
@@ -50,7 +53,10 @@ export function withProvisional(
   return { ...incident, sent: { ...incident.sent, [fingerprint]: union(sent, provisional) } };
 }
 
-/** What to record after the service's `alerts` were sent. An outage that has ended stays until all of them have arrived. */
+/**
+ * The outage to record after the service's `alerts` were sent. An outage that has ended is kept until all those alerts
+ * have arrived.
+ */
 export function outageAfter(
   { outage, end }: RunSummary,
   recorded: RecordedOutage | undefined,

@@ -13,11 +13,11 @@ import { isUpgradePause } from "../report/headline.ts";
 
 /** A problem, with what an incident needs to report it once. */
 export type TrackedProblem = Problem & {
-  /** The kind of its alert. */
+  /** The kind of alert that the problem sends. */
   readonly kind: "quorumLost" | "failure" | "refusal";
   /** Identifies the problem within its incident, for as long as it lasts. */
   readonly key: string;
-  /** It often ends without an operator, so its alert waits for `policy.alertAfter`. */
+  /** The problem often clears without an operator, so its alert waits for `policy.alertAfter`. */
   readonly mayPass: boolean;
 };
 
@@ -79,8 +79,8 @@ export function coveredKeys(service: string, { key, reason }: TrackedProblem): r
 }
 
 /**
- * Whether it often ends without an operator, as a reboot or a short network fault does. A lost host counts only while the service
- * is seen to have its quorum: otherwise the host may have taken the quorum with it.
+ * Whether the problem often clears without an operator, as a reboot or a short network fault does. A lost host counts
+ * only while the service is seen to have its quorum, because otherwise its loss may have cost the quorum.
  */
 function isTransient({ reason }: Refusal, { seen }: RunSummary): boolean {
   switch (reason?.kind) {
@@ -107,7 +107,7 @@ function changeOf({ changes }: RunSummary): string | undefined {
   return last.case === "replace" ? `add:${last.subject.split("→").at(-1)}` : `${last.case}:${last.subject}`;
 }
 
-/** What a refusal is about. A host that is down stays one problem, although its error text varies. */
+/** What identifies a refusal across runs. A host that is down stays one problem, although its error text varies. */
 function aboutOf({ rule, reason, evidence }: Refusal): unknown {
   switch (reason?.kind) {
     case undefined:
@@ -127,7 +127,10 @@ function aboutOf({ rule, reason, evidence }: Refusal): unknown {
   }
 }
 
-/** Numbers are left out: they say how often, how long and how many. */
+/**
+ * The fingerprint of a value. Numbers are ignored, because counts and durations change while the problem stays the
+ * same.
+ */
 export const hashOf = (what: unknown): string =>
   createHash("sha256")
     .update(JSON.stringify(what, (_, value) => typeof value === "number" ? undefined : value))

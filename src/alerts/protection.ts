@@ -15,7 +15,7 @@ interface AlertedRun {
   readonly config?: Pick<Config, "metrics" | "alerts">;
 }
 
-/** `dir` is the state directory. */
+/** The input of this file's checks. `dir` is the state directory. */
 interface Sources {
   readonly dir: string;
 }

@@ -26,13 +26,16 @@ import { protectionMessage } from "./message.ts";
 import { joinsOfSpares, type RunSummary } from "./run_summary.ts";
 import { hashOf, type TrackedProblem } from "./problems.ts";
 
-/** The protections whose incident this run decides. An alert about undelivered alerts would arrive only when it is no longer true. */
+/**
+ * The protections whose incidents this run can open or close. The protection `alerts` is excluded, because an alert
+ * about undelivered alerts would arrive only when it is no longer true.
+ */
 export const decidedProtections = ({ protections = [] }: RunSummary): readonly Protection[] =>
   protections.filter(({ name, state }) => name !== "alerts" && state !== "unknown");
 
 /**
- * Assigns a refusal to one subject. A service that is in sync is refused if its CA is missing, but that problem belongs to the
- * protection, so the run counts as a success for the service.
+ * Removes the refusals that belong to a protection from the run's summary. For example, a service that is in sync is
+ * refused if its CA is missing, but the run still counts as a success for the service itself.
  */
 export function withoutProtectionProblems(summary: RunSummary): RunSummary {
   const { protections = [], refusals, seen, end } = summary;
@@ -44,7 +47,7 @@ export function withoutProtectionProblems(summary: RunSummary): RunSummary {
   return { ...summary, refusals: [], end: { ...end, outcome: end.changed > 0 ? "converged" : "steady" } };
 }
 
-/** `ofService`: the alerts that are due for the service itself. */
+/** The alerts that are due for one protection. `ofService` has the alerts that are due for the service itself. */
 export function protectionAlerts(
   recorded: AlertIncident | undefined,
   protection: Protection,
@@ -69,7 +72,7 @@ export function protectionAlerts(
     mayPass,
   }));
   const incident = withProblems(recorded ?? newIncident(time), problems.map(({ key }) => key), time);
-  // The replacement that uses the last spare is one event, so it is one message, and that is sent at once.
+  // If a replacement uses the last spare, report both in one message, and send it at once.
   const usesSpare = (changes: readonly NamedChange[]): boolean =>
     protection.name === "spares" && joinsOfSpares(summary, changes).length > 0;
   const changesFor = (channel: AlertChannel): readonly NamedChange[] =>
@@ -86,7 +89,7 @@ export function protectionAlerts(
       const changes = changesFor(channel);
       const about = aboutOf(incident, protection, key, summary, host);
       const message = protectionMessage(protection, summary, about, usesSpare(changes) ? changes : []);
-      // An alert lists all problems, also those that are not due yet.
+      // An alert lists all problems, including those that are not due yet.
       return { channel, message, reports: problems.map((one) => one.key) };
     },
   );
@@ -107,7 +110,10 @@ export function protectionReminders(
   return [{ channel: "webhook", message: protectionMessage(protection, summary, about), reports: [] }];
 }
 
-/** A problem that was reported keeps its first time until it is forgotten, so it need not wait again if it returns. */
+/**
+ * Updates the incident with the problems that were found. A reported problem keeps its first time until it is
+ * forgotten, so it need not wait again if it returns.
+ */
 function withProblems(recorded: AlertIncident, found: readonly string[], time: string): AlertIncident {
   const known = withoutGone(recorded, found, time, true);
   const kept = only(

@@ -11,8 +11,8 @@ import type { RunSummary } from "./run_summary.ts";
 import { withMissed } from "./undelivered.ts";
 
 /**
- * Adds "serves again" for each channel that knows of the loss. The loss is forgotten for a channel once that message has
- * arrived, so the next loss is sent at once. `due`: the problems that remain.
+ * Adds a "serves again" alert for each channel that was notified of the lost quorum. Once that alert has arrived, the
+ * loss is forgotten for the channel, so the next loss is sent at once. `due` has the problems that remain.
  */
 export function withQuorumReturn(
   transition: Transition,
@@ -38,7 +38,7 @@ export function withQuorumReturn(
     return {
       channel,
       message: messageOf("recovery", withMissed(summary, changes), about, standingOf(due, summary)),
-      // The channel must stay in the record, or it would miss the end of the incident.
+      // Record a placeholder problem, so that the channel stays in the record and gets the end of the incident.
       reports: [hashOf([service, "quorumReturned"])],
       resolves: fingerprint,
     };

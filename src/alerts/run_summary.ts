@@ -21,7 +21,7 @@ import { isRecovery } from "../report/headline.ts";
 
 /** A lost quorum. Times are ISO 8601 in UTC. */
 export interface QuorumLoss {
-  /** When Quorate noticed it. */
+  /** When Quorate noticed the loss. */
   readonly since: string;
   /** When Quorate first saw the quorum again. Left out: it is still lost. */
   readonly until?: string;
@@ -41,7 +41,7 @@ export interface RunSummary {
   readonly failure?: Failure & { readonly step: string };
   /** The state in which the run has ended. Left out: it continues, or it ended before it classified the service. */
   readonly assessed?: Assessed;
-  /** About the members that the run has left unhealthy. */
+  /** The diagnoses of the members that are still unhealthy after the run. */
   readonly diagnoses?: readonly Diagnosis[];
   /** The result of the newest check. */
   readonly seen?: {
@@ -54,12 +54,12 @@ export interface RunSummary {
     readonly manageable: Readonly<Record<string, boolean>>;
     /** Problems that need an operator, although no change is due. */
     readonly troubles: readonly Refusal[];
-    /** The quorum is lost, and this is no election. */
+    /** Set if the quorum is lost, and an election cannot explain that. */
     readonly outage?: Refusal;
   };
-  /** At the newest check. */
+  /** The state of the service at the newest check. */
   readonly state?: ServiceState;
-  /** A step has started since that check. */
+  /** True if a step has started since the newest check, so `state` may be outdated. */
   readonly isStateOutdated?: boolean;
   /** The reports of settings that a change has altered although its plan did not show that. */
   readonly unplanned?: readonly string[];
@@ -67,7 +67,7 @@ export interface RunSummary {
   readonly outage?: QuorumLoss;
   /** Since when every check of this run has found the quorum held. */
   readonly heldSince?: string | undefined;
-  /** As they are after the run. Left out: it did not check the nodes. */
+  /** The state of the protections after the run. Omitted if the run did not check the nodes. */
   readonly protections?: readonly Protection[];
   /** Present once the run has ended. */
   readonly end?: {
@@ -75,7 +75,7 @@ export interface RunSummary {
     readonly changed: number;
     readonly ms: number;
     readonly why?: string;
-    /** The run continues. This is how it would end by its newest check. */
+    /** Set if the run is still going on. The other fields then say how it would end, judging by its newest check. */
     readonly isInterim?: true;
   };
 }
@@ -139,7 +139,10 @@ const withLoss = (summary: RunSummary): RunSummary =>
 const REPAIRING =
   "nothing to do yet: Quorate is repairing this problem, and will send another alert with the result";
 
-/** A run that continues, as if it had ended with its newest check. `cures`: it is about to end an alarm. */
+/**
+ * The summary of a running run, as if it had ended with its newest check. `cures` is set if the run is about to clear
+ * an alarm.
+ */
 export function interimOf(summary: RunSummary, cures?: "alarm"): RunSummary {
   const { seen, failure: _failure, protections: _protections, ...rest } = summary;
   const troubles = seen?.troubles.map((problem) =>
@@ -152,7 +155,7 @@ export function interimOf(summary: RunSummary, cures?: "alarm"): RunSummary {
   return {
     ...rest,
     ...seen && troubles && { seen: { ...seen, troubles } },
-    // The end of the run reports the changes.
+    // Leave out the changes, which are reported at the end of the run.
     changes: [],
     done: [],
     refusals: seen?.outage === undefined ? [] : [{ ...seen.outage, unblock }],

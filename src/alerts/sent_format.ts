@@ -23,12 +23,12 @@ export interface SentRecord {
 /** An alert that has not arrived. Each run tries again. */
 export interface Unsent {
   readonly channel: AlertChannel;
-  /** Of the first attempt; ISO 8601 in UTC. */
+  /** The time of the first attempt, as ISO 8601 in UTC. */
   readonly since: string;
   readonly why: string;
 }
 
-// A newer release may have further channels and cases.
+// Accept any string, because a newer release may have further channels and cases.
 const channel = v.custom<AlertChannel>((value) => typeof value === "string");
 const change = v.custom<NamedChange>((value) => typeof value === "object" && value !== null);
 const channels = v.array(channel);
@@ -136,7 +136,10 @@ function fromProtection(
   };
 }
 
-/** An incident that has ended is stored without problems, and is open for the channels that lack its end. */
+/**
+ * Converts a protection's incident to its stored form. An ended incident is stored without problems, and stays open for
+ * the channels that have not received its end.
+ */
 const toProtection = ({ since, firstSeen, sent, gone, notified, last, ended }: AlertIncident): object => ({
   since,
   problems: mapValues(firstSeen, (since, key) => ({ since, sent: sent[key] ?? [], gone: gone[key] })),

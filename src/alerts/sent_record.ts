@@ -9,6 +9,6 @@ import { type SentRecord, sentRecordSchema, storedForm } from "./sent_format.ts"
 
 const EMPTY: SentRecord = { incidents: {}, missed: {}, begun: {}, unsent: [] };
 
-/** `dir` is the state directory. */
+/** Opens a service's record of sent alerts. `dir` is the state directory. */
 export const openSentRecord = (dir: string, service: string): Promise<OpenRecord<SentRecord>> =>
   openRecord(servicePaths(dir, service).alerts, { schema: sentRecordSchema, storedForm, empty: EMPTY });

@@ -14,10 +14,10 @@ import { sentence } from "../report/sentence.ts";
 import { serviceStateText } from "../report/state_text.ts";
 import { joinsOfSpares, matchesConfig, type RunSummary, servesAgain, sparesIn } from "./run_summary.ts";
 
-/** A sentence that does not apply is undefined. */
+/** The sentences of an alert. A sentence that does not apply is undefined. */
 export type Sentences = readonly (string | undefined)[];
 
-/** The beginning of every alert.  */
+/** The sentences about the service's state, with which every alert begins. */
 export function stateSentences({ state, isStateOutdated }: RunSummary): string {
   const text = serviceStateText(state);
   return isStateOutdated && state !== undefined
@@ -47,7 +47,7 @@ export function changeSentences(
   ];
 }
 
-/** `isOnlyQuorum`: the quorum has returned, but the incident continues. */
+/** The sentences of a recovery alert. `isOnlyQuorum`: the quorum has returned, but the incident continues. */
 export function recoverySentences(
   summary: RunSummary,
   refusals: readonly Refusal[],
@@ -94,14 +94,20 @@ export function refusalSentences(summary: RunSummary, refusals: readonly Refusal
   return [`A change is blocked${cause}.`, ...details(summary, refusals, others)];
 }
 
-/** Whether the state, with which the alert begins, has already said that this member is down. */
+/** Whether the alert's opening sentences about the state have already said that this member is down. */
 const isInState = ({ state }: RunSummary, { reason }: Refusal): boolean =>
   reason?.kind === "memberSilent" && state?.faults[reason.node ?? ""] !== undefined;
 
-/** For text that begins with an ordinary word. A name must keep its case. */
+/**
+ * Capitalizes the first letter. Use it only for text that begins with an ordinary word, because a name must keep its
+ * case.
+ */
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** `causes`: the refusals whose evidence the first sentence has not quoted. */
+/**
+ * The advice and the evidence of an alert. `causes` lists the refusals whose evidence the first sentence has not
+ * quoted.
+ */
 function details(summary: RunSummary, refusals: readonly Refusal[], causes = refusals): Sentences {
   if (summary.assessed !== undefined) {
     return [...screenSentences(summary.assessed, refusals), completedText(summary)];
@@ -114,8 +120,8 @@ function details(summary: RunSummary, refusals: readonly Refusal[], causes = ref
 }
 
 /**
- * What the first screen of `status` says about this state. The next action comes first, because some receivers cut a long text off.
- * That action concerns the first problem, so each further one among `refusals` gets its own fix.
+ * What the first screen of `status` says about this state. The next action comes first, because some receivers cut a
+ * long text off. That action concerns the first problem, so each further problem in `refusals` gets its own fix.
  */
 function screenSentences(assessed: Assessed, refusals: readonly Refusal[]): readonly string[] {
   const { assessment } = assessed;
@@ -157,7 +163,7 @@ const adviceText = ({ done }: RunSummary, refusal: Refusal): string =>
 const completedText = ({ done }: RunSummary): string | undefined =>
   done.length === 0 ? undefined : `Completed before: ${titlesOf(done)}.`;
 
-/** Quorate may have noticed the loss later than it began. */
+/** Says how long the outage lasted. The loss may have begun before Quorate noticed it. */
 function outageText({ outage }: RunSummary): string | undefined {
   if (outage?.until === undefined) return undefined;
   const length = duration(Date.parse(outage.until) - Date.parse(outage.since));
@@ -165,7 +171,7 @@ function outageText({ outage }: RunSummary): string | undefined {
   return `The quorum was lost for at least ${length}, from ${start} UTC.`;
 }
 
-/** "n2 is down, and the spare n4 stands in for it. 1 spare is left." */
+/** Describes the spares that have joined, for example "n2 is down, and the spare n4 stands in for it. 1 spare is left." */
 function sparesText(summary: RunSummary): string | undefined {
   const joined = joinsOfSpares(summary, summary.done);
   const left = sparesIn(summary)?.ready.length;
@@ -178,7 +184,10 @@ function sparesText(summary: RunSummary): string | undefined {
   ].join(" ");
 }
 
-/** The end of a service's incident must not read as if nothing were broken. */
+/**
+ * Names the protections that are still broken, so that the end of a service's incident does not read as if all were
+ * well.
+ */
 function stillBroken(summary: RunSummary): string | undefined {
   // `sparesText` has counted the spares already.
   const countsSpares = joinsOfSpares(summary, summary.done).length > 0;
@@ -188,7 +197,7 @@ function stillBroken(summary: RunSummary): string | undefined {
   return open.length === 0 ? undefined : `Still open: ${open.map(({ evidence }) => evidence).join("; ")}.`;
 }
 
-/** In a fix, each command has a line of its own. */
+/** Joins a fix into one line. In a fix, each command is on a line of its own. */
 export const inOneLine = (text: string): string => text.replaceAll(":\n", ": ").replaceAll("\n", "; ");
 
 export const titlesOf = (changes: RunSummary["changes"]): string => changes.map(changeTitle).join(", ");

@@ -30,17 +30,20 @@ import { coveredKeys, problemsOf, quorumFingerprint, standingOf, type TrackedPro
 import { withQuorumReturn } from "./quorum_return.ts";
 import { withMissed } from "./undelivered.ts";
 
-/** The problems that one incident tracks. A problem whose text is always new must not fill the disk. */
+/**
+ * The maximum number of problems that one incident tracks, so that a problem whose text keeps changing cannot fill the
+ * disk.
+ */
 const MAX_PROBLEMS = 20;
 /** `checked` is updated this often, so that not every run writes the record. */
 const CHECKED_EVERY_MS = 3_600_000;
 /**
- * After so long without a check, problems are reported again: the record may come from a backup, or from before this manager
- * was switched off. It is longer than the longest interval of the timer.
+ * After this long without a check, problems are reported again: the record may come from a backup, or from before this
+ * manager was switched off. It is longer than the longest interval of the timer.
  */
 const OUTDATED_MS = 48 * 3_600_000;
 
-/** At most one alert for each channel, and one more if a lost quorum has returned. */
+/** The alerts about the service itself: at most one for each channel, and one more if a lost quorum has returned. */
 export function serviceAlerts(
   recorded: AlertIncident | undefined,
   summary: RunSummary,
@@ -51,7 +54,8 @@ export function serviceAlerts(
     options.on.includes("recovery") && summary.end?.outcome !== "quorumLost" &&
     options.missed?.[channel]?.changes.some(isRecovery)
   );
-  // These channels get the recovery first. An incident that has started since then stays open, and they get it next.
+  // Channels that missed the alert about a recovery get that alert first. An incident that has started since then stays
+  // open, and they get it in the next run.
   const ended = recorded?.ended === undefined ? undefined : recorded;
   const retried = afterRecovery(ended, summary, { ...options, channels: missedRecovery }).alerts;
   const channels = options.channels.filter((channel) => !missedRecovery.includes(channel));
@@ -81,8 +85,8 @@ export function serviceReminders(
 }
 
 /**
- * `recover` and `restore` end the incident of the lost cluster, and every channel is notified. A problem of the new cluster
- * starts another incident at the next run.
+ * Ends the incident of the lost cluster after `recover` or `restore`, and notifies every channel. A problem of the new
+ * cluster starts another incident in the next run.
  */
 function afterRecovery(
   before: AlertIncident | undefined,
@@ -109,7 +113,7 @@ function afterRecovery(
 }
 
 interface Findings {
-  /** The worst first. */
+  /** The run's problems, the worst first. */
   readonly problems: readonly TrackedProblem[];
   readonly due: readonly TrackedProblem[];
   readonly firstSeen: Times;
@@ -122,7 +126,7 @@ function findingsOf(
 ): Findings {
   const { seen, time, end } = summary;
   const problems = problemsOf(summary);
-  // A run that saw nothing of the service says nothing about its hosts.
+  // A run that could not see the service, or has not ended, does not prove that earlier problems are gone.
   const isBlind = seen === undefined || seen.state === "unknown" || end?.isInterim === true;
   const firstSeen = {
     ...isBlind && recorded?.firstSeen,
@@ -163,7 +167,7 @@ function afterCheck(
         (channel, about) => messageOf("recovery", withMissed(summary, missed?.[channel]), { host, ...about }),
       );
     }
-    // Nothing is due while another manager is at work, a change continues, or a problem is still young.
+    // No alert is due while another manager is active, a change continues, or a problem has not lasted long enough.
     const ongoing = due.length === 0
       ? hold(before, firstSeen)
       : raiseProblems(before, summary, findings, options);
@@ -179,7 +183,10 @@ function afterCheck(
   return { alerts: [...alerts, ...changes], incident: incident && { ...incident, checked } };
 }
 
-/** An alert lists all problems, also those that are not due yet: hosts seldom fail in the same minute. */
+/**
+ * Raises the alert for the due problems. It also lists those that are not due yet, because hosts seldom fail in the
+ * same minute.
+ */
 function raiseProblems(
   before: AlertIncident | undefined,
   summary: RunSummary,
@@ -217,15 +224,16 @@ function raiseProblems(
   );
 }
 
-/** After the clock was set back, a problem counts as gone from now on. */
+/** Resets the times in `gone` that are in the future, as after the clock was set back. */
 const withoutFutureTimes = (incident: AlertIncident, time: string): AlertIncident => ({
   ...incident,
   gone: only(incident.gone, (_, since) => !(ageOf(since, time) < 0)),
 });
 
 /**
- * Continues an incident of the first release. The current problems count as the one that was sent last, so that an upgrade
- * repeats no alert, except that of a lost quorum. The fingerprint stays, because receivers know the incident by it.
+ * Converts an incident that the first release has stored. The current problems count as already sent, so that an
+ * upgrade repeats no alert, except that of a lost quorum. The fingerprint stays, because receivers identify the
+ * incident by it.
  */
 function withDataKeys(
   { hasTextKeys, ...open }: AlertIncident,

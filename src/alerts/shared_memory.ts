@@ -6,10 +6,10 @@
  */
 
 const TIMEOUT_S = 10;
-/** All services of a pass share one reading, so that a pass does not start a process for each. */
+/** How long one reading of the folder is reused, so that a pass does not start a process for each service. */
 const REUSE_MS = 1_000;
 
-/** Every user may write to `/dev/shm`, so a folder that another user has created there is not used. */
+/** Shell text that enters the folder only if this user owns it, because every user may create folders in `/dev/shm`. */
 const ENTER_FOLDER = 'folder=$1; [ -O "$folder" ] && [ ! -L "$folder" ] && cd "$folder"';
 const READ_ALL = `if ${ENTER_FOLDER}; then grep -H '' -- *.json; fi; true`;
 const WRITE =
@@ -34,7 +34,7 @@ export async function writeShared(key: string, line: string | undefined): Promis
   return output !== undefined;
 }
 
-/** Undefined if the script has failed. */
+/** Runs a shell script, and returns its output. Undefined if the script has failed. */
 async function outputOf(script: string, name = "", input?: string): Promise<string | undefined> {
   try {
     const child = new Deno.Command("timeout", {
@@ -43,7 +43,7 @@ async function outputOf(script: string, name = "", input?: string): Promise<stri
       stdout: "piped",
       stderr: "null",
     }).spawn();
-    // A script that fails reads no input, and its exit code reports that.
+    // Ignore a failed write to its input. A script that fails reads no input, and its exit code reports the failure.
     const written = input !== undefined && new Blob([input]).stream().pipeTo(child.stdin).catch(() => {});
     const [{ success, stdout }] = await Promise.all([child.output(), written]);
     return success ? new TextDecoder().decode(stdout) : undefined;

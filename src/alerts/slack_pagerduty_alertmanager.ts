@@ -19,7 +19,7 @@ export interface PostRequest {
   readonly body: unknown;
 }
 
-/** Whether the receiver keeps a state for each service. It then gets no message about several services. */
+/** Whether the receiver keeps a state for each service. Such a receiver gets no merged message about several services. */
 export const isPager = (format: Format | undefined): boolean =>
   format === "pagerduty" || format === "alertmanager";
 
@@ -53,11 +53,14 @@ const SIGNS: Readonly<Record<Message["kind"], string>> = {
   test: ":information_source:",
 };
 
-/** Slack reads `<…>` as a link or a mention, and a node's output must make neither. It decodes only these three entities. */
+/** Escapes text for Slack, which reads `<…>` as a link or a mention. Slack decodes only these three entities. */
 const forSlack = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 
-/** Mattermost notifies at every `@name` and `<!channel>`. A zero-width space prevents that; `root@n1` stays as it is. */
+/**
+ * Escapes text for Mattermost, which notifies users at every `@name` and `<!channel>`. A zero-width space prevents
+ * that. `root@n1` is left unchanged.
+ */
 const forMattermost = (text: string): string => text.replaceAll(/(?<!\w)@|<(?=[!@])/g, "$&\u200b");
 
 const ALERTS = ["QuorateQuorumLost", "QuorateProblem"] as const;
@@ -83,7 +86,7 @@ function severityOf(name: string): string {
   return name === "QuorateProblem" ? "warning" : "info";
 }
 
-/** The Events API v2 allows no longer summary. */
+/** The longest summary that PagerDuty's Events API v2 allows. */
 const LONGEST_SUMMARY = 1024;
 
 function pagerDutyEvents(url: string, message: Message, routingKey: string): readonly PostRequest[] {
@@ -103,7 +106,7 @@ function pagerDutyEvents(url: string, message: Message, routingKey: string): rea
     timestamp: time,
     custom_details: { text, ...config === undefined && { journal: `quorate journal ${run}` } },
   };
-  // A change event appears beside incidents, and pages nobody.
+  // Send a change as a PagerDuty change event, which appears next to incidents and pages nobody.
   if (kind === "change") {
     return [{
       url: url.replace(/\/enqueue\b/, "/change/enqueue"),
@@ -118,9 +121,12 @@ function pagerDutyEvents(url: string, message: Message, routingKey: string): rea
   return [...resolves, ...triggers].map((body) => ({ url, body }));
 }
 
-/** Each run renews a firing alert. It outlasts the longest interval of the timer, so that it does not resolve between two runs. */
+/**
+ * How long a firing alert stays active in Alertmanager. Each run renews it. The time exceeds the longest interval of
+ * the timer, so that the alert does not resolve between two runs.
+ */
 const FIRING_MS = 48 * 3_600_000;
-/** A change and a test have no end that could be sent. */
+/** How long an alert about a change or a test stays active. It expires soon, because no later message resolves it. */
 const NOTICE_MS = 5 * 60_000;
 
 function alertmanagerAlerts(message: Message): readonly unknown[] {
@@ -143,7 +149,8 @@ function alertmanagerAlerts(message: Message): readonly unknown[] {
     },
     annotations: { summary: text },
     startsAt,
-    // If the end is in the future by Alertmanager's clock, the alert keeps its later end (`Merge` in alert.go).
+    // Resolve an alert by ending it at its start time. An end that is in the future on Alertmanager's clock would keep
+    // the later end (`Merge` in alert.go).
     endsAt: resolved.includes(alertname) ? startsAt : endsAt,
   }));
 }

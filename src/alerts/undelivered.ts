@@ -9,21 +9,24 @@ import type { Alert, AlertChannel } from "./incident.ts";
 
 /** The changes that one channel has missed. */
 interface Missed {
-  /** When the first message about them was due; ISO 8601 in UTC. */
+  /** When the first alert about these changes was due, as ISO 8601 in UTC. */
   readonly since: string;
-  /** The run that made the last of them. */
+  /** The run that made the last of these changes. */
   readonly run: string;
-  /** Only completed changes, because a later run starts the others again. */
+  /** The missed changes. Only completed changes are kept, because a later run starts the others again. */
   readonly changes: RunSummary["changes"];
 }
 export type MissedChanges = Readonly<Partial<Record<AlertChannel, Missed>>>;
 
-/** Older changes are only in the journal. */
+/** The maximum number of missed changes that are kept. Older changes are only in the journal. */
 const MAX_CHANGES = 20;
-/** A receiver that is gone for good must not hold up each run until its message times out. */
+/**
+ * Missed changes are dropped after this time, so that a receiver that is gone for good does not delay every run with a
+ * timeout.
+ */
 const GIVE_UP_AFTER_MS = 7 * 24 * 3_600_000;
 
-/** The run with the changes that a channel has missed. */
+/** Adds the changes that a channel has missed to the run's summary. */
 export function withMissed(summary: RunSummary, missed: Missed | undefined): RunSummary {
   const former = missed?.changes ?? [];
   return { ...summary, changes: [...former, ...summary.changes], done: [...former, ...summary.done] };

@@ -1,6 +1,7 @@
 /**
- * The format of the mark `accepted`, by which all managers learn that an operator has accepted the cluster's data (S32). Its line
- * `serial=NUMBER` rises with each acceptance. A node whose data has a later history also gets `givenUp=CLUSTER MEMBER`.
+ * The format of the mark `accepted`, by which all managers learn that an operator has accepted the cluster's data
+ * (S32). The number in its line `serial=NUMBER` increases with each acceptance. A node whose data has a later history
+ * also gets `givenUp=CLUSTER MEMBER`.
  *
  * @module
  */
@@ -13,7 +14,7 @@ export const acceptanceLines = (serial: number, givenUp: Identity | undefined): 
   ...givenUp === undefined ? [] : [`givenUp=${givenUp.clusterId} ${givenUp.memberId}`],
 ];
 
-/** A copy that cannot be read accepts nothing. */
+/** Parses the mark `accepted`. A mark that cannot be read counts as no acceptance. */
 export function readAcceptance(text = ""): Pick<NodeFacts, "acceptance" | "givenUp"> {
   const serial = /^serial=(\d{1,15})\n/m.exec(text)?.[1];
   if (serial === undefined) return {};

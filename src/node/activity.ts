@@ -8,7 +8,7 @@ import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import type { Document } from "./document.ts";
 import { fatalLineOf, shortened } from "./last_error.ts";
 
-/** /proc/PID/stat: `812 (etcd) S 1 …`. */
+/** Matches /proc/PID/stat, such as `812 (etcd) S 1 …`. */
 const PROC_STAT = /^(\d+) \(.*\) (.*)/;
 /** The last line of `du -c`. */
 const DU_TOTAL = /^(\d+)\ttotal$/m;
@@ -16,14 +16,17 @@ const DU_TOTAL = /^(\d+)\ttotal$/m;
 const SUSPENDED_STATE = /^[Tt]$/;
 /** Decimal and hexadecimal numbers. */
 const NUMBERS = /[0-9a-f]*\d[0-9a-f]*/g;
-/** `2026-01-02T03:04:05Z ` or `[2026-01-02 03:04:05,678] `. */
+/** Matches the timestamp at the start of a log line: `2026-01-02T03:04:05Z ` or `[2026-01-02 03:04:05,678] `. */
 const LEADING_TIME = /^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? /;
 
-/** Only growth matters, so a node with larger pages may be underestimated. */
+/** The assumed page size. A node with larger pages is underestimated, which is harmless because only growth matters. */
 const PAGE_BYTES = 4096;
 /** The unit of times in /proc. */
 const TICK_MS = 10;
-/** A process that has run for longer may have got past the fault of the one before it. */
+/**
+ * Only a process younger than this can count as part of a crash loop. An older one may have got past the fault of its
+ * predecessor.
+ */
 const YOUNG_MS = 60_000;
 
 export function readActivity(
@@ -39,12 +42,12 @@ export function readActivity(
   const state = fields[0] ?? "";
   const startTicks = fields[19];
   const residentPages = Number(fields[21]) || 0;
-  // Only `rchar` has sockets and the page cache, and only `read_bytes` has mapped files.
+  // Add both counters: only `rchar` includes sockets and the page cache, and only `read_bytes` includes mapped files.
   const bytes = [...text.matchAll(/^(?:rchar|read_bytes): (\d+)$/gm)].map(([, count]) => Number(count));
   const storedKib = DU_TOTAL.exec(asks.stored?.out ?? "")?.[1];
   const processLog = asks["running-log"]?.out ?? "";
   const error = repeatedError(`${asks["running-files"]?.out ?? ""}\n${processLog}`);
-  // A log file may still have the errors of an earlier process, so it proves nothing.
+  // Use only the log of the current process, because a log file may still have the errors of an earlier process.
   const fatal = processLog === "" ? undefined : service.fatalLine?.(processLog);
   const ageMs = begunMs === undefined ? undefined : Math.max(0, begunMs - Number(startTicks) * TICK_MS);
   const crash = asks["crash-log"];
@@ -67,13 +70,13 @@ export function readActivity(
   };
 }
 
-/** Errors and then warnings, as zap, capnslog, log4j, Java and Ceph write them. */
+/** The patterns for error lines and then for warning lines, as zap, capnslog, log4j, Java and Ceph write them. */
 export const LEVELS: readonly RegExp[] = [
   /"level":"(error|fatal|panic)"|\b(ERROR|FATAL|SEVERE)\b| [CE] \| |(^| )[\da-f]{6,} -1 |^(Caused by: )?[\w.$]{1,200}(Exception|Error)\b/,
   /"level":"warn"|\bWARN(ING)?\b| W \| |\[WRN\]/,
 ];
 
-/** Each start repeats such a warning, and it explains no fault. */
+/** Matches deprecation warnings, which every start repeats, and which explain no fault. */
 const DEPRECATION = /warn.*\bdeprecated\b/i;
 
 /** The most frequent error of a log, or else its most frequent warning. Lines that differ only in numbers count as the same. */
@@ -84,7 +87,7 @@ export function repeatedError(log: string): string | undefined {
       lines.filter((line) => level.test(line)).map(withoutPrefix),
       (line) => line.replaceAll(NUMBERS, "0"),
     );
-    // Of equally frequent lines, the one that appeared last.
+    // If several lines are equally frequent, take the one that appeared last.
     const mostFrequent = [...groups.values()].reverse().toSorted((a, b) => b.length - a.length)[0] ?? [];
     // A single warning usually comes from the startup, and explains no fault.
     const minRepeats = level === LEVELS[0] ? 1 : 2;
@@ -93,7 +96,10 @@ export function repeatedError(log: string): string | undefined {
   return undefined;
 }
 
-/** The message and the error of a JSON line; any other line without its time. */
+/**
+ * Strips the metadata from a log line. It returns the message and the error of a JSON line, and any other line without
+ * its timestamp.
+ */
 export function withoutPrefix(line: string): string {
   const field = (name: string) => new RegExp(`"${name}":"((?:[^"\\\\]|\\\\.)*)"`).exec(line)?.[1];
   return line.startsWith("{") && field("msg") !== undefined

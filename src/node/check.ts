@@ -1,9 +1,9 @@
 /**
  * The node check: one POSIX sh script for all services of a node, over one exec, and one JSON document back. It changes
  * nothing. Every command in it has its own deadline, and the services are checked in parallel.
- *
- * A plugin's part can use `$service`, `$unit`, `$process`, `$dir` (the data directory), `$pid` (one live process, or nothing) and
- * the answers of `look` in check.sh. An answer that it calls `disk` says on standard error why it failed.
+ *  A plugin's part can use `$service`, `$unit`, `$process`, `$dir` (the data directory), `$pid` (one live process, or
+ * nothing) and the answers of `look` in check.sh. If the plugin's answer named `disk` fails, its standard error must
+ * say why.
  *
  * @module
  */
@@ -33,7 +33,7 @@ import { askMachine } from "./machine.ts";
 const checkShell =
   `${lookShell}\n${dataFilesShell}\n${openDataShell}\n${settingsShell}\n${connectionsShell}\n${machineShell}`;
 
-/** Deadline for the whole check in milliseconds: what to give to `Fleet.run`. Its parts need 8 s at most. */
+/** The timeout of the whole check in milliseconds, to pass to `Fleet.run`. Its parts need 8 s at most. */
 export const checkTimeoutMs = 12_000;
 
 /** Programs that every node needs, whatever runs there. */
@@ -42,20 +42,23 @@ export const tools: readonly string[] = (
   "stat sync timeout tr wc"
 ).split(" ");
 
-/** The script for these services, all of one node. */
+/** The full check script for these services on one node. */
 export const checkScript = (services: readonly Service[], node: HostNode): string =>
   script(partsOf(services, node), programsOf(services, node));
 
 /**
- * The same check without the functions that healthy members do not need (short_check.ts). If it needs one of them, it prints
- * nothing and exits with `NEEDS_FULL_CHECK`. Undefined if one of the services has no short check.
+ * Like `checkScript`, but without the functions that healthy members do not need (short_check.ts). If it needs one of
+ * them, it prints nothing and exits with `NEEDS_FULL_CHECK`. Undefined if one of the services has no short check.
  */
 export const shortCheckScript = (services: readonly Service[], node: HostNode): string | undefined =>
   services.every(hasShortCheck)
     ? script(partsOf(services, node), programsOf(services, node), short)
     : undefined;
 
-/** The check for every fault of a member. It exits with `NEEDS_FULL_CHECK` only if it has to find out whose a unit is. */
+/**
+ * The script for a node's later checks. It covers every fault of a member, and exits with `NEEDS_FULL_CHECK` only if it
+ * has to find out which service a unit belongs to.
+ */
 export const laterCheckScript = (services: readonly Service[], node: HostNode): string =>
   script(partsOf(services, node), programsOf(services, node), formWith(unitProofStubs));
 
@@ -83,15 +86,15 @@ const programsOf = (services: readonly Service[], node: HostNode): readonly stri
 ];
 
 /**
- * The same service, whose check may report a member without a leader at once. Usually it waits for the end of an election, which
- * costs seconds in each check while the quorum is lost.
+ * Returns the service with a check that reports a member without a leader at once. The normal check waits for the end
+ * of an election, which costs seconds in each check while the quorum is lost.
  */
 export const withoutElectionWait = (service: Service): Service => ({
   ...service,
   check: (node, reads) => `look_awaits_election=no\n${service.check(node, reads)}`,
 });
 
-/** A script of lines of `ask NAME SECONDS COMMAND…` alone, e.g. those of {@linkcode Service.askPeers}. */
+/** A script that runs only the given `ask NAME SECONDS COMMAND…` lines, such as those of {@linkcode Service.askPeers}. */
 export const askScript = (service: Service, text: string): string => script([{ service, text }], []);
 
 /** What one plugin asks of a host that no config names yet. */
@@ -107,7 +110,7 @@ export const probeScript = (probes: readonly ProbeOf[]): string =>
     probes.map(({ name, probe }) => ({
       service: { name, unit: "", process: "", dataDir: "", shell: "" },
       text: `ask uid 0 id -u\nask hostname 0 cat /proc/sys/kernel/hostname\n` +
-        // Host names need not be unique.
+        // Identify the machine by its boot id and network namespace, because host names need not be unique.
         `ask machine 0 eval 'cat /proc/sys/kernel/random/boot_id; readlink /proc/self/ns/net'\n${probe}`,
     })),
     [...tools, ...systemd.programs],
@@ -131,7 +134,7 @@ interface Part {
 
 /** The shell text in which a full and a short check differ. */
 interface Form {
-  /** The functions outside the services' subshells. */
+  /** The shell functions that are defined once, outside the services' subshells. */
   shared(parts: readonly Part[]): string;
   /** The variables and functions in the subshell of one service. */
   preamble(part: Part): string;
@@ -142,7 +145,10 @@ interface Form {
 /** A cache from shell text to the same text without comments and indentation. */
 const terseCache = new Map<string, string>();
 
-/** A form that sends `checkShell` once for all services, with systemd's functions. `stubs` replace some of those. */
+/**
+ * Builds a script form that sends `checkShell` and systemd's functions once for all services. `stubs` replace some of
+ * those functions.
+ */
 function sharingForm(stubs: string): Form {
   const source = `${shellFor(checkShell, stubs)}${checkShell}\n`;
   const common = terse(source);
@@ -161,7 +167,10 @@ function sharingForm(stubs: string): Form {
   };
 }
 
-/** A cache of the forms, keyed by their stubs. A form is built when it is first needed, because a steady run needs none of these. */
+/**
+ * A cache of the script forms, keyed by their stubs. A form is built when it is first needed, because a steady run
+ * needs none of them.
+ */
 const forms = new Map<string, Form>();
 const formWith = (stubs: string): Form => forms.getOrInsertComputed(stubs, sharingForm);
 
@@ -199,9 +208,10 @@ ${form.preamble({ service, text })}${text}
 `
   );
   const folders = parts.length === 1 ? "" : `mkdir ${parts.map((_, i) => folder(i)).join(" ")} || exit\n`;
-  // Each item of a JSON list is printed with a comma after it, so the lists end with a filler, `0`.
-  // The script comes in on standard input: the shell must read all of it first, and no command may consume it.
-  // After a signal, a service's part may still create a file while the folder is deleted.
+  // Three details of this script:
+  // - Each item of a JSON list is printed with a trailing comma, so the lists end with a filler, `0`.
+  // - The script arrives on standard input, so the shell must read all of it first, and no command may consume it.
+  // - After a signal, a service's part may still create a file while the folder is being deleted.
   return `check() {
 umask 077
 missing=

@@ -1,5 +1,6 @@
 /**
- * Reads two lists from the lines that client_units.sh prints about a client: that of its next start, and that of its process.
+ * Reads a client's two address lists from the output of client_units.sh: the list for its next start, and the list of
+ * its running process.
  *
  * @module
  */
@@ -18,7 +19,7 @@ export const valuesIn = (text: string, key: string): readonly string[] =>
 
 interface Entry {
   readonly value: string;
-  /** A file, the unit, or a part of the process. */
+  /** Where the entry was found: a file, the unit, or a part of the process. */
   readonly source: string;
 }
 
@@ -34,7 +35,7 @@ function hostsOf(entries: readonly Entry[], node: HostNode): readonly string[] {
   return [...new Set(hosts)].sort();
 }
 
-/** The list of the next start. */
+/** The address list that the client will use at its next start. */
 export function listIn(text: string, node: HostNode): StartList | undefined {
   const entries = writtenIn(text);
   if (entries.length === 0) return undefined;
@@ -42,7 +43,7 @@ export function listIn(text: string, node: HostNode): StartList | undefined {
   return { origin: "read", hosts: hostsOf(entries, node), files: [...new Set(files)] };
 }
 
-/** Undefined if no process runs. */
+/** The address list of the client's running process. Undefined if no process runs. */
 export function processIn(text: string, node: HostNode): ProcessReading | undefined {
   const [id] = valuesIn(text, "Process");
   if (id === undefined) return undefined;
@@ -50,7 +51,10 @@ export function processIn(text: string, node: HostNode): ProcessReading | undefi
   return { id, hosts: entries.length === 0 ? undefined : hostsOf(entries, node) };
 }
 
-/** Arguments override other settings. A file shows what the process has read only if it has not changed since the start. */
+/**
+ * The entries that the process started with. Its arguments override other settings. A file counts only if it has not
+ * changed since the start.
+ */
 function entriesAtStart(text: string): readonly Entry[] {
   const entriesOf = (part: string) => entriesIn(text, "Host").filter(({ source }) => source === part);
   if (entriesOf(ARGUMENTS).length > 0) return entriesOf(ARGUMENTS);
@@ -60,7 +64,7 @@ function entriesAtStart(text: string): readonly Entry[] {
     const times = entriesIn(text, "Changed").filter((time) => time.source === source);
     return times.length > 0 && times.every(({ value }) => Number(value) <= startedSeconds);
   };
-  // An edited unit may name another file than the process does.
+  // Use the files that the process's own arguments name, because the unit may have been edited to name another file.
   const inNamedFiles = writtenIn(text).filter(({ source }) => valuesIn(text, "Argument").includes(source));
   const inEnvironment = entriesOf(ENVIRONMENT);
   const written = inNamedFiles.length + inEnvironment.length > 0 ? inNamedFiles : writtenIn(text);

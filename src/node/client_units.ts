@@ -17,10 +17,10 @@ const JVM_STOPPED_STATUS = "143";
 interface UnitQuery {
   /** The units that are known to be clients. */
   readonly units: readonly string[];
-  /** The clients that have no unit. */
+  /** The pids of the clients that have no unit. */
   readonly pids?: readonly number[];
   readonly ports: readonly number[];
-  /** The host names of the nodes, which a list may have as IP addresses. */
+  /** The host names of the nodes. The host resolves them, because a client's list may contain their IP addresses. */
   readonly names: readonly string[];
 }
 
@@ -49,13 +49,16 @@ export function resolvedIn(asks: Asks, name: string): readonly string[] {
 }
 
 export interface SurveyedUnit extends ClientUnit {
-  /** The plugin or a systemd dependency says that it needs the service. */
+  /** The plugin or a systemd dependency says that this unit needs the service. */
   readonly isDependent: boolean;
-  /** It matches the plugin's `clientConfig`. */
+  /** The unit matches the plugin's `clientConfig`. */
   readonly isDeclared?: boolean;
 }
 
-/** Undefined if systemd did not answer. `memberUnit` is the service's unit as systemd calls it. */
+/**
+ * Parses the client units from a survey. Undefined if systemd did not answer. `memberUnit` is systemd's name for the
+ * service's unit.
+ */
 export function readClientUnits(
   asks: Asks,
   node: HostNode,

@@ -16,7 +16,10 @@ const CONTAINER_ID = /[0-9a-f]{32}/;
 /** The last part of `/system.slice/app.service`. */
 const UNIT_IN_CGROUP = /\/([\w:.@\\-]+\.service)$/;
 
-/** Peer ports count too: the clients of Ceph and of Kafka use them. */
+/**
+ * The `ask` line that lists the host's connections. It includes peer ports, because the clients of Ceph and Kafka use
+ * them.
+ */
 export function askConnections(
   service: Pick<Service, "ports" | "newClient" | "clientConfig">,
   node: HostNode,
@@ -35,7 +38,10 @@ function unitOf(cgroup: string): string | undefined {
   return unit === undefined || LAUNCHER.test(unit) || cgroup.includes("/user@") ? undefined : unit;
 }
 
-/** Undefined if the host could not list its connections. `memberUnit` is systemd's name for the service's unit. */
+/**
+ * Parses the host's connections. Undefined if the host could not list them. `memberUnit` is systemd's name for the
+ * service's unit.
+ */
 export function readConnections(asks: Asks, memberUnit: string | undefined): Connections | undefined {
   // If the output ends at `listed`, the connections are complete, but reading the client configuration did not finish.
   const isConfigHung = asks.connections?.out.endsWith("\nlisted\n") === true;
@@ -53,7 +59,7 @@ export function readConnections(asks: Asks, memberUnit: string | undefined): Con
     const unit = unitOf(cgroup);
     const isInMemberContainer = cgroup === memberGroup && CONTAINER_ID.test(cgroup);
     const isOwnUnit = unit !== undefined && (unit === memberUnit || /^quorate\b/.test(unit));
-    // Any user can give a process a name with control characters.
+    // Replace unprintable characters, because any user can give a process a name with control characters.
     const program = unit ?? name.join(" ").replace(/[^ -~]/g, "?");
     if (to === undefined || program === "" || isInMemberContainer || isOwnUnit) return [];
     return { to, program, pid: Number(pid), isUnit: unit !== undefined };

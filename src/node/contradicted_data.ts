@@ -1,6 +1,6 @@
 /**
- * Tests a plugin's "no data" against other facts of the node (S3). That reading leads to the removal of a member, and one wrong
- * file name in a plugin is enough to produce it.
+ * Verifies a plugin's report of "no data" against other facts of the node (S3). That report leads to the removal of a
+ * member, and one wrong file name in a plugin is enough to produce it.
  *
  * @module
  */
@@ -24,7 +24,8 @@ export function contradictionOfEmpty(
       files.length > NAMED_FILES ? " and more" : ""
     }`;
   }
-  // A member keeps serving from deleted files. A latch proves that its data was here.
+  // A member can keep serving from deleted files, so serving does not contradict an empty directory if a latch proves
+  // that its data was here.
   const wasDeleted = isLatched || asks["deleted-files"]?.code === 0;
   const servesData = view?.local === "yes" && view.pristine !== "yes";
   const isExplained = wasDeleted || volatile || impostor;

@@ -18,7 +18,7 @@ export function placeOf(asks: Asks, prefix: AnswerPrefix = ""): DataPlace | unde
   return dataPath.startsWith("/") && /^[0-9a-f]+$/.test(fsId) ? { dataPath, fsId } : undefined;
 }
 
-/** Adds what `look_place` reports about the mount of an empty directory. */
+/** Adds what `look_place` reports about the mount of an empty directory to its location. */
 export function foundPlace(
   place: DataPlace,
   asks: Asks,
@@ -30,7 +30,7 @@ export function foundPlace(
     lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1) || undefined;
   const mount = valueOf("mount");
   const fsUuid = valueOf("fsUuid");
-  // The times of creation and of the last change: first those of the file system, then those of the mark.
+  // The answer has four times: the creation and last change of the file system, and then the same two for the mark.
   const [createdSeconds = NaN, , , markedSeconds = NaN] = valueOf("times")?.split(" ").map(Number) ?? [];
   return {
     ...place,
@@ -44,7 +44,10 @@ export function foundPlace(
   };
 }
 
-/** Uses a loop, because a regular expression could take quadratic time on a path that a node supplies. */
+/**
+ * Removes trailing slashes. It uses a loop, because a regular expression could take quadratic time on a path that a
+ * node supplies.
+ */
 export function withoutFinalSlashes(path: string): string {
   let end = path.length;
   while (end > 1 && path[end - 1] === "/") end--;

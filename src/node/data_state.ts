@@ -33,9 +33,9 @@ interface Evidence {
 }
 
 /**
- * S3: data that names its member is present, wherever it was latched. Only missing data needs a proof (`mount_proof.ts`), because
- * an unmounted disk looks like a wiped one. That includes blank data: a member that has started on an empty directory has its
- * ids again, but none of its writes.
+ * Decides the state of a node's data (S3). Data that names its member is present, wherever the latch recorded it. Only
+ * missing data needs a proof (`mount_proof.ts`), because an unmounted disk looks like a wiped one. That includes
+ * `blank` data: a member that has started on an empty directory has its ids again, but none of its writes.
  */
 export function dataOf(
   asks: Asks,
@@ -88,7 +88,7 @@ function isAtMarkedPlace({ marks, place }: Evidence): boolean {
   return typeof marked !== "string" && marked.dataPath === place.dataPath && marked.fsId === place.fsId;
 }
 
-/** The latch identifies data that is too damaged to name its member. */
+/** The identity in the latch, for data that is too damaged to name its member. */
 function latchedIdentity(evidence: Evidence): DataFacts["identity"] {
   const { latch } = evidence.marks;
   if (typeof latch === "string" || !isAtMarkedPlace(evidence)) return "unknown";
@@ -109,7 +109,7 @@ function isPristine(memberId: string, { asks, reading, marks }: Evidence): boole
   if (view?.pristine === "yes" && view.identity?.memberId === memberId) return true;
   if (marks.process !== "no") return false;
   if (reading.unwritten === true && marks.latch === "none") return true;
-  // Nobody can write to a fenced member.
+  // Data that was pristine when the node was fenced is still pristine, because no client can write to a fenced member.
   const wasPristineAtFence = typeof marks.fence !== "string" && marks.fence.pristine === memberId;
   return wasPristineAtFence && asks.fence?.code === 0;
 }
@@ -152,7 +152,10 @@ const whyNoPlace = (what: string, free: Asked | undefined, seconds: number): str
     ? `the file system did not answer within ${seconds} s: the disk hangs, or the host is overloaded`
     : `where the ${what} directory is stored could not be determined`;
 
-/** A sentence that begins with `what`, if the process uses another path than the config says. */
+/**
+ * Reports that the process uses another path than the config says, as a sentence that begins with `what`. Undefined if
+ * the paths match.
+ */
 function pathMismatch(
   what: string,
   path: string | undefined,

@@ -15,7 +15,10 @@ export interface Sent {
 
 type DiskFacts = NonNullable<NodeFacts["disk"]>;
 
-/** If the log has its own disk: the one of the two that causes trouble first. Undefined unless both were measured. */
+/**
+ * The facts about the member's disk. If the log has its own disk, it returns the one that will cause trouble first, and
+ * undefined unless both were measured.
+ */
 export function readDisk(
   asks: Asks,
   { dataDir, logDir }: Pick<Service, "dataDir" | "logDir">,
@@ -29,7 +32,10 @@ export function readDisk(
   return { ...dataDisk, ...(dataDir && { path: dataDir }) };
 }
 
-/** A file system without a size, such as ramfs, reports no free space either. */
+/**
+ * The usable space on a disk. A file system without a size, such as ramfs, reports no free space either, but is not
+ * full.
+ */
 function roomOn({ totalBytes, freeBytes, reservedBytes = 0, noInodes }: DiskFacts): number {
   if (noInodes) return 0;
   return totalBytes === 0 ? Infinity : freeBytes + reservedBytes;
@@ -63,7 +69,7 @@ const GIB = 1024 ** 3;
 const sizeText = (bytes: number): string =>
   bytes < GIB ? `${Math.floor(bytes / 1024 ** 2)} MiB` : `${(bytes / GIB).toFixed(1)} GiB`;
 
-/** A disk that is read-only, small, or has little room left. */
+/** Notices about a disk that is read-only, small, or has little space left. */
 export function diskNotices(disk: NodeFacts["disk"]): readonly Notice[] {
   if (disk === undefined) return [];
   const subject = `the disk of the ${disk.holds ?? "data"} directory`;
@@ -79,7 +85,7 @@ export function diskNotices(disk: NodeFacts["disk"]): readonly Notice[] {
 function lackOfRoom({ freeBytes, totalBytes, noInodes }: DiskFacts, subject: string): string | undefined {
   if (noInodes) return `${subject} has no free inode`;
   if (totalBytes === 0 || (freeBytes >= GIB && freeBytes >= totalBytes / 10)) return undefined;
-  // Deleting files does not help on a disk that is mostly empty.
+  // If the disk is mostly empty, report that it is too small, because deleting files would not help.
   if (freeBytes > totalBytes / 2) return `only ${sizeText(totalBytes)} fit on ${subject}`;
   return `only ${sizeText(freeBytes)} of ${sizeText(totalBytes)} are free on ${subject}`;
 }
@@ -88,7 +94,10 @@ function lackOfRoom({ freeBytes, totalBytes, noInodes }: DiskFacts, subject: str
 export const memoryType = (free: Asks[string] | undefined): string | undefined =>
   / (tmpfs|ramfs)$/.exec(free?.out.trim() ?? "")?.[1];
 
-/** A reboot empties such a directory, and a power cut empties it on all members at once. */
+/**
+ * Warns about a data directory that is in memory. A reboot empties it, and a power cut empties it on all members at
+ * once.
+ */
 export const memoryNotices = (
   asks: Asks,
   { dataDir, logDir }: Pick<Service, "dataDir" | "logDir">,

@@ -10,10 +10,10 @@ import { CLD_EXITED, CLD_KILLED, exitText } from "../supervisors/systemd/exit.ts
 import leaderlessShell from "./leaderless_log.sh" with { type: "text" };
 import shell from "./disturbance_log.sh" with { type: "text" };
 
-/** The line that a new leader logs in the Raft libraries of etcd, HashiCorp and Open vSwitch. */
+/** Matches the line that a new leader logs in the Raft libraries of etcd, HashiCorp and Open vSwitch. */
 const WON_LINE = "became leader|entering leader state|elected leader by";
 
-/** The lines for `askScript`. Their answer is `disturbances`. */
+/** The lines for `askScript` that search the logs for elections and exits. The answer is named `disturbances`. */
 export function disturbanceQuestion(
   { unit, activity }: Pick<NodeFacts, "unit" | "activity">,
   traits: ElectionTraits | undefined,
@@ -27,7 +27,10 @@ export function disturbanceQuestion(
   } ${name} ${quote(pid)}`;
 }
 
-/** The lines for `askScript`, whose answer `leaderless` is the number of seconds. Undefined if the plugin knows no such log line. */
+/**
+ * The lines for `askScript` that find for how many seconds the member has had no leader. The answer is named
+ * `leaderless`. Undefined if the plugin knows no such log line.
+ */
 export function leaderlessQuestion(
   { unit, activity }: Pick<NodeFacts, "unit" | "activity">,
   { lostLine, searchLine = lostLine }: ElectionTraits = {},
@@ -39,12 +42,15 @@ export function leaderlessQuestion(
   return `${shell}\n${leaderlessShell}\nask leaderless 0 leaderless_seconds ${patterns} ${name} ${pid}`;
 }
 
-/** Combines the answers, by node. Each time is converted by its age, so the nodes' clocks need not agree with `wallMs`. */
+/**
+ * Parses the answers of all nodes. Each time is converted through its age, so the nodes' clocks need not agree with
+ * `wallMs`.
+ */
 export function readDisturbances(answers: Readonly<Record<string, string>>, wallMs: number): Logged {
   const lines = Object.entries(answers).flatMap(([node, text]) => {
     const now = Number(/^now (\d+)$/m.exec(text)?.[1]);
     return text.split("\n").map((line) => {
-      // `won TIME`, `exit TIME exited 1` or `result TIME oom-kill`, with TIME in seconds since 1970.
+      // A line is `won TIME`, `exit TIME exited 1` or `result TIME oom-kill`, with TIME in seconds since 1970.
       const [kind, time, word, status] = line.split(" ");
       return { node, kind, word, status, atMs: wallMs - 1000 * (now - Number(time)) };
     });
@@ -52,7 +58,7 @@ export function readDisturbances(answers: Readonly<Record<string, string>>, wall
 
   const won = lines.filter(({ kind }) => kind === "won").map(({ atMs }) => atMs);
   return {
-    // A line may be in two log files.
+    // Remove duplicates, because the same line may be in two log files.
     electionsMs: [...new Set(won)],
     exits: lines.filter(({ kind }) => kind === "exit").map(({ node, atMs, word, status }) => {
       const result = lines.find((line) => line.kind === "result" && line.node === node && line.atMs >= atMs);

@@ -8,14 +8,17 @@ import type { Asked, Asks } from "../playbook/contract/plugin.ts";
 export const DOCUMENT_START = '{"quorate":1,';
 
 export interface Document {
-  /** The node's wall clock when the check began, in milliseconds since 1970: that of its first file. */
+  /**
+   * The node's wall clock when the check began, in milliseconds since 1970. It is the modification time of the check's
+   * first file.
+   */
   readonly timeMs: number | undefined;
   /** The node's uptime when the check began, in milliseconds. */
   readonly begunMs: number | undefined;
   /** How long the check took on the node, in milliseconds. */
   readonly tookMs: number | undefined;
   readonly missing: readonly string[];
-  /** By service name; a service whose answers are damaged has none. */
+  /** The answers by service name. A service whose answers are damaged is missing. */
   readonly services: ReadonlyMap<string, Asks>;
 }
 
@@ -46,7 +49,7 @@ function jsonIn(stdout: Uint8Array): unknown {
   return begin === -1 ? undefined : unlessInvalid((): unknown => JSON.parse(text.slice(begin + 1)));
 }
 
-/** The same output, with `edit` applied to each answer's errors, and to the output of each question that has failed. */
+/** Rewrites a check's output, applying `edit` to each answer's errors, and to the output of each query that has failed. */
 export function withEditedErrors(stdout: Uint8Array, edit: (text: string) => string): Uint8Array {
   const found = jsonIn(stdout);
   if (!isRecord(found) || !Array.isArray(found.services)) return stdout;
@@ -119,7 +122,7 @@ function readAnswers(part: Record<string, unknown>): Asks | undefined {
 
 /** uutils before 0.7 appends this to an error message. Callers match the end of such messages. */
 const OS_ERROR = / \(os error \d+\)$/gm;
-/** `timeout` answers 124, or 137 when it had to kill. */
+/** Maps the exit codes of `timeout` to "timedOut": 124, or 137 if it had to kill the command. */
 const codeOf = (code: number): number | "timedOut" => (code === 124 || code === 137 ? "timedOut" : code);
 const decimal = (value: unknown): number | undefined =>
   typeof value === "string" && /^\d+(\.\d+)?$/.test(value) ? Number(value) : undefined;

@@ -6,7 +6,7 @@
 import type { Notice } from "../model/node.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 
-/** Writing the latch again installs the guard. */
+/** Whether the start guard is missing or outdated. Writing the latch again installs it. */
 export const lacksGuard = ({ guard }: Asks): boolean => guard?.out === "missing" || guard?.out === "outdated";
 
 function flawText(answer: string): string {

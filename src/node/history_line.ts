@@ -5,7 +5,7 @@
  */
 import { isCounter, type LatchHistory } from "../model/position.ts";
 
-/** A damaged line counts as missing, so it proves nothing. So does that of another cluster than the latch's. */
+/** Parses the line `history`. A line that is damaged, or belongs to another cluster than the latch, counts as missing. */
 export function readHistory(line: string | undefined, clusterId: string): LatchHistory | undefined {
   if (line === undefined) return undefined;
   try {

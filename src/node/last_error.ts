@@ -10,7 +10,10 @@ import type { Asks, FatalLine, Service } from "../playbook/contract/plugin.ts";
 /** A word of at least three letters, perhaps with punctuation around it: `panic:`, but not `main.go:12`. */
 const PLAIN_WORD = /(?:^|\s)[("']?\p{L}{3,}[)"':,.!]*(?:\s|$)/u;
 
-/** The answers without the logs of a failed start. They say nothing about a start with other settings or another binary. */
+/**
+ * Removes the logs of a failed start from the answers. They say nothing about a start with other settings or another
+ * binary.
+ */
 export function withoutExitLogs(asks: Asks): Asks {
   const { "last-log": _journal, "log-file": _file, logged: _line, ...others } = asks;
   return others;
@@ -22,7 +25,10 @@ const LONGEST = 320;
 export const shortened = (text: string): string =>
   wholeSentences(scrubbed(text).replaceAll(/[\s\p{Cc}]+/gu, " ").trim(), LONGEST);
 
-/** The plugin's choice from the end of a log, or else its last message; undefined for an empty log. */
+/**
+ * The line that says why the service exited: the plugin's choice from the end of the log, or else the last message.
+ * Undefined for an empty log.
+ */
 export function fatalLineOf(service: Pick<Service, "fatalLine">, log: string): FatalLine | undefined {
   const lines = log.split("\n").filter((line) => line.trim() !== "");
   const last = lines.findLast(isMessage) ?? lines.at(-1);
@@ -31,14 +37,20 @@ export function fatalLineOf(service: Pick<Service, "fatalLine">, log: string): F
   return { line: shortened(line), damaged, ...lostWrites && { lostWrites } };
 }
 
-/** A crash prints its cause first, and details after it. A detail is indented, or has values and symbols but no word. */
+/**
+ * Whether a line is a message, and not one of the details that a crash prints after its cause. A detail is indented, or
+ * has values and symbols but no word.
+ */
 const isMessage = (line: string): boolean =>
   line.startsWith("{") || (!/^\s/.test(line) && PLAIN_WORD.test(line));
 
 /** Entries below the level of a warning, as zap, capnslog and log4j write them. */
 const ROUTINE = /"level":"(info|debug)"|\b(INFO|DEBUG)\b| [IDN] \| /;
 
-/** The last error of a process, and how it has exited. A process that was killed ends its log with an entry that explains nothing. */
+/**
+ * Combines the last error of a process with how it has exited. The error alone is not enough, because a killed process
+ * ends its log with an unrelated entry.
+ */
 export function withExit(line: string | undefined, exit: string | undefined): string | undefined {
   if (exit === undefined) return line;
   return line === undefined || ROUTINE.test(line) ? exit : `${line} (${exit})`;

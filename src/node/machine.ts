@@ -12,11 +12,17 @@ const DISK_UUIDS = /(?<=by-uuid\/)[^\s*]+/g;
 /** Firmware without an id reports only zeros, only `f`, or the example from its vendor's template, in either byte order. */
 const PLACEHOLDER_ID = /^(0+|f+|03000200040005000006000700080009|00020003000400050006000700080009)$/;
 
-/** The line of the node check. A service that does not use the roster has none. */
+/**
+ * The line of the node check that asks for the machine's id and disks. It is empty for a service that does not use the
+ * roster.
+ */
 export const askMachine = ({ newIds }: Service): string =>
   newIds === undefined ? "" : 'ask machine 0 look_machine "${looked_mount-}" "${log_mount-}" "$dir"\n';
 
-/** Undefined if a mount is unknown. Only root can read the firmware's UUID, so another user would get another id. */
+/**
+ * Parses the machine's id and disks. Undefined if a mount is unknown. It needs root, because only root can read the
+ * firmware's UUID, and another user would get another id.
+ */
 export function readMachine(
   asks: Asks,
   place: DataPlace | undefined,
@@ -42,7 +48,10 @@ export function readMachine(
   };
 }
 
-/** A plugin's optional answer: one paragraph of `quorate_place_of` for each directory. Undefined if a mount is unknown. */
+/**
+ * Parses a plugin's optional answer about further disks, which has one paragraph of `quorate_place_of` for each
+ * directory. Undefined if a mount is unknown.
+ */
 function readOtherDisks(asked: Asked | undefined): Machine["otherDisks"] {
   if (asked === undefined) return [];
   const disks = outputOf(asked)?.split("\n\n").filter(Boolean).map((lines) => {
@@ -63,7 +72,10 @@ export function machineIdIn(answer: string): string | undefined {
   return usable && hashOf(usable);
 }
 
-/** What release 0.6.0 recorded as the id of a machine whose firmware has a placeholder. Other machines may have it too. */
+/**
+ * The id that release 0.6.0 recorded for a machine whose firmware has only a placeholder UUID. Other machines may have
+ * the same id.
+ */
 export function placeholderIdIn(answer: string): string | undefined {
   const digits = digitsOf(answer, "firmware");
   return digits !== undefined && PLACEHOLDER_ID.test(digits) ? hashOf(digits) : undefined;
@@ -74,7 +86,7 @@ function digitsOf(answer: string, key: string): string | undefined {
   return /^[0-9a-f]{32}$/.test(digits) ? digits : undefined;
 }
 
-/** Ids are hashed (FNV-1a), because machine-id(5) asks not to publish the id itself. */
+/** Hashes a machine id with FNV-1a, because machine-id(5) asks not to publish the id itself. */
 function hashOf(digits: string): string {
   let hash = FNV_OFFSET_BASIS;
   for (const byte of Uint8Array.fromHex(digits)) {

@@ -18,7 +18,10 @@ export const maintenanceLines = (entries: Entries): readonly string[] =>
     return `node.${node}=${seq} ${hold.untilMs} ${hold.token} ${texts}`;
   });
 
-/** `nowMs`: the node's clock. A copy that cannot be read counts as missing; a majority of the members has one. */
+/**
+ * Parses the mark `maintenance`. `nowMs` is the node's clock. An unreadable mark counts as missing, which is safe
+ * because a majority of the members has a copy.
+ */
 export function readMaintenance(asked: Asked, nowMs: number | undefined): Entries {
   const completeLines = asked.code === 0 ? asked.out.slice(0, asked.out.lastIndexOf("\n") + 1) : "";
   return Object.fromEntries(

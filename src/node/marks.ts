@@ -24,7 +24,7 @@ import { readRoster } from "./roster_line.ts";
 /** The content of the mark `fenced`. */
 export interface Fence {
   readonly unit: string;
-  /** The member id of a package's default that was never written to when it was fenced. */
+  /** If the node had a package's default data, never written to, when it was fenced: the member id of that data. */
   readonly pristine: string | undefined;
   /** The node on which a recovery creates the new cluster. */
   readonly decider: string | undefined;

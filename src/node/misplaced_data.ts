@@ -10,14 +10,20 @@ import { withoutFinalSlashes } from "./data_place.ts";
 type Layout = Pick<Service, "dataDir" | "logDir">;
 type Paths = Pick<NodeReading, "dataPath" | "logPath">;
 
-/** The plugin's paths may come from a file that was edited after the start, so the open files (open_data.sh) win. */
+/**
+ * The paths that the running member really uses. Its open files (open_data.sh) take precedence, because the plugin's
+ * paths may come from a file that was edited after the start.
+ */
 function usedPaths(asks: Asks, reading: Paths, { logDir }: Layout): Paths {
   const open = asks["open-data"]?.out;
   if (!open) return reading;
   return logDir === undefined ? { dataPath: open } : { dataPath: undefined, logPath: open };
 }
 
-/** The paths that decide the state of the data. It is unknown if either the process or its settings differ from the config. */
+/**
+ * The paths by which the state of the data is judged. That state is unknown if either the process or its settings use
+ * another path than the config.
+ */
 export function pathsToJudge(asks: Asks, reading: Paths, layout: Layout): Paths {
   const isAsConfigured = asks["open-data"]?.out === (layout.logDir ?? layout.dataDir);
   return isAsConfigured ? reading : usedPaths(asks, reading, layout);
@@ -25,7 +31,10 @@ export function pathsToJudge(asks: Asks, reading: Paths, layout: Layout): Paths 
 
 type Facts = Pick<NodeFacts, "latch" | "data">;
 
-/** A directory that the config names is no mismatch: the operator has moved the data, and the next `apply` updates the latch. */
+/**
+ * The directory that the member uses instead of the one in its latch. A directory that the config names is no mismatch:
+ * the operator has moved the data, and the next `apply` updates the latch.
+ */
 function mismatch(paths: Paths, layout: Layout, { latch, data }: Facts): NodeFacts["misplaced"] {
   if (typeof latch === "string") return undefined;
   const parts = [
@@ -54,7 +63,7 @@ export function readMisplaced(
   facts: Facts,
 ): Pick<NodeFacts, "misplaced"> {
   const { latch, data } = facts;
-  // An impostor and a container without a volume have their own problems.
+  // Skip a node that runs a separate cluster, and a container without a volume. Both are reported as other problems.
   if (reading.view?.local !== "yes" || reading.impostor || reading.volatile || typeof latch === "string") {
     return {};
   }

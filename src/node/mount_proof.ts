@@ -1,21 +1,22 @@
 /**
- * Decides whether an empty data directory proves that its data is gone (S3). A disk that is not mounted leaves the same
- * empty directory, so the file system there is compared with the one that the node's mark records.
+ * Decides whether an empty data directory proves that its data is gone (S3). An unmounted disk leaves the same empty
+ * directory, so the file system there is compared with the one that the node's mark records.
  *
- * 1. Something else is mounted there than when the mark was written: nothing is proven. So a disk, a bind mount or a
- *    subvolume that is not mounted never counts as wiped, whatever the file system below it looks like.
- * 2. The file system is the same: its data was deleted.
- * 3. The file system is another one. It counts as the successor of a lost disk if it was made after the mark was written,
- *    is mounted whole at the same place, and the former one is on no disk of the node. The root file system never does.
- *    So two disks that changed places, and one that is being copied to a larger one, prove nothing. A disk that is locked
- *    or detached cannot be seen: then it counts that somebody has made a file system and mounted it in its place.
+ * - The mount differs from the recorded one: nothing is proven. So an unmounted disk, bind mount or subvolume never
+ *   counts as wiped, whatever the file system underneath looks like.
+ * - The file system is the same: its data was deleted.
+ * - The file system is a different one. It counts as the replacement of a lost disk if it was created after the mark
+ *   was written, is mounted whole at the same place, and the former file system is on no disk of the node. The root
+ *   file system never counts. So two swapped disks, or a disk that is being copied to a larger one, prove nothing. A
+ *   locked or detached disk cannot be seen, so there the new file system in its place is taken as the proof.
  *
- * `stat -f -c %i` is an identity for some file systems only. ext4 and btrfs make it of the UUID (btrfs: and of the
- * subvolume). XFS and others give the device's number (`xfs_fs_statfs`), which another disk may have after a boot. There the
- * UUID decides. A container may not see the device, and marks of 0.1.0 have no UUID. Then one of these has to hold:
+ * `stat -f -c %i` identifies only some file systems. ext4 and btrfs derive it from the UUID (btrfs also from the
+ * subvolume). XFS and others give the device number (`xfs_fs_statfs`), which another disk may have after a reboot, so
+ * the UUID decides for those. A container may not see the device, and marks of release 0.1.0 have no UUID. Then one of
+ * these must be true:
  *
  * - The mark is on the same mount. Its path is fixed, so this file system was mounted here when the mark was written.
- * - The number is the same, and the node was not booted since.
+ * - The device number is the same, and the node has not rebooted since.
  *
  * @module
  */
@@ -24,28 +25,31 @@ import type { DataPlace } from "../model/node.ts";
 /** A mount is written as `ROOT POINT`. `/ /data` is a whole file system that is mounted somewhere other than at `/`. */
 const WHOLE_NON_ROOT_MOUNT = /^\/ \/./;
 
-/** Where a data directory was found empty. What the node did not report is false, or missing. */
+/** The location at which a data directory was found empty. Anything that the node did not report is false or missing. */
 export interface FoundPlace extends DataPlace {
   /** The UUIDs of all file systems on the node's disks, mounted or not. */
   readonly attached: readonly string[];
-  /** It was made after the mark was written. */
+  /** The file system was created after the mark was written. */
   readonly isNewer: boolean;
   /** The mark was written since the node was booted. */
   readonly sameBoot: boolean;
-  /** The mark is on the same mount. */
+  /** The mark is on the same mount as the data directory. */
   readonly holdsMark: boolean;
-  /** It is in memory. That proves nothing, because the mark does not record whether the former one was. */
+  /**
+   * The file system is in memory. That proves no loss, because the mark does not record whether the former one was in
+   * memory too.
+   */
   readonly inMemory?: boolean;
 }
 
-/** Why the data that a mark places at `was` may still exist; undefined where it is proven gone. */
+/** Why the data that a mark records at `was` may still exist. Undefined if it is proven to be gone. */
 export function whyNotGone(was: DataPlace, now: FoundPlace): string | undefined {
   if (was.dataPath !== now.dataPath) return `the data was in ${was.dataPath}`;
   if (was.mount !== undefined && now.mount === undefined) {
     return "Quorate cannot determine which disk is mounted at that path";
   }
   if (was.mount !== undefined && was.mount !== now.mount) {
-    // Both points are above the same path, so the longer one is nearer to it.
+    // Both mount points are parents of the same path, so the longer one is nearer to it.
     const [former, present] = [pointOf(was.mount), pointOf(now.mount ?? "")];
     return present.length > former.length
       ? `a file system is now mounted at ${present}, and may hide the data`
@@ -70,10 +74,14 @@ function isSame(was: DataPlace, now: FoundPlace): boolean {
 const isSuccessor = (was: DataPlace, now: FoundPlace): boolean =>
   was.mount !== undefined && was.mount === now.mount && WHOLE_NON_ROOT_MOUNT.test(was.mount) && now.isNewer &&
   was.fsUuid !== undefined && !now.attached.includes(was.fsUuid) &&
-  // A list without the disk that is mounted there says nothing about others.
+  // Trust the list of attached disks only if it includes the mounted one. Otherwise it may also be missing the former
+  // disk.
   now.fsUuid !== undefined && now.attached.includes(now.fsUuid);
 
-/** The id has 64 bits, and a device's number fills the upper half only. */
+/**
+ * Whether a file system id is only a device number. The id has 64 bits, of which a device number fills only the upper
+ * half.
+ */
 const isDeviceNumber = (fsId: string): boolean => /^[0-9a-f]{1,8}0{8}$/.test(fsId);
 
 /** The mount point in `ROOT POINT`, where the kernel writes a space as `\040`. */

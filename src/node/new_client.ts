@@ -28,7 +28,10 @@ export function newClientOn(
   return { file, setting: file, addresses: `client_setting ${quote(file)} ${quote(key)} | grep .` };
 }
 
-/** These lines need the functions of `askClientUnits`. */
+/**
+ * The `ask` lines that read the client configuration, and optionally connect with it. They need the functions of
+ * `askClientUnits`.
+ */
 export function askNewClient(
   { file, addresses, connect }: NewClient,
   connects: boolean,
@@ -46,9 +49,9 @@ export function askNewClient(
 }
 
 export interface ClientConfigReading extends Pick<NewClient, "file" | "setting" | "mayBeLocal"> {
-  /** `absent`: the file configures no client. */
+  /** The addresses in the client configuration. `absent`: the file configures no client. */
   readonly list: StartList | "absent" | "unknown";
-  /** Undefined: no connection was tried. */
+  /** The result of the connection test. Undefined if no connection was tried. */
   readonly result: ConnectResult | undefined;
 }
 

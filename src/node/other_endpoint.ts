@@ -8,7 +8,7 @@ import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 
 export function otherEndpointNotices(asks: Asks): readonly Notice[] {
-  // The first answer comes from the process's sockets, and the second one from its settings.
+  // Prefer the endpoint from the process's sockets, and fall back to the one in its settings.
   const answer = outputOf(asks["other-endpoint"]) ?? outputOf(asks["configured-endpoint"]);
   const [, real, expected] = /^(\S+) (\S+)\n?$/.exec(answer ?? "") ?? [];
   if (real === undefined) return [];

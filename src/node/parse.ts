@@ -145,13 +145,13 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
 interface ExitCause {
   readonly damage?: string | undefined;
   readonly lastError?: string | undefined;
-  /** Whether damage to the data, if there is any, still needs proof. */
+  /** True if any damage to the data is only suspected, and still needs proof. */
   readonly isSuspected: boolean;
 }
 
 const NO_EXIT_CAUSE: ExitCause = { isSuspected: true };
 
-/** The plugin's findings take precedence over the fatal line of the last log. */
+/** Finds out why the member has exited. The plugin's findings take precedence over the fatal line of the last log. */
 function readExitCause(
   asks: Asks,
   service: Service,
@@ -168,7 +168,7 @@ function readExitCause(
   };
 }
 
-/** What a process has reported before it exited proves nothing. */
+/** Resets the health signals of a process that has exited since it answered, because they no longer prove anything. */
 const ofExited = (view: ServiceView): ServiceView => ({
   ...view,
   linearizable: "unknown",
@@ -184,7 +184,10 @@ const unwritableNotice = (dir: string): Notice => ({
     `the member cannot write to ${dir}, so it fails at its next election or restart: correct the owner and the permissions of that directory and its files, or the mount or attribute that makes it read-only`,
 });
 
-/** One script asks for all services of the node: what another one needs is not missing here. */
+/**
+ * The programs that this service needs and the node lacks. One script checks all services of the node, so programs that
+ * only another service needs are ignored.
+ */
 function missingOf(
   { missing }: Document,
   { programs, brings = [], supervisor = systemd }: Service,
@@ -205,15 +208,15 @@ function missingOf(
 const bootedMs = ({ timeMs, begunMs }: Document): number | undefined =>
   timeMs === undefined || begunMs === undefined ? undefined : timeMs - begunMs;
 
-/** A plugin has no clock, and may have to know the node's. */
+/** Adds the node's time to the answers, because a plugin has no clock of its own. */
 const withTime = (asks: Asks, ms: number | undefined): Asks =>
   ms === undefined ? asks : { time: { code: 0, out: String(ms), err: "" }, ...asks };
 
-/** The answers of a script made by `askScript`; undefined when it did not come back whole. */
+/** The answers of a script from `askScript`. Undefined if its output is incomplete. */
 export const readAsks = (stdout: Uint8Array, service: Service): Asks | undefined =>
   readDocument(stdout)?.services.get(service.name);
 
-/** Facts of a node whose check gave no document: nothing is known of it (S4, S24). */
+/** The facts of a node whose check returned no document. Everything about it is unknown (S4, S24). */
 export function unreached(node: HostNode, reply: Reply): NodeFacts {
   const again = "check the node's load and disks; the next run tries again";
   switch (reply.kind) {
@@ -264,7 +267,10 @@ const unknownFacts = (node: HostNode, detail: string, unblock: string): NodeFact
 
 // ---- unit and process --------------------------------------------------------------------------------------------
 
-/** A unit's main process counts whatever its name is: it may be a wrapper. */
+/**
+ * Whether a process of the service runs. The unit's main process counts whatever its name is, because it may be a
+ * wrapper.
+ */
 function processOf(pids: Asked | undefined, unit: UnitFacts): Tri {
   if (unit.mainPid !== undefined) return "yes";
   if (pids === undefined || !/^(\d+\n)*$/.test(pids.out)) return "unknown";
@@ -292,7 +298,10 @@ function outdatedBy(
 
 type Fenced = Fence | "none" | "unknown";
 
-/** The mark alone is not a fence: somebody may have taken the drop-in away, or systemd may not have read it yet. */
+/**
+ * Whether the node is fenced. The mark alone is not enough: somebody may have removed the drop-in, or systemd may not
+ * have read it yet.
+ */
 function fencedOf(asks: Asks, fence: Fenced, reading: UnitReading, service: Service, process: Tri): Tri {
   if (fence === "none") return "no";
   const dropIn = asks.fence?.code;
@@ -301,11 +310,17 @@ function fencedOf(asks: Asks, fence: Fenced, reading: UnitReading, service: Serv
   return notTri(process);
 }
 
-/** The mark has the unit's real name, but version 0.1.0 wrote the alias from the config. */
+/**
+ * Whether the mark `fenced` is about this unit. It has the unit's real name, but release 0.1.0 wrote the alias from the
+ * config.
+ */
 const isFenceOfUnit = (fence: Fenced, { id }: UnitReading, service: Service): boolean =>
   typeof fence !== "string" && [service.unit, id].includes(fence.unit);
 
-/** A released lock contains `free UPTIME HOLDER`, with the uptime in hundredths of a second. */
+/**
+ * Parses the node's lock file. A released lock contains `free UPTIME HOLDER`, with the uptime in hundredths of a
+ * second.
+ */
 function lockOf(asked: Asked | undefined, begunMs: number | undefined): NodeFacts["lock"] {
   if (asked?.code !== 0 || begunMs === undefined || asked.out === "") return "unknown";
   if (asked.out === "none") return { line: "", freeMs: Infinity };

@@ -5,7 +5,7 @@
  */
 import type { RosterEntry } from "../model/node.ts";
 
-/** A damaged line counts as missing, so it permits nothing, and the next run writes it again. */
+/** Parses the line `roster`. A damaged line counts as missing, so it permits nothing, and the next run writes it again. */
 export function readRoster(line: string | undefined): readonly RosterEntry[] | undefined {
   if (line === undefined) return undefined;
   try {

@@ -10,7 +10,10 @@ import type { Asked, Service } from "../playbook/contract/plugin.ts";
 const SUFFIX =
   /\.quorate-(\d{8}T\d{6}Z)-([0-9A-Za-z]+|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})-([0-9A-Za-z]+)$/;
 
-/** The oldest first. A directory with another name is not Quorate's, and is left alone. */
+/**
+ * The set-aside directories on a node, the oldest first. A directory whose name does not match is not Quorate's, and is
+ * ignored.
+ */
 export function readAsides(
   asked: Asked | undefined,
   { namesMembers }: Service,

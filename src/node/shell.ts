@@ -1,9 +1,9 @@
 /**
- * Selects the shell functions (POSIX sh) that a command needs. They are sent in front of it, so nothing is installed on a node.
- * Each function is documented at its definition and can be called twice. One that fails prints one line on standard error.
- *
- * If a service's log has its own directory, `$quorate_log_dir` is its path. Data and log are then treated as one: marks name the
- * place of both, and both are prepared, set aside under one name, and pruned together.
+ * Selects the shell functions (POSIX sh) that a command needs. They are sent in front of it, so nothing is installed on
+ * a node. Each function is documented at its definition, and is safe to call twice. A function that fails prints one
+ * line on standard error.
+ *  If a service's log has its own directory, `$quorate_log_dir` is its path. Data and log are then treated as one:
+ * marks name the place of both, and both are prepared, set aside under one name, and pruned together.
  *
  * @module
  */
@@ -49,8 +49,9 @@ import users from "./shell/users.sh" with { type: "text" };
 import workDirs from "./shell/work_dirs.sh" with { type: "text" };
 
 /**
- * A function begins with `name() {` or `name() (` and ends with `}` or `)`, each alone at the start of a line. The loader gives the
- * functions of a custom plugin this layout (src/authoring/load/shell_functions.ts).
+ * Splits shell text into its functions. A function begins with `name() {` or `name() (` and ends with `}` or `)`, each
+ * alone at the start of a line. The loader gives the functions of a custom plugin this layout
+ * (src/authoring/load/shell_functions.ts).
  */
 const definedIn = (shell: string): readonly (readonly [string, string])[] =>
   [...shell.matchAll(/^([A-Za-z_]\w*)\(\) [{(]\n[\s\S]*?^[)}]$/gm)].map((m) => [m[1] ?? "", m[0]]);
@@ -66,7 +67,10 @@ function writerPrinter(): string {
   return `quorate_print_writer() {\n\tcat <<-'quorate_end'\n${text}\n\tquorate_end\n}\n`;
 }
 
-/** Gives the definition of a secret to the shell. The awk program is indented, so that none of its braces ends the function. */
+/**
+ * Defines a shell function that exports the patterns for secrets. The awk program is indented, so that none of its
+ * braces ends the function.
+ */
 const secretDefinition = `quorate_secret_patterns() {
 \texport quorate_secret_name=${quote(`${SECRET_KEY}$`)}
 \texport quorate_suspect_name=${quote(SUSPECT_NAME)}
@@ -150,22 +154,28 @@ export function preambleFor(
   return variablesFor(functions, service) + functions;
 }
 
-/** The functions of a shell text, and caches of what commands need of them. */
+/** The functions in a shell text, with caches of which functions each command needs. */
 interface Functions {
   /** Each function's text. */
   readonly texts: ReadonlyMap<string, string>;
   /** For each function that was needed so far: the other functions whose names occur in it. */
   readonly names: Map<string, readonly string[]>;
-  /** By the text of the functions that a command defines itself: the functions whose names occur in it. */
+  /** Maps the text of the functions that a command defines itself to the library functions that this text calls. */
   readonly own: Map<string, readonly string[]>;
-  /** By the functions that a command names: the text of all functions that it needs. */
+  /** Maps the functions that a command names to the text of all functions that it needs. */
   readonly sent: Map<string, string>;
 }
 
-/** Keyed by the supervisor and the plugin's shell text. There are few of those, and every step needs their functions. */
+/**
+ * A cache of the parsed functions, keyed by the supervisor and the plugin's shell text. There are few of those, and
+ * every step needs their functions.
+ */
 const functionsCache = new WeakMap<Supervisor, Map<string, Functions>>();
 
-/** Preflights, installation and start guards fail with a reason under a supervisor that does not define them. */
+/**
+ * Stubs for systemd's functions, so that preflights, installation and start guards fail with a clear reason under a
+ * supervisor that does not define them.
+ */
 const onlySystemd = (): string =>
   definedIn(systemd.shell).map(([name]) => `${name}() {\n\tquorate_fail "${name} needs systemd"\n}\n`).join(
     "",
@@ -173,7 +183,7 @@ const onlySystemd = (): string =>
 
 const MAY_ALWAYS_FENCE = "sv_can_fence() {\n\t:\n}\n";
 
-/** For a supervisor that declares no capabilities. Its own definitions replace these. */
+/** The default functions for a supervisor that declares no capabilities. Its own definitions replace these. */
 const DEFAULT_FUNCTIONS = Object.entries({
   sv_can_start: ":",
   sv_guard: ":",
@@ -183,8 +193,8 @@ const DEFAULT_FUNCTIONS = Object.entries({
 }).map(([name, body]) => `${name}() {\n\t${body}\n}\n`).join("");
 
 /**
- * systemd's `quorate_trial` begins with `quorate_end_if_read_only`. A version from another supervisor or from a plugin may not,
- * so it is wrapped in a function that does.
+ * Makes sure that `quorate_trial` first calls `quorate_end_if_read_only`. systemd's version does, but one from another
+ * supervisor or a plugin may not, so it is wrapped.
  */
 function withReadOnlyEnd(texts: Map<string, string>): ReadonlyMap<string, string> {
   const own = texts.get("quorate_trial");

@@ -1,7 +1,7 @@
 /**
- * The short node check: the same program as the full one, in which a stub replaces each function that a healthy member does not
- * need. A check that reaches a stub prints no document, so no fact can come from a part that was not sent. The manager then sends
- * the full check.
+ * The short node check. It is the full check with a stub in place of each function that a healthy member does not need.
+ * A check that reaches a stub prints no document, so no fact can come from a part that was not sent. The manager then
+ * sends the full check.
  *
  * @module
  */
@@ -13,27 +13,33 @@ export const NEEDS_FULL_CHECK = 75;
 
 /** The part of `Service.rareFunctions` that all services share. */
 const rareCoreFunctions: readonly string[] = [
-  // The member is stopped, or does not serve.
+  // Needed only if the member is stopped, or does not serve.
   "look_errors",
   "look_filter_logs",
   "quorate_is_exiting",
   "quorate_listens_elsewhere",
   "systemd_last_log",
   "systemd_changed_since_exit",
-  // The member is not the main process of its unit, which has no start guard yet.
+  // Needed only if the member is not the main process of its unit, and the unit has no start guard yet.
   "systemd_why_foreign",
   "systemd_check_stray_guard",
-  // The plugin has found no data.
+  // Needed only if the plugin has found no data.
   "look_aside_times",
   "look_list_data_files",
   "look_empty_place",
 ];
 
-/** Other supervisors use more of these functions for a healthy member. */
+/**
+ * Whether the service supports the short check. Only systemd does, because other supervisors use more of the stubbed
+ * functions for a healthy member.
+ */
 export const hasShortCheck = ({ rareFunctions, supervisor = systemd }: Service): boolean =>
   rareFunctions !== undefined && supervisor === systemd;
 
-/** A stub empties this file. That works in any subshell, and also on a full file system. */
+/**
+ * Creates the file that marks the check as complete. A stub empties it, which works in any subshell, and even on a full
+ * file system.
+ */
 export const markComplete = 'look_complete=$tmp/.complete\necho yes >"$look_complete"\n';
 export const exitIfIncomplete = `[ -s "$look_complete" ] || exit ${NEEDS_FULL_CHECK}\n`;
 
@@ -42,7 +48,10 @@ const giveUp = 'look_give_up() {\n\t: >"$look_complete"\n\texit 1\n}\n';
 const stubsFor = (names: readonly string[]): string =>
   giveUp + names.map((name) => `${name}() {\n\tlook_give_up\n}\n`).join("");
 
-/** A check reads the scripts of a unit only if neither its name nor its start guard shows that the unit is the service's. */
+/**
+ * The stubs for the functions that read a unit's scripts. A check needs those only if neither the unit's name nor its
+ * start guard shows that it belongs to the service.
+ */
 export const unitProofStubs: string = stubsFor(["start_read", "systemd_check_stray_guard"]);
 
 /** A cache, keyed by the plugin's shell text and then by its rare functions. The texts are long, and `shellFor` uses them as keys. */

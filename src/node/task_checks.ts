@@ -12,11 +12,14 @@ import { preambleFor } from "./shell.ts";
 /** The deadline of a task's command. */
 const TASK_SECONDS = 3;
 
-/** Containers share the kernel's boot id, so the start time of process 1 is a part of it. */
+/** Prints the boot id. Containers share the kernel's boot id, so the start time of process 1 is included. */
 const REPORT_BOOT_ID =
   `read -r boot </proc/sys/kernel/random/boot_id && read -r line </proc/1/stat && set -- \${line##*) } && tell boot "$boot \${20}"\n`;
 
-/** Surrounds a plugin's check. Each task runs beside it and has a deadline, so that it cannot delay a repair. */
+/**
+ * Wraps a plugin's check with the checks of its tasks. Each runs in parallel and has a deadline, so that it cannot
+ * delay a repair.
+ */
 export function withTaskChecks(service: Service, node: HostNode, text: string): string {
   if (!service.tasks?.length) return `${REPORT_BOOT_ID}${text}`;
   const asks = service.tasks.map(({ name, check }) => {
@@ -38,7 +41,7 @@ export function readTaskChecks(asks: Asks): Pick<NodeFacts, "boot" | "tasks" | "
     key.startsWith("task.") ? [{ name: key.slice("task.".length), ...asked }] : []
   );
   if (answers.length === 0) return { boot: asks.boot.out };
-  // Exit code 1 without a message is the "no" of `test` and `grep`.
+  // Exit code 1 without a message is not a failure. It is how `test` and `grep` answer "no".
   const failed = answers.filter(({ code, err }) => code !== 0 && (code !== 1 || err !== ""));
   return {
     boot: asks.boot.out,

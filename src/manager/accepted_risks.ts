@@ -16,12 +16,15 @@ type RiskyRefusal = Refusal & { readonly risk: Risk };
 
 /** The operator of a command with `--accept`. */
 export interface AcceptingOperator {
-  /** "ops@mgmt" */
+  /** The operator's name, such as "ops@mgmt". */
   readonly name: string;
   accepts(service: string, refusal: RiskyRefusal): boolean;
 }
 
-/** Returns the exit code of the last pass. */
+/**
+ * Runs the pass, and repeats it each time that the operator accepts an objection. Returns the exit code of the last
+ * pass.
+ */
 export async function passAccepting(
   manager: Manager,
   work: Work,
@@ -47,7 +50,7 @@ export async function passAccepting(
       return await work({ ...run, accepted }, (happening) => {
         if (happening.event === "observed") states.set(name, stateAtCheck(happening));
         if (happening.event === "refused") objections.set(name, happening.refusals.filter(hasRisk));
-        // The next pass would set the new data aside again.
+        // Drop the request to rebuild once it is done. Otherwise the next pass would set the new data aside again.
         if (
           happening.event === "changeDone" && request?.do === "rebuild" && isCase(happening.case) &&
           caseTraits(happening.case).renewsData
@@ -60,7 +63,7 @@ export async function passAccepting(
     if (pass.stop.aborted) return code;
     let isAnyAccepted = false;
     for (const [service, refusals] of objections) {
-      // The change that follows may make the other objections obsolete.
+      // Stop at the first accepted objection, because the change that follows may make the others obsolete.
       const refusal = refusals.find((one) => operator.accepts(service, one));
       if (refusal === undefined) continue;
       const { accepted = new Acceptances() } = byService.get(service) ?? {};

@@ -9,7 +9,7 @@ import { whileRepairing } from "./while_repairing.ts";
 
 export interface Rounds {
   readonly stop: AbortSignal;
-  /** The config is no longer the one that this process has read. */
+  /** Whether the config has changed since this process read it. */
   isOutdated(): boolean;
   /** Does the work for one service, without alerts. */
   quietly(run: ConfiguredRun, work: Work): Promise<number>;
@@ -29,7 +29,7 @@ export async function besideRepairs(
   const outdated = new AbortController();
   const stop = AbortSignal.any([rounds.stop, outdated.signal]);
   const repair = async (): Promise<void> => {
-    // The next run applies the new config, and does the work.
+    // Stop if the config has changed. The next run applies the new config, and does this work.
     if (rounds.isOutdated()) return outdated.abort("the config has changed");
     await rounds.repair();
   };
@@ -39,7 +39,7 @@ export async function besideRepairs(
     return worstExit(codes);
   };
   const code = await whileRepairing(workOnAll(), repair, stop);
-  // Incidents start and end with a check of the service.
+  // If the work has changed the problems, check the services again, because only a check opens or closes an incident.
   if (!stop.aborted && problems() !== before) await repair();
   return code;
 }

@@ -18,7 +18,7 @@ const withLastCheck = (work: Work, { stop }: JobPass): Work => async (run, emit)
   const code = await work(run, (happening) => {
     if (happening.event === "stepStarted") isOutdated = true;
     if (happening.event === "observed") isOutdated = false;
-    // An operator's command may consist of several runs.
+    // Hold back only the last run's end, because an operator's command may consist of several runs.
     if (end !== undefined) emit(end);
     end = happening.event === "runEnded" && isOutdated ? happening : undefined;
     if (end === undefined) emit(happening);

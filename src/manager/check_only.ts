@@ -39,7 +39,7 @@ export const checkOnly = (
       emit({ event: "refused", refusals: verdict.refusals });
       return { ...end, outcome: "refused" };
     }
-    // The playbook has its own incident. Only a member that stays unrepaired is a further problem.
+    // The broken playbook has its own incident, so report a further problem only if a member stays unrepaired.
     if (verdict.kind !== "change" || seen.quorum.healthy === seen.quorum.voters) {
       return { changed: 0, why: obstacle.evidence, outcome: "unfinished" };
     }

@@ -36,8 +36,8 @@ import { findState, type OwnedState } from "./own_state/owner.ts";
 
 export interface Composed extends AsyncDisposable {
   /**
-   * The services, or `only` those of these names, with new bindings. Only the connections and the leases' client are
-   * reused between calls.
+   * Composes the services again, or `only` those with these names. Only the connections and the lease client are reused
+   * between calls.
    */
   runs(request?: Request, only?: ReadonlySet<string>): readonly Composition[];
 }
@@ -51,21 +51,21 @@ export interface RunIngredients {
   readonly root: string;
   /** The state directory of this service's cluster. */
   readonly state: OwnedState;
-  /** The fleet of one host that the config does not have. */
+  /** Opens a connection to one host that is not in the config. */
   connect(node: NodeConfig): Fleet;
   compose(chosen: Chosen, fleet: Fleet, state: OwnedState): Composed;
 }
 
-/** What a command takes from its caller. The `fleet` of another command delivers secrets already. */
+/** What a command inherits from its caller. An inherited `fleet` already delivers secrets to its scripts. */
 interface Inherited {
   readonly ssh?: LocalEnvironment;
   readonly fleet?: Fleet;
   readonly secretsFolder?: string | undefined;
-  /** The state directory of the one service, if it has been chosen already. */
+  /** The state directory of the command's single service, if it has been chosen already. */
   readonly ownState?: OwnedState;
 }
 
-/** For a command that only reads, and only once. A host that it cannot reach is not tried again. */
+/** The options of a read-only command that checks the nodes once. It does not retry a host that it cannot reach. */
 type OneReading = Pick<Outside, "onSlowHosts" | "onElectionWait">;
 
 /**
@@ -206,7 +206,7 @@ export function compose(
   };
 }
 
-/** New checks, which share nothing with earlier ones. */
+/** Creates node checks that share no cached results with earlier ones. */
 export function checksOf(fleet: Fleet, readsOnce = false): Checks {
   const checks = nodeChecks(fleet, clock);
   return readsOnce ? checks : withPeerRenewal(checks, clock);
@@ -222,7 +222,7 @@ export const clock: Clock = {
         signal?.removeEventListener("abort", done);
         resolve();
       };
-      // A negative time would print a warning.
+      // Clamp the delay, because a negative one would print a warning.
       const timer = setTimeout(done, Math.max(ms, 0));
       if (signal?.aborted) done();
       else signal?.addEventListener("abort", done);

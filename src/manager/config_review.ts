@@ -37,7 +37,10 @@ export async function mistakesIn(config: Config): Promise<readonly ConfigFinding
   return found;
 }
 
-/** A read-only service changes nothing, so its options only have to describe the cluster. */
+/**
+ * Reports the options that Quorate cannot manage. A read-only service is exempt, because its options only have to
+ * describe the cluster.
+ */
 function unsupportedOptions({ nodes }: Config, service: ServiceConfig): readonly ConfigFinding[] {
   const { name, plugin, options, nodeOptions, policy } = service;
   if (policy.readOnly !== undefined) return [];

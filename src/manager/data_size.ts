@@ -10,7 +10,10 @@ import { quote } from "../playbook/dsl/render.ts";
 export const dataSize = (fleet: Pick<Fleet, "run">, node: string, dir: string): Promise<number | undefined> =>
   measure(fleet, node, `du -sk -- ${quote(`${dir}/`)}`);
 
-/** The same for Quorate's snapshots and temporary copies of the data. `quorate_next` puts a copy beside the directory, or into it. */
+/**
+ * The disk usage of Quorate's snapshots and temporary copies of the data on a node. `quorate_next` puts a copy next to
+ * the data directory, or inside it.
+ */
 export function copiesSize(
   fleet: Pick<Fleet, "run">,
   node: string,
@@ -25,7 +28,7 @@ export function copiesSize(
   );
 }
 
-/** `du` fails if a file is missing or is renamed meanwhile, but still prints the sum. */
+/** Runs `du` on a node, and ignores its exit code. It fails if a file disappears meanwhile, but still prints the sum. */
 async function measure(fleet: Pick<Fleet, "run">, node: string, script: string): Promise<number | undefined> {
   const reply = await fleet.run(node, script, { timeoutMs: 10_000 });
   const kib = reply.kind === "exited" ? parseInt(new TextDecoder().decode(reply.stdout)) : NaN;

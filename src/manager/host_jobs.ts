@@ -12,10 +12,13 @@ import { jobs } from "./jobs.ts";
 import { Manager } from "./manager.ts";
 import { requesterOf } from "./requests.ts";
 
-/** Returns the worst exit code. */
+/** Runs the jobs on whole hosts, and returns the worst exit code. */
 export type HostJobs = (manager: Manager, stop: AbortSignal) => Promise<number>;
 
-/** `services` must be all services of the configs, because they may share hosts. Undefined if none of them wants such a job. */
+/**
+ * The jobs on whole hosts, or undefined if no service wants one. `services` must be all services of the configs,
+ * because they may share hosts.
+ */
 export function hostJobsOf(services: readonly Chosen[]): HostJobs | undefined {
   const wanted = jobs.flatMap(({ onHosts }) =>
     onHosts !== undefined && services.some(({ service }) => onHosts.isWanted(service.policy)) ? onHosts : []

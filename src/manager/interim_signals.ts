@@ -8,7 +8,10 @@ import type { Signals } from "../alerts/notifier.ts";
 import type { Clock } from "../engine/outside.ts";
 import type { Event } from "../model/event.ts";
 
-/** Most runs end sooner than this, and then report everything at once. */
+/**
+ * How long a run goes on before its interim metrics and alerts are sent. Most runs end sooner, and then report
+ * everything at once.
+ */
 const METRICS_DELAY_MS = 1_000;
 const ALERTS_DELAY_MS = 15_000;
 
@@ -22,7 +25,7 @@ export function withInterimSignals(notifier: Signals, clock: Clock): OfRun {
   let hasOutage = false;
   let hasAlarm = false;
   const enqueue = (work: () => Promise<void>): void => {
-    // A failure stays in the queue, and `ended` throws it.
+    // Avoid an unhandled rejection. The failure stays in the queue, and `ended` throws it.
     queue = queue.then(work);
     queue.catch(() => {});
   };

@@ -16,7 +16,7 @@ import { readinessJob } from "../features/readiness/job.ts";
 import type { Happening } from "../model/event.ts";
 import { checkAfterChangeJob } from "./check_after_change.ts";
 
-/** In the order in which they run. A drill tests the newest backup. */
+/** The jobs, in the order in which they run. The drill comes after the backup, so that it tests the newest one. */
 export const jobs: readonly Job[] = [
   certificateJob,
   readinessJob,

@@ -1,5 +1,5 @@
 /**
- * The leases of a config's services, where its `lock:` asks for them. etcd3 is imported only when one is taken.
+ * The leases of a config's services, if it has `lock:`. The etcd3 library is imported only when a lease is taken.
  *
  * @module
  */
@@ -30,7 +30,8 @@ export function leasesOf(config: Config, holder: string, clock: Clock): ConfigLe
     return new EtcdConnection(await accessOf(lock, endpoints));
   });
   return {
-    // An etcd that stores Quorate's locks must stay repairable, also if `lock:` lists its endpoints instead of its name.
+    // Detect whether this service is the etcd that stores the leases, even if `lock:` lists its endpoints instead of
+    // its name. It must stay repairable while it is down.
     of: (service) => leases.of(service.name, isOwn(service, endpoints)),
     close: () => leases.close(),
   };
@@ -47,7 +48,7 @@ export function endpointsOf(config: Config, { etcd }: LockSettings): readonly st
 const urlsOf = (service: ServiceConfig): readonly string[] =>
   service.plugin.name === "etcd" ? service.members.map((n) => urlOf(service, n)) : [];
 
-// The options were validated by etcd's spec.
+// The client URL of an etcd member. The etcd plugin has already validated the options.
 const urlOf = (service: ServiceConfig, node: HostNode): string =>
   canonicalUrl(
     clientUrl(node, optionsOn(service.plugin.options, service, node.name) as Options & EtcdOptions),

@@ -31,15 +31,18 @@ interface ManagerSettings extends Omit<JobPass, "clock" | "stop"> {
 interface Pass {
   readonly stop: AbortSignal;
   readonly request?: Request | undefined;
-  /** At most so many services at a time. Left out: all. */
+  /** The maximum number of services that run at a time. Unlimited if omitted. */
   readonly parallel?: number | undefined;
-  /** The names of the services. Left out: all. */
+  /** The names of the services to run. All services if omitted. */
   readonly only?: ReadonlySet<string> | undefined;
-  /** These services share no node check: a shared check ends only when its slowest service has answered. */
+  /**
+   * The services that get their own node checks, because a shared check ends only when its slowest service has
+   * answered.
+   */
   readonly apart?: ReadonlySet<string> | undefined;
-  /** While one service takes long, those that have ended are applied again. */
+  /** If set, the services that have finished are applied again while a slow service is still running. */
   readonly repairsMeanwhile?: boolean;
-  /** The run of this service has ended, and its alerts are sent. */
+  /** Called when the run of a service has ended, and its alerts are sent. */
   onEnded?(service: string): void;
 }
 
@@ -52,7 +55,7 @@ export class Manager {
     this.#isOutdated = changeWatch(filesOf(settings.configs));
   }
 
-  /** Does the work for each service, side by side, then the jobs that are due. Returns the worst exit code. */
+  /** Does the work for all services in parallel, and then runs the jobs that are due. Returns the worst exit code. */
   async pass(work: Work, pass: Pass): Promise<number> {
     const { configs } = this.settings;
     const { stop, parallel, only, apart } = pass;
@@ -99,10 +102,11 @@ export class Manager {
     return worstExit(codes);
   }
 
-  /** Applies the services once more beside other work of this process, without the jobs that follow a pass. */
+  /** Applies the services once more while other work of this process continues. It skips the jobs that follow a pass. */
   async repair(pass: Pass): Promise<void> {
     const { stop, only, apart } = pass;
-    // Another run may have applied the new config already, and the old one would take that back.
+    // Do nothing if the config has changed. Another run may have applied the new config, and the old one would revert
+    // that.
     if (only?.size === 0 || this.#isOutdated()) return;
     const work: Work = async (run, emit) => exitCodeOf[(await applyWithJobs(run, emit, stop)).outcome];
     await this.#round(this.#runs(undefined, only, apart), work, pass, this.settings.configs);
@@ -114,7 +118,10 @@ export class Manager {
     );
   }
 
-  /** `configs`: those whose alerts and metrics are wanted. `moved` gets each run in the state directory of its cluster. */
+  /**
+   * Runs the work once for each service. `configs` are the configs whose alerts and metrics are wanted. `moved` is
+   * called with each run once it uses the state directory of its cluster.
+   */
   async #round(
     runs: readonly Composition[],
     work: Work,
@@ -150,7 +157,8 @@ export class Manager {
     const ended = new Set<string>();
     const repairEnded = async (): Promise<void> => {
       const only = new Set(ended);
-      // At the end of this round, their results would replace newer ones.
+      // Report the finished runs now. If that waited for the end of this round, their results would overwrite those of
+      // the repair.
       await notifier?.flush();
       await this.repair({ stop, parallel, only });
     };
@@ -173,10 +181,11 @@ export class Manager {
       };
       const emit = (happening: Happening): void => log.record(report(withAllPreconditions(happening)));
       emit(log.started());
-      // Lets a deadline fire that has passed while other services were handled.
+      // Yield to the event loop, so that a deadline which has passed meanwhile can fire.
       await clock.sleep(0);
       if (stop.aborted) {
-        // Not for the journal: with a deadline that is too short it would hold nothing else.
+        // This run is reported, but not written to the journal, which a deadline that is too short would fill with such
+        // runs.
         const why = `not begun: ${whyStopped(stop)}`;
         report({ event: "runEnded", outcome: "unfinished", changed: 0, ms: 0, why });
         return exitCodeOf.unfinished;

@@ -11,7 +11,10 @@ import type { Verdict } from "../model/change.ts";
 import type { CheckResult } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-/** The check as a run would end it: an obstacle refuses a pending change, and is a problem in any case. */
+/**
+ * Adds the obstacles to a check's result, as a run would: they refuse a pending change, and count as problems in any
+ * case.
+ */
 export function withObstacles(
   run: ServiceRun,
   checked: CheckResult,
@@ -22,7 +25,8 @@ export function withObstacles(
   const present = checked.assessment ?? assessVerdict(input, verdict);
   if (obstacles.length === 0) return { ...checked, assessment: present };
   const standing = [...present.standing, ...obstacles];
-  // The operator's next action stays the same, unless it was to let Quorate do the work.
+  // Keep the verdict if the operator already has to act. The obstacles replace it only if the advice was to let Quorate
+  // do the work.
   if (verdict.kind === "quorumLost" || (verdict.kind === "refused" && present.severity !== "waiting")) {
     return {
       ...checked,
@@ -33,7 +37,7 @@ export function withObstacles(
     kind: "refused",
     refusals: [...obstacles, ...verdict.kind === "refused" ? verdict.refusals : []],
   };
-  // No spare replaces a member while the obstacle lasts.
+  // Drop the warnings that promise a spare, because no spare replaces a member while the obstacle lasts.
   const warnings = present.warnings.filter(({ code }) => code !== "spare");
   const assessment = { ...assessVerdict(input, refused), standing, warnings };
   const kept = verdict.kind === "steady" ? verdict : refused;

@@ -13,23 +13,27 @@ import { recordHosts, withFormerHosts } from "./former_hosts/mod.ts";
 import { ownerRecord, releaseHosts, updatedOwner } from "./own_state/owner.ts";
 
 /**
- * The run in the state directory of its cluster. If the config has the recorded hosts, that is the run itself. `storesSnapshots`
- * is false for a command that only reads.
+ * Moves the run to the state directory of its cluster. If the config has the recorded hosts, the run is returned
+ * unchanged. `storesSnapshots` is false for a command that only reads.
  */
 export async function inOwnState(run: Composition, storesSnapshots: boolean): Promise<Composition> {
   const { origin, target: { policy: { backup } } } = run;
   if (origin === undefined || origin.state.isProven) return run;
-  // Without a record there is nothing to keep apart. But a copy must be recognized before it writes to a backup target.
+  // Without a record there is no other cluster to separate this one from. But a copy must still be recognized before it
+  // writes to a backup target.
   const hasTargets = backup !== false && (backup.dir !== undefined || backup.copyTo !== undefined);
   if (origin.state.owner === undefined && !(storesSnapshots && hasTargets)) return run;
   return await (await import("./own_state/separation.ts")).withOwnState(run, origin);
 }
 
-/** The run as `apply` would have it, for a command that only reads. */
+/** Prepares the run as `apply` would, with its own state directory and former hosts, for a command that only reads. */
 export const asApplyWould = async (run: Composition): Promise<Composition> =>
   await withFormerHosts(await inOwnState(run, false));
 
-/** The same work, which then records the cluster and its hosts. `wallMs`: a time before `withFormerHosts` was called. */
+/**
+ * Wraps `work` so that it records the cluster and its hosts afterwards. `wallMs` must be a time before
+ * `withFormerHosts` was called.
+ */
 export function recordingCluster(work: Work, wallMs: number, warn: (text: string) => void): Work {
   return async (run: Composition, emit: (happening: Happening) => void) => {
     let lastHeld: Observation | undefined;
@@ -52,7 +56,10 @@ export function recordingCluster(work: Work, wallMs: number, warn: (text: string
   };
 }
 
-/** A replaced cluster that has returned (S19) must not take the records of its successor. */
+/**
+ * Whether the serving cluster is one that a recovery has replaced (S19). It must not take over the records of its
+ * successor.
+ */
 async function isReplaced(
   { origin, outside }: Composition,
   { clusterId = "" }: Observation,

@@ -11,7 +11,10 @@ import type { Clock } from "../engine/outside.ts";
  */
 const SLOW_MS = 60_000;
 
-/** Runs `work` on all items, `atATime` at a time, not counting the slow ones. An exception in one does not stop the others. */
+/**
+ * Runs `work` on all items, at most `atATime` at once, not counting slow items. An exception in one item does not stop
+ * the others.
+ */
 export async function sideBySide<T, R>(
   items: readonly T[],
   atATime: number,

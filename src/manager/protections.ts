@@ -20,7 +20,10 @@ import { ownershipState } from "./former_hosts/protection.ts";
 
 type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<ProtectionState>;
 
-/** This check reads the records of the service's own cluster. The others read those of the management node. */
+/**
+ * Runs a check against the records of the service's own cluster. The other checks read the records of the management
+ * node.
+ */
 const inClusterDir = (check: Check): Check => (run, sources) =>
   check(run, { ...sources, dir: run.stateDir ?? sources.dir });
 
@@ -41,7 +44,10 @@ const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["scheduler", schedulerState],
 ];
 
-/** One entry for each name. It contacts no node, writes nothing, and never throws: a check that fails gives `unknown`. */
+/**
+ * The state of each protection. It contacts no node, writes nothing, and never throws: a check that fails gives
+ * `unknown`.
+ */
 export const protectionsOf = (run: ProtectedRun, sources: Sources): Promise<readonly Protection[]> =>
   Promise.all(CHECKS.map(async ([name, check]): Promise<Protection> => {
     try {

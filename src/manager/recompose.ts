@@ -14,7 +14,7 @@ interface Differences {
   readonly state?: OwnedState;
 }
 
-/** The result keeps the connections, the lease and the request of `run`. */
+/** Composes the run again with these differences. The result keeps the connections, the lease and the request of `run`. */
 export function recomposed(run: Composition, origin: RunIngredients, differences: Differences): Composition {
   const { chosen = origin.chosen, fleet = run.outside.fleet, state = origin.state } = differences;
   const { lock: _, ...unlocked } = chosen.config;

@@ -1,6 +1,6 @@
 /**
- * The list of the built-in plugins and config sections, and the binding of a config's service to its plugin. A new plugin is added here; a lazy one
- * also in extensions.ts.
+ * The list of the built-in plugins and config sections, and the binding of a config's service to its plugin. Add a new
+ * plugin here, and also in extensions.ts if it is loaded lazily.
  *
  * @module
  */
@@ -26,8 +26,9 @@ import { lazyPlugin } from "../playbook/contract/lazy_plugin.ts";
 import { bindPerNode } from "../playbook/contract/per_node.ts";
 
 /**
- * The first plugin is the default of `quorate init`. Authors import `module` as `quorate/plugins/NAME`; extensions.ts resolves a string. `simulation` is loaded
- * only by the simulator; a plugin without one runs on the default Raft model.
+ * The built-in plugins. The first is the default of `quorate init`. Authors import `module` as `quorate/plugins/NAME`;
+ * if it is a string, extensions.ts resolves it. Only the simulator loads `simulation`, and a plugin without one runs on
+ * the default Raft model.
  */
 export const builtIn = [
   { plugin: etcd.etcd, module: etcd, simulation: () => import("../sim/etcd/model.ts") },
@@ -110,7 +111,7 @@ export const withNextLeader = (service: Service, node: string): Service => ({
   derived: (key, seen, desired) => {
     if (key === "heir") return memberOn(seen, node)?.id;
     if (!key.startsWith("successor-")) return service.derived(key, seen, desired);
-    // The short form derives several values of the next leader, so it gets only this candidate.
+    // A plugin in the short form derives several values about the next leader, so pass it only this candidate.
     const members = seen.members.filter((member) => member.node === node);
     return service.derived(key, { ...seen, members }, desired);
   },

@@ -12,7 +12,10 @@ import { awaitsApproval } from "../model/allowed_work.ts";
 import { here } from "./local_exec.ts";
 import type { Work } from "../features/job.ts";
 
-/** The same work, for one round. A run that has not checked the nodes reports nothing. `dir` is the state directory. */
+/**
+ * Wraps `work` for one round, so that it reports the protections at the end of each run. A run that has not checked the
+ * nodes reports nothing. `dir` is the state directory.
+ */
 export function withProtections(
   work: Work,
   dir: string,
@@ -29,7 +32,7 @@ export function withProtections(
       if (happening.event === "refused") isInSync ||= awaitsApproval(happening.refusals);
       emit(happening);
     });
-    // Only a run that finds its service in sync keeps these results current.
+    // Use the stored readiness results only if the service is in sync, because only such runs keep them current.
     const readiness = isInSync ? readReadiness(run.stateDir ?? dir, name) : undefined;
     if (seen !== undefined) report(name, await protectionsOf(run, { dir, seen, readiness, machine }));
     return code;

@@ -13,7 +13,10 @@ import { type AcceptingOperator, passAccepting } from "./accepted_risks.ts";
 import type { Composition } from "./compose.ts";
 import type { Manager } from "./manager.ts";
 
-/** `isOutdated`: the config has changed, so a request that still waits for another run gives up. */
+/**
+ * Creates a requester for a manager. If `isOutdated` reports that the config has changed, a request that still waits
+ * for another run gives up.
+ */
 export function requesterOf(
   manager: Manager,
   stop: AbortSignal,

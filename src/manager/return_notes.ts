@@ -1,6 +1,6 @@
 /**
- * Keeps the notes of returned members as files in a node's /run. Each holds the node's uptime, so no clock can change its age, and a
- * reboot deletes it.
+ * Stores the notes that a member has come back, as files in a node's /run. Each holds the node's uptime, so no clock
+ * change affects its age, and a reboot deletes it.
  *
  * @module
  */

@@ -12,14 +12,17 @@ import { messageOf, reasonOf } from "../state/state_error.ts";
 import { clock, type Composition } from "./compose.ts";
 
 interface RunLog {
-  /** The same run, which records each of its checks. */
+  /** The run, wrapped so that it records each of its checks. */
   readonly run: Composition;
   /** The first event of the run. */
   started(): Happening;
   record(event: Event): void;
 }
 
-/** Neither a full disk nor a missing permission may interrupt a change, so both only cause a warning. */
+/**
+ * Creates the log of one run. A full disk or a missing permission causes only a warning, because it must not interrupt
+ * a change.
+ */
 export function runLog(
   run: Composition,
   id: string,

@@ -1,5 +1,5 @@
 /**
- * Adds to a read-only check what it takes to predict the next scheduled run.
+ * Extends a read-only check so that it predicts what the next scheduled run would do.
  *
  * @module
  */
@@ -24,13 +24,16 @@ import { StateError } from "../state/state_error.ts";
 import { whyUnwritable } from "../state/write_probe.ts";
 import { withObstacles } from "./obstacles.ts";
 
-/** A run takes a due backup after its repairs. As a pending change, that backup would hide what the run finds, such as a dead member. */
+/**
+ * The service without its backup task. A real run takes a due backup after its repairs. As a pending change, that
+ * backup would hide what the run finds, such as a dead member.
+ */
 export const asRunSeesIt = (run: ServiceRun): ServiceRun => ({
   ...run,
   service: withoutBackupTask(run.service),
 });
 
-/** `plan` keeps a due backup among its changes, but its advice for a problem is what a run would give. */
+/** Assesses the problems as a real run would, without the due backup. `plan` still lists that backup among its changes. */
 function withProblemsBeforeBackup(run: ServiceRun, checked: CheckResult): CheckResult {
   const { verdict, seen, memory, assessment } = checked;
   const isBackup = verdict.kind === "change" && verdict.change.case === "task" &&
@@ -39,7 +42,7 @@ function withProblemsBeforeBackup(run: ServiceRun, checked: CheckResult): CheckR
   return { ...checked, assessment: assess(inputOf(asRunSeesIt(run), seen, memory, false)) };
 }
 
-/** `dir` is the state directory of this command. */
+/** Adds the obstacles that a scheduled run would meet to a check. `dir` is the state directory of this command. */
 export async function asScheduled<Checked extends CheckResult>(
   run: ProtectedRun,
   checked: Checked,
@@ -75,7 +78,7 @@ export async function asScheduled<Checked extends CheckResult>(
   return { ...result, assessment: { ...assessment, warnings: [...warnings ?? [], ...assessment.warnings] } };
 }
 
-/** `dirs`: the state directories of this command and of the scheduler. */
+/** What would keep a run from making changes. `dirs` are the state directories of this command and of the scheduler. */
 async function obstaclesTo(run: ProtectedRun, dirs: readonly string[]): Promise<readonly Refusal[]> {
   const unwritable = await Promise.all([...new Set(dirs)].map(whyUnwritable));
   const obstacles = [
@@ -85,12 +88,16 @@ async function obstaclesTo(run: ProtectedRun, dirs: readonly string[]): Promise<
   return obstacles.filter((obstacle) => typeof obstacle === "object");
 }
 
-/** A run writes to its lock file just before it reports its end. */
+/**
+ * The tolerance when the lock file's time is compared with the journal. A run writes to its lock file just before it
+ * reports its end.
+ */
 const LOCK_SLACK_MS = 1_000;
 
 /**
- * Why the newest run was refused, if it was. A scheduled run may lack what an operator's shell has, such as an SSH agent. A run with
- * nothing to do is not in the journal, so the time of the lock file shows whether one has followed.
+ * Why the newest run was refused, if it was. A scheduled run may lack what an operator's shell has, such as an SSH
+ * agent. A run with nothing to do is not in the journal, so the time of the lock file shows whether such a run has
+ * followed.
  */
 async function lastRefusals(
   { service: { name: service }, configPath }: ProtectedRun,
@@ -113,17 +120,17 @@ async function lastRefusals(
 const writtenMs = async (path: string): Promise<number> =>
   (await Deno.stat(path).catch(() => undefined))?.mtime?.getTime() ?? 0;
 
-/** More than one pass over the largest fleet writes. */
+/** How many runs are read from the journal. That is more than one pass over the largest fleet writes. */
 const NEWEST_RUNS = 1_000;
 
 let reading: { readonly stamp: string; readonly runs: Promise<readonly JournalRun[]> } | undefined;
 
-/** All services share one reading, because the journal may have 10 MiB. */
+/** The newest runs in the journal. All services share one reading, because the journal may be 10 MiB. */
 function newestRuns(dir: string): Promise<readonly JournalRun[]> {
   const stamp = `${dir} ${stampOf([statePaths(dir).journal])}`;
   if (reading?.stamp !== stamp) {
     const runs = readJournal(dir, { runs: NEWEST_RUNS }).then(({ runs }) => runs, (error) => {
-      // Only root can read the scheduler's journal.
+      // Ignore an unreadable journal, because only root can read the scheduler's.
       if (error instanceof StateError) return [];
       throw error;
     });

@@ -16,7 +16,10 @@ const models = new Map<string, ((options: never, optionsOn: (node: string) => ne
   ),
 );
 
-/** The model of a service, whose options the spec of its plugin has checked; undefined if the plugin has none. */
+/**
+ * The simulator's model of a service. Undefined if its plugin has none. The plugin must already have validated the
+ * options.
+ */
 export const modelOf = (
   service: Pick<ServiceConfig, "plugin" | "options" | "nodeOptions">,
 ): Model | undefined => {

@@ -1,5 +1,5 @@
 /**
- * Keeps repairing the services during long work. A timer starts no second run while this process lives.
+ * Keeps repairing the services during long work, because the timer starts no second run while this process is running.
  *
  * @module
  */

@@ -17,18 +17,21 @@ import { recomposed } from "../recompose.ts";
 import { withFormerHost } from "./fleet.ts";
 import { type KnownHost, memberOf } from "./record.ts";
 
-/** The run waits this long for a host that has probably been destroyed. */
+/**
+ * The timeout for checking whether a removed host has returned. It is short, because the host has probably been
+ * destroyed.
+ */
 const RETURN_TIMEOUT_MS = 3_000;
 
 /** A host, and how a run may use it. */
 interface Admitted {
   readonly known: KnownHost;
-  /** Set if the host gets no connection, and counts as unreachable. */
+  /** Set if Quorate must not connect to the host: the reason. The host then counts as unreachable. */
   readonly whyClosed?: string | undefined;
   readonly isProbablyGone?: boolean;
 }
 
-/** Checks the nodes of the config, and decides on each of these hosts, which the config no longer has. */
+/** Checks the nodes of the config, and decides which of these former hosts the run may use. */
 export async function admit(
   run: Composition,
   origin: RunIngredients,
@@ -82,7 +85,10 @@ function nodeOf({ target }: Composition, { memberId }: KnownHost): HostNode {
 const check = (run: Composition, known: KnownHost): Promise<NodeFacts> =>
   run.outside.checks.check(run.service, nodeOf(run, known));
 
-/** With other options than the member had, a fence could stop another unit. */
+/**
+ * Why the host cannot be fenced safely with the current options. If they differ from those that its member had, a fence
+ * could stop another unit.
+ */
 function whyMisplaced(run: Composition, host: KnownHost): string | undefined {
   const { unit, dataDir } = placedOn(run.service, nodeOf(run, host));
   if (unit === host.unit && dataDir === host.dataDir) return undefined;
@@ -93,7 +99,8 @@ async function hasReturned(run: Composition, host: KnownHost, seen: Observation)
   const isListed = Object.values(seen.nodes).some(({ latch }) =>
     typeof latch === "object" && latch.clusterId === host.clusterId && latch.memberId === host.memberId
   );
-  // A removed member has no vote, so a repair is more urgent than its fence. A replaced cluster could serve, though.
+  // A removed member has no vote, so a repair is more urgent than fencing it. That does not apply to a replaced
+  // cluster, which could serve.
   const needsRepair = host.clusterId === seen.clusterId && seen.quorum.healthy < seen.quorum.voters;
   if (isListed || needsRepair || whyMisplaced(run, host) !== undefined) return false;
   const facts = await check(run, host);

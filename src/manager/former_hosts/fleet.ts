@@ -13,16 +13,19 @@ import type { KnownHost } from "./record.ts";
 const TIMEOUT_MS = 10_000;
 
 interface FormerHost {
-  /** Its name in the run, and in `fleet`. */
+  /** The host's name in the run, and in `fleet`. */
   readonly name: string;
   readonly service: string;
   readonly known: Pick<KnownHost, "host" | "machine" | "clusterId" | "memberId">;
   readonly fleet: Fleet;
-  /** Why the host is in other use, as a clause (S33). It then gets no connection at all. */
+  /** Why the host seems to be in use for something else, as a clause (S33). Quorate then does not connect to it at all. */
   readonly whyClosed?: string | undefined;
 }
 
-/** The proof holds for the life of the result, which is one run: a retirement deletes the latch. */
+/**
+ * Adds the former host to a fleet. Its identity is verified only once for the run, because retiring the host deletes
+ * the latch that proves it.
+ */
 export function withFormerHost(others: Fleet, former: FormerHost): Fleet {
   let isProven = false;
   const fleetOf = (node: string): Fleet => node === former.name ? former.fleet : others;
@@ -41,7 +44,7 @@ export function withFormerHost(others: Fleet, former: FormerHost): Fleet {
     fetch: async (node, ...rest) => await obstacle(node) ?? await fleetOf(node).fetch(node, ...rest),
     sizeOf: async (node, path) => await obstacle(node) ? undefined : await fleetOf(node).sizeOf?.(node, path),
     upload: async (node, ...rest) => await obstacle(node) ?? await fleetOf(node).upload?.(node, ...rest),
-    // The connections belong to the composition.
+    // Closing does nothing, because `compose` owns the connections.
     close: () => Promise.resolve(),
   };
 }
@@ -56,7 +59,8 @@ async function identify({ name, service, known, fleet, whyClosed }: FormerHost):
   const lines = answer.split("\n");
   const hasLatch = lines.includes(`clusterId=${known.clusterId}`) &&
     lines.includes(`memberId=${known.memberId}`);
-  // A record of release 0.6.0 may have the firmware's placeholder, and can no longer be updated once the host has left the config.
+  // Also accept the firmware's placeholder id. A record of release 0.6.0 may have it, and cannot be updated once the
+  // host has left the config.
   const hasMachineId = [machineIdIn(answer), placeholderIdIn(answer)].includes(known.machine);
   if (hasLatch && hasMachineId) return undefined;
   return unreachable(`the machine at ${known.host} is not proven to be that of member ${known.memberId}`);

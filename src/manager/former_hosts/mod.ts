@@ -1,6 +1,6 @@
 /**
- * Lets a manager replace a member whose line is no longer in the config (docs/design/machines.md), and fence the hosts that an
- * operator has given up (docs/design/copies.md).
+ * Lets a manager replace a member whose host was deleted from the config (docs/design/machines.md), and fence the hosts
+ * that an operator has given up (docs/design/copies.md).
  *
  * @module
  */
@@ -31,7 +31,10 @@ export function unlistedHosts(
   );
 }
 
-/** Undefined for a host that no run may change. `clusterId`: that of the cluster which served last. */
+/**
+ * Describes a recorded host that `apply` may change, or returns undefined if no run may change it. `clusterId` is the
+ * id of the cluster that served last.
+ */
 function asOutsideHost(known: KnownHost, clusterId: string | undefined): OutsideHost | undefined {
   const { name, host, givenUp } = known;
   if (known.clusterId === clusterId) return { name, host, why: "formerMember" };

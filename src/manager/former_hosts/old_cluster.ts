@@ -20,7 +20,7 @@ import { locationOf } from "./location.ts";
 import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
 import { hostsRecord, type KnownHost } from "./record.ts";
 
-/** A voter, from all records that have it. */
+/** A voter of the old cluster, merged from all records that list it. */
 interface OldVoter {
   readonly name: string;
   readonly address: string;
@@ -34,7 +34,7 @@ interface Evidence {
   readonly seen: Observation;
   /** The member list in the snapshot of a restore. */
   readonly snapshot: readonly RecordedMember[] | undefined;
-  /** The values of `--gone` that are no nodes of the config. */
+  /** The values of `--gone` that are not nodes of the config. */
   readonly gone: readonly string[];
 }
 
@@ -67,7 +67,8 @@ export async function findOldCluster(
       }),
     ),
   );
-  // Clones in a separate network may have a voter's address and its machine id.
+  // Exclude the voters whose recorded host answers elsewhere, because clones in a separate network may have a voter's
+  // address and machine id.
   const inConfig = voters.filter(({ address }) => {
     const facts = checks.get(address);
     return facts === undefined || locationOf(facts, seen) !== "elsewhere";
@@ -111,8 +112,8 @@ export async function findOldCluster(
 }
 
 /**
- * The cluster whose data or latches the nodes have, unless that was replaced already, or `--gone` names the hosts of another one.
- * The hosts of a rehearsal are often those of the real restore.
+ * The cluster whose data or latches the nodes have, unless it was replaced already, or `--gone` names the hosts of
+ * another cluster. The nodes may still hold an earlier test restore.
  */
 function meantClusterOnNodes({ root, chosen }: RunIngredients, evidence: Evidence): string | undefined {
   const { seen, snapshot = [], gone } = evidence;
@@ -126,7 +127,10 @@ function meantClusterOnNodes({ root, chosen }: RunIngredients, evidence: Evidenc
   return namesOther ? undefined : shownId;
 }
 
-/** If the nodes show no cluster, `--gone`, the config or the snapshot shows which recorded cluster is meant. */
+/**
+ * The recorded cluster that the operator means. If the nodes show no cluster, `--gone`, the config or the snapshot
+ * identifies it.
+ */
 function recordOf(
   { root, chosen, state: presumed }: RunIngredients,
   shownId: string | undefined,
@@ -152,7 +156,8 @@ function votersOf(
   if (listed.length === 0) {
     return recorded.length > 0 || shownId !== undefined ? recorded : (snapshot ?? []).flatMap(asVoter);
   }
-  // The nodes may be older than the record, or newer. A voter that only one of them has may still serve.
+  // Use the voters from both the nodes and the record. Either may be newer, and a voter that only one of them lists may
+  // still serve.
   const addresses = new Set([...listed, ...recorded].map(({ address }) => address));
   return [...addresses].flatMap((address) => {
     const own = recorded.find((voter) => voter.address === address);
@@ -186,7 +191,7 @@ function asVoter({ id, name, role, peerUrls }: RecordedMember): readonly OldVote
 const hostIn = (peerUrls: readonly string[]): string | undefined =>
   peerUrls.flatMap((url) => endpointIn(url)?.host ?? [])[0];
 
-/** No record lists the voters, but this node has the cluster's data where it always was. */
+/** Whether this node has the cluster's data at its original location. It is used if no record lists the voters. */
 const hasOwnData = (facts: NodeFacts | undefined, shownId: string | undefined): boolean =>
   facts !== undefined && facts.possibleCopy === undefined && clusterIdsOn(facts).some((id) => id === shownId);
 
@@ -198,7 +203,8 @@ function isAt({ service }: Composition, seen: Observation, voter: OldVoter, node
   const { name, peerUrls } = voter;
   const hasAddress = node.address === voter.address ||
     service.claims({ id: "", name, role: "voter", peerUrls, clientUrls: [] }, node);
-  // A host in a separate network may have the same address. Then SSH reaches another machine, and by another way.
+  // A matching address is not enough if the SSH endpoint differs, because a host in a separate network may have the
+  // same address. The machine id must then match too.
   const mayBeMachine = voter.machine === facts?.machine?.id || hasPlaceholder(facts?.machine, voter.machine);
   if (hasAddress) return voter.endpoint === undefined || mayBeMachine;
   // Behind NAT, or on a second network, the member's data has not moved although the addresses differ.
@@ -212,7 +218,10 @@ function isMachineOf(voter: OldVoter, voters: readonly OldVoter[], facts: NodeFa
     voters.every((other) => other.name === voter.name || other.machine !== voter.machine);
 }
 
-/** `facts`: the check of the host, if this manager can identify it. Otherwise the nodes test its member's port. */
+/**
+ * Finds out whether an old voter outside the config still serves. `facts` is the check of its host, if this manager can
+ * identify the host. Otherwise the config's nodes test its member's port.
+ */
 async function ask(
   run: Composition,
   seen: Observation,
@@ -222,7 +231,7 @@ async function ask(
 ): Promise<OldHost> {
   const names = known === undefined ? { name: voter.name, addresses: [voter.address] } : namesOf(known);
   const host = { ...names, isVoter: true, isRecorded: known !== undefined };
-  // SSH may reach a renumbered node under its recorded name too.
+  // The recorded SSH name may lead to a node of the config that has a new address. That is not a separate host.
   if (facts?.reached) {
     return { ...host, state: locationOf(facts, seen) === "inConfig" ? "silent" : stateOf(facts) };
   }

@@ -52,7 +52,10 @@ function heldEffects({ origin, target }: Run, seen: Sources["seen"]): readonly P
   }];
 }
 
-/** The hosts of a replaced cluster about which no operator was asked: 0.6.0 or another manager has made that recovery. */
+/**
+ * Reports the hosts of a replaced cluster that no operator has decided about, because release 0.6.0 or another manager
+ * made that recovery.
+ */
 function pendingFences(run: Run, seen: Sources["seen"]): readonly ProtectionProblem[] {
   const replaced = formerClusters(seen.nodes);
   const originals = originalClusters(seen.nodes);

@@ -1,6 +1,6 @@
 /**
- * Remembers how this manager reaches the members of its config, so that it can retire one whose line was replaced. Without the
- * record, S17 refuses that edit.
+ * Remembers how this manager reaches the members of its config, so that it can still retire a member after its host was
+ * replaced in the config. Without the record, S17 refuses that edit.
  *
  * @module
  */
@@ -35,7 +35,7 @@ const hostSchema = v.object({
   host: v.string(),
   address: v.string(),
   labels: v.record(v.string(), v.string()),
-  /** Only the node's own settings, so that a change of the common ones also applies to this host. */
+  /** Only the node's own SSH settings are stored, so that a change of the shared settings also applies to this host. */
   ssh: sshSchema,
   unit: v.string(),
   dataDir: v.string(),
@@ -47,7 +47,7 @@ const hostSchema = v.object({
   members: strings,
   /** Set by a `recover` or `restore` that replaces its cluster: whether the operator has given this host up (S33). */
   givenUp: v.exactOptional(v.boolean()),
-  /** Its member was removed, but not fenced: since when, and when the host was last tried. */
+  /** Set if the host's member was removed, but not fenced: since when, and when Quorate last tried to reach the host. */
   removed: v.exactOptional(v.object({ sinceMs: v.number(), triedMs: v.number() })),
 });
 
@@ -66,14 +66,20 @@ export const hostsRecord = (
 const FORGET_AFTER_MS = 30 * 86_400_000;
 const LONGEST_PAUSE_MS = 3_600_000;
 
-/** Most removed hosts never return, and each try waits for a timeout. So the pause is a tenth of the time since the removal. */
+/**
+ * Whether to try a removed host again. Most never return, and each try waits for a timeout, so the pause is a tenth of
+ * the time since the removal.
+ */
 export function isDue({ removed }: KnownHost, wallMs: number): boolean {
   if (removed === undefined) return true;
   const pauseMs = Math.min((removed.triedMs - removed.sinceMs) / 10, LONGEST_PAUSE_MS);
   return Math.abs(wallMs - removed.triedMs) >= pauseMs;
 }
 
-/** The host is of the present cluster, or of its predecessor unless the operator has chosen to leave it alone. */
+/**
+ * Whether the host may be fenced: it belongs to the present cluster, or to its predecessor unless the operator has
+ * chosen to leave it alone.
+ */
 function mayBeFenced(seen: Observation, { clusterId, givenUp }: KnownHost): boolean {
   if (clusterId === seen.clusterId) return true;
   const isReplaced = formerClusters(seen.nodes).has(clusterId) &&
@@ -105,12 +111,12 @@ export function updatedHosts(
   return [...listed, ...others.flatMap((host) => unlessRetired(host, run, seen, wallMs) ?? [])];
 }
 
-/** The cluster serves again, so the recovery that gave this host up has not happened. */
+/** Clears the flag `givenUp`. The host's cluster serves again, so the recovery that set the flag was never completed. */
 const withoutDecision = ({ givenUp: _, ...host }: KnownHost): KnownHost => host;
 
 /**
- * A member's node may be a copy, or a new machine with another node name at the member's address. The record then keeps the
- * original, which has to be fenced.
+ * Whether the member still runs on its recorded machine. Its node may instead be a copy, or a new machine at the same
+ * address. The record then keeps the original, which has to be fenced.
  */
 function isOnItsMachine(host: KnownHost, known: readonly KnownHost[], seen: Observation): boolean {
   const member = memberOf(seen, host);
@@ -168,7 +174,7 @@ function unlessRetired(
 ): KnownHost | undefined {
   if (memberOf(seen, host) !== undefined) return host;
   const facts = seen.nodes[target.nodes.find(({ address }) => address === host.address)?.name ?? ""];
-  // A retirement deletes the latch last.
+  // Drop the host from the record once its latch is gone, because deleting the latch is the last step of retiring it.
   if (facts?.reached) return facts.latch === "none" ? undefined : host;
   const sinceMs = host.removed?.sinceMs ?? wallMs;
   if (wallMs - sinceMs > FORGET_AFTER_MS) return undefined;

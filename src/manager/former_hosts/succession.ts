@@ -28,13 +28,16 @@ interface Wishes {
   readonly snapshot: readonly RecordedMember[] | undefined;
 }
 
-/** The values of `--gone` that are no nodes of the config. */
+/** The values of `--gone` that are not nodes of the config. */
 const goneOutside = ({ target }: Composition, gone: readonly string[]): readonly string[] =>
   gone.filter((word) =>
     target.nodes.every(({ name, host, address }) => ![name, host, address].includes(word))
   );
 
-/** The run in the directory of the cluster whose hosts `--gone` names, so that a restore takes that cluster's snapshot. */
+/**
+ * Moves the run to the state directory of the cluster whose hosts `--gone` names, so that a restore uses that cluster's
+ * snapshot.
+ */
 export function inStateOfGoneHosts(run: Composition, gone: readonly string[]): Composition {
   const { origin } = run;
   const state = origin && stateWithHost(statesOf(origin.root, origin.chosen), goneOutside(run, gone));
@@ -50,7 +53,7 @@ export class SuccessionOfCluster implements SuccessionJudge {
     this.#token = run.outside.token().slice(0, 8);
   }
 
-  /** `--gone` as the rules for the config's hosts take it: names of nodes, and of voters outside the config. */
+  /** Resolves the values of `--gone` to the names that the rules use: names of nodes, and of voters outside the config. */
   goneNames(voters: readonly string[], succession?: Lineage): readonly string[] {
     const { run: { target, service }, origin } = this;
     const recorded = statesOf(origin.root, origin.chosen).flatMap(({ dir }) =>
@@ -81,7 +84,7 @@ export class SuccessionOfCluster implements SuccessionJudge {
     return judgeSuccession(this.#last.old, { gone, token: this.#token });
   }
 
-  /** The run in the state directory of its new cluster. */
+  /** Moves the run to the state directory of its new cluster. */
   async inOwnState(): Promise<Composition> {
     const { run, origin } = this;
     if (origin.state.isProven && goneOutside(run, this.wishes.gone).length === 0) return run;
@@ -95,7 +98,8 @@ export class SuccessionOfCluster implements SuccessionJudge {
     const { run, origin } = this;
     const isTaken = origin.state.owner !== undefined;
     const { copyName } = succession;
-    // Releases before 0.6.0 have recorded no hosts. A successor presumes that their memory is its predecessor's.
+    // A successor keeps its predecessor's state directory. Releases before 0.6.0 recorded no hosts, so a directory
+    // without an owner is assumed to be the predecessor's.
     if (succession.kind === "successor") {
       return this.#last?.old.state ?? (isTaken ? newState(origin, copyName) : origin.state);
     }

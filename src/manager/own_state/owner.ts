@@ -15,7 +15,7 @@ import { hostsRecord } from "../former_hosts/record.ts";
 
 const hostSchema = v.object({
   name: v.string(),
-  /** How SSH reaches it. Hosts in separate networks may have the same address, but not the same endpoint. */
+  /** How SSH reaches the host. Hosts in separate networks may have the same address, but not the same endpoint. */
   endpoint: v.string(),
   address: v.string(),
   machine: v.exactOptional(v.string()),
@@ -23,11 +23,11 @@ const hostSchema = v.object({
   peerUrls: v.array(v.string()),
 });
 const ownerSchema = v.object({
-  /** The absolute path of the config. The record of 0.6.0 has none. */
+  /** The absolute path of the config. Records of release 0.6.0 have none. */
   config: v.exactOptional(v.string()),
-  /** Left out only in memory, until the cluster has served. */
+  /** The cluster's id. It is missing only before the cluster has served, when the record is not stored yet. */
   clusterId: v.exactOptional(v.string()),
-  /** The voters. */
+  /** The hosts of the voters. */
   hosts: v.array(hostSchema),
   /** Set if the cluster is a copy. */
   copyName: v.exactOptional(v.string()),
@@ -39,16 +39,19 @@ type OwnerHost = Readonly<v.InferOutput<typeof hostSchema>>;
 /** A state directory, and the cluster that it belongs to. */
 export interface OwnedState {
   readonly dir: string;
-  /** Undefined: no cluster has been recorded there. */
+  /** The cluster that the directory belongs to. Undefined if none has been recorded there. */
   readonly owner: StateOwner | undefined;
-  /** The config has at least half of the recorded hosts. Otherwise only a check of the nodes shows whether it is that cluster's. */
+  /**
+   * True if the config has at least half of the recorded hosts. Otherwise only a check of the nodes can show whether
+   * the config describes that cluster.
+   */
   readonly isProven: boolean;
 }
 
 export const ownerRecord = (dir: string, service: string): ReturnType<typeof storedRecord<StateOwner>> =>
   storedRecord<StateOwner>(servicePaths(dir, service).owner, ownerSchema);
 
-/** `HOST[:PORT][ via JUMP]`. */
+/** A node's SSH endpoint, as `HOST[:PORT][ via JUMP]`. */
 export const endpointOf = ({ host, ssh: { port, jump } }: Pick<NodeConfig, "host" | "ssh">): string =>
   `${host}${port === undefined ? "" : `:${port}`}${jump === undefined ? "" : ` via ${jump}`}`;
 
@@ -63,7 +66,10 @@ export const statesOf = (root: string, chosen: Chosen): readonly OwnedState[] =>
 export const hasFileOf = ({ owner }: OwnedState, { config }: Chosen): boolean =>
   owner?.config === resolve(config.path);
 
-/** The directory that has this config's hosts. If none has, the one that had its file, or else `root`. */
+/**
+ * The state directory whose recorded hosts match this config. If none does, it is the directory that was last used with
+ * this config file, or else `root`.
+ */
 export function findState(root: string, chosen: Chosen): OwnedState {
   const states = statesOf(root, chosen);
   const hasFile = (state: OwnedState): boolean => hasFileOf(state, chosen);
@@ -86,7 +92,10 @@ export const stateWithHost = (
     )
   );
 
-/** A host has one member of a service. So these hosts, which the cluster in `dir` has now, leave the records of the others. */
+/**
+ * Removes these hosts from the records of all other clusters, because the cluster in `dir` has them now, and a host has
+ * only one member of a service.
+ */
 export async function releaseHosts(
   root: string,
   chosen: Chosen,
@@ -102,7 +111,7 @@ export async function releaseHosts(
   }
 }
 
-/** The part of the recorded hosts that is under `nodes:`, from 0 to 1. */
+/** The fraction of the recorded hosts that is under `nodes:`, from 0 to 1. */
 export function shareOfHosts({ hosts }: StateOwner, { config }: Chosen): number {
   const endpoints = new Set(config.nodes.map(endpointOf));
   return hosts.filter(({ endpoint }) => endpoints.has(endpoint)).length / Math.max(1, hosts.length);
@@ -145,7 +154,10 @@ export function updatedOwner(
   };
 }
 
-/** 0.6.0 has written no owner, but its record of the hosts has most of the same facts. */
+/**
+ * Derives the owner of a state directory of release 0.6.0. That release wrote no owner, but its record of the hosts has
+ * most of the same facts.
+ */
 function ownerByHostsRecord(dir: string, { config, service }: Chosen): StateOwner | undefined {
   const known = hostsRecord(dir, service.name).read().value ?? [];
   // The hosts of the serving cluster come first.

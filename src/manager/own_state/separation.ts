@@ -1,6 +1,7 @@
 /**
- * Gives a config a state directory of its own if its nodes show another cluster than the presumed directory belongs to
- * (docs/design/copies.md). The directory gets its owner only when that cluster has served. Until then, each run decides again.
+ * Gives a config its own state directory if its nodes show a different cluster than the one that its presumed directory
+ * belongs to (docs/design/copies.md). The new directory gets an owner only when its cluster has served. Until then,
+ * each run decides again.
  *
  * @module
  */
@@ -22,9 +23,9 @@ import { endpointOf, hasFileOf, type OwnedState, shareOfHosts, statesOf } from "
 /** A recorded directory, and further evidence about its cluster. */
 export interface Candidate {
   readonly state: OwnedState;
-  /** The clusters that its cluster has replaced. */
+  /** The clusters that this directory's cluster has replaced. */
   readonly replaced: readonly string[];
-  /** Where its recorded hosts are. They are only asked if the nodes show its cluster id. */
+  /** Where the directory's recorded hosts are. They are checked only if the nodes show the directory's cluster id. */
   readonly locations: readonly HostLocation[];
 }
 
@@ -33,7 +34,7 @@ export async function withOwnState(run: Composition, origin: RunIngredients): Pr
   const seen = await viewOf(run).observe(true);
   const { name } = run.service;
   const examine = async (state: OwnedState): Promise<Candidate> => {
-    // The run reports an unreadable memory when it needs it.
+    // Ignore an unreadable memory here. The run reports it when it needs the memory.
     const replaced = await fileStore(state.dir, name).readMemory().then(
       ({ former = [] }) => former,
       () => [],
@@ -53,7 +54,8 @@ type Place = Pick<RunIngredients, "root" | "chosen" | "state">;
 /** The directory for the cluster in `seen`. */
 export function stateFor(place: Place, candidates: readonly Candidate[], seen: Observation): OwnedState {
   const { chosen, state: presumed } = place;
-  // After a disaster all hosts are new, and the memory of the presumed directory must still forbid a bootstrap (S1).
+  // If the nodes show no cluster, keep the presumed directory. After a disaster all hosts are new, and its memory must
+  // still forbid a bootstrap (S1).
   if (shownClusters(seen).length === 0) return presumed;
   const withRelation = (relation: Relation): readonly OwnedState[] =>
     candidates.filter((one) => relationTo(one, chosen, seen) === relation).map(({ state }) => state);
@@ -68,7 +70,7 @@ export function stateFor(place: Place, candidates: readonly Candidate[], seen: O
   return copyName === undefined ? presumed : unrecordedState(presumed.dir, copyName);
 }
 
-/** A directory for a further cluster. `copyName` is set if that is a copy. */
+/** A new state directory for another cluster with the same service name. `copyName` is set if that cluster is a copy. */
 export function newState(
   { root, chosen: { config, service } }: Place,
   copyName: string | undefined,
@@ -84,7 +86,10 @@ export const unrecordedState = (dir: string, copyName: string | undefined): Owne
   isProven: true,
 });
 
-/** `same` includes a successor, and a predecessor that has returned. `clone`: the same cluster id is on other machines. */
+/**
+ * How the cluster on the nodes relates to a recorded one. `same` includes a successor, and a predecessor that has
+ * returned. `clone`: the same cluster id is on other machines.
+ */
 type Relation = "same" | "other" | "clone";
 
 const usedNodes = ({ nodes }: Observation): readonly NodeFacts[] =>
@@ -98,22 +103,25 @@ function relationTo({ state, replaced, locations }: Candidate, chosen: Chosen, s
   }
   if (formerClusters(seen.nodes).has(owner.clusterId)) return "same";
   const shown = shownClusters(seen);
-  // Only this directory's memory lets S19 refuse a replaced cluster that has returned.
+  // A replaced cluster that has returned keeps this directory, because S19 needs its memory to refuse that cluster.
   if (!shown.includes(owner.clusterId)) return shown.some((id) => replaced.includes(id)) ? "same" : "other";
   if (shareOfHosts(owner, chosen) > 0 || locations.includes("inConfig")) return "same";
   if (locations.includes("elsewhere")) return "clone";
 
-  // No recorded host answers. Stopped members are started only on their own machines (S3).
+  // No recorded host answers, and there is no quorum. Assuming the same cluster is safe, because stopped members are
+  // started only on their own machines (S3).
   if (seen.state !== "held") return "same";
   const machines = usedNodes(seen).flatMap(({ machine }) => [machine?.id, machine?.placeholderId])
     .filter((id) => id !== undefined);
   if (owner.hosts.some(({ machine = "" }) => machines.includes(machine))) {
-    // Clones may keep their machine ids. If the original's config is still there, this one may describe such clones.
+    // Clones may keep their machine ids. So if the original's config file still exists, treat a different config as
+    // describing clones.
     const hasOtherConfig = owner.config !== undefined && !hasFileOf(state, chosen) &&
       existsSync(owner.config);
     return hasOtherConfig ? "clone" : "same";
   }
-  // If all members are new, another manager has replaced the hosts.
+  // A recorded member on another machine means a clone. If all members are new, another manager has simply replaced the
+  // hosts.
   const hasRecordedMember = owner.hosts.some(({ memberId, machine }) =>
     machine !== undefined && seen.members.some(({ id }) => id === memberId)
   );

@@ -1,6 +1,6 @@
 /**
- * Gives each script the secrets that it refers to. Scripts travel on standard input, so no command line has a value. The variables
- * are not exported, because a script may also run the binaries of other users.
+ * Gives each script the secrets that it refers to. Scripts travel on standard input, so no secret appears on a command
+ * line. The variables are not exported, because a script may also run the binaries of other users.
  *
  * @module
  */
@@ -13,14 +13,14 @@ import { here } from "../local_exec.ts";
 import { maskOf } from "./mask.ts";
 import { readSecret } from "./sources.ts";
 
-/** EX_CONFIG. It must not be 1, which a probe takes for the answer "no". */
+/** The exit code if a secret cannot be read: EX_CONFIG. It must not be 1, which a probe would take for the answer "no". */
 const UNREADABLE = 78;
 
 /** What a script prints: text that is shown, data that Quorate reads, or the answers of a node check. */
 type Output = "shown" | "data" | "answers";
 type Send = (script: string) => Promise<Reply>;
 
-/** Runs scripts on the management node. `folder` is that of the config. */
+/** Runs scripts on the management node, with their secrets. `folder` is the folder of the config. */
 export const hereWithSecrets = (folder: string): Outside["here"] => (script, options) =>
   deliver(script, folder, "shown", (fullScript) => here(fullScript, options));
 
@@ -57,7 +57,8 @@ const sessionWithSecrets = (session: Session, folder: string): Session => ({
     const calledAt = performance.now();
     return deliver(script, folder, "shown", (fullScript) => {
       if (notAfterMs === undefined || fullScript === script) return session.run(fullScript, options);
-      // S16: the facts that permitted the command have aged while the secrets were read.
+      // Subtract the time spent reading the secrets, because the facts that permitted the command have aged meanwhile
+      // (S16).
       const leftMs = Math.floor(notAfterMs - (performance.now() - calledAt));
       return session.run(fullScript, { ...options, notAfterMs: Math.max(0, leftMs) });
     });
@@ -79,7 +80,7 @@ async function deliver(script: string, folder: string, output: Output, send: Sen
       continue;
     }
     const reason = `on the management node, ${error}`;
-    // A node check has the questions of all services, and only those that need this secret may fail.
+    // A node check covers all services, so it is still sent, and only the queries that need this secret fail.
     if (output !== "answers") return notSent(reason);
     lines.push(`${variable}_error=${quote(reason)}`);
   }

@@ -5,7 +5,10 @@
  * @module
  */
 
-/** A text without its escapes, quotes and backslashes. A shell adds those in the middle of a word: `'caf'$'\303\251'`. */
+/**
+ * A text with its escapes decoded, and its quotes and backslashes removed. A shell adds those in the middle of a word,
+ * as in `'caf'$'\303\251'`.
+ */
 interface Unescaped {
   /** One character for each byte of the UTF-8 form. */
   readonly bytes: string;

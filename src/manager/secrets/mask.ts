@@ -27,7 +27,10 @@ function masked(text: string, forms: readonly string[]): string {
     : text.split(longest).map((part) => masked(part, others)).join(HIDDEN_VALUE);
 }
 
-/** Tools differ in which characters they escape, so the search is in the unescaped text. */
+/**
+ * Masks the secrets that appear in escaped form. Tools differ in which characters they escape, so it searches the
+ * unescaped text.
+ */
 function maskedEscapes(text: string, secrets: readonly string[]): string {
   if (!hasNumericEscape(text)) return text;
   const { bytes, starts, ends } = unescaped(text);

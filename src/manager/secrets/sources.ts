@@ -8,19 +8,20 @@ import type { SecretSource } from "../../playbook/dsl/command.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { here } from "../local_exec.ts";
 
-/** Has the variables for runs of a scheduler, which do not inherit the operator's environment. */
+/** The file with the secret variables for scheduled runs, which do not inherit the operator's environment. */
 const VARIABLES_FILE = "secrets.env";
-/** Linux limits one argument or variable to 128 KiB. */
+/** The maximum size of a secret. Linux limits one argument or variable to 128 KiB. */
 const MAX_BYTES = 64 * 1024;
 
 type SecretReading =
   | { readonly value: string; readonly error?: never }
   | { readonly error: string; readonly value?: never };
 
-/** `folder` is that of the config. Never throws. */
+/** Reads one secret. `folder` is the folder of the config. Never throws. */
 export async function readSecret(source: SecretSource, folder: string): Promise<SecretReading> {
   if (source.env === undefined) return await readStoredSecret(source, folder);
-  // The executable may read only its own variables, but a child process inherits all of them.
+  // Read the variable through a shell. Deno lets the executable read only listed variables, but a child process
+  // inherits all of them.
   const reply = await here(`printf %s "\${${source.env}-}"`, { timeoutMs: 30_000 });
   if (reply.kind !== "exited" || reply.code !== 0) {
     return { error: `the secret variable ${source.env} cannot be read, because no shell could run` };
@@ -29,7 +30,7 @@ export async function readSecret(source: SecretSource, folder: string): Promise<
   return value === "" ? await readStoredSecret(source, folder) : { value };
 }
 
-/** The same without this process's environment, as a scheduled run reads it. */
+/** Like `readSecret`, but ignores this process's environment, as a scheduled run would. */
 export async function readStoredSecret({ file, env }: SecretSource, folder: string): Promise<SecretReading> {
   const path = resolve(folder, file ?? VARIABLES_FILE);
   const isUnset = { error: `the secret variable ${env} is not set, and ${path} has no value for it` };
@@ -53,7 +54,10 @@ async function readText(path: string): Promise<string> {
   return text;
 }
 
-/** The value is the rest of the line, because a password may contain `#`, `$` or a backslash. */
+/**
+ * Reads a variable from the text of `secrets.env`. Its value is the rest of the line, because a password may contain
+ * `#`, `$` or a backslash.
+ */
 function variableIn(text: string, name: string): string {
   const lines = [...text.matchAll(new RegExp(`^[ \\t]*(?:export +)?${name}[ \\t]*=(.*)`, "gm"))];
   return (lines.at(-1)?.[1] ?? "").trim().replace(/^(["'])(.*)\1$/, "$2");

@@ -1,6 +1,7 @@
 /**
- * Wakes a pass when the process of a member exits. One command per member waits for that; nothing is installed there. A trigger
- * proves nothing: the pass checks everything again. Each node also gets a `PulseTrigger`, for faults without an exit.
+ * Starts a pass when the process of a member exits. One command on each member's node waits for that, so nothing is
+ * installed there. A trigger proves nothing: the pass checks everything again. Each node also gets a `PulseTrigger`,
+ * for faults without an exit.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { quote } from "../../playbook/dsl/render.ts";
 import awaitExit from "./await_exit.sh" with { type: "text" };
 import { PulseTrigger } from "./pulse_trigger.ts";
 
-/** The command ends after this time, so that none is left behind for long if the manager dies. */
+/** The waiting command ends after this time, so that it is not left behind for long if the manager dies. */
 const WAIT_S = 300;
 
 /** The script prints `exited` when the process exits, `none` if no process is running, and nothing after a timeout. */
@@ -26,14 +27,17 @@ function scriptFor({ service }: ServiceRun, node: HostNode): string {
 type Run = ServiceRun & { readonly configPath: string };
 
 export class ExitTrigger {
-  /** By service: its run, and each of its nodes. All services of a config share the pulse of a node. */
+  /** By service: each of its nodes, with the run. All services of a config share one `PulseTrigger` for each node. */
   readonly #places: ReadonlyMap<string, readonly { run: Run; node: HostNode; pulse: PulseTrigger }[]>;
   /** The keys (`SERVICE NODE`) of the commands that are waiting. */
   readonly #waiting = new Set<string>();
   /** The keys whose last command reported that the member had exited. */
   readonly #exited = new Set<string>();
 
-  /** `source` is the node's name, followed by the symptom unless that is an exit. Flapping is counted per source. */
+  /**
+   * `wake` starts a pass for a service. Its `source` is the node's name, followed by the symptom unless that is an
+   * exit. Flapping is counted per source.
+   */
   constructor(
     runs: readonly Run[],
     readonly wake: (service: string, source: string) => void,

@@ -25,7 +25,7 @@ export class Pace {
   dueIn(now: number): number {
     return this.#dueAt - now;
   }
-  /** The next pass follows a trigger or a problem. */
+  /** Whether the next pass follows a trigger or a problem. */
   get isUrgent(): boolean {
     return this.#isTriggered || this.#failures > 0;
   }
@@ -34,7 +34,10 @@ export class Pace {
     this.#dueAt = Infinity;
     this.#isRunning = true;
   }
-  /** `isHealthy`: the service matches its config. `latestMs`: the time until something is known to be due. */
+  /**
+   * Records the end of a pass, and schedules the next. `isHealthy`: the service matches its config. `latestMs`: the
+   * time until something is known to be due.
+   */
   ended(now: number, isHealthy: boolean, latestMs = Infinity): void {
     this.#isRunning = false;
     this.#failures = isHealthy ? 0 : this.#failures + 1;

@@ -19,11 +19,14 @@ const TICK_MS = 1_000;
 interface Watched {
   readonly intervalMs: number;
   readonly stop: AbortSignal;
-  /** Called about once a second, also while passes run. False ends the passes after their current step. `isIdle`: none runs. */
+  /**
+   * Called about once a second, even while passes run. Returning false ends the passes after their current step.
+   * `isIdle` is true if no pass is running.
+   */
   goesOn(isIdle: boolean): boolean;
-  /** A pass has run to its end. */
+  /** Called when a pass has run to its end. */
   onCompleted?(): void;
-  /** Work on all services, which runs once in each interval beside the passes. */
+  /** Work on all services, which runs once in each interval, in parallel with the passes. */
   readonly regularly?: ((manager: Manager, stop: AbortSignal) => Promise<unknown>) | undefined;
 }
 
@@ -115,7 +118,7 @@ export async function runPasses(
  */
 async function untilReplacement({ target, outside }: ServiceRun, beganMs: number): Promise<number> {
   if (target.spares === undefined) return Infinity;
-  // The pass itself reports a memory that cannot be read.
+  // Ignore an unreadable memory, which the pass itself reports.
   const memory = await outside.store.readMemory().catch(() => undefined);
   const dueMs = memory === undefined ? Infinity : nextDue(memory, target.policy);
   return dueMs > beganMs ? dueMs - clock.wall() : Infinity;

@@ -8,7 +8,10 @@
  * @module
  */
 
-/** Why a pass is due. `stopped`: by a signal. `quiet`: far less active than usual. `silent`: the host does not answer. */
+/**
+ * A symptom that starts a pass. `stopped`: a signal has suspended the process. `quiet`: it is far less active than
+ * usual. `silent`: the host does not answer.
+ */
 export type Sign = "stopped" | "quiet" | "silent";
 
 /** The activity of a member is measured over this many intervals between samples. */
@@ -26,7 +29,10 @@ const HISTORY = { least: 3, enough: 40, most: 200 } as const;
  * becomes a follower keeps half of its traffic.
  */
 const QUIET_SHARE = 1 / 3;
-/** Each sign of a member wakes at most `times` passes in `ms`. After that, only the periodic passes check it. */
+/**
+ * Each symptom of a member starts at most `times` passes in `ms`. After that, only the periodic passes check the
+ * member.
+ */
 const ALLOWANCE = { times: 3, ms: 600_000 } as const;
 
 export class Pulse {
@@ -36,7 +42,10 @@ export class Pulse {
   #sign: Sign | undefined;
   readonly #wakes = new Map<Sign, readonly number[]>();
 
-  /** Takes a sample of `pulse_read`, and returns the sign that should wake a pass now. `now`: monotonic milliseconds. */
+  /**
+   * Records a sample from `pulse_read`, and returns the symptom that should start a pass now. `now` is monotonic, in
+   * milliseconds.
+   */
   sampled(now: number, sample: string): Sign | undefined {
     const [pid = "", state = "", ...counters] = sample.split(",");
     if (pid !== this.#pid) {
@@ -44,7 +53,7 @@ export class Pulse {
       this.#samples = [];
       this.#windows = [];
     }
-    // The exit trigger reports a process that has exited.
+    // Ignore a process that has exited, because the exit trigger reports it.
     if (state === "" || state === "Z") return this.#note(now, undefined);
     if (state === "T") {
       this.#samples = [];
@@ -53,7 +62,7 @@ export class Pulse {
     return this.#note(now, this.#isQuiet(counters.map((text) => parseInt(text))) ? "quiet" : undefined);
   }
 
-  /** Records that a sample is overdue, and returns the sign that should start a pass now. */
+  /** Records that a sample is overdue, and returns the symptom that should start a pass now. */
   missed(now: number): Sign | undefined {
     return this.#note(now, "silent");
   }
@@ -73,7 +82,10 @@ export class Pulse {
     });
   }
 
-  /** Only the beginning of a sign wakes a pass. A pass that finds a problem is repeated anyway. */
+  /**
+   * Returns the symptom only when it first appears. It need not start further passes, because a pass that finds a
+   * problem is repeated anyway.
+   */
   #note(now: number, sign: Sign | undefined): Sign | undefined {
     const isNew = sign !== this.#sign;
     this.#sign = sign;

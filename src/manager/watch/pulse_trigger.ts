@@ -18,7 +18,10 @@ import { Pulse, type Sign } from "./pulse.ts";
  * passes do.
  */
 const SAMPLE_MS = 1_500;
-/** When an answer is overdue. A sample starts no process; a search takes longer, because it queries the supervisor. */
+/**
+ * How long an answer may take before the host counts as silent. A sample starts no process, but a search for the
+ * member's process queries the supervisor, and takes longer.
+ */
 const SILENT_MS = { sample: SAMPLE_MS, search: 2 * SAMPLE_MS } as const;
 
 /** Defines the shell function `answer`. Given a non-empty request, it first searches for any missing member process. */
@@ -38,7 +41,7 @@ function pulseScript(services: readonly ServiceRun["service"][], node: HostNode)
   return `exec 2>/dev/null\n${pulseShell}${searches.join("")}answer() {\n${reads.join("")}}\n`;
 }
 
-/** Follows the members of these services on one node. */
+/** Samples the members of these services on one node. */
 export class PulseTrigger {
   readonly #pulses: readonly Pulse[];
   #isRunning = false;
@@ -80,7 +83,7 @@ export class PulseTrigger {
       const overdue = setTimeout(() => report((pulse) => pulse.missed(clock.now())), silentMs);
       const samples = (await answer)?.split(";");
       clearTimeout(overdue);
-      // The exit trigger reports a lost connection.
+      // Stop sampling if the connection is lost. The exit trigger reports that.
       if (samples === undefined) break;
       report((pulse, i) => pulse.sampled(clock.now(), samples[i] ?? ""));
       await clock.sleep(SAMPLE_MS, stop);

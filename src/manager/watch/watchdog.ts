@@ -4,11 +4,14 @@
  * @module
  */
 
-/** Reports while the event loop runs, until it is disposed. It does nothing unless the unit has `WatchdogSec=`. */
+/**
+ * Pings the watchdog while the event loop runs, until the result is disposed. It does nothing unless the unit has
+ * `WatchdogSec=`.
+ */
 export function watchdog(): Disposable {
   const everyMs = Number(Deno.env.get("WATCHDOG_USEC")) / 4_000;
-  // Deno has no stable API for the datagram socket. If this fails, systemd restarts the service and logs why.
-  // The executable may start other programs only through `timeout`.
+  // Use `systemd-notify`, because Deno has no stable API for the datagram socket. It runs through `timeout`, the only
+  // way that the executable may start other programs. If it fails, systemd restarts the service and logs why.
   const args = ["10", "systemd-notify", "WATCHDOG=1"];
   const notify = () => Promise.try(() => new Deno.Command("timeout", { args }).output()).catch(() => {});
   const timer = everyMs > 0 ? setInterval(notify, everyMs) : undefined;

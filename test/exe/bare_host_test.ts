@@ -109,7 +109,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
   });
 
   await test.step("the config is written, looked at and applied", async () => {
-    await type("The config", 0);
+    await type("Write the config", 0);
     const config = {
       version: 1,
       ssh: { user: "root" },
@@ -127,7 +127,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     };
     await copy(lab, "/etc/quorate/quorate.yaml", text(stringify(config)), "644");
     await copy(lab, "/etc/quorate/playbook.ts", text(PLAYBOOK), "644");
-    const said = await type("The config", 1);
+    const said = await type("Write the config", 1);
     assert.match(
       said,
       /is valid: 3 nodes, 1 service\n[\s\S]* 1 change pending\n[\s\S]*n3 +\S+ +(?:voter|leader) +healthy/,
@@ -204,7 +204,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
   await test.step("a systemd timer runs the executable with an empty cache and few writable paths", async () => {
     await lab.must("n2", "systemctl stop etcd");
     assert.match(
-      await type("A timer"),
+      await type("Start the timer"),
       /^\+ExecStart=\/usr\/local\/bin\/quorate apply [\s\S]*\nsystemd, every 60 s\n/m,
     );
     // The timer may have started a run already, which needs its files.

@@ -8,6 +8,7 @@ import { existsSync } from "node:fs";
 import { builtExecutable } from "../../lab/executable.ts";
 import { until } from "../../lab/mod.ts";
 import { must } from "../../scripts/compile/process.ts";
+import { shellOf } from "../docs.ts";
 import { here, root, scratch } from "../exe/kit.ts";
 import { LAST_RELEASE } from "../unit/released/releases.ts";
 import { editConfig, type Managed, mustExit, THREE } from "./managed.ts";
@@ -58,11 +59,11 @@ export const starts = (site: Managed): Promise<readonly string[]> =>
     ),
   );
 
-/** A block of commands from the section Upgrade of docs/install.md. */
-export function manualCommands(where: "management node" | "nodes"): string {
-  const section = /^## Upgrade\n[^]*?^## /m.exec(Deno.readTextFileSync(`${root}docs/install.md`))?.[0] ?? "";
-  const [first, second] = [...section.matchAll(/```sh\n([^]*?)```/g)].map(([, text]) => text);
-  return (where === "nodes" ? second : first) ?? assert.fail(`the section has no commands for the ${where}`);
+/** The first block of commands under a heading of docs/install.md. */
+export function manualCommands(heading: "Upgrade" | "Clean up the nodes"): string {
+  const blocks = shellOf(Deno.readTextFileSync(`${root}docs/install.md`));
+  return blocks.find((block) => block.heading === heading)?.text ??
+    assert.fail(`docs/install.md has no commands under ${heading}`);
 }
 
 /** A host of the lab with the executable, a config and an SSH key. */
@@ -101,7 +102,7 @@ export class ManagementHost {
   /** Follows the manual, which has the same commands for an upgrade and a rollback. */
   async changeTo(executable: string): Promise<string> {
     await this.write("/root/quorate-next-linux-x86_64", await Deno.readFile(executable));
-    return await this.run(manualCommands("management node"));
+    return await this.run(manualCommands("Upgrade"));
   }
 
   /** Waits until shell text succeeds. */

@@ -1,5 +1,5 @@
 /**
- * The stored format of the history; docs/history.md describes it. A reader skips kinds and fields that it does not know.
+ * The stored format of the history; docs/design/operation.md describes it. A reader skips unknown kinds and fields.
  *
  * @module
  */

@@ -23,7 +23,7 @@ interface Deterioration {
 export class Baseline {
   /** The members that were healthy, by node. */
   readonly #healthy: ReadonlyMap<string, Member>;
-  /** Since when each of them has failed every check. */
+  /** Since when each of the formerly healthy members has failed every check. */
   readonly #failingSince = new Map<string, number>();
 
   constructor(readonly seen: Observation) {
@@ -34,8 +34,11 @@ export class Baseline {
   }
 
   /**
-   * `excused`: the nodes whose members the run itself may have stopped. `nowMs`: the monotonic clock. `checkMs`: how long the check
-   * took, which is all the time that it has waited for a host that does not answer.
+   * How the service has become worse than its baseline, if it has.
+   *
+   * @param nowMs The monotonic clock.
+   * @param excused The nodes whose members the run itself may have stopped.
+   * @param checkMs How long the check took, which is how long it has waited for any host that does not answer.
    */
   worse(
     seen: Observation,
@@ -49,7 +52,7 @@ export class Baseline {
     );
     const stopped = watched.filter((node) => seen.nodes[node]?.reached && seen.nodes[node].process === "no");
     if (stopped.length > 0) return deterioration(stopped, "has stopped", "have stopped");
-    // If the excused members are needed for the quorum, no member serves without them.
+    // If the quorum needs the members that the run has stopped, losing it is expected.
     const watchedVoters = watched.filter((node) => this.#healthy.get(node)?.role === "voter");
     const isLossExpected = watchedVoters.length < this.seen.quorum.needed;
     const isSilent = (node: string): boolean => seen.nodes[node]?.reached === false;

@@ -14,11 +14,11 @@ import { rollbackOfCounters } from "./position.ts";
 export interface StoredHistory {
   readonly node: string;
   readonly source: "disk" | "latch";
-  /** Every later reading of the cluster must reach it. */
+  /** The position that the node has stored. If the cluster later reports a lower one, it was rolled back. */
   readonly position: Position;
-  /** The wall clock of a time when the node's member still served, if its latch has one. */
+  /** A wall-clock time at which the node's member still served, if its latch has one. */
   readonly atMs: number | undefined;
-  /** The member of the latch, and the removals that the latch records. Only for a service that never reuses an id. */
+  /** The latch's own member id, and the removed ids that it records. Only for a service that never reuses an id. */
   readonly members?: { readonly own: string; readonly removed: readonly string[] };
 }
 
@@ -32,7 +32,8 @@ export function storedHistories(seen: Observation, hasUniqueIds: boolean): reado
   return Object.values(seen.nodes).flatMap((facts): readonly StoredHistory[] => {
     const { node } = facts;
     if (mayBeClone(facts, seen)) return [];
-    // Such a history can neither prove a rollback, nor keep a member from starting.
+    // Skip a history from before the last accepted rollback. It cannot prove a new rollback, and matters only if it
+    // could keep a stopped voter from starting.
     if (!hasAcceptedHistory(facts, seen) && !isStoppedVoter(seen, facts)) return [];
     const latch = ownLatch(facts, seen);
     const atMs = latch?.history?.atMs;
@@ -46,7 +47,10 @@ export function storedHistories(seen: Observation, hasUniqueIds: boolean): reado
   });
 }
 
-/** A clone has the ids of a member on another machine, and may have served in a copy of the cluster. */
+/**
+ * Whether the node may be a clone. A clone has the ids of a member on another machine, and may have served in a copy of
+ * the cluster.
+ */
 function mayBeClone({ node, latch, possibleCopy }: NodeFacts, seen: Observation): boolean {
   const latchedMember = typeof latch === "object" ? memberById(seen, latch.memberId) : undefined;
   return possibleCopy !== undefined || (latchedMember !== undefined && latchedMember.node !== node);
@@ -55,19 +59,20 @@ function mayBeClone({ node, latch, possibleCopy }: NodeFacts, seen: Observation)
 const ownLatch = ({ latch }: NodeFacts, { clusterId }: Observation): Latch | undefined =>
   typeof latch === "object" && latch.clusterId === clusterId ? latch : undefined;
 
-/** The disk is that of a member of this cluster, and the member does not serve. */
+/** Whether the node's disk belongs to a member of this cluster that does not serve. */
 function hasOwnDisk(facts: NodeFacts, seen: Observation): boolean {
   const { state, identity, common } = facts.data;
   if (state !== "present" || typeof identity !== "object" || identity.clusterId !== seen.clusterId) {
     return false;
   }
-  // The writes of an impostor were never this cluster's, and a fence shows that the data was already given up.
+  // Skip a node that ran a separate cluster, whose writes were never this cluster's, and a fenced node, whose data was
+  // already given up.
   if (facts.impostor !== undefined || facts.fenced === "yes" || isServing(seen, facts.node)) return false;
   if (facts.latch !== "none") return ownLatch(facts, seen)?.memberId === identity.memberId;
   return common !== true && memberOn(seen, facts.node)?.id === identity.memberId;
 }
 
-/** The node has the data of a voter that does not serve. Quorate would start that voter. */
+/** Whether the node has the data of a voter that does not serve. Quorate would start that voter. */
 function isStoppedVoter(seen: Observation, { node, data: { state, identity } }: NodeFacts): boolean {
   const member = memberOn(seen, node);
   if (member?.role !== "voter" || takesPart(member)) return false;
@@ -94,14 +99,15 @@ export function rollbackOfHistory(
 
 function returnedMember({ members }: StoredHistory, seen: Observation): string | undefined {
   if (members === undefined) return undefined;
-  // If the serving members know the latch's member, they share its history. An operator has then added the old disk again.
+  // If the serving members know the latch's own member, they share its history, so this is no rollback. An operator has
+  // then added the old disk again.
   if (memberById(seen, members.own) !== undefined || knownMemberIds(seen).includes(members.own)) {
     return undefined;
   }
   return members.removed.find((id) => memberById(seen, id) !== undefined);
 }
 
-/** The nodes that an acceptance has marked, and that still have the history which it gave up. */
+/** The nodes that an accepted rollback has marked, and that still have the discarded history. */
 export const markedAsGivenUp = (seen: Observation): readonly string[] =>
   Object.values(seen.nodes).filter((facts) => {
     const { givenUp, acceptance = 0, data: { state, identity } } = facts;

@@ -9,7 +9,10 @@ import { formerClusters, type Observation } from "../model/observation.ts";
 import type { Maintenance, MaintenanceEntry } from "../model/maintenance.ts";
 import { quorumOver } from "../model/network.ts";
 
-/** A member in maintenance counts as unhealthy even while it runs: the operator may stop it at any moment. */
+/**
+ * Adds the maintenance state to an observation. A member in maintenance counts as unhealthy even while it runs, because
+ * the operator may stop it at any moment.
+ */
 export function withMaintenance(seen: Observation): Observation {
   if (Object.values(seen.nodes).every((facts) => facts.maintenanceMark === undefined)) return seen;
   const maintenance = newestEntries(holdersIn(seen), formerClusters(seen.nodes));
@@ -29,7 +32,7 @@ export function withMaintenance(seen: Observation): Observation {
   return { ...seen, members, nodes, quorum, maintenance };
 }
 
-/** The nodes whose copies count. A former member may have an outdated one. */
+/** The nodes whose copies of the mark count. A former member is excluded, because its copy may be outdated. */
 export const holdersIn = ({ state, members, nodes }: Observation): readonly NodeFacts[] =>
   state === "held"
     ? members.flatMap((member) => member.role === "voter" ? nodes[member.node ?? ""] ?? [] : [])
@@ -43,14 +46,18 @@ function newestEntries(holders: readonly NodeFacts[], former: ReadonlySet<string
     );
     const newest = entries.reduce((a, b) => compare(a, b) >= 0 ? a : b);
     const copies = entries.filter((one) => compare(one, newest) === 0);
-    // One wrong clock neither ends nor prolongs it.
+    // A majority of the nodes decides whether the maintenance has expired, so that one wrong clock neither ends nor
+    // prolongs it.
     const isExpired = 2 * copies.filter((one) => one.expired).length > copies.length;
     const { expired: _, ...entry } = newest;
     return [node, { ...entry, copies: copies.length, ...(isExpired ? { expired: true } : {}) }];
   }));
 }
 
-/** Two interrupted writes may have the same number. Then a hold wins. */
+/**
+ * Orders two entries by their sequence number. Two interrupted writes may have the same number, and then an active
+ * maintenance wins.
+ */
 function compare(first: MaintenanceEntry, second: MaintenanceEntry): number {
   if (first.seq !== second.seq) return first.seq - second.seq;
   const firstToken = first.hold?.token ?? "";

@@ -1,6 +1,6 @@
 /**
- * Recognizes a restore by hand that has given the cluster a new id, as etcd's usually does. The latches still name the old
- * cluster, so S3 forbids every change until `accept-rollback` replaces them. Pure.
+ * Recognizes a manual restore that has given the cluster a new id, as an etcd restore usually does. The latches still
+ * name the old cluster, so S3 forbids every change until `accept-rollback` replaces them. Pure.
  *
  * @module
  */
@@ -15,7 +15,10 @@ type Nodes = Observation["nodes"];
 const servedCluster = (facts: NodeFacts | undefined): string | undefined =>
   serves(facts?.view) ? facts?.view?.identity?.clusterId : undefined;
 
-/** A majority of the latched voters must serve the new cluster. Otherwise it may be a stray one, beside which the old one can return. */
+/**
+ * Whether this node was restored by hand. A majority of the voters in its latch must serve the new cluster. Otherwise
+ * that may be a stray cluster, and the old one could still return.
+ */
 function isRestored(facts: NodeFacts, nodes: Nodes): boolean {
   const { latch } = facts;
   const cluster = servedCluster(facts);
@@ -27,7 +30,10 @@ function isRestored(facts: NodeFacts, nodes: Nodes): boolean {
 export const wasRestoredByHand = (nodes: Nodes): boolean =>
   Object.values(nodes).some((facts) => isRestored(facts, nodes));
 
-/** The conflicts, with the command that ends them. A manager without a recorded position reports nothing else after such a restore. */
+/**
+ * Adds the command that resolves them to the conflicts. After a manual restore, a manager without a recorded position
+ * reports only these conflicts.
+ */
 export function conflictsWithRestoreAdvice(
   { conflicts, nodes, service }: Observation,
 ): Observation["conflicts"] {

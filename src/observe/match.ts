@@ -1,6 +1,6 @@
 /**
- * Which node is which member (S3). A name proves nothing: what counts is, in this order, the id that the node's own
- * running service reports, the id on its disk, the latched id, and last the peer URL in the record.
+ * Decides which node runs which member (S3). A name proves nothing. The evidence is, in this order: the id that the
+ * node's running service reports, the id on its disk, the id in its latch, and the peer URL in the member list.
  *
  * @module
  */
@@ -55,7 +55,7 @@ export function matchMembers(
     }
   }
 
-  /** A process on a copied disk votes, even if it does not answer. */
+  /** Reports a conflict if a process runs on a copy of the member's disk. It votes, even if it does not answer. */
   function reportRunningCopies(member: RecordedMember): void {
     const original = nodeOf.get(member.id);
     if (original === undefined) return;
@@ -66,11 +66,15 @@ export function matchMembers(
   function runsSilentlyAs(member: RecordedMember, node: NodeFacts | undefined): boolean {
     if (node?.process !== "yes" || node.view?.identity !== undefined) return false;
     if (!hasIdentity(member, node.data.identity)) return false;
-    // A package's default has the ids of every cluster that grew out of one. Only a latch shows that it is a copy.
+    // A cluster that grew out of a package's default instance has the same ids as every such default. So those ids
+    // prove a copy only together with a latch.
     return node.data.common !== true || hasIdentity(member, node.latch);
   }
 
-  /** A disk or a latch may be a clone, so it does not overrule a member list that names another node. */
+  /**
+   * Reports a conflict if another node has this member's disk or latch. That may be a clone, so it does not overrule
+   * the member list.
+   */
   function reportDiskOnOtherNode(member: RecordedMember): void {
     const matched = nodeOf.get(member.id);
     if (matched === undefined || hasIdentity(member, facts[matched]?.view?.identity)) return;
@@ -79,7 +83,7 @@ export function matchMembers(
     conflicts.push(twoNodesOneMember(member, [matched, listed.name]));
   }
 
-  /** The member still answers at its recorded address, so it is not on this node. */
+  /** Whether the node is a clone: the member still answers at its recorded address, so it is not on this node. */
   function isClone({ name }: HostNode): boolean {
     return clusterId !== undefined && facts[name]?.possibleCopy?.original === "answers";
   }
@@ -89,7 +93,10 @@ export function matchMembers(
     return clusterId === undefined || identity.clusterId === clusterId;
   }
 
-  /** A package's default has the same ids on every host, so they prove nothing (S1). */
+  /**
+   * The node's facts, unless it has only a package's default data, whose ids are the same on every host and prove
+   * nothing (S1).
+   */
   function unlessPristine({ name }: HostNode): NodeFacts | undefined {
     const isPristine = facts[name]?.data.state === "pristine" || facts[name]?.view?.pristine === "yes";
     return isPristine ? undefined : facts[name];
@@ -100,7 +107,7 @@ export function matchMembers(
   }
 }
 
-/** The node has never had a member. It has only been given the former address of one. */
+/** Whether the node has never had a member, and has only been given a member's former address. */
 const isVacant = (facts: NodeFacts | undefined): boolean =>
   facts?.reached === true && facts.latch === "none" && facts.started === "none" &&
   (facts.data.state === "pristine" || (facts.data.state === "empty" && facts.process === "no"));

@@ -15,7 +15,7 @@ interface HealthEvidence {
   readonly nodes: Observation["nodes"];
   /** By member id: the name of its node. */
   readonly nodeOf: ReadonlyMap<string, string>;
-  /** By member id: whether it answers the other members. */
+  /** By member id: whether the member answers the other members. */
   readonly peers: Readonly<Record<string, Tri>>;
   readonly views: SortedViews;
   readonly hasQuorum: boolean;
@@ -67,7 +67,10 @@ export function judgeMembers(
   });
 }
 
-/** Replaces the view of a leader that cannot be checked. If every majority includes one of these voters, the newest has all commits. */
+/**
+ * A view that has all committed writes, for use if the leader cannot be checked. If every majority includes one of
+ * these voters, the newest of them has all commits.
+ */
 function viewWithAllCommits(
   trusted: readonly ServiceView[],
   list: readonly RecordedMember[],

@@ -15,23 +15,26 @@ import { canonicalIp, isLoopbackAddress } from "../playbook/formats/ip_address.t
 export interface MovedData {
   readonly node: HostNode;
   readonly identity: Identity;
-  /** Empty if only the plugin has reported the former address. */
+  /** The member's recorded peer URLs. Empty if only the plugin has reported its former address. */
   readonly peerUrls: readonly string[];
-  /** The hosts in `peerUrls`, or else that former address. */
+  /** The hosts in `peerUrls`, or else the former address that the plugin has reported. */
   readonly recordedHosts: readonly string[];
   readonly machine: PossibleCopy["machine"];
 }
 
 type Judge = Pick<Service, "claims" | "drift">;
 
-/** Leaves out a running member on its recorded machine, unless Quorate is about to give it another address. */
+/**
+ * Finds the data that is not at its member's recorded address. It leaves out a running member on its recorded machine,
+ * unless Quorate is about to give it another address.
+ */
 export function movedData(judge: Judge, nodes: readonly HostNode[], seen: Observation): readonly MovedData[] {
   return nodes.flatMap((node) => {
     const facts = seen.nodes[node.name];
     const identity = facts?.reached ? ownerOn(seen, facts) : undefined;
     if (facts === undefined || identity === undefined) return [];
     const member = memberById(seen, identity.memberId);
-    // S15 and S17 judge the data of a removed member, and that of a member which is on another node.
+    // Skip the data of a removed member, and of a member that is on another node. S15 and S17 handle those.
     if (seen.state === "held" && (member === undefined || (member.node ?? node.name) !== node.name)) {
       return [];
     }
@@ -51,11 +54,14 @@ export function movedData(judge: Judge, nodes: readonly HostNode[], seen: Observ
   });
 }
 
-/** Whether a recorded address is one of the host's own, as on a second network. `addresses`: those of the host. */
+/** Whether a recorded address is one of the host's own, as on a second network. `addresses` are the host's IP addresses. */
 export const isOnOwnHost = ({ recordedHosts }: MovedData, addresses: readonly string[] = []): boolean =>
   recordedHosts.some((host) => isLoopbackAddress(host) || addresses.includes(canonicalIp(host) ?? host));
 
-/** Undefined if the node is the member's own machine. `original`: the result of the test of the recorded address. */
+/**
+ * Describes moved data as a possible copy. Undefined if the node is the member's own machine. `original` is the result
+ * of testing the recorded address.
+ */
 export function asPossibleCopy(
   judge: Judge,
   nodes: readonly HostNode[],
@@ -72,13 +78,16 @@ export function asPossibleCopy(
   if (typeof facts.data.identity === "string") return undefined;
   if (machine === "same") return original === "silent" ? undefined : copy;
 
-  // The machine id proves nothing, so the question is whether the data has moved at all.
+  // The machine id does not settle it, so check whether the data has moved at all, or is only behind NAT.
   if (isBehindNat(judge, nodes, seen, node)) return undefined;
   const lacksAddress = machine === "shared" && recordedHosts.every((host) => canonicalIp(host) !== undefined);
   return lacksAddress || facts.staleAddress !== undefined ? copy : undefined;
 }
 
-/** The facts with these findings. A finding ends when the node no longer has that member's data or latch. */
+/**
+ * Adds these findings to the nodes' facts. A finding is dropped when the node no longer has that member's data or
+ * latch.
+ */
 export function withPossibleCopies(
   facts: Observation["nodes"],
   copies: Readonly<Record<string, PossibleCopy>>,
@@ -92,7 +101,7 @@ export function withPossibleCopies(
   return marked.length === 0 ? facts : { ...facts, ...Object.fromEntries(marked) };
 }
 
-/** The member's process answers on its node. One that exits at each start does not. */
+/** Whether the member's process answers on its node. A process that exits at each start does not. */
 const isUp = ({ view }: NodeFacts): boolean => view?.identity !== undefined || view?.leaderless === "yes";
 
 function identityOn({ data, latch }: NodeFacts): Identity | undefined {
@@ -107,7 +116,10 @@ function ownerOn(seen: Observation, facts: NodeFacts): Identity | undefined {
   return seen.state === "held" && identity.clusterId !== seen.clusterId ? undefined : identity;
 }
 
-/** Without a quorum no record is known to be the newest, so the member is at home at any of these. */
+/**
+ * The peer URLs that are recorded for this member. Without a quorum no record is known to be the newest, so any of them
+ * counts as its address.
+ */
 function recordedUrls(seen: Observation, facts: NodeFacts, identity: Identity): readonly string[] {
   const listed = memberById(seen, identity.memberId)?.peerUrls ?? [];
   if (seen.state === "held") return listed;
@@ -138,7 +150,10 @@ function compareMachine(seen: Observation, facts: NodeFacts, identity: Identity)
   return entries.some((entry) => isOnOtherNode(entry) && entry.machine === found) ? "shared" : "same";
 }
 
-/** If the config has other addresses for healthy voters too, the members use NAT, and nothing has moved. */
+/**
+ * Whether the members use NAT, so that nothing has moved. The sign is that the healthy voters' addresses also differ
+ * from the config.
+ */
 function isBehindNat(judge: Judge, nodes: readonly HostNode[], seen: Observation, moved: HostNode): boolean {
   return voters(seen).some((voter) => {
     const node = nodes.find(({ name }) => name === voter.node);

@@ -1,6 +1,6 @@
 /**
- * Combines the answers of all nodes into one observation. Where their views disagree, that is a conflict, never an
- * average.
+ * Combines the answers of all nodes into one observation. If their views disagree, it reports a conflict instead of
+ * choosing one.
  *
  * @module
  */
@@ -33,7 +33,7 @@ export type ObservedService = Pick<
 interface Answers {
   /** One entry for every host under `nodes:`. */
   readonly facts: Readonly<Record<string, NodeFacts>>;
-  /** By the id of a member whose node could not be checked: whether it serves a read for the other members. */
+  /** For each member whose node could not be checked, by id: whether it serves a read for the other members. */
   readonly peers: Readonly<Record<string, Tri>>;
   /** The manager's monotonic clock, in milliseconds. */
   readonly at: number;
@@ -47,7 +47,7 @@ interface Answers {
 /** The results of checks that are too expensive for every run: the network between the members, and hashes of their data. */
 export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">;
 
-/** Pure. */
+/** Builds the observation from the nodes' answers. Pure. */
 export function observe(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
   const facts = withPossibleCopies(withCompleteIds(answers.facts, reader.completeId), answers.copies ?? {});
   const views = sortViews(facts, answers.lastingLeaders ?? []);
@@ -105,7 +105,10 @@ export function observe(reader: ObservedService, nodes: readonly HostNode[], ans
   });
 }
 
-/** Without a quorum, the newest list may be that of a stray cluster. So the latched clusters are candidates too. */
+/**
+ * The id of the cluster that is most likely this service. Without a quorum, the newest member list may be that of a
+ * stray cluster, so the clusters in the latches are candidates too.
+ */
 function likeliestOwnCluster(listedId: string | undefined, facts: Answers["facts"]): string | undefined {
   if (listedId === undefined) return undefined;
   const nodes = Object.values(facts);
@@ -113,7 +116,10 @@ function likeliestOwnCluster(listedId: string | undefined, facts: Answers["facts
   return likeliestCluster(nodes, [listedId, ...latchedClusters(nodes).filter((id) => !former.has(id))]);
 }
 
-/** The keys of the groups that follow different leaders, unless two clusters are proven already. It may be an election. */
+/**
+ * The keys of the groups that follow different leaders, which may only be an election. Empty if two clusters are
+ * already proven.
+ */
 export function rivalLeaders({ nodes, conflicts }: Observation): readonly string[] {
   if (conflicts.some(({ reason }) => reason?.kind === "twoClusters" || reason?.kind === "twoLeaders")) {
     return [];
@@ -121,7 +127,10 @@ export function rivalLeaders({ nodes, conflicts }: Observation): readonly string
   return leaderGroups(currentViews(nodes).filter(([, view]) => hasTrustedList(view))).map(({ key }) => key);
 }
 
-/** A static list names the former host of a member until its owner has restarted. */
+/**
+ * Corrects the peer URLs of a member that has moved to a new host. A static member list names the former host until the
+ * server that holds the list has restarted.
+ */
 function atPresentHost(member: RecordedMember, facts: Answers["facts"]): RecordedMember {
   const move = Object.values(facts).find(({ data: { identity }, tookOver }) =>
     tookOver && typeof identity === "object" && identity.memberId === member.id

@@ -8,7 +8,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 
 type Facts = Readonly<Record<string, NodeFacts>>;
 
-/** The same facts, with complete ids in every member list. */
+/** Returns the facts with complete ids in every member list. */
 export function withCompleteIds(facts: Facts, completeId: Service["completeId"]): Facts {
   if (completeId === undefined) return facts;
   const nodes = Object.values(facts);

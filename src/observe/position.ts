@@ -12,12 +12,18 @@ import { isCounter, type Position, type PositionRecord, type Rollback } from "..
 export interface PositionReading {
   /** The nodes that have reported a position. */
   readonly nodes: readonly string[];
-  /** The lowest values are recorded, and the highest are compared. So one member with wrong data raises no alarm. */
+  /**
+   * The lowest value of each counter is recorded, and the highest is compared with the record. So one member with wrong
+   * data raises no alarm.
+   */
   readonly lowest: Position;
   readonly highest: Position;
 }
 
-/** Undefined if the position is unknown. `isFresh`: the check of that node began after the last position was recorded. */
+/**
+ * Reads the cluster's committed position. Undefined if it is unknown. `isFresh` tells whether a node's check began
+ * after the last position was recorded.
+ */
 export function readPosition(
   seen: Observation,
   isFresh: (node: string) => boolean,
@@ -46,11 +52,14 @@ function speaksForCluster({ view }: NodeFacts, seen: Observation): boolean {
   return !mayBeStray;
 }
 
-/** The highest serial number of an acceptance. The record counts too, because a rollback of whole disks also reverts the marks. */
+/**
+ * The highest serial number of an accepted rollback. The manager's record counts too, because a rollback of whole disks
+ * also reverts the marks.
+ */
 export const newestAcceptance = (seen: Observation, record: PositionRecord | undefined): number =>
   Math.max(record?.acceptance ?? 0, acceptanceOnNodes(seen));
 
-/** Whether an operator has given up the recorded history, on any manager. */
+/** Whether an operator has discarded the recorded history, on this or any other manager. */
 export function isSuperseded(record: PositionRecord, seen: Observation): boolean {
   if (newestAcceptance(seen, record) > record.acceptance) return true;
   if (isEarlierCluster(record, seen)) return false;
@@ -60,7 +69,10 @@ export function isSuperseded(record: PositionRecord, seen: Observation): boolean
   return seen.clusterId !== record.clusterId && Object.values(seen.nodes).some(isMarked);
 }
 
-/** An image of whole disks brings an earlier cluster back together with its latches. */
+/**
+ * Whether a cluster from before a recovery is serving again. Restoring an image of whole disks brings such a cluster
+ * back together with its latches.
+ */
 const isEarlierCluster = (record: PositionRecord, { clusterId = "", nodes }: Observation): boolean =>
   record.earlierIds?.includes(clusterId) === true && !formerClusters(nodes).has(record.clusterId);
 

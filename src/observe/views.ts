@@ -14,7 +14,7 @@ import { latchedClusters } from "../model/cluster_ids.ts";
 type NodeView = readonly [node: string, view: ServiceView];
 
 export interface SortedViews {
-  /** The views of the cluster that have a trusted member list. Without a quorum there is none. */
+  /** The views of this cluster that have a trusted member list. Empty without a quorum. */
   readonly trusted: readonly ServiceView[];
   /** The views of members that serve another cluster, follow another leader, or may be copies. */
   readonly rivals: ReadonlySet<ServiceView>;
@@ -23,7 +23,10 @@ export interface SortedViews {
   readonly conflicts: Observation["conflicts"];
 }
 
-/** Leaves out a package's default, which is no cluster (S1), and a cluster that a recovery has replaced (S19). */
+/**
+ * The views of all running members. It leaves out a package's default instance (S1), and a cluster that a recovery has
+ * replaced (S19).
+ */
 export function currentViews(facts: Observation["nodes"]): readonly NodeView[] {
   const former = formerClusters(facts);
   return Object.entries(facts).flatMap(([node, { view }]): readonly NodeView[] => {
@@ -61,8 +64,8 @@ export function sortViews(facts: Observation["nodes"], lastingLeaders: readonly 
 }
 
 /**
- * If two clusters serve, the report is about the one with the most latches, whatever the order of the nodes. A member that has started
- * alone on an empty disk may have the same cluster id, and comes after the others.
+ * Sorts the views so that the cluster with the most latches comes first, whatever the order of the nodes. A member that
+ * has started alone on an empty disk may have the same cluster id, and comes after the others.
  */
 function likeliestFirst(views: readonly NodeView[], latchedIds: readonly string[]): readonly NodeView[] {
   const latches = (view: ServiceView): number =>

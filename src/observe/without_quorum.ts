@@ -11,8 +11,8 @@ import { hasMember, possibleQuorum } from "../rules/s24_unknown_quorum.ts";
 import { matchMembers } from "./match.ts";
 
 /**
- * An intent without any latch is an unfinished bootstrap. Any other trace of a member means that a cluster was formed. The absence
- * of traces counts only if every host was checked (S1, S24).
+ * Decides the state without a quorum. An intent file without any latch means an unfinished bootstrap. Any other trace
+ * of a member means that a cluster was formed. The absence of traces counts only if every host was checked (S1, S24).
  */
 export function withoutQuorum(
   { claims }: Pick<Service, "claims">,

@@ -11,17 +11,17 @@ import { clientName } from "./connected.ts";
 import { canonicalIp } from "../../playbook/formats/ip_address.ts";
 import type { HostNode } from "../../model/node.ts";
 
-/** By node, for those that were asked. */
+/** The client configuration of each node that was surveyed. */
 export type ConfigReadings = Readonly<Record<string, ClientConfigReading | undefined>>;
 
 export const configOn = ({ clients }: ClientRecord, node: string): Client | undefined =>
   clients.find((client) => client.node === node && client.config !== undefined);
 
-/** The file is only for the member on its host, which does not serve. */
+/** Whether the client configuration names only the member on its own host, and that member does not serve. */
 export const lacksOwnMember = (seen: Observation, { list, node = "" }: Client): boolean =>
   list.isLocal === true && memberOn(seen, node)?.health !== "healthy";
 
-/** The file has not been tested since it last changed, or since the voters did. */
+/** Whether a node's client configuration has not been tested since it last changed, or since the voters did. */
 export function isConfigUntested(record: ClientRecord, seen: Observation, node: string): boolean {
   const connections = seen.nodes[node]?.connections;
   if (connections === undefined || connections.isConfigHung) return false;
@@ -40,7 +40,7 @@ export function configClients(
       ? configOn(record, node.name)
       : afterReading(record, node, reading, wallMs);
     if (client === undefined) return [];
-    // Nobody can correct the file on a dead host.
+    // Ignore the configuration on an unreachable host, because nobody can correct it there.
     const isIgnored = seen.nodes[node.name]?.reached !== true || lacksOwnMember(seen, client);
     return { ...client, config: { result: isIgnored ? undefined : client.config?.result, isIgnored } };
   });
@@ -67,7 +67,7 @@ function afterReading(
     connectedTo: [],
     firstSeenMs: former?.firstSeenMs ?? wallMs,
     sinceMs: wallMs,
-    // A list without any member is a mistake, so the earlier length still counts.
+    // If the list now names no member, that is a mistake, so keep its earlier length.
     mostListed: listedAmong(list, record.voters).length || (former?.mostListed ?? 0),
     ...unedited,
     list: { ...list, ...isLocal && { isLocal } },
@@ -75,7 +75,10 @@ function afterReading(
   };
 }
 
-/** A name needs no comparison, because the list also has what it resolves to. */
+/**
+ * Whether the list names only these addresses. Host names are not compared, because the list also contains what they
+ * resolve to.
+ */
 const listsOnly = ({ hosts }: StartList, own: readonly string[]): boolean =>
   hosts.some((host) => own.includes(host)) &&
   hosts.every((host) => own.includes(host) || canonicalIp(host) === undefined);

@@ -1,6 +1,6 @@
 /**
- * Finds the clients among the connections of all hosts. A managed host reports its client programs, so its address does not count
- * as a client. That leaves out the peers and Quorate's queries.
+ * Finds the clients among the connections of all hosts. A managed host reports its client programs by name, so its
+ * address is not counted as a client. That also excludes the members' peer connections and Quorate's queries.
  *
  * @module
  */
@@ -15,7 +15,10 @@ export type Sighting = Pick<Client, "name" | "node" | "unit" | "connectedTo"> & 
 
 export const clientName = (program: string, node: string): string => `${program} on ${node}`;
 
-/** `hasLease`: the managers themselves may be connected, for the lease of `lock:`. */
+/**
+ * The clients that are connected now. `hasLease`: the managers themselves may be connected, to hold the lease of
+ * `lock:`.
+ */
 export function connectedClients(
   cluster: ObservedTarget,
   record: ClientRecord,
@@ -24,7 +27,7 @@ export function connectedClients(
   const byName = new Map<string, Sighting>();
   for (const sighting of [...programs(cluster, record), ...otherHosts(cluster, record, hasLease)]) {
     const members = new Set([...byName.get(sighting.name)?.connectedTo ?? [], ...sighting.connectedTo]);
-    // Another cluster may use the same port.
+    // Count only connections to a member, because another cluster may use the same port.
     if (members.size > 0) byName.set(sighting.name, { ...sighting, connectedTo: [...members].sort() });
   }
   return [...byName.values()];
@@ -58,7 +61,7 @@ function otherHosts(
   const excluded = new Set([
     ...target.nodes.filter(({ name }) => !cannotTell(name)).flatMap((node) => hostsOfNode(node, addresses)),
     ...seen.members.flatMap((member) => addressOf(member, cluster, addresses).hosts),
-    // The connections of a dead member outlast its removal.
+    // Also exclude the previously recorded voters, because the connections of a dead member outlast its removal.
     ...voters.flatMap(({ hosts }) => hosts),
     ...hasLease ? Object.values(seen.nodes).flatMap(({ connections }) => connections?.logins ?? []) : [],
   ]);

@@ -13,7 +13,10 @@ import {
 } from "../../model/clients.ts";
 import { remoteHosts } from "../../rules/clients/lists.ts";
 
-/** A unit's health check or backup may connect to any member, but not for this long. */
+/**
+ * A connection counts as evidence once it has lasted this long. A unit's health check or backup may connect to any
+ * member, but only briefly.
+ */
 const LASTING_MS = 60_000;
 
 interface Evidence {
@@ -21,18 +24,24 @@ interface Evidence {
   /** The addresses that the main process itself is connected to. */
   readonly ownPeers: readonly string[];
   readonly process: ProcessReading;
-  /** What its settings say now. */
+  /** The address list in the client's current settings. */
   readonly written: StartList | undefined;
-  /** The voters that it is connected to. */
+  /** The voters that the client is connected to. */
   readonly connected: readonly VoterAddress[];
-  /** Those of them that stay. A client with a new list may keep its connection to one that is about to leave. */
+  /**
+   * The connected voters that will stay members. A client with a new list may keep its connection to a voter that is
+   * about to leave.
+   */
   readonly staying: readonly VoterAddress[];
 }
 
 export const listsAll = (list: Pick<StartList, "hosts">, members: readonly VoterAddress[]): boolean =>
   listedAmong(list, members).length === members.length;
 
-/** `client` has the lists of the previous survey. Undefined if nothing is known about the process. */
+/**
+ * The addresses that the client's running process knows. `client` has the lists of the previous survey. Undefined if
+ * nothing is known about the process.
+ */
 export function runningList(client: Client, evidence: Evidence): RunningList | undefined {
   const { written, staying, ownPeers, wallMs } = evidence;
   const known = knownList(client, evidence);
@@ -46,7 +55,8 @@ export function runningList(client: Client, evidence: Evidence): RunningList | u
   const outsideSinceMs = (client.running?.id === known.id ? client.running.outsideSinceMs : undefined) ??
     wallMs;
   if (!isOwnConnection && wallMs - outsideSinceMs < LASTING_MS) return { ...known, outsideSinceMs };
-  // One reload says nothing about the next edit.
+  // Assume that the process has reloaded its settings if they explain its connections. That covers only the current
+  // list, not later edits.
   const mayHaveReloaded = written !== undefined && listsAll(written, staying);
   if (mayHaveReloaded) return { ...known, origin: "updated", hosts: written.hosts };
   return { ...known, origin: "follows" };
@@ -59,7 +69,7 @@ function knownList(
   const { id, hosts } = process;
   const remembered = running?.id === id ? { ...running, outsideSinceMs: undefined } : undefined;
   if (remembered?.origin === "updated" || remembered?.origin === "follows") return remembered;
-  // A new reading comes first, because a name may resolve to another address by now.
+  // Prefer a new reading of the process, because a name may resolve to another address by now.
   if (hosts !== undefined) return { id, hosts, origin: "read" };
   if (remembered !== undefined) return remembered;
   if (list.origin === "read" && listsAll(list, connected)) {

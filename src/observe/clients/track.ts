@@ -31,7 +31,10 @@ import { configClients, type ConfigReadings, testedConfigs } from "./configs.ts"
 import { listsAll, runningList } from "./running_list.ts";
 
 const REGULAR_AFTER_MS = 60_000;
-/** A unit may reconnect after an outage, and then fail on what it finds. */
+/**
+ * For this long after an outage, a unit's failure is attributed to that outage, because it may reconnect first and fail
+ * afterwards.
+ */
 const AFTERMATH_MS = 600_000;
 const KEEP_REGULAR_MS = 7 * 86_400_000;
 const KEEP_OTHERS_MS = 3_600_000;
@@ -44,15 +47,15 @@ export interface ClientCheck extends ObservedTarget {
   readonly hasLease: boolean;
   /** This run has recovered or restored the cluster. */
   readonly afterRecovery?: boolean | undefined;
-  /** The units of the plugin's `clientConfig` follow the members. */
+  /** True if the units in the plugin's `clientConfig` discover new members automatically. */
   readonly declaredUnitsFollow?: boolean | undefined;
-  /** Left out: the hosts were not asked about their units. */
+  /** The results of the survey of the hosts. Omitted if there was no survey. */
   readonly survey?: {
-    /** By node, for those that have answered. */
+    /** The client units of each node that has answered. */
     readonly units: Readonly<Record<string, readonly SurveyedUnit[] | undefined>>;
     /** By node: what other hosts resolve its name to. */
     readonly resolved: ClientRecord["addresses"];
-    /** By client, for those without a unit. */
+    /** The process of each client that has no unit, by the client's name. */
     readonly processes?: Readonly<Record<string, ProcessReading | undefined>>;
     readonly configs?: ConfigReadings;
     /** The nodes that were asked to connect with their client configuration. */
@@ -64,7 +67,7 @@ export interface ClientCheck extends ObservedTarget {
 interface Interval extends ClientCheck {
   readonly voters: readonly VoterAddress[];
   readonly removed: readonly VoterAddress[];
-  /** Those of them that were dead, or that a recovery has left behind. */
+  /** The removed voters that were dead, or that a recovery has left behind. */
   readonly lost: readonly VoterAddress[];
   readonly hadOutage: boolean;
   /** An outage has ended recently, or the clients have not been surveyed since. */
@@ -111,7 +114,10 @@ export function trackClients(before: ClientRecord | undefined, check: ClientChec
 const processesOf = (voters: readonly VoterAddress[]): string =>
   voters.map(({ name, run, isDead }) => `${name} ${run} ${isDead}`).sort().join();
 
-/** A host that shows no address keeps those that it had, so that it is still known as a peer while it is unreachable. */
+/**
+ * The IP addresses of each node. A host that reports none keeps its earlier addresses, so that it is still known as a
+ * peer while it is unreachable.
+ */
 function nodeAddresses(
   { addresses }: ClientRecord,
   { target, seen, survey }: ClientCheck,
@@ -140,7 +146,10 @@ function currentVoters(
   });
 }
 
-/** The quorum may then have been lost between two checks, as after a power failure or a recovery. */
+/**
+ * Whether most voters have restarted since the last check. The quorum may then have been lost in between, as after a
+ * power failure or a recovery.
+ */
 function mostHaveRestarted(before: readonly VoterAddress[], now: readonly VoterAddress[]): boolean {
   const restarted = before.filter(({ name, run }) =>
     run !== undefined && !now.some((voter) => voter.name === name && voter.run === run)
@@ -166,19 +175,25 @@ function nextClients(record: ClientRecord, interval: Interval): readonly Client[
   const rankOf = (client: Client): number => rank(client, connected.has(client.name));
   return [...programs, ...configClients(record, interval, interval.survey?.configs)]
     .map((client) => withList(client, interval))
-    // The sort is stable, so a crowd of new clients cannot push out the known ones that are connected.
+    // The sort is stable, so many new clients cannot push out the known clients that are connected.
     .sort((one, other) => rankOf(one) - rankOf(other))
     .slice(0, MOST_CLIENTS);
 }
 
-/** The lowest comes first. An address that is only awaited may be that of a former pod, which never returns. */
+/**
+ * The priority with which a client is kept in the record, where 0 is the highest. A disconnected client ranks low,
+ * because it may be a former pod, which never returns.
+ */
 function rank(client: Client, isConnected: boolean): number {
   if (client.config !== undefined || (client.unit !== undefined && needsAddress(client))) return 0;
   if (isConnected) return 1;
   return needsAddress(client) || client.unit !== undefined ? 2 : 3;
 }
 
-/** A unit may have failed before any check saw it connected. */
+/**
+ * The failed units that depend on the service. They count as clients, because a unit may fail before any check has seen
+ * it connected.
+ */
 function failedDependents({ survey, voters, removed }: Interval): readonly Sighting[] {
   const usesService = ({ list, isDependent }: SurveyedUnit): boolean =>
     isDependent || (list !== undefined && listedAmong(list, [...voters, ...removed]).length > 0);
@@ -208,15 +223,19 @@ function newClient(
   };
 }
 
-/** A client that stays connected becomes regular. One that disconnects during a fault counts as missing. */
+/**
+ * Updates a client's connections. A client that stays connected becomes regular, and one that disconnects during a
+ * fault counts as missing.
+ */
 function withConnections(client: Client, connectedTo: readonly string[], interval: Interval): Client {
   const { wallMs, hadOutage, removed, isAftermath, voters } = interval;
   const wasConnected = client.connectedTo.length > 0;
   if (connectedTo.length > 0) {
     const sinceMs = wasConnected ? client.sinceMs : wallMs;
-    // A client that had disconnected without a fault is only an occasional one.
+    // A client that had disconnected for a while without a fault loses its status as a regular client.
     const hasStayed = wasConnected || client.isMissing === true || wallMs - client.sinceMs < RECONNECT_MS;
-    // One run can replace all members in less than a minute.
+    // A client also counts as regular if it has outlasted a member that it was connected to, because one run can
+    // replace all members within a minute.
     const hasOutlastedMember = removed.some(({ name }) => client.connectedTo.includes(name));
     const isRegular = (client.isRegular === true && hasStayed) || hasOutlastedMember ||
       wallMs - sinceMs >= REGULAR_AFTER_MS;
@@ -259,7 +278,8 @@ function withProcess(client: Client, interval: Interval): Client {
     staying: stayingMembersOf(client, interval),
   });
   const hasOtherList = running?.hosts.join() !== client.running?.hosts.join();
-  // A reading of the process changes nothing about the members that the written list has lost.
+  // Reset the counts only if the process's list replaces an assumed list. It changes nothing about the members that a
+  // written list has lost.
   const replacesList = hasOtherList && client.list.origin === "assumed";
   return { ...client, running, ...replacesList && { mostListed: 0, lostDeadMember: false } };
 }
@@ -313,8 +333,8 @@ function isKept(client: Client, interval: Interval): boolean {
 }
 
 /**
- * The operator says that all clients have the desired members, and that none is awaited. A list that was read stays as it is, and its
- * process then counts as having loaded it.
+ * Updates the record after the operator has said that all clients have the desired members, and that no missing client
+ * is expected back. A list that was read stays as it is, and its process then counts as having loaded it.
  */
 export function afterUpdate(record: ClientRecord, { target }: ObservedTarget): ClientRecord {
   const hosts = assumedHosts(target.desired.map((node) => desiredAddress(node, record)), target);

@@ -13,21 +13,24 @@ interface Check {
   readonly wallMs: number;
   readonly stored: Counters | undefined;
   readonly traits: ElectionTraits | undefined;
-  /** This run has changed something. */
+  /** True if this run has changed something. */
   readonly isWorking: boolean;
 }
 
 interface Counted {
   readonly stability: Stability;
-  /** The stored object, if nothing has to be written. */
+  /** The counters to store. They are the same object as the stored counters if nothing has to be written. */
   readonly counters: Counters | undefined;
 }
 
 const RENEW_MS = 60_000;
-/** The other members notice within this time that one has stopped, and a member that has started joins within it. */
+/**
+ * How long a stop or start may cause elections. Within this time the others notice a stopped member, and a started
+ * member joins.
+ */
 const SETTLE_MS = 60_000;
 
-/** From when on `countDisturbances` needs the members' logs. Undefined if it needs none. */
+/** The time from which `countDisturbances` needs the members' logs. Undefined if it needs none. */
 export function logsNeededSince(check: Check): number | undefined {
   const interval = intervalOf(check);
   return interval !== undefined && needsLogs(interval) ? startOf(interval) : undefined;
@@ -41,7 +44,7 @@ export function countDisturbances(check: Check, logged?: Logged): Counted {
     return { counters, stability: stabilityOf(stored?.recent ?? [], [], wallMs) };
   }
   const { before, now } = interval;
-  // The exits of a member say nothing about the one that has replaced it.
+  // Drop the exits of a member that was replaced, because they say nothing about its replacement.
   const earlier = (before?.recent ?? []).filter(({ node }) =>
     node === undefined || now.voters[node]?.id === before?.voters[node]?.id
   );
@@ -54,11 +57,15 @@ export function countDisturbances(check: Check, logged?: Logged): Counted {
   return { stability, counters: isCurrent ? before : counters };
 }
 
-/** Undefined without a quorum: a member's term then says nothing about the cluster. */
+/**
+ * The interval between the stored check and this one. Undefined without a quorum, because a member's term then says
+ * nothing about the cluster.
+ */
 function intervalOf({ seen, wallMs, stored, traits, isWorking }: Check): Interval | undefined {
   const { state, clusterId, conflicts } = seen;
   if (state !== "held" || clusterId === undefined || conflicts.length > 0) return undefined;
-  // A recovery creates another cluster, with another term. A time in the future means that the clock was set back.
+  // Ignore the stored check if it is from another cluster, as before a recovery, or if its time is in the future
+  // because the clock was set back.
   const before = stored?.clusterId === clusterId && stored.atMs <= wallMs ? stored : undefined;
   const term = termOf(seen);
   const now: Counters = {

@@ -19,7 +19,7 @@ import {
 } from "../../model/stability.ts";
 
 export interface Interval {
-  /** Undefined: this manager has not checked this cluster before. */
+  /** The counters at the previous check. Undefined if this manager has not checked this cluster before. */
   readonly before: Counters | undefined;
   readonly now: Counters;
   readonly seen: Observation;
@@ -30,26 +30,29 @@ export interface Interval {
 const RELEASE_MS = 10_000;
 /** An election this soon after a manual start belongs to that start. */
 const JOIN_MS = 10_000;
-/** Ceph holds an election when a monitor is lost, and one or two when it returns. They count as one. */
+/**
+ * Up to this many elections after a crash count as one. Ceph holds an election when a monitor is lost, and one or two
+ * more when it returns.
+ */
 const ELECTIONS_OF_A_CRASH = 3;
 const CRASH_MS = 20_000;
-/** Logs have whole seconds, and a check reads its counters a moment before it ends. */
+/** The tolerance for times in logs. Logs have whole seconds, and a check reads its counters a moment before it ends. */
 const LOG_PRECISION_MS = 2_000;
 
 /** The start of the interval. Without an earlier check, only the logs of the last minutes matter. */
 export const startOf = ({ before, now }: Interval): number => before?.atMs ?? now.atMs - WINDOW_MS;
 
-/** Whether the logs could change the result. That is never so while the counters stay the same. */
+/** Whether the logs could change the result. They cannot while the counters stay the same. */
 export function needsLogs(interval: Interval): boolean {
   const { before, now } = interval;
   const exits = Math.max(0, ...Object.keys(now.voters).map((node) => exitsOf(interval, node)));
   const elections = plannedUntil(interval) < now.atMs ? termsOf(interval) : 0;
-  // The first term of a cluster is no disturbance.
+  // Without an earlier check, allow one extra election, because the first term of a cluster is not a disturbance.
   if (before === undefined) return elections > TOO_MANY_ELECTIONS || exits >= TOO_MANY_EXITS;
   return elections > 1 || exits > 0;
 }
 
-/** The oldest first. */
+/** The unplanned elections and exits in this interval, the oldest first. */
 export function disturbancesIn(interval: Interval, logged: Logged | undefined): readonly Disturbance[] {
   const exits = Object.keys(interval.now.voters).flatMap((node) => datedExits(interval, node, logged));
   const crashes = exits.filter(({ node = "" }) => interval.now.voters[node]?.restarts !== undefined);
@@ -57,8 +60,9 @@ export function disturbancesIn(interval: Interval, logged: Logged | undefined): 
 }
 
 /**
- * Until when a manager has worked in this interval, or -Infinity. Every change locks a majority of the nodes, and each release
- * leaves its time there (S20). So this includes other managers, and one lock whose holder was killed does not count.
+ * The time until which a manager was making changes in this interval, or -Infinity. Every change locks a majority of
+ * the nodes, and each release writes its time there (S20). So this includes other managers, and ignores a single lock
+ * whose holder was killed.
  */
 export function workedUntil(interval: Interval): number {
   const { before, now, seen } = interval;
@@ -73,7 +77,7 @@ export function workedUntil(interval: Interval): number {
   return releasedMs > startOf(interval) + (before?.wasWorking ? RELEASE_MS : 0) ? releasedMs : -Infinity;
 }
 
-/** Until when the work of a manager or of an operator explains elections in this interval, or -Infinity. */
+/** The time until which the work of a manager or an operator explains the elections in this interval, or -Infinity. */
 function plannedUntil(interval: Interval): number {
   const { before, now, seen } = interval;
   const ids = ({ voters }: Counters): string => Object.values(voters).map(({ id }) => id).sort().join();
@@ -127,7 +131,7 @@ function datedElections(
       .map((atMs) => ({ kind: "election", count: 1, sinceMs: atMs, atMs }));
   }
 
-  // Without their times, the elections may be old, or may all belong to the planned work.
+  // The logs gave no times, so count no elections if they may be old, or may all belong to planned work.
   if (before === undefined || plannedMs > -Infinity || terms === 0) return [];
   const ofCrashes = Math.min(terms, totalOf(crashes, "exit"));
   const others = mayBeInflated(interval) ? 0 : Math.max(0, terms - ofCrashes * ELECTIONS_OF_A_CRASH);
@@ -171,7 +175,7 @@ function datedExits(interval: Interval, node: string, logged: Logged | undefined
     logged?.exits.filter((exit) => exit.node === node && isWithin(interval, exit.atMs)) ?? [],
     count,
   );
-  // systemd does not log the status of a clean exit, so the counter may know of more.
+  // Use the restart counter if it shows more exits than the log. systemd does not log the status of a clean exit.
   if (lines.length < count && before !== undefined && workedMs === -Infinity) {
     return [{ kind: "exit", count, sinceMs: before.atMs, atMs: now.atMs, node }];
   }

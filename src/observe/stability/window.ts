@@ -11,12 +11,12 @@ import {
   WINDOW_MS,
 } from "../../model/stability.ts";
 
-/** Limits the stored record of a service that stays unstable. */
+/** The maximum number of stored disturbances, which limits the record of a service that stays unstable. */
 const MOST_KEPT = 100;
 
 /**
- * An unstable service stays so until a whole window has passed without a disturbance. Otherwise a rate near the limit would
- * send one alert after another.
+ * Decides whether the service is stable. An unstable service stays unstable until a whole window has passed without a
+ * disturbance. Otherwise a rate near the limit would send one alert after another.
  */
 export function stabilityOf(
   earlier: readonly Disturbance[],
@@ -36,7 +36,7 @@ export function stabilityOf(
   return { checkedMs, added, recent: series, unstable: { sinceMs, untilMs } };
 }
 
-/** Whether the window that ends with `last` has too many of its kind. */
+/** Whether the window that ends with the disturbance `last` has too many disturbances of the same kind. */
 function reachesLimit(series: readonly Disturbance[], last: Disturbance): boolean {
   const total = series.filter(({ kind, node, atMs }) =>
     kind === last.kind && node === last.node && atMs <= last.atMs
@@ -45,7 +45,10 @@ function reachesLimit(series: readonly Disturbance[], last: Disturbance): boolea
   return total >= (last.kind === "election" ? TOO_MANY_ELECTIONS : TOO_MANY_EXITS);
 }
 
-/** Without exact times, they count as spread evenly. So the elections of a week without checks do not add up to an alert. */
+/**
+ * How many of these disturbances happened after `fromMs`. Without exact times they count as evenly spread, so the
+ * elections of a week without checks do not add up to an alert.
+ */
 function countSince({ count, sinceMs, atMs }: Disturbance, fromMs: number): number {
   if (sinceMs >= fromMs) return count;
   return atMs <= fromMs ? 0 : count * (atMs - fromMs) / (atMs - sinceMs);

@@ -19,7 +19,7 @@ interface ProblemJson extends Pick<Problem, "evidence" | "reason" | "unblock"> {
 export interface AssessmentJson {
   readonly availability: Availability;
   readonly problems: readonly ProblemJson[];
-  /** Left out: no cause is known. */
+  /** The causes of the problems. Omitted if no cause is known. */
   readonly causes?: readonly ProblemJson[];
   readonly warnings: readonly ProblemJson[];
   readonly ways: readonly Pick<Way, "rung" | "text" | "preconditions" | "remedies" | "command" | "loses">[];

@@ -1,5 +1,5 @@
 /**
- * The probable cause that a first screen shows if no test has found one.
+ * The probable cause that the first screen of a report shows if no test has found a cause.
  *
  * @module
  */
@@ -9,8 +9,8 @@ import { nothingStandsOut } from "./rates_text.ts";
 const MOST_CAUSES = 2;
 
 /**
- * Why these nodes may be unhealthy, in whole sentences. Without `nodes`, it considers all. A slow member counts in any case, because it
- * makes others fail. Undefined if nothing points to a cause, and nothing was measured.
+ * Why these nodes may be unhealthy, in whole sentences. Without `nodes`, it considers all nodes. A slow member is
+ * always included, because it can make others fail. Undefined if nothing points to a cause, and nothing was measured.
  */
 export function probableCause(
   diagnoses: readonly Diagnosis[],
@@ -32,7 +32,7 @@ export function probableCause(
 
 export const NO_CAUSE = "Quorate cannot tell the cause.";
 
-/** The first bottleneck of each member, if it is of this kind. */
+/** The first bottleneck of each member, if that bottleneck is of the given kind. */
 const slowCauses = (diagnoses: readonly Diagnosis[], kind: "direct" | "indirect"): readonly string[] =>
   diagnoses.flatMap(({ rates }) => {
     const first = rates?.bottlenecks[0];
@@ -41,7 +41,10 @@ const slowCauses = (diagnoses: readonly Diagnosis[], kind: "direct" | "indirect"
     return `${guess}: over ${rates?.seconds} s, ${first.evidence}.`;
   });
 
-/** Nodes with the same lead share a sentence. Those with a suspect come first. */
+/**
+ * One sentence for each piece of leading evidence. Nodes with the same evidence share a sentence, and those with a
+ * suspected cause come first.
+ */
 function leadCauses(diagnoses: readonly Diagnosis[]): readonly string[] {
   const leads = diagnoses.flatMap(({ node, lead }) => lead === undefined ? [] : [{ node, ...lead }])
     .toSorted((a, b) => Number(b.suspect !== undefined) - Number(a.suspect !== undefined));

@@ -13,9 +13,9 @@ export interface ChecklistRow {
   readonly mark: "open" | "active" | "done" | "skipped" | "failed";
   readonly on: string;
   readonly sinceMs: number;
-  /** How long it took, once it is over. */
+  /** How long the step took, once it has ended. */
   readonly ms: number;
-  /** Why it is waiting, or was skipped. */
+  /** Why the step is waiting, or was skipped. */
   readonly why: string;
 }
 
@@ -47,7 +47,7 @@ export interface Frame {
   readonly nowMs: number;
 }
 
-/** At most `height` lines. If the panels do not fit, each shrinks to one line. */
+/** Renders the panels in at most `height` lines. If they do not fit, each shrinks to one line. */
 export function panelLines(panels: readonly Panel[], height: number, frame: Frame): readonly Line[] {
   const expanded = panels.flatMap((panel) => expandedLines(panel, frame));
   if (expanded.length <= height) return expanded;

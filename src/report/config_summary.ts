@@ -83,7 +83,7 @@ function renewalText(tls: ServiceConfig["options"][string]): string | undefined 
   return `by ${signer}, valid for ${durationText(Number(lifetime))}`;
 }
 
-/** The URL of a webhook is a secret. */
+/** Describes where alerts go. It does not print the URL of a webhook, which is a secret. */
 const alertsText = ({ alerts }: Config): string =>
   alerts === undefined ? "off" : [
     ...alerts.webhook === undefined ? [] : ["to the webhook"],

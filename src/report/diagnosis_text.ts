@@ -14,7 +14,7 @@ const findingLine = (indent: string) => ({ kind, text, time }: DiagnosisFinding)
 
 const gapLine = (indent: string) => (gap: string): Line => [["dim", `${indent}unknown  `], ["yellow", gap]];
 
-/** Without findings, it says what could not be read, if anything. */
+/** The first findings of a diagnosis. If there are none, it says what could not be read, if anything. */
 export const diagnosisSummary = ({ node, findings, gaps }: Diagnosis): readonly Line[] =>
   findings.length + gaps.length === 0 ? [] : [
     [["yellow", `  evidence on ${node}`], [

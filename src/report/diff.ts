@@ -6,7 +6,10 @@
 import { structuredPatch } from "diff";
 import type { Line } from "./lines.ts";
 
-/** An undefined side means that the file does not exist. Empty if both sides are equal. */
+/**
+ * The diff of a file. `before` or `after` is undefined if the file does not exist on that side. Empty if both sides are
+ * equal.
+ */
 export function diffLines(
   path: string,
   before: string | undefined,

@@ -30,9 +30,9 @@ export interface ScreenInput {
 }
 
 export interface ScreenOptions extends Invocation {
-  /** Adds the other ways, and more evidence. */
+  /** Adds the other repair options, and more evidence. */
   readonly verbose?: boolean | undefined;
-  /** Left out: no line is wrapped, so that a log can be searched. */
+  /** The width at which lines are wrapped. If omitted, no line is wrapped, so that a log can be searched. */
   readonly columns?: number | undefined;
 }
 
@@ -120,15 +120,18 @@ function evidenceSections(
   return sections;
 }
 
-/** Only the operator knows whether a disk or a host is gone for good, so the screen has the action for each answer. */
+/**
+ * The alternatives to the next action. Only the operator knows whether a disk or a host is gone for good, so the screen
+ * shows the action for each case.
+ */
 function otherAnswers(service: string, ways: readonly Way[], options: ScreenOptions): readonly Section[] {
   const [first, ...others] = ways;
   const repairs = others.filter(({ rung }) => rung === "rebuild" || rung === "replace");
-  // While members may serve on hosts that were not checked, a new cluster is no answer.
+  // Do not offer a new cluster while members may serve on hosts that were not checked.
   const cheapestNewCluster = first?.widensSearch
     ? undefined
     : others.find((way) => startsNewCluster(way) && !way.isLastResort);
-  // An operator would not search for data that Quorate has renamed, so it is always named.
+  // Always mention set-aside data, because an operator would not search for data that Quorate has renamed.
   const newClusters = others.filter((way) => way === cheapestNewCluster || way.source === "setAside");
   return [
     ...repairs.map((way) => repairAnswer(service, way, options)),
@@ -142,7 +145,10 @@ function repairAnswer(service: string, way: Way, options: ScreenOptions): Sectio
   return { label: "Other", paragraphs: [sentence(way.condition).replace(/\.$/, ":")], commands };
 }
 
-/** A command that gives up writes is never shown without its condition and its cost. */
+/**
+ * The section that offers a new cluster. Its command discards writes, so it is never shown without its condition and
+ * its cost.
+ */
 function newClusterAnswer(service: string, way: Way, options: ScreenOptions): readonly Section[] {
   const { paragraphs, commands } = actionOf(service, way, options);
   return [{ label: "Other", paragraphs: [conditionOf(way), ...paragraphs], commands }, lossSection(way)];
@@ -160,7 +166,10 @@ const lossSection = ({ loses }: Way): Section => ({
   paragraphs: [sentence(loses ?? "no acknowledged write")],
 });
 
-/** A numbered rule is named, because `quorate explain` and `--accept` take it. A refusal repeats the causes for the alerts. */
+/**
+ * The text of a problem. It names a numbered rule, because `quorate explain` and `--accept` take that name. It leaves
+ * out the causes, which a refusal repeats only for the alerts.
+ */
 function problemText(problem: Problem, causes: readonly Problem[]): string {
   const text = sentence(
     causes.reduce((rest, { evidence }) => rest.replace(`; ${evidence}`, ""), problem.evidence),
@@ -170,7 +179,10 @@ function problemText(problem: Problem, causes: readonly Problem[]): string {
 
 const REPLACES_DATA: readonly Rung[] = ["rebuild", "recover", "restore"];
 
-/** Whether the operator has to weigh a loss. Advice such as "end the pause" raises no such question. */
+/**
+ * Whether this option can affect data, so that the screen must say what it may lose. Advice such as "end the pause"
+ * cannot.
+ */
 function concernsData({ rung, loses }: Way, availability: Availability): boolean {
   if (availability === "notCreated" && rung === "start") return false;
   if (REPLACES_DATA.includes(rung) || availability === "notServing") return true;
@@ -178,10 +190,13 @@ function concernsData({ rung, loses }: Way, availability: Availability): boolean
 }
 
 const LABEL_WIDTH = 9;
-/** Marks each line that a service has written, so that nobody takes it for advice of Quorate. */
+/** Marks each line that a service has written, so that nobody mistakes it for Quorate's advice. */
 const QUOTE_MARK = "| ";
 
-/** Commands are never wrapped, so that they can be pasted. That includes the further lines of a paragraph. */
+/**
+ * Renders one section. Commands are never wrapped, so that they can be pasted, and neither are the continuation lines
+ * of a paragraph.
+ */
 export function sectionLines(
   { label, paragraphs, quotations = [], commands = [], effect }: Section,
   { columns }: ScreenOptions = {},
@@ -192,7 +207,7 @@ export function sectionLines(
   };
   const quoted = ({ heading, text }: Quotation): readonly string[] => {
     const width = (columns ?? Infinity) - LABEL_WIDTH - QUOTE_MARK.length;
-    // Each sentence begins a line, so that a condition stands beside its advice.
+    // Start each sentence on a new line, so that a condition stays next to its advice.
     const lines = sentencesOf(text).flatMap((one) => wrap(one, width)).flatMap((line) => pieces(line, width));
     return [...prose(heading), ...lines.map((line) => QUOTE_MARK + line)];
   };
@@ -205,6 +220,6 @@ export function sectionLines(
     .map((span, index) => [["bold", (index === 0 ? label : "").padEnd(LABEL_WIDTH)], span]);
 }
 
-/** A terminal would continue a long word on a line without the mark. */
+/** Splits a line that is too long. Otherwise the terminal would continue it on a line without the quote mark. */
 const pieces = (line: string, width: number): readonly string[] =>
   line.length <= width ? [line] : [line.slice(0, width), ...pieces(line.slice(width), width)];

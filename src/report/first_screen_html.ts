@@ -17,7 +17,7 @@ function sectionHtml({ label, paragraphs, quotations = [], commands = [], effect
   return `<p><b>${label}:</b> ${lines.join("<br>")}</p>`;
 }
 
-/** A page has no `-v`, so the other ways are folded. */
+/** Renders the first screen as HTML. A page has no `-v`, so the other repair options are shown collapsed. */
 export function firstScreenHtml(assessed: ScreenInput, invocation: Invocation = {}): string {
   const title = `<p class="quorum">${lineHtml(availabilityLine(assessed, invocation))}</p>\n`;
   const { problems } = assessed.assessment;

@@ -11,25 +11,31 @@ const states: Readonly<Record<string, string>> = {
   "never-formed": "no cluster yet",
   unknown: "quorum unknown",
 };
-/** The state of an observation in words. Journals of other versions may have states of their own. */
+/** The state of an observation in words. An unknown state, as from the journal of another version, is shown unchanged. */
 export const stateText = (state: string): string => states[state] ?? state;
 
-/** "2 of 3 voters healthy, tolerates no failure"; without a quorum, "1 of 3 voters healthy, 2 needed". */
+/**
+ * Formats the voters, such as "2 of 3 voters healthy, tolerates no failure", or "1 of 3 voters healthy, 2 needed"
+ * without a quorum.
+ */
 export const votersText = ({ healthy, voters, needed, margin, unproven }: Quorum): string =>
   `${healthy} of ${voters} voters healthy, ${
     margin < 0 ? `${needed} needed` : `tolerates ${failures(margin)}`
   }${unproven === undefined ? "" : ` (${unproven} unproven)`}`;
 
-/** "no failure", "1 failure". */
+/** Formats a number of failures, such as "no failure" or "1 failure". */
 export const failures = (margin: number): string => margin === 0 ? "no failure" : count(margin, "failure");
 
-/** "quorum held, 3 of 3 voters healthy, tolerates 1 failure"; where no member is known, "no cluster yet". */
+/**
+ * Formats the quorum, such as "quorum held, 3 of 3 voters healthy, tolerates 1 failure", or "no cluster yet" if no
+ * member is known.
+ */
 export const quorumLine = (state: string, quorum: Quorum): string =>
   quorum.voters === 0 || state === "unknown"
     ? stateText(state)
     : `${stateText(state)}, ${votersText(quorum)}`;
 
-/** "1 change", "3 changes". */
+/** Formats a count with its noun, such as "1 change" or "3 changes". */
 export const count = (amount: number, word: string): string => `${amount} ${word}${amount === 1 ? "" : "s"}`;
 
 /** Bytes as "512 MiB". */
@@ -40,7 +46,7 @@ export function bytes(amount: number): string {
   return `${power === 0 || value >= 10 ? Math.round(value) : value.toFixed(1)} ${units[power]}`;
 }
 
-/** " on n1"; nothing for a wait, which acts on no node, nor for a step whose id names the node. */
+/** Where a step runs, such as " on n1". Empty for a wait, which acts on no node, and for a step whose id names the node. */
 export const placeText = (on = "", id = ""): string =>
   on === "" || on === "everywhere" || id.endsWith(`:${on}`) ? "" : ` on ${on}`;
 

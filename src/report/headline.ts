@@ -12,10 +12,10 @@ import { gistOf, needsOperator, type Refusal, RULED_OUT } from "../model/refusal
 export const isRecovery = (change: NamedChange): boolean =>
   change.case === "recover" || change.case === "restore";
 
-/** Whether an upgrade has stopped where the config asks it to. That is a notice, not a problem. */
+/** Whether an upgrade has paused because the config asks for that. That is a notice, not a problem. */
 export const isUpgradePause = ({ reason }: Refusal): boolean => reason?.kind === "upgradePaused";
 
-/** Whether the config itself asks to stop here. */
+/** Whether the refusal is only a pause that the config asks for. */
 export const isPause = ({ reason }: Refusal): boolean =>
   reason?.kind === "paused" || reason?.kind === "upgradePaused";
 
@@ -32,7 +32,7 @@ export function situationOf(refusal: Refusal): string | undefined {
   const { reason, rule } = refusal;
   switch (reason?.kind) {
     case "memberSilent":
-      // S4: the other members have confirmed it. S24: its state is unknown.
+      // Under S4, the other members have confirmed that the member is down. Under S24, its state is unknown.
       return `${reason.node ?? `member ${reason.member}`} ${rule === "S4" ? "is down" : "cannot be reached"}`;
     case "unreachable":
       return `${reason.node} cannot be reached over SSH`;
@@ -114,7 +114,7 @@ export function situationOf(refusal: Refusal): string | undefined {
 /** More situations than this do not fit into a headline. */
 const MOST_NAMED = 3;
 
-/** The situations of these refusals in one clause; undefined where all of them only forbid a change. */
+/** Summarizes what is wrong in one clause. Undefined if all these refusals only forbid a change. */
 export function headlineOf(refusals: readonly Refusal[]): string | undefined {
   // A wait between two attempts is left out if anything else is wrong.
   const urgent = refusals.filter((r) => r.reason?.kind !== "triedJustNow" || needsOperator(r));
@@ -124,10 +124,13 @@ export function headlineOf(refusals: readonly Refusal[]): string | undefined {
   return all.slice(0, MOST_NAMED).join("; ") + (more > 0 ? `; and ${more} more` : "");
 }
 
-/** What these refusals come to, such as "n3 is down". */
+/** A summary of these refusals, such as "n3 is down". */
 export const problemText = (refusals: readonly Refusal[]): string => headlineOf(refusals) ?? RULED_OUT;
 
-/** "The cluster has 2 of 3 voters and cannot lose another."; undefined unless the quorum was seen. */
+/**
+ * Says how many failures the cluster tolerates, such as "The cluster has 2 of 3 voters and cannot lose another."
+ * Undefined unless the quorum was seen.
+ */
 export function marginOf(
   seen: { readonly state: string; readonly quorum: Quorum } | undefined,
 ): string | undefined {
@@ -147,7 +150,7 @@ export function remedyOf({ remedies, reason }: Refusal, recovered: boolean): str
     return `To approve it, run \`quorate ${first.args.join(" ")}\`.`;
   }
   if (first?.do !== "removeMember" || first.replace !== true) return undefined;
-  // A node that is not a member may be one that an earlier recovery has given up, so it is not asked back.
+  // Do not advise bringing back a node that is not a member, because an earlier recovery may have given it up.
   const otherwise = reason?.kind === "unreachable"
     ? `If ${first.node} is gone for good,`
     : `Bring ${first.node} back, or`;
@@ -155,10 +158,13 @@ export function remedyOf({ remedies, reason }: Refusal, recovered: boolean): str
   return `${host} replace it under \`members:\` with \`quorate edit\`.`;
 }
 
-/** The rule as text names it. Maintenance shares the rule `masked` in JSON and metrics, but masks no unit. */
+/**
+ * The name of a refusal's rule in text. A maintenance uses the rule `masked` in JSON and metrics, but is called
+ * "maintenance" here, because it masks no unit.
+ */
 export const labelOf = ({ rule, reason }: Refusal): string =>
   reason?.kind === "inMaintenance" ? "maintenance" : rule;
 
-/** "S4, S9". */
+/** Lists the rules of these refusals, such as "S4, S9". */
 export const rulesOf = (refusals: readonly Refusal[]): string =>
   [...new Set(refusals.map(labelOf))].join(", ");

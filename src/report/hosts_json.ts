@@ -12,7 +12,7 @@ import { nodeObjection } from "../classify/objections.ts";
 /** What the node check of one service found on a host. */
 interface ServiceCheck {
   readonly facts: NodeFacts;
-  /** The host is a member of this service by the config. */
+  /** True if the config lists the host as a member of this service. */
   readonly desired: boolean;
   /** Ports of this host that other nodes of the service cannot reach. */
   readonly blocked?: readonly BlockedPath[];
@@ -43,7 +43,7 @@ export interface HostStatus {
 }
 
 export interface HostProblem {
-  /** A stable word: `hostKeyUnknown`, `notRoot`, `clock` … */
+  /** A stable code for the problem, such as `hostKeyUnknown`, `notRoot` or `clock`. */
   readonly code: string;
   readonly detail: string;
   readonly unblock: string;

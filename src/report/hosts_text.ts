@@ -1,5 +1,5 @@
 /**
- * `hosts` for a person: what to repair, in the order in which it pays, and the hosts that are ready in a line each.
+ * `hosts` as text: the problems in the order in which to fix them, and one line for each host that is ready.
  *
  * @module
  */
@@ -7,7 +7,10 @@ import type { HostProblem, HostsDocument, HostStatus } from "./hosts_json.ts";
 import { blank, hang, type Line } from "./lines.ts";
 import { count } from "./format.ts";
 
-/** In the order in which a run meets them: each hides those below it. */
+/**
+ * A short description of each kind of problem, in the order in which a run meets them. Each problem hides those below
+ * it.
+ */
 const gists: Readonly<Record<string, string>> = {
   unreachable: "no answer",
   hostKeyUnknown: "unknown host key",
@@ -22,10 +25,10 @@ const gists: Readonly<Record<string, string>> = {
   diskFull: "full disk",
 };
 const order = Object.keys(gists);
-/** From here on the node itself has answered. */
+/** The problems from this position on occur after the node itself has answered. */
 const ANSWERED = order.indexOf("notRoot");
 
-/** `quiet`: only the hosts that cannot be managed. */
+/** Formats the hosts. `quiet` shows only the hosts that cannot be managed. */
 export function hostsText({ hosts }: HostsDocument, quiet = false): readonly Line[] {
   const ready = hosts.filter((one) => one.manageable);
   const rest = hosts.filter((one) => !one.manageable).toSorted((a, b) => placeOf(a) - placeOf(b));
@@ -50,7 +53,7 @@ export function hostsText({ hosts }: HostsDocument, quiet = false): readonly Lin
 const placeOf = ({ troubles: [first] }: HostStatus): number => order.indexOf(first?.code ?? "");
 const called = ({ name, host }: HostStatus): string => name === host ? name : `${name} (${host})`;
 
-/** Hosts behind one jump host, for example, share its trouble. */
+/** One block for hosts with the same problem, such as the hosts behind one jump host. */
 function troubleBlock(alike: readonly HostStatus[]): readonly Line[] {
   const { troubles = [], notices = [] } = alike[0] ?? {};
   return [
@@ -73,7 +76,7 @@ const problemLines = (head: string, { detail, unblock }: HostProblem): readonly 
   ...hang("  fix    ", unblock, "bold"),
 ];
 
-/** What to begin with, and why to look again. */
+/** The closing advice: what to fix first, and why to run the command again afterwards. */
 function nextLines(rest: readonly HostStatus[], isAll: boolean): readonly Line[] {
   const isSilent = isAll && rest.every(({ troubles: [first] }) => first?.code === "unreachable");
   const hides = rest.some((one) => placeOf(one) < ANSWERED);

@@ -1,11 +1,14 @@
 /**
- * What the HTML reports share. Each is one document without scripts, forms or anything that it would load.
+ * What the HTML reports share. Each is one document without scripts, forms or external resources.
  *
  * @module
  */
 import { type Line, plainText, type Span } from "./lines.ts";
 
-/** All text reaches the page through this function. `plainText` also makes control characters visible. */
+/**
+ * Escapes text for HTML. All text must reach the page through this function. `plainText` also makes control characters
+ * visible.
+ */
 export const escaped = (text: string): string =>
   plainText([text]).replaceAll(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
 
@@ -13,7 +16,7 @@ export const spanHtml = (span: Span): string =>
   typeof span === "string" ? escaped(span) : `<span class="${span[0]}">${escaped(span[1])}</span>`;
 export const lineHtml = (line: Line): string => line.map(spanHtml).join("");
 
-/** Text in which commands stand between backticks. */
+/** Escapes text for HTML, and renders the commands between backticks as code. */
 export const withCode = (text: string): string => commandsIn(escaped(text));
 const commandsIn = (html: string): string => html.replaceAll(/`([^`]+)`/g, "<code>$1</code>");
 
@@ -24,7 +27,7 @@ export function factsHtml(facts: readonly (readonly [string, Span])[]): string {
   return `<dl>${items.join("")}</dl>\n`;
 }
 
-/** `time` is ISO 8601 in UTC. */
+/** The line that says when and where the check ran. `time` is ISO 8601 in UTC. */
 export const checkedFact = (time: string, host: string): readonly [string, Span] => [
   "checked",
   `${time.replace("T", " ").replace(/\.\d+Z$/, "Z")} by Quorate on ${host}`,
@@ -62,7 +65,10 @@ code { font: .9em ui-monospace, monospace; }
 .cyan { color: light-dark(#0a6480, #60c8e8); }
 `;
 
-/** `body` is HTML, and `style` is further CSS. With `refreshSeconds`, the browser loads the page again after that time. */
+/**
+ * Renders a whole page. `body` is HTML, and `style` is extra CSS. With `refreshSeconds`, the browser reloads the page
+ * after that time.
+ */
 export const htmlPage = (title: string, body: string, refreshSeconds?: number, style = ""): string =>
   `<!doctype html>
 <html lang="en">

@@ -25,18 +25,18 @@ export interface Impact {
   readonly before: Quorum;
   /** The lowest number of tolerated failures at any step; negative while the cluster does not serve. */
   readonly during: number;
-  /** Nodes whose healthy member stops serving, for a while or for good. */
+  /** The nodes whose healthy member stops serving, temporarily or permanently. */
   readonly interrupted: readonly string[];
   readonly leaderChanges: boolean;
 }
 
 /** A plan with what its text shows beyond the steps. */
 export interface ShownPlan extends ServicePlan {
-  /** One for each change. */
+  /** The impact of each change, in the order of the changes. */
   readonly impacts?: readonly Impact[];
   /** The evidence about the members that are not healthy. */
   readonly diagnoses?: readonly Diagnosis[];
-  /** It is the dry run of a request, such as `restart`. */
+  /** True if the plan is the dry run of a request, such as `restart`. */
   readonly isRequest?: boolean;
   /** `policy.paused` is set. */
   readonly paused?: boolean;
@@ -74,7 +74,8 @@ function impactOf(
     const stopped = memberStoppedBy(effect, seen);
     if (stopped?.health === "healthy") {
       interrupted.add(stopped.node ?? stopped.name);
-      // The member is healthy again when the step ends, so the projection does not show this moment.
+      // Count the stop separately: the member is healthy again when the step ends, so the projected state does not show
+      // its downtime.
       if (stops(effect) && stopped.role === "voter" && stopped.node !== undefined) {
         margins.push(duringEffect(seen, { does: "restarts", node: stopped.node }).quorum.margin);
       }

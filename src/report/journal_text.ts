@@ -67,7 +67,7 @@ export function gistOfRun(events: readonly Event[]): string | undefined {
     : lasting(`${end.outcome} ${summaryOf(events)}`);
 }
 
-/** The run took a backup and copied it, without a warning, and did nothing else. */
+/** Whether the run only took and copied a backup, without a warning. */
 function isRoutineBackup(events: readonly Event[]): boolean {
   const tasks = events.flatMap((event) =>
     event.event === "changeStarted" ? `${event.case} ${event.subject}` : []
@@ -106,7 +106,7 @@ export function journalList(runs: readonly Listed[], width = Infinity): readonly
 const NARROWEST = 40;
 const INDENT = "    ";
 
-/** The cells of those lines. */
+/** The cells of the journal's list, with one row for each run. */
 export const journalRows = (
   runs: readonly Listed[],
 ): readonly (readonly Span[])[] =>
@@ -134,7 +134,7 @@ const colours: Readonly<Record<string, "green" | "red">> = {
   quorumLost: "red",
 };
 
-/** The run was refused, but a later one continues without an operator. */
+/** Whether the run was refused, but a later run will continue without an operator. */
 function isWaiting(events: readonly Event[]): boolean {
   const end = events.at(-1);
   const refusals = events.flatMap((event) => event.event === "refused" ? event.refusals : []);
@@ -142,7 +142,10 @@ function isWaiting(events: readonly Event[]): boolean {
     !refusals.some(needsOperator);
 }
 
-/** An exit code alone does not say why a step has failed. */
+/**
+ * Why a run has ended. For a failed step it adds the diagnosis, because an exit code alone does not explain the
+ * failure.
+ */
 function whyOf({ why, outcome, diagnoses = [] }: Extract<Event, { event: "runEnded" }>): string {
   const causes = diagnoses.flatMap(({ node, findings: [first] }) => first ? `${node}: ${first.text}` : []);
   return [why ?? [], outcome === "failed" ? causes : []].flat().join("; ");
@@ -158,7 +161,7 @@ function summaryOf(events: readonly Event[]): string {
   if (changes.length === 0 && problem === "" && edited.length > 0) {
     return `the config was edited: ${edited.map(({ key }) => key).join(", ")}`;
   }
-  // A problem that follows completed changes must not read as theirs.
+  // If the last change was completed, a later problem must not read as that change's failure.
   const isCompleted =
     events.findLast((event) => event.event === "changeStarted" || event.event === "changeDone")?.event ===
       "changeDone";

@@ -7,13 +7,13 @@ import type { Event } from "../model/event.ts";
 
 const safe = (_key: string, value: unknown): unknown => typeof value === "bigint" ? value.toString() : value;
 
-/** A document, indented, with a line end. */
+/** Formats a document as indented JSON, with a final newline. */
 export const jsonText = (value: unknown): string => JSON.stringify(value, safe, 2) + "\n";
 
-/** One event a line. */
+/** Formats an event as one line of JSON. */
 export const ndjson = (event: Event): string => JSON.stringify(event, safe) + "\n";
 
-/** The same document as YAML; the library is loaded only here. */
+/** Formats a document as YAML. The YAML library is loaded only here. */
 export async function yamlText(value: unknown): Promise<string> {
   const { stringify } = await import("yaml");
   return stringify(JSON.parse(JSON.stringify(value, safe)), { lineWidth: 0 });

@@ -33,7 +33,7 @@ export function resultOf({ outcome }: End, { recovered, refusals }: Course): "do
 const sentences = (...all: readonly (string | undefined)[]): string =>
   all.flatMap((one) => one === undefined ? [] : ` ${one}`).join("");
 
-/** `explained`: earlier lines have said why the run ends. */
+/** The last line of a run. `explained` is true if earlier lines have already said why the run ends. */
 export function lastLine(end: End, { seen, refusals, recovered }: Course, explained: boolean): Line {
   const { service, outcome, changed, ms } = end;
   const why = end.why === undefined || explained ? "" : `: ${end.why}`;

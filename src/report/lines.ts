@@ -19,7 +19,8 @@ const codes: Readonly<Record<Style, readonly [number, number]>> = {
 };
 
 /**
- * The output of hosts reaches terminals. A control character could move the cursor, and a bidirectional mark could disguise text.
+ * Matches the characters that must not reach a terminal from a host's output. A control character could move the
+ * cursor, and a bidirectional mark could disguise text.
  */
 // deno-lint-ignore no-control-regex
 const controls = /[\u0000-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;

@@ -6,7 +6,7 @@
 import { type Diagnosis, ERROR_KINDS, type LoggedError } from "../model/diagnosis.ts";
 import { shapeOf } from "../model/log_text.ts";
 
-/** A text that a service has written, and who has written it how often. */
+/** A quoted log message, with a heading that says who logged it and how often. */
 export interface Quotation {
   readonly heading: string;
   readonly text: string;
@@ -16,18 +16,24 @@ interface ErrorOnNode extends LoggedError {
   readonly node: string;
 }
 
-/** One error, with the equal ones of other members. */
+/** One error, together with the same error on other members. */
 type SharedError = readonly [ErrorOnNode, ...ErrorOnNode[]];
 
 const MOST_ERRORS = 3;
-/** The errors after the first one share so many characters with it, which leaves a third of the screen to the log. */
+/**
+ * The total number of characters for the quoted errors, which gives the log about a third of the screen. The first
+ * error is always quoted.
+ */
 const ROOM = 520;
 
 const rankOf = ({ kind }: LoggedError): number => ERROR_KINDS.indexOf(kind);
 const isSymptom = ({ kind }: LoggedError): boolean => kind === "connection" || kind === "vague";
 const isTelling = ({ kind }: LoggedError): boolean => kind === "fatal" || kind === "specific";
 
-/** `faulty`: the nodes that have the problem; empty if all do. The others mostly complain about those nodes. */
+/**
+ * Chooses the errors to quote. `faulty` lists the nodes that have the problem, and is empty if all do. The errors of
+ * the other nodes mostly just complain about those.
+ */
 export function quotationsOf(
   diagnoses: readonly Diagnosis[],
   faulty: readonly string[],
@@ -59,7 +65,10 @@ function addsTo(shown: readonly LoggedError[], error: LoggedError): boolean {
   return length <= ROOM && !shown.some(({ text }) => isRepetition(text, error.text));
 }
 
-/** A service often logs one error at several levels, each time with another beginning. */
+/**
+ * Whether two lines are the same error. A service often logs one error at several levels, each time with another
+ * prefix.
+ */
 function isRepetition(first: string, second: string): boolean {
   const innermost = (text: string): string =>
     shapeOf(text.split(": ").findLast((part) => part.length > 24) ?? text);
@@ -68,7 +77,7 @@ function isRepetition(first: string, second: string): boolean {
 
 const WRITERS = { member: "", supervisor: "the supervisor on ", kernel: "the kernel on " } as const;
 
-/** Such as "n1, and similarly n2, n3 (28 times):". */
+/** The heading of a quoted error, such as "n1, and similarly n2, n3 (28 times):". */
 function headingOf(same: SharedError): string {
   const [{ text, writer }] = same;
   const exact = new Set(same.filter((error) => error.text === text).map(({ node }) => node));

@@ -1,5 +1,5 @@
 /**
- * Turns the ways out of an assessment into commands that the operator can paste. It adds no advice.
+ * Turns the repair options of an assessment into commands that the operator can paste. It adds no advice.
  *
  * @module
  */
@@ -8,13 +8,13 @@ import type { Way } from "../model/way.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { sentence } from "./sentence.ts";
 
-/** How the operator has named the cluster. A pasted command must find the same one. */
+/** How the operator has selected the cluster. A suggested command must select the same cluster. */
 export interface Invocation {
-  /** There is no config, and these flags have found the cluster: "--from n1". */
+  /** Without a config: the flags that found the cluster, such as "--from n1". */
   readonly search?: string | undefined;
   /** The arguments that select the config and the state directory, such as `["-c", "site.yaml"]`. */
   readonly args?: readonly string[] | undefined;
-  /** The members are only a guess from the settings. These commands repeat the search with one more host. */
+  /** Set if the members are only a guess from the settings: the commands that repeat the search with one more host. */
   readonly widerSearch?: readonly string[] | undefined;
 }
 
@@ -22,7 +22,7 @@ export interface Invocation {
 const commandLine = (words: readonly string[], { args = [] }: Invocation): string =>
   ["quorate", ...words, ...args].map(quote).join(" ");
 
-/** The options that a way sets, as flags of a search, so that no editor is needed. */
+/** The config options that a repair sets, as `--option` flags for a search, so that no editor is needed. */
 const optionFlags = ({ remedies }: Way): string =>
   remedies.flatMap((remedy) =>
     remedy.do === "set" && remedy.key.startsWith("options.") && typeof remedy.value !== "object"
@@ -30,7 +30,10 @@ const optionFlags = ({ remedies }: Way): string =>
       : []
   ).join("");
 
-/** The commands are not joined with `&&`, because `init` exits with 2 to 4 if the cluster needs a repair. */
+/**
+ * The commands for one repair option. They are not joined with `&&`, because `init` exits with 2 to 4 if the cluster
+ * needs a repair.
+ */
 function commandsOf(service: string, way: Way, invocation: Invocation): readonly string[] {
   if (way.widensSearch) return invocation.widerSearch ?? [];
   const search = invocation.search && invocation.search + optionFlags(way);
@@ -41,7 +44,10 @@ function commandsOf(service: string, way: Way, invocation: Invocation): readonly
   return [...search ? [`quorate init ${search}`] : [], commandLine(way.command, invocation)];
 }
 
-/** Without a config, `explain` finds the cluster as `audit` has, and a restart needs `init` first. */
+/**
+ * Adapts the commands in a text for use without a config: `explain` gets the same search flags as `audit`, and a
+ * restart needs `init` first.
+ */
 export function withSearch(text: string, { search }: Invocation): string {
   if (search === undefined) return text;
   return text.replaceAll(/`(quorate explain (?!S\d)[^\s`]+)`/g, (_, command) => `\`${command} ${search}\``)
@@ -49,7 +55,7 @@ export function withSearch(text: string, { search }: Invocation): string {
     .replace(/(?<=with )(?=`quorate (maintain|restart) )/, () => `\`quorate init ${search}\`, then `);
 }
 
-/** A way as `audit -o json` prints it. */
+/** A repair option as `audit -o json` prints it. */
 export const wayBack = (service: string, way: Way, invocation: Invocation): WayBack => ({
   rung: way.rung,
   text: withSearch(way.text, invocation),
@@ -69,7 +75,7 @@ export function actionOf(
   const instruction = sentence(withSearch(way.instruction.trimEnd(), invocation));
   if (way.widensSearch) return { paragraphs: [instruction], commands };
   const then = way.command === undefined ? "Then check again:" : "Then run:";
-  // An instruction of several lines ends with a shell command, to which nothing may be added.
+  // An instruction of several lines ends with a shell command, so the next sentence needs its own paragraph.
   return {
     paragraphs: instruction.includes("\n") ? [instruction, then] : [`${instruction} ${then}`],
     commands,

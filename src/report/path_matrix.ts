@@ -53,13 +53,13 @@ export function pathCellText(cell: PathCell): Span {
   return [isIdle ? "yellow" : "green", at(`ok (${size}${isIdle ? ", no listener" : ""})`)];
 }
 
-/** The results of a connection that cannot follow a port as they are. */
+/** The connection results that need a verb to follow a port number in a sentence. */
 const PREDICATES: Readonly<Record<string, string>> = {
   "a loopback address": "is at a loopback address",
   "unknown name": "is at an unknown name",
 };
 
-/** "2380, 2379 timed out". */
+/** Lists the blocked ports with their errors, such as "2380, 2379 timed out". */
 const blockedPorts = ({ ports }: PathCell): string =>
   [...Map.groupBy(ports.filter(({ state }) => state === "blocked"), ({ why }) => why)]
     .map(([why, same]) => `${same.map(({ port }) => port).join(", ")} ${PREDICATES[why ?? ""] ?? why}`).join(
@@ -98,7 +98,10 @@ export function pathFindings(matrix: PathMatrix, node?: string): readonly PathFi
   });
 }
 
-/** Without a route back, the answers are lost, so the connections in this direction time out too. */
+/**
+ * Whether this fault only follows from a missing route in the other direction. The answers are then lost, so
+ * connections in this direction time out too.
+ */
 function isConsequence(matrix: PathMatrix, cell: PathCell): boolean {
   const back = cellOf(matrix, cell.to, cell.from);
   return faultOf(cell) === "blocked" && back !== undefined && faultOf(back) === "route";
@@ -112,7 +115,7 @@ const targets = (cells: readonly PathCell[]): string =>
     ? "each other"
     : each(cells, ({ to, resolved, address }) => `${to} (${resolved ?? address})`);
 
-/** Whether these are all paths between their nodes, in both directions. */
+/** Whether these cells cover all paths between their nodes, in both directions. */
 function isBetweenAll(cells: readonly PathCell[]): boolean {
   const { size } = new Set(cells.flatMap(({ from, to }) => [from, to]));
   return cells.length === size * (size - 1);

@@ -169,7 +169,7 @@ export const stepsText = (steps: readonly PlannedStep[]): readonly Line[] =>
 
 function stepText(step: PlannedStep, first: string): readonly Line[] {
   const indent = " ".repeat(first.length);
-  // The effect is for the rules, and in the JSON: the title says the same in words.
+  // The step's effect is not printed, because its title says the same in words. The JSON has the effect.
   const guard = step.guard === undefined ? "" : `  ${step.guard}`;
   const lines: readonly Line[] = [
     [first, ["bold", step.id], placeText(step.on, step.id), ["dim", guard]],

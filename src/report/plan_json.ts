@@ -1,6 +1,6 @@
 /**
- * `plan -o json`: the shape is a contract, so it is spelled out here field by field and never is what the engine
- * happens to hold.
+ * `plan -o json`. Its shape is a public interface, so each field is listed here instead of exposing the engine's own
+ * types.
  *
  * @module
  */
@@ -23,7 +23,7 @@ export interface PlanDocument {
     readonly assessment?: AssessmentJson;
     readonly changes: readonly {
       readonly case: string;
-      /** The node that it is about, where it is about one; the new one of a replacement. */
+      /** The node that the change is about, if there is a single one. For a replacement, it is the new node. */
       readonly node?: string;
       /** The member that is removed or repaired, by id. */
       readonly member?: string;
@@ -42,11 +42,11 @@ export interface PlanDocument {
         /** Only on a step that is done already. */
         readonly skip?: true;
       }[];
-      /** The settings that it writes for an existing member, with their old and new values. */
+      /** The settings that the change writes for an existing member, with their old and new values. */
       readonly settings?: readonly SettingChange[];
       /** What to change in another tool that owns files of the members. */
       readonly otherOwner?: readonly string[];
-      /** The clients that it leaves with one member or none, and the list that they need. */
+      /** The clients whose address lists would name at most one member after the change, and the list that they need. */
       readonly clients?: Stranding;
       readonly quorumAfter: Quorum;
     }[];
@@ -57,7 +57,7 @@ export interface PlanDocument {
     readonly partial?: true;
     /** The certificate files that are written before the changes, if any. */
     readonly certificates?: readonly string[];
-    /** The steps that write them. */
+    /** The steps that write the certificate files. */
     readonly certificateSteps?: PlanDocument["services"][number]["changes"][number]["steps"];
   }[];
 }

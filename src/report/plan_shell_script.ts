@@ -10,7 +10,7 @@ import type { HostNode } from "../model/node.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
 import { quorumLine, votersText } from "./format.ts";
 
-/** The steps belong on different hosts, so the script exits at once if it is run as a whole. */
+/** The head of the script. The steps must run on different hosts, so the script exits at once if it is run as a whole. */
 const HEAD = `#!/bin/sh
 # A runbook: what \`quorate apply\` would do, one section a step. Run the sections in their order, each as root in a
 # POSIX shell on the host that it names. Check the output before the next one. No lock is held meanwhile, so stop the
@@ -42,13 +42,19 @@ const FUNCTIONS = `
 # --- functions: the steps call these. Paste them once into the shell on each host, before its first step.
 `;
 
-/** The functions that stand before the command of a step. Comments and the variables that the functions read may come first. */
+/**
+ * Matches the function definitions in front of a step's command. Comments, and the variables that the functions read,
+ * may come first.
+ */
 const PREAMBLE = /^((?:#.*\n|quorate_\w+=.*\n)*)((?:[a-z_]\w*\(\) [{(]\n(?:.*\n)*?[)}]\n)*)\n?/;
 const DEFINITION = /^[a-z_]\w*\(\) [{(]\n(?:.*\n)*?[)}]\n/gm;
 
 const definitionsIn = (text: string): readonly string[] => PREAMBLE.exec(text)?.[2]?.match(DEFINITION) ?? [];
 
-/** The definitions that all steps agree on. A function that differs between hosts or services stays with its steps. */
+/**
+ * The shell functions that are identical in all steps. A function that differs between hosts or services stays with its
+ * steps.
+ */
 function sharedFunctions(plans: readonly ServicePlan[]): ReadonlySet<string> {
   const steps = plans.flatMap(({ changes }) => changes.flatMap((change) => change.steps));
   const all = new Set(steps.flatMap((step) => definitionsIn(step.runbook ?? "")));
@@ -112,5 +118,8 @@ function stepText(step: PlannedStep, number: string, place: string): string {
   ].map(comment).join("\n");
 }
 
-/** A line break in a host's output must not end a comment: the rest would be run. */
+/**
+ * Makes text safe for a shell comment. A line break in a host's output would end the comment, and the rest would be
+ * run.
+ */
 const comment = (text: string): string => text.replaceAll(/[\r\n]+/g, " ");

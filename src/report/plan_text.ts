@@ -18,7 +18,7 @@ import { outsideHostLines } from "./succession_text.ts";
 
 const PARTIAL = "More changes and restarts may follow. They can be planned only after those above.";
 
-/** One service's plan, after the problems that no change ends. `verbose` adds every step with its command. */
+/** One service's plan, preceded by the problems that no change solves. `verbose` adds every step with its command. */
 export function planText(plan: ShownPlan, verbose = false, options: ScreenOptions = {}): readonly Line[] {
   const { assessment } = plan;
   const refusals = otherRefusals(plan);
@@ -49,7 +49,10 @@ export function planText(plan: ShownPlan, verbose = false, options: ScreenOption
 export const hasProblems = ({ assessment, refusals }: ServicePlan): boolean =>
   refusals.length + (assessment?.standing.length ?? 0) > 0;
 
-/** A dry run is about its request. And if nothing is broken, the blocks of the changes say everything. */
+/**
+ * Whether the plan begins with the summary of problems (the first screen). It does not for the dry run of a request, or
+ * if nothing is broken.
+ */
 function showsFirstScreen({ seen, assessment, isRequest }: ShownPlan): boolean {
   if (isRequest || !assessment?.problems.length) return false;
   return assessment.problems.some(isRefusal) || assessment.availability === "notServing" ||
@@ -94,7 +97,10 @@ const rebootText = ({ reboots }: ShownPlan): readonly Line[] =>
     ]),
   ];
 
-/** The warnings that bear on changes: those about versions, options that have no effect, and the whole service. */
+/**
+ * The warnings that are relevant to changes: those about versions, about options that have no effect, and about the
+ * whole service.
+ */
 function warningText({ assessment }: ServicePlan): readonly Line[] {
   const warnings = (assessment?.warnings ?? []).filter(({ code, nodes, about }) =>
     code === "version" || about === "options" || nodes.length === 0

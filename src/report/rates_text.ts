@@ -7,7 +7,7 @@ import type { MeasuredRate, Rates, Resource } from "../model/diagnosis.ts";
 import { duration } from "../model/duration.ts";
 import { columns, type Line, type Span } from "./lines.ts";
 
-/** Every member uses these, so the lack of a measurement is worth a word. */
+/** The resources that every member uses, so a missing measurement of them is worth mentioning. */
 const COMMON: readonly Resource[] = ["disk", "CPU", "memory", "network"];
 
 export function rateText(value: number, unit: MeasuredRate["unit"]): string {
@@ -15,7 +15,7 @@ export function rateText(value: number, unit: MeasuredRate["unit"]): string {
   return value < 1000 ? `${value.toFixed(value < 10 ? 1 : 0)} ms` : duration(value);
 }
 
-/** For a measurement in which no member stands out. It claims nothing about what could not be compared. */
+/** The text for a measurement in which no member stands out. It claims nothing about what could not be compared. */
 export function nothingStandsOut({ seconds, nodes, values }: Rates): string {
   const read = nodes.filter((node) =>
     values.some(({ resource, byNode }) => resource !== "network" && Object.hasOwn(byNode, node))
@@ -38,13 +38,16 @@ export function nothingStandsOut({ seconds, nodes, values }: Rates): string {
   return [...sentences, ...values.filter(({ high }) => high.length > 0).slice(0, 1).map(highText)].join(" ");
 }
 
-/** Members that share a slow disk or a hypervisor are all slow, and none stands out. */
+/**
+ * Describes a rate that is high on several members. Members that share a slow disk or a hypervisor are all slow, and
+ * none stands out.
+ */
 function highText({ label, unit, byNode, high }: MeasuredRate): string {
   const most = Math.max(...Object.values(byNode));
   return `High on ${high.join(", ")}: ${label}, up to ${rateText(most, unit)}.`;
 }
 
-/** For `explain`, whose findings already name the bottlenecks. */
+/** The table of rates for `explain`. It does not name the bottlenecks, because the findings already do. */
 export const ratesText = (node: string, rates: Rates): readonly Line[] => [
   ...ratesTable(rates),
   ...rates.bottlenecks.length > 0 ? [] : [[
@@ -54,7 +57,7 @@ export const ratesText = (node: string, rates: Rates): readonly Line[] => [
   ]],
 ];
 
-/** The peers measure the links of a member even if its own host has not answered. */
+/** Whether any rate of this node was measured. Its peers measure its links even if its own host has not answered. */
 const wasCompared = (node: string, { values }: Rates): boolean =>
   values.some(({ resource, byNode }) =>
     resource !== "network" && Object.hasOwn(byNode, node) && Object.keys(byNode).length > 1

@@ -16,11 +16,11 @@ import { hang, type Line, type Style } from "./lines.ts";
 
 /** The snapshot of a restore. */
 export interface ChosenSnapshot extends SnapshotSight {
-  /** Its path, or the URL of its copy, and how long ago it was taken, in milliseconds. */
+  /** The snapshot's path or the URL of its copy, and its age in milliseconds. */
   readonly source?: {
     readonly file: string;
     readonly ageMs: number;
-    /** `ageMs` comes from the time of the file, which a copy or a failed start renews. */
+    /** `ageMs` comes from the file's modification time, which copying it or a failed start resets. */
     readonly isFileTime?: boolean;
   };
 }
@@ -50,7 +50,7 @@ export const dataAndLoss = (begins: Begins, snapshot?: ChosenSnapshot): readonly
   ...hang("  may be lost  ", lost(begins, snapshot), "yellow"),
 ];
 
-/** All that an operator confirms. `seen` may show why the old cluster has no quorum. */
+/** The full text that an operator confirms. `seen` may show why the old cluster has no quorum. */
 export function statement(
   begins: Begins,
   snapshot?: ChosenSnapshot,
@@ -165,7 +165,10 @@ export function unreceivedWrites(
     (unread.length === 0 ? "" : `: those that only ${unread.join(", ")} held`);
 }
 
-/** This loss is stated first: it may cover weeks, while the missing end of a log covers moments. */
+/**
+ * Describes the loss of a later cluster's writes. It is stated first, because it may cover weeks, while the missing end
+ * of a log covers only moments.
+ */
 function lossOfLaterCluster({ later, node }: FromDisk, clusterId: string | undefined): string {
   if (later === undefined) return "";
   return later.is === "certain"

@@ -1,6 +1,6 @@
 /**
- * The live list of a terminal as a pure state machine: events go in, lines come out. `onEvent` returns what stays on
- * the screen for good, `render` what is drawn below it and replaced at the next tick.
+ * The live list of a terminal as a pure state machine: events go in, lines come out. `onEvent` returns the lines that
+ * stay on the screen permanently. `render` returns those that are drawn below them, and replaced at the next tick.
  *
  * @module
  */
@@ -33,7 +33,7 @@ export interface Live {
   render(nowMs: number, size: Size): readonly Line[];
 }
 
-/** Makes a live list. `unicode` false keeps to ASCII signs. */
+/** Creates a live list. If `unicode` is false, it uses only ASCII symbols. */
 export function liveList(options: { readonly verbose: boolean; readonly unicode: boolean }): Live {
   const signs = options.unicode ? unicodeSigns : asciiSigns;
   const log = plain({ quiet: false, verbose: true, ids: options.verbose });
@@ -43,7 +43,7 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
 
   return {
     onEvent(event, nowMs) {
-      // The log tracks the state of each service, so it needs every event.
+      // Pass every event to the log renderer, because it tracks the state of each service.
       const logLines = log(event);
       const verboseLines = options.verbose ? logLines : [];
       const panel = panels.get(event.service) ??
@@ -54,7 +54,8 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
         panels.set(event.service, next);
         return next;
       };
-      // By id: a recovery runs its steps in two parts, and numbers each part from 1.
+      // Find rows by step id, not by number, because a recovery runs its steps in two parts, and numbers each part from
+      // 1.
       const updateRow = (id: string, change: Partial<ChecklistRow>): Panel =>
         updatePanel({ rows: panel.rows.map((row) => row.id === id ? { ...row, ...change } : row) });
       switch (event.event) {

@@ -1,6 +1,6 @@
 /**
- * Events as plain lines: for logs, for mail from cron, for a terminal that can do no more. Without `verbose` a run
- * that had nothing to do says nothing.
+ * Renders events as plain lines, for logs, for mail from cron, and for simple terminals. Without `verbose`, a run that
+ * had nothing to do prints nothing.
  *
  * @module
  */
@@ -16,9 +16,9 @@ import { progressText } from "./progress.ts";
 import { duration } from "../model/duration.ts";
 
 interface Loudness {
-  /** Only what went wrong. */
+  /** Prints only what went wrong. */
   readonly quiet: boolean;
-  /** Also what was seen, each command, and that there was nothing to do. */
+  /** Also prints each observation, each command, and that there was nothing to do. */
   readonly verbose: boolean;
   /** Name steps and changes by their ids, not by their titles. Default: `verbose`. */
   readonly ids?: boolean;
@@ -36,22 +36,25 @@ interface At {
   readonly reportedAt: Map<string, number>;
   waiting: string;
   seen: string;
-  /** Steps run side by side, so their progress is counted, not numbered. */
+  /** The ids of the finished steps. Steps run in parallel, so progress is shown as a count, not as the step's number. */
   readonly finished: Set<string>;
   readonly titles: Map<string, string>;
-  /** Why the run ends as it does was told already. */
+  /** True if an earlier line has already said why the run ends this way. */
   told: boolean;
   hasOnlyTasks: boolean;
   course: Course;
 }
 
-/** The title of a step already says what it waits for, but its id does not. */
+/**
+ * Shortens the reason for a wait. A step's title already says what it waits for, so that part is kept only if ids are
+ * shown instead.
+ */
 function waitingText(why: string, ids: boolean): string {
   const detail = why.replace(ids ? /^waiting: / : /^(waiting: )?(until [^;]*(; )?)?/, "");
   return detail === "" ? "waiting" : `waiting: ${detail}`;
 }
 
-/** Makes a renderer: it remembers what each service is at, so events are given to it in their order. */
+/** Creates a renderer. It tracks the progress of each service, so it must get the events in order. */
 export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Event) => readonly Line[] {
   /** The services whose last run has converged. */
   const converged = new Set<string>();
@@ -59,7 +62,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
   const nameOf = (change: NamedChange): string =>
     ids ? `${change.case} ${change.subject}` : changeTitle(change);
   return (event) => {
-    // Under `watch`, a backup goes on beside later runs of its service.
+    // Track each run separately, because under `watch` a backup continues during later runs of its service.
     const key = `${event.service} ${event.run}`;
     const now: At = (event.event === "runStarted" ? undefined : at.get(key)) ?? {
       change: "",
@@ -81,15 +84,15 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       `${event.service}: ${now.change} — ${
         ids ? `step ${index}/${total} ${id}${placeText(now.on.get(id), id)}` : title
       }`;
-    /** The change has a line of its own above its steps. */
+    /** A step's line does not name its change, which has its own line above the steps. */
     const step = (name: StepName): string => ids ? stepInChange(name) : `${event.service}:   ${name.title}`;
-    /** The end of the line of a finished step. */
+    /** The progress count at the end of a finished step's line, such as " (2/5)". */
     const progress = ({ id }: StepName): string => {
-      // A member may be started beside the steps of a change.
+      // Show no count for a step outside the change, such as the start of a member that has stopped meanwhile.
       if (now.titles.size > 0 && !now.titles.has(id)) return "";
       if (now.finished.has(id)) return " (again)";
       now.finished.add(id);
-      // The hook afterStart may run outside any change.
+      // Show no count without a change, because the hook `afterStart` may run outside any change.
       return ids || now.titles.size === 0 ? "" : ` (${now.finished.size}/${now.titles.size})`;
     };
 
@@ -98,7 +101,8 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         return loud([`${event.service}: checking the hosts of ${event.config}`]);
       case "observed": {
         now.course = { ...now.course, seen: event };
-        // Members that run and cannot be read are no proof of a lost quorum (S24): the end of the run says what it is.
+        // Do not call the quorum lost yet: running members that cannot be queried prove nothing (S24). The end of the
+        // run gives the verdict.
         const state = event.state === "lost" ? "no quorum seen" : event.state;
         const seen = `${event.service}: observed ${event.case} (${quorumLine(state, event.quorum)})`;
         if (now.seen === seen) return [];
@@ -108,7 +112,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       case "changeStarted":
         now.change = nameOf(event);
         now.hasOnlyTasks &&= event.case === "task";
-        // The margin that was observed before a change does not hold during it.
+        // Forget the margin that was observed before the change, because it does not apply during the change.
         now.course = { refusals: [], recovered: now.course.recovered };
         now.on.clear();
         now.finished.clear();
@@ -188,7 +192,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
           `${event.service}: another run is changing this service (${event.holder}); to watch that run: quorate journal --follow`,
         ]);
       case "runEnded": {
-        // A backup is a run of its own. Its changes have their lines, and the run before has said "converged".
+        // A backup is a separate run. Do not print "converged" again for it if the run before has just said so.
         const followsConverged = converged.delete(event.service);
         if (event.outcome === "converged") {
           converged.add(event.service);

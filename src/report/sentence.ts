@@ -4,7 +4,10 @@
  * @module
  */
 
-/** A message may begin with a name, such as `etcd` or `n3`, whose case must not change. So only these words get a capital. */
+/**
+ * The words that are capitalized at the start of a message. Any other word may be a name, such as `etcd` or `n3`, whose
+ * case must not change.
+ */
 const OPENING_WORDS: ReadonlySet<string> = new Set(
   ("a add adding alerts all allow an another any approval backups bring change changes check choose compact compare copy correct " +
     "create delete do each either enable end new waiting " +

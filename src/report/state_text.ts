@@ -13,7 +13,10 @@ const FAULTS: readonly (readonly [VoterFault, one: string, several: string])[] =
   ["maintenance", "is in maintenance", "are in maintenance"],
 ];
 
-/** "serving, with 2 of 3 voters healthy: n3 is down. It tolerates no failure." Undefined stands for a service that was not checked. */
+/**
+ * Describes the state, such as "serving, with 2 of 3 voters healthy: n3 is down. It tolerates no failure." `state` is
+ * undefined for a service that was not checked.
+ */
 export function serviceStateText(state: ServiceState | undefined): string {
   if (state === undefined) return "state unknown, because Quorate has not checked the members.";
   const { availability, quorum: { healthy, voters, margin }, faults } = state;
@@ -33,7 +36,7 @@ export function serviceStateText(state: ServiceState | undefined): string {
   }
 }
 
-/** ": n1 and n2 are down; n3 is unhealthy", or nothing. */
+/** Lists the faults, such as ": n1 and n2 are down; n3 is unhealthy". Empty if there are none. */
 function faultsText(faults: VoterFaults): string {
   const clauses = FAULTS.flatMap(([fault, one, several]) => {
     const nodes = Object.keys(faults).filter((node) => faults[node] === fault).sort();

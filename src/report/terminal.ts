@@ -11,7 +11,7 @@ export interface Screen {
   write(text: string): void;
   size(): Size;
   readonly colour: boolean;
-  /** Monotonic, in milliseconds. */
+  /** The monotonic clock, in milliseconds. */
   now(): number;
 }
 
@@ -19,7 +19,7 @@ interface Drawing {
   onEvent(event: Event): void;
   /** Prints lines above the list. */
   say(lines: readonly Line[]): void;
-  /** Erases the list until the next frame, so that a prompt does not stand below it. */
+  /** Erases the list until the next frame, so that a prompt does not appear below it. */
   hide(): void;
   /** Erases the list, and stops its timer. */
   close(): void;
@@ -27,11 +27,14 @@ interface Drawing {
 
 const TICK_MS = 100;
 
-/** Starts to draw. One write a frame, so that nothing flickers; the timer does not keep the process alive. */
+/** Starts drawing. Each frame is a single write, so that nothing flickers. The timer does not keep the process alive. */
 export function draw(live: Live, screen: Screen): Drawing {
   let drawn: readonly Line[] = [];
   let last = "";
-  /** A terminal that became narrower has broken the drawn lines into more rows: those are what has to be erased. */
+  /**
+   * Count the rows at the current width, because a terminal that became narrower has wrapped the drawn lines into more
+   * rows.
+   */
   const erase = (columns: number): string => {
     const rows = drawn.reduce((sum, line) => sum + Math.max(1, Math.ceil(widthOf(line) / columns)), 0);
     return rows === 0 ? "" : `\x1b[${rows}A\r\x1b[J`;

@@ -25,7 +25,10 @@ function fill(words: readonly string[], width: number): readonly string[] {
   return lines;
 }
 
-/** Names with what they mean, in two columns. Behind a name of more than `widest`, the meaning starts on the next line. */
+/**
+ * Lays out names and their meanings in two columns. After a name that is longer than `widest`, the meaning starts on
+ * the next line.
+ */
 export function definitions(
   rows: readonly (readonly [name: string, meaning: string])[],
   widest = 32,

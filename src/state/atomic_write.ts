@@ -12,8 +12,9 @@ interface Owner {
 }
 
 /**
- * A reader sees the former text or this one, whole, also after a crash or a power cut. A failure leaves no file behind.
- * Another user may own the folder, so a link at `path` is replaced, and the new file is only changed through its descriptor.
+ * Replaces a file atomically: a reader sees either the whole former text or the whole new one, even after a crash or a
+ * power cut. A failure leaves no temporary file behind. Another user may own the folder, so a link at `path` is
+ * replaced, and the new file is changed only through its descriptor.
  */
 export async function writeAside(
   path: string,
@@ -42,7 +43,10 @@ export async function writeAside(
   await syncDir(real);
 }
 
-/** Deno's own `chmod` and `chown` take only a path. */
+/**
+ * Sets the mode and owner of the new file through a descriptor, because Deno's own `chmod` and `chown` take only a
+ * path.
+ */
 async function setRights(path: string, created: Deno.FileInfo, mode: number, owner?: Owner): Promise<void> {
   const { constants, open } = await import("node:fs/promises");
   await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);

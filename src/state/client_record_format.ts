@@ -10,7 +10,7 @@ const isListOf = (value: unknown, test: (item: unknown) => boolean): boolean =>
   Array.isArray(value) && value.every(test);
 const isTexts = (value: unknown): boolean => isListOf(value, (item) => typeof item === "string");
 
-/** A memory need not have a record. */
+/** Whether a value is a valid record of clients. Undefined is valid too, because the record is optional. */
 export function isClientRecord(value: unknown): boolean {
   if (value === undefined) return true;
   const { clients, voters, addresses } = fieldsOf(value);

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 import { fileNameOf, isClusterDir, isClusterFolder, snapshotsDir, statePaths } from "./paths.ts";
 
-/** The directory for a further cluster of this service. `key` distinguishes it from the others. */
+/** The state directory for another cluster with this service name. `key` distinguishes it from the others. */
 export function newClusterDir(root: string, service: string, key: string): string {
   const suffix = createHash("sha256").update(key).digest("hex").slice(0, 8);
   return join(statePaths(root).clusters, `${fileNameOf(service)}@${suffix}`);
@@ -26,23 +26,23 @@ function clusterFoldersIn(parent: string, service: string): readonly string[] {
     const names = [...Deno.readDirSync(parent)].map(({ name }) => name).sort();
     return names.filter((name) => isClusterFolder(name, service)).map((name) => join(parent, name));
   } catch {
-    // The run reports an unreadable directory when it reads its memory, or stores a snapshot.
+    // Ignore an unreadable directory here. The run reports it when it reads its memory, or stores a snapshot.
     return [];
   }
 }
 
-/** Every folder that may have snapshots of this service, that of the state directory `dir` first. */
+/** Every folder that may have snapshots of this service, beginning with the folder of the state directory `dir`. */
 export function snapshotFolders(dir: string, service: string, backupDir?: string): readonly string[] {
   const root = isClusterDir(dir, service) ? dirname(dirname(dir)) : dir;
   const folders = [dir, ...clusterDirs(root, service)].flatMap((one) => [
     snapshotsDir(one, service, backupDir),
     snapshotsDir(one, service),
   ]);
-  // `backup.dir` may have outlasted the state directory.
+  // Also search `backup.dir`, which may still have the folders of clusters whose state directory is gone.
   return [...new Set([...folders, ...backupDir === undefined ? [] : clusterFoldersIn(backupDir, service)])];
 }
 
-/** The directory that the cluster of `dir` has below the manager's state directory `root`. */
+/** The directory of the same cluster as `dir`, but below another manager's state directory `root`. */
 export const sameClusterDir = (dir: string, service: string, root: string): string =>
   isClusterDir(dir, service) && !isClusterDir(root, service)
     ? join(statePaths(root).clusters, basename(dir))

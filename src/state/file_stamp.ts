@@ -13,7 +13,7 @@ function stamp(path: string, withEntries: boolean): string {
   try {
     const { isDirectory, isFile, ino, size, mtime, mode } = Deno.statSync(path);
     if (!isDirectory) return isFile ? `${ino} ${size} ${mtime?.getTime()} ${mode}` : "";
-    // Editors keep hidden files beside the one that is edited.
+    // Ignore hidden files, which editors create next to the file that is being edited.
     const names = withEntries
       ? [...Deno.readDirSync(path)].map(({ name }) => name).filter((name) => !name.startsWith("."))
       : [];

@@ -15,7 +15,7 @@ interface Journal {
 
 export interface JournalRotation {
   readonly maxBytes: number;
-  /** Former files that are kept beside the current one: `journal.jsonl.1` is the newest of them. */
+  /** How many rotated files are kept besides the current one. `journal.jsonl.1` is the newest of them. */
   readonly keep: number;
 }
 const ROTATION: JournalRotation = { maxBytes: 10 * 1024 * 1024, keep: 5 };
@@ -27,8 +27,8 @@ export function fileJournal(dir: string, rotation: JournalRotation = ROTATION): 
 }
 
 /**
- * Adds a line to a rotated file, and returns the number of bytes. It is one write to a file opened for appending, so lines of
- * processes side by side never mix. Throws the file system's error.
+ * Adds a line to a rotated file, and returns the number of bytes. It is one write to a file opened for appending, so
+ * the lines of concurrent processes never mix. Throws the file system's error.
  */
 export function appendLine(path: string, text: string, rotation: JournalRotation): number {
   Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
@@ -63,7 +63,7 @@ function rotate(path: string, { maxBytes, keep }: JournalRotation): void {
   }
 }
 
-/** Zero for a missing file. */
+/** The size of a file, or zero if it does not exist. */
 export function sizeOf(path: string): number {
   try {
     return Deno.statSync(path).size;

@@ -14,7 +14,7 @@ export interface JournalRun {
   readonly events: readonly Event[];
   /** If earlier runs had the same result: when the first of them began, as far back as the journal was read. */
   readonly since?: string;
-  /** With `since`: how many runs this one stands for. */
+  /** Only with `since`: how many runs were merged into this one. */
   readonly count?: number;
 }
 
@@ -33,15 +33,15 @@ interface JournalFilter {
   readonly gist?: Gist;
 }
 
-/** A line that holds no event; the first line of a file is 1. */
+/** A damaged line of the journal, which holds no event. Line numbers start at 1. */
 export interface Damaged {
   readonly path: string;
   readonly line: number;
 }
 
 /**
- * Reads the newest runs, the oldest of them first. Lines that are damaged are skipped and named. Throws a StateError where
- * the files cannot be read.
+ * Reads the newest runs, and returns them oldest first. Damaged lines are skipped, and listed in `damaged`. Throws a
+ * StateError if the files cannot be read.
  */
 export async function readJournal(
   dir: string,
@@ -133,7 +133,7 @@ interface OpenFile {
   readonly file: Deno.FsFile;
   readonly path: string;
   readonly inode: number | null;
-  /** Lines that were read to their end. */
+  /** The number of complete lines that were read. */
   lines: number;
   /** The beginning of a line that has no end yet. */
   rest: Uint8Array;
@@ -161,7 +161,7 @@ async function openLast(dir: string): Promise<OpenFile | undefined> {
   return last;
 }
 
-/** Opens the next newer file. Undefined if the open one is the newest. `files`: the newest first. */
+/** Opens the next newer file. Undefined if the open file is the newest. `files` is sorted newest first. */
 async function openNext(files: readonly string[], open: OpenFile | undefined): Promise<OpenFile | undefined> {
   for (const [age, path] of open === undefined ? [] : files.entries()) {
     const inode = await Deno.stat(path).then((info) => info.ino, () => null);
@@ -192,7 +192,7 @@ async function* readNewLines(
   }
 }
 
-/** The newest first. */
+/** The files of the journal, the newest first. */
 async function filesIn(dir: string): Promise<readonly string[]> {
   const base = statePaths(dir).journal;
   const paths: string[] = [];
@@ -208,7 +208,7 @@ async function filesIn(dir: string): Promise<readonly string[]> {
   }
 }
 
-/** Empty if a rotation has removed the file since it was listed. */
+/** Reads a journal file. The text is empty if a rotation has removed the file since it was listed. */
 const readText = (path: string): Promise<string> =>
   Deno.readTextFile(path).catch((error) => {
     if (error instanceof Deno.errors.NotFound) return "";

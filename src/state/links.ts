@@ -5,12 +5,13 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 
-/** As in Linux. */
+/** The maximum number of links to follow, the same as in Linux. */
 const MAX_LINKS = 40;
 
 /**
- * Returns the path without links; it need not exist. A link of another user counts only if that user owns its target too, or
- * cannot have created the link. Throws otherwise. `quorate_check_links` applies the same rule on nodes.
+ * Resolves the symbolic links in a path, which need not exist. Another user's link is followed only if that user also
+ * owns its target, or cannot have created the link. Otherwise it throws. `quorate_check_links` applies the same rule on
+ * nodes.
  */
 export async function resolveForWrite(path: string): Promise<string> {
   if (await Deno.realPath(path).catch(() => undefined) === path) return path;

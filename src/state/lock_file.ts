@@ -10,7 +10,7 @@
 import type { LockNote } from "../model/store.ts";
 
 interface LockFile {
-  /** Undefined if the lock is held. Throws what the file system says. */
+  /** Takes the lock without waiting. Undefined if another process holds it. Throws the file system's error. */
   take(): AsyncDisposable | undefined;
   announce(change: string): void;
   note(): LockNote | undefined;
@@ -50,7 +50,10 @@ export function lockFile(path: string): LockFile {
   };
 }
 
-/** Writes before it truncates, so that a reader never finds the file of a holder empty. */
+/**
+ * Replaces the content of the lock file. It writes before it truncates, so that a reader never finds a held lock's file
+ * empty.
+ */
 function rewrite(file: Deno.FsFile, text: string): void {
   try {
     file.seekSync(0, Deno.SeekMode.Start);

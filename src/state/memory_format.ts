@@ -8,7 +8,7 @@ import type { Memory } from "../model/observation.ts";
 import { isCounter } from "../model/position.ts";
 import { isClientRecord } from "./client_record_format.ts";
 
-/** Undefined if the text is damaged. */
+/** Parses the stored memory. Undefined if the text is damaged. */
 export function memoryOf(text: string): Memory | undefined {
   let value: unknown;
   try {
@@ -92,5 +92,5 @@ function isSettingsRecord(value: unknown): boolean {
     Array.isArray(effective["advertised"]) &&
     isRecord(awaited) && Array.isArray(awaited["shown"]);
 }
-/** Some versions also wrote the list `longGaps`, which is no longer used. */
+/** Whether a value is a valid downtime record. Some versions also wrote the list `longGaps`, which is no longer used. */
 const isDowntime = (value: unknown): boolean => isNumbersExcept("longGaps", value);

@@ -7,15 +7,15 @@
  */
 import { basename, dirname, join } from "node:path";
 
-/** A name for a service's own file: none begins with a dot. */
+/** The file name for a service's own files. It never begins with a dot, which is reserved for shared files. */
 export const fileNameOf = (service: string): string => encodeURIComponent(service).replace(/^\./, "%2E");
 
 /** The files and folders that all services share. */
 export const statePaths = (dir: string) => ({
-  /** Rotated files have a suffix, such as `.1`. */
+  /** The journal. Rotated files have a suffix, such as `.1`. */
   journal: join(dir, "journal.jsonl"),
   histories: join(dir, "history"),
-  /** A complete state directory, `SERVICE@KEY`, for each further cluster with the name of a service. */
+  /** Holds a complete state directory, `SERVICE@KEY`, for each additional cluster that shares a service's name. */
   clusters: join(dir, "clusters"),
   /** The progress of `quorate reboot`, and of `policy.reboot`. */
   reboot: join(dir, "reboot.json"),
@@ -31,7 +31,7 @@ export const statePaths = (dir: string) => ({
   published: join(dir, "published"),
   locks: join(dir, "locks"),
   metricsLock: join(dir, "locks", ".metrics"),
-  /** No service has this name. */
+  /** The lock for rolling reboots. Its name cannot clash with a service's lock, because no service name begins with `_`. */
   rebootLock: join(dir, "locks", "_reboot"),
   /** The lock of the cron job. It contains the job's last exit code. */
   cronLock: join(dir, "locks", ".schedule"),
@@ -41,13 +41,13 @@ export const statePaths = (dir: string) => ({
 export function servicePaths(dir: string, service: string) {
   const name = fileNameOf(service);
   return {
-    /** What forbids or delays a change. It is the only record that safety depends on. */
+    /** The manager's memory, which can forbid or delay a change. It is the only record that safety depends on. */
     memory: join(dir, "memory", `${name}.json`),
     /** The cluster that these files belong to. */
     owner: join(dir, "owners", `${name}.json`),
-    /** How to reach the members, also after their lines were deleted from the config. */
+    /** How to reach the members, even after their hosts were deleted from the config. */
     hosts: join(dir, "hosts", `${name}.json`),
-    /** Exists for a moment, to test that the disk has room. */
+    /** A temporary file that tests whether the disk has room. */
     writeTest: join(dir, "memory", `.probe-${name}`),
     /** Snapshots and their manifests, unless `backup.dir` is set. */
     snapshots: join(dir, "snapshots", name),
@@ -57,9 +57,9 @@ export function servicePaths(dir: string, service: string) {
     failedHooks: join(dir, "hooks", `${name}.json`),
     /** Open incidents, and undelivered alerts. */
     alerts: join(dir, "alerts", `${name}.json`),
-    /** The changes of its members and its quorum. Rotated files have a suffix, such as `.1`. */
+    /** The history of the service's members and its quorum. Rotated files have a suffix, such as `.1`. */
     history: join(dir, "history", `${name}.jsonl`),
-    /** What the history compares the next check with. */
+    /** The last check, with which the history compares the next one. */
     lastCheck: join(dir, "history", "last", `${name}.json`),
     /** The last results of the readiness checks. */
     readiness: join(dir, "readiness", `${name}.json`),
@@ -84,7 +84,7 @@ export function servicePaths(dir: string, service: string) {
 export const isClusterFolder = (name: string, service: string): boolean =>
   /^(.*)@[0-9a-f]{8}$/.exec(name)?.[1] === fileNameOf(service);
 
-/** Whether `dir` is the state directory of a further cluster of this service. */
+/** Whether `dir` is the state directory of an additional cluster with this service name. */
 export const isClusterDir = (dir: string, service: string): boolean =>
   basename(dirname(dir)) === "clusters" && isClusterFolder(basename(dir), service);
 

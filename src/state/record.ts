@@ -14,7 +14,7 @@ type Reading<T> =
   | { readonly state: "unreadable"; readonly value?: never; readonly error: unknown };
 
 interface StoredRecord<T> {
-  /** Never throws. */
+  /** Reads the record. A missing, damaged or unreadable file is reported in the result, never thrown. */
   read(): Reading<T>;
   /** Whether `write` would leave the file as it is. An unreadable file counts as missing. */
   holds(value: T | undefined): boolean;

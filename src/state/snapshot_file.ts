@@ -14,7 +14,10 @@ export interface HashedPrefix {
   readonly hash: Hash;
 }
 
-/** Hashes a file as it passes. A snapshot may end with the checksum of all that precedes it, so `prefix` ends shortly before. */
+/**
+ * Hashes a file as it streams past. A snapshot may end with a checksum of everything before it, so `prefix` keeps the
+ * state of the hash from shortly before the end.
+ */
 export function runningHash() {
   const hash = createHash("sha256");
   let bytes = 0;
@@ -55,7 +58,7 @@ export async function openSnapshot(path: string, prefix?: HashedPrefix): Promise
       for (let at = known?.bytes ?? 0; at < length; at += PIECE) {
         hash.update(await read(at, Math.min(PIECE, length - at), buffer));
       }
-      // `restore` hashes the data, and then the whole file.
+      // Keep the state of the hash, because `restore` first hashes the data, and then the whole file.
       prefix = { bytes: length, hash: hash.copy() };
       return hash.digest("hex");
     },

@@ -10,10 +10,10 @@ import { snapshotFolders } from "./cluster_dirs.ts";
 
 export interface SnapshotKept {
   readonly path: string;
-  /** Milliseconds since 1970, from its name. */
+  /** When the snapshot was taken, in milliseconds since 1970, according to its name. */
   readonly takenMs: number;
   readonly size: number;
-  /** Its download was interrupted. The next download deletes it. */
+  /** True if the snapshot's download was interrupted. The next download deletes it. */
   readonly unfinished: boolean;
 }
 

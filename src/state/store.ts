@@ -19,15 +19,15 @@ import { storedRecord } from "./record.ts";
 
 export { StateError };
 
-/** Leaves the value unchanged, so that the fields of a newer release survive the next write. */
+/** Validates the memory without transforming it, so that the fields of a newer release survive the next write. */
 const memorySchema = v.custom<Memory>(isMemory);
 
-/** Chooses the snapshots to delete. `paths`: the newest first. */
+/** Chooses the snapshots to delete. `paths` is sorted newest first. */
 type Surplus = (paths: readonly string[], keep: number) => Promise<readonly string[]>;
 
 /**
- * The files of one service under a state directory. Nothing is made before it is needed, so that `plan` and `status`
- * leave no trace. Snapshots go to `backupDir` where that is given.
+ * The files of one service under a state directory. Nothing is created before it is needed, so that `plan` and `status`
+ * leave no trace. Snapshots go to `backupDir` if that is given.
  */
 export function fileStore(
   dir: string,
@@ -49,7 +49,7 @@ export function fileStore(
     open: openSnapshot,
     async snapshot(kind) {
       await makeDir(snapshots);
-      // S32: an old snapshot may have the writes that the cluster has lost.
+      // After a rollback, delete no snapshot, because an old one may have the writes that the cluster has lost (S32).
       const keepsAll = readMemory(paths.memory).committed?.rollback !== undefined;
       return await snapshotFile(snapshots, safeKind(kind), keepsAll ? () => Promise.resolve([]) : surplus);
     },
@@ -62,7 +62,7 @@ export function fileStore(
   };
 }
 
-/** Undefined if another process holds the lock. Throws a StateError if its file cannot be created. */
+/** Takes the local lock. Undefined if another process holds it. Throws a StateError if its file cannot be created. */
 export const takeLock = (path: string, lock = lockFile(path)): Promise<AsyncDisposable | undefined> =>
   writeOrThrow(path, () => {
     Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
@@ -80,7 +80,7 @@ async function writeOrThrow<T>(path: string, work: () => Promise<T>): Promise<T>
   }
 }
 
-/** About as much as one change writes to the journal and the memory. */
+/** The data for the test write: about as much as one change writes to the journal and the memory. */
 const PROBE = new Uint8Array(65_536);
 
 /** Tests the writes that a change needs, because only a write shows a full disk. The caller holds the lock. */
@@ -105,7 +105,10 @@ async function troubleIn(probe: string, journal: string): Promise<string | undef
 
 const makeDir = (path: string): Promise<void> => Deno.mkdir(path, { recursive: true, mode: 0o700 });
 
-/** Throws if the file is unreadable or damaged. An empty memory in its place would allow a second bootstrap (S1). */
+/**
+ * Reads the stored memory. Throws if the file is unreadable or damaged, because treating it as empty would allow a
+ * second bootstrap (S1).
+ */
 function readMemory(path: string): Memory {
   const reading = storedRecord(path, memorySchema).read();
   if (reading.state === "valid") return reading.value;
@@ -123,7 +126,7 @@ function readMemory(path: string): Memory {
 const PART = ".snapshot.part";
 const KEPT = ".snapshot";
 
-/** `<kind>-<UTC time>.snapshot`: the names of one kind sort by age. */
+/** Opens a new snapshot file, named `<kind>-<UTC time>.snapshot`, so that the names of one kind sort by age. */
 async function snapshotFile(dir: string, kind: string, surplus: Surplus): Promise<SnapshotFile> {
   const namesEndingIn = async (end: string): Promise<readonly string[]> => {
     const names = (await Array.fromAsync(Deno.readDir(dir))).map((entry) => entry.name);

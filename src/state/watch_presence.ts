@@ -7,7 +7,10 @@
 import { dirname } from "node:path";
 import { servicePaths } from "./paths.ts";
 
-/** Undefined if another process has the lock at this moment, or the state directory `dir` cannot be written. */
+/**
+ * Announces that `watch` is running, until the result is disposed. Undefined if another process has the lock at this
+ * moment, or if the state directory `dir` cannot be written.
+ */
 export function announceWatch(dir: string, service: string, intervalMs: number): Disposable | undefined {
   const path = servicePaths(dir, service).watchLock;
   let file: Deno.FsFile | undefined;

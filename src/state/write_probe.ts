@@ -8,17 +8,20 @@ import { dirname, join } from "node:path";
 import { writeAll } from "./atomic_write.ts";
 import { reasonOf } from "./state_error.ts";
 
-/** About as much as one change writes to the journal and the memory. */
+/** The size of the test write: about as much as one change writes to the journal and the memory. */
 const PROBE_BYTES = 65_536;
 
 const running = new Map<string, Promise<string | undefined>>();
 
-/** Undefined if the write has succeeded. Services that ask at the same time share one test. */
+/**
+ * Why a test write to the state directory has failed, or undefined if it succeeded. Services that ask at the same time
+ * share one test.
+ */
 export const whyUnwritable = (dir: string): Promise<string | undefined> =>
   running.getOrInsertComputed(dir, () => testWrite(dir).finally(() => running.delete(dir)));
 
 async function testWrite(dir: string): Promise<string | undefined> {
-  // The first run creates the directory.
+  // If the directory does not exist yet, test its nearest parent, because the first run creates it.
   let folder = dir;
   const name = `.probe-${crypto.randomUUID()}`;
   try {
@@ -29,7 +32,8 @@ async function testWrite(dir: string): Promise<string | undefined> {
     await file.sync();
     return undefined;
   } catch (error) {
-    // The scheduler runs as root, so what another user may not do says nothing about its runs.
+    // Ignore a denied permission unless this is root. The scheduler runs as root, so another user's permissions say
+    // nothing about its runs.
     if (error instanceof Deno.errors.PermissionDenied && Deno.uid() !== 0) return undefined;
     return `Cannot write to the state directory ${dir}: ${reasonOf(error)}`;
   }

@@ -1,5 +1,6 @@
 /**
- * Functions of `node:zlib` that the runtime has, and that the version of Node's types which ssh2 needs does not declare.
+ * Types for functions of `node:zlib`. The runtime has them, but the older version of Node's types that ssh2 needs does
+ * not declare them.
  *
  * @module
  */

@@ -19,13 +19,14 @@ import command from "./command.sh" with { type: "text" };
 import discovery from "./discovery.sh" with { type: "text" };
 import runtime from "./runtime.sh" with { type: "text" };
 
-/** What a plugin has to say about the discovery of its containers. */
+/** What a plugin supplies so that its containers can be discovered. */
 export interface ContainerDiscovery {
   /** The name of the service in messages. */
   readonly called: string;
   /**
-   * Shell text that defines `container_probe PID UNIT`. That function gives the answers that the plugin's own probe gives for a
-   * process of the host, with paths of the host, and the answer `obstacle.PID` in the form of `container_obstacle`.
+   * Shell text that defines `container_probe PID UNIT`. That function must give the same answers as the plugin's own
+   * probe gives for a process on the host, using host paths. It also gives the answer `obstacle.PID`, in the format of
+   * `container_obstacle`.
    */
   readonly probe: string;
   /** What Quorate does not do for this service in containers. */
@@ -34,11 +35,11 @@ export interface ContainerDiscovery {
   options?(found: WrittenOptions, asks: Asks, pid: string): WrittenOptions;
 }
 
-/** The same adoption, which also finds the service in a container. */
+/** Extends a plugin's adoption so that it also finds the service in a container. */
 export const alsoInContainers = (plain: Adopt, own: ContainerDiscovery): Adopt =>
   adoptWith(discoverInContainers(discoveryOf(plain), own));
 
-/** The same discovery, which also finds the service in a container. */
+/** Extends a plugin's discovery so that it also finds the service in a container. */
 export const discoverInContainers = (plain: Discovery, own: ContainerDiscovery): Discovery => ({
   ...plain,
   probe: [plain.probe, command, runtime, discovery, own.probe, PROBE].join("\n"),
@@ -100,7 +101,7 @@ const containerOn = (asks: Asks, unit: string | undefined): string | undefined =
   processesOf(asks).find((p) => (unit ?? p.unit) === p.unit && linesOf(asks.containers?.out).includes(p.pid))
     ?.pid;
 
-/** Refuses a container that only its runtime starts, and gives a unit for it. */
+/** Refuses a container that no systemd unit starts, and suggests a unit for it. */
 function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): readonly SetupProblem[] {
   const processes = processesOf(asks);
   if (processes.some((p) => p.where === "host")) return [];

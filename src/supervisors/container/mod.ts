@@ -29,12 +29,12 @@ export const containerOption = {
 
 const IMAGES = "/var/cache/quorate/images/";
 
-/** Where a path in the image of a unit is on the host, in the copy that `container_tools` makes. */
+/** The host path of a file from the unit's image, in the copy that `container_tools` makes. */
 export const inImage = (unit: string, path: string): string => `${IMAGES}${unit}/root${path}`;
 
 const byTools = new Map<string, Supervisor>();
 
-/** `tools` are paths in the image. */
+/** The supervisor for a service in a container. `tools` are the paths of the service's tools in the image. */
 function containerSupervisor(tools: readonly string[]): Supervisor {
   const paths = tools.map(quote).join(" ");
   const supervisor = byTools.get(paths) ?? {
@@ -47,7 +47,7 @@ function containerSupervisor(tools: readonly string[]): Supervisor {
   return supervisor;
 }
 
-/** What a plugin has to say about its containers. */
+/** What a plugin supplies so that its service can run in a container. */
 export interface Contained {
   /** The paths in the image of the tools that commands call by name. */
   readonly tools: readonly string[];
@@ -61,7 +61,7 @@ export interface Contained {
   readonly unsupported: readonly string[];
 }
 
-/** The same service in a container. */
+/** Adapts a service so that it runs in a container. */
 export function inContainer<B>(plain: Described<B>, contained: Contained): Described<B> {
   const { brings: _brings, certificates: _certificates, ...rest } = plain;
   const names = [IMAGES, ...contained.tools.map((path) => path.slice(path.lastIndexOf("/") + 1))];
@@ -72,7 +72,7 @@ export function inContainer<B>(plain: Described<B>, contained: Contained): Descr
   return {
     ...rest,
     prelude,
-    // The unit may differ between nodes, and so does the prelude then.
+    // The prelude names the unit, which may differ between nodes, so it is part of each node's placement.
     placeOn: () => ({ unit: plain.unit, dataDir: plain.dataDir, logDir: plain.logDir, prelude }),
     supervisor: containerSupervisor(contained.tools),
     programs: (plain.programs ?? []).filter((one) => !contained.provided.includes(one)),
@@ -83,12 +83,12 @@ export function inContainer<B>(plain: Described<B>, contained: Contained): Descr
       const [what, now, dataVisibility] = asks.container?.out.split("\n") ?? [];
       if (!what || !now) return reading;
       const details = { ...reading.details, container: `${what}\n${now}` };
-      // With a path of the host, the service uses a volume, and the config names the wrong directory.
+      // If the data path is a host path, the service does use a volume, and the config only names the wrong directory.
       const usesHostPath = /^\/(?!\(container\))/.test(reading.dataPath ?? "");
       if (dataVisibility === "volatile" && !usesHostPath) {
         return { ...reading, details, volatile: { what, now } };
       }
-      // A part of the data proves neither a wipe nor damage.
+      // If only part of the data is visible from the host, it proves neither a wipe nor damage.
       return dataVisibility === "unseen"
         ? { ...reading, details, disk: "unknown", damage: undefined, blank: false }
         : { ...reading, details };
@@ -135,7 +135,7 @@ function nodesOf(change: Change): readonly (HostNode | undefined)[] {
   return "nodes" in change ? change.nodes : [];
 }
 
-/** A node that the change starts or configures has a unit that Quorate cannot work with. */
+/** Refuses a change that starts or configures a node whose unit Quorate cannot work with. */
 function obstacle(change: Change, { nodes }: Observation): Refusal | undefined {
   if (change.case === "remove" || change.case === "retire") return undefined;
   return nodesOf(change).flatMap((node): readonly Refusal[] => {

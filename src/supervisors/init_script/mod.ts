@@ -10,7 +10,10 @@ import overrides from "./overrides.sh" with { type: "text" };
 
 const byUser = new Map<string, Supervisor>();
 
-/** `user` is the one to whom the script switches; the generated unit does not name it. */
+/**
+ * The supervisor for a service that an init script starts. `user` is the user to whom the script switches, which the
+ * generated unit does not name.
+ */
 export function initScriptSupervisor(user: string): Supervisor {
   const supervisor = byUser.get(user) ?? {
     ...systemd,

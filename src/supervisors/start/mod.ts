@@ -1,9 +1,8 @@
 /**
- * The one reader of how a member is started. Only this folder reads the command line and the variables of a process, and the
+ * Reads how a member is started. Only this folder reads the command line and the variables of a process, and the
  * variables and environment files of a unit; test/files/supervisors/one_reader_test.ts enforces that.
- *
- * It runs on the node, because the start guard has no manager, and because steps and copies need unmasked values. A caller masks
- * what it sends, and src/playbook/checks/start.ts parses it.
+ *  It runs on the node, because the start guard has no manager, and because steps and copies need unmasked values. A
+ * caller masks what it sends, and src/playbook/checks/start.ts parses it.
  *
  * @module
  */
@@ -12,10 +11,13 @@ import processes from "./processes.sh" with { type: "text" };
 import sources from "./sources.sh" with { type: "text" };
 import unit from "./unit.sh" with { type: "text" };
 
-/** The part that calls no other function, so that the start guard can store it on the node. */
+/** The part of the reader that calls no outside function, so that the start guard can store it on the node. */
 export const standaloneReader: string = `${unit}\n${command}`;
 
-/** `terse` would change the text of the awk programs. So they have no comments, and are indented by a space, in checks and in steps. */
+/**
+ * The reader without comments and deep indentation. It is compacted here, once, because `terse` would make its awk
+ * programs differ between checks and steps.
+ */
 const compactReader = standaloneReader.replace(/^\t+#.*\n/gm, "").replace(/^\t+/gm, " ");
 
 export const startReader: string = [compactReader, processes, sources].join("\n");

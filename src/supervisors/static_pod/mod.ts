@@ -39,7 +39,7 @@ export interface PodFacts {
   readonly manifest: string | undefined;
   /** Other files in the kubelet's folder that define the same pod. */
   readonly strays: readonly string[];
-  /** The kubelet and a container runtime run, so the pod can be started. */
+  /** True if the kubelet and a container runtime are running, so the pod can be started. */
   readonly hasKubelet: boolean;
   /** A `kubeadm` process runs on the host. */
   readonly hasKubeadm: boolean;
@@ -60,7 +60,7 @@ export const readPod = (asks: Asks): PodFacts => ({
   hasKubeadm: asks.kubeadm?.code === 0,
 });
 
-/** The selection of shell functions is cached for each supervisor object. */
+/** Caches the supervisors, because the selection of shell functions is cached for each supervisor object. */
 const supervisors = new Map<string, Supervisor>();
 
 /** The supervisor of one static pod. Its functions ignore the name of the unit. */
@@ -92,7 +92,7 @@ function settingsOf({ service, manifest, name, dataDir, argument, binaries }: St
     data: dataDir,
     argument,
     binaries: binaries.join(" "),
-    // A file defines this pod if it has its name in the metadata, or its argument.
+    // A file defines this pod if its metadata has the pod's name, or if it contains the pod's identifying argument.
     pattern: `^  name: "?${escaped(name)}"?$|${escaped(argument)}/?(["',[:space:]]|$)`,
   };
   return `pod_settings() {\n${
@@ -120,7 +120,8 @@ function read(asks: Asks, { manifest }: StaticPod): UnitReading {
 
 function activeStateOf(state: string | undefined): UnitFacts["active"] {
   if (state === "active" || state === "inactive") return state;
-  // A pod that should run and has no process waits for the end of the kubelet's back-off, which takes up to 5 minutes.
+  // A pod that should run but has no process counts as failed. It is waiting for the kubelet's back-off, which takes up
+  // to 5 minutes.
   return state === "activating" ? "failed" : "unknown";
 }
 

@@ -20,7 +20,10 @@ const REASONS: Readonly<Record<string, string>> = {
   watchdog: " by systemd's watchdog",
 };
 
-/** `code` is `ExecMainCode`, an `si_code` of waitid(2). Undefined if the process has not exited, or has exited with 0. */
+/**
+ * Describes the exit of a process. `code` is `ExecMainCode`, an `si_code` of waitid(2). Undefined if the process has
+ * not exited, or has exited with 0.
+ */
 export function exitText(
   code: number | undefined,
   status: number | undefined,

@@ -25,7 +25,10 @@ import unitless from "./unitless.sh" with { type: "text" };
 import units from "./units.sh" with { type: "text" };
 import upgrade from "./upgrade.sh" with { type: "text" };
 
-/** The functions of the guard's script are indented, so that none of their braces ends the function that prints them. */
+/**
+ * The functions of the start guard's script. They are indented, so that none of their braces ends the function that
+ * prints them.
+ */
 const guardFunctions = terse(standaloneReader + guardScript).trimEnd().replace(/^/gm, "\t");
 const guardPrinter =
   `systemd_print_guard_functions() {\n\tcat <<-'quorate_end'\n${guardFunctions}\n\tquorate_end\n}\n`;
@@ -87,7 +90,7 @@ function read({ unit, dependents: dependentsAnswer, "at-boot": atBoot }: Asks): 
     facts: {
       ...name && { name },
       load: oneOf(LOAD_STATES, property("LoadState")),
-      // "reloading" and "refreshing" are states in which systemd has a process.
+      // systemd has a running process in the states "reloading" and "refreshing", so they count as active.
       active: oneOf(ACTIVE_STATES, property("ActiveState")?.replace(/^(reloading|refreshing)$/, "active")),
       enabled: property("UnitFileState") ?? "",
       restarts: numberOf("NRestarts"),

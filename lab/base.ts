@@ -1,6 +1,7 @@
 /**
- * The layer between a Debian and a host's disk: it hides what makes a machine that machine, and adds what makes a host
- * reachable. That Debian is the machine's own file system, so hosts need no image, or that of another release.
+ * Builds the overlay layer between a Debian system and a host's disk. The layer hides the machine's own
+ * identity, and adds what a host needs to be reachable. The Debian system is either the machine's own file
+ * system, so that hosts need no image, or an unpacked copy of another release.
  *
  * @module
  */
@@ -9,7 +10,10 @@ import { type Later, laterLayer } from "./later.ts";
 import { exists, type Place } from "./place.ts";
 import { sh } from "./process.ts";
 
-/** The key exchange is the one that sshd leaves to OpenSSL: its own code for the others costs a fifth of a login. */
+/**
+ * The hosts' sshd_config. It uses a key exchange that sshd delegates to OpenSSL, because sshd's own code for
+ * the other algorithms adds a fifth to the cost of a login.
+ */
 const SSHD = `KexAlgorithms ecdh-sha2-nistp256
 HostKey /etc/ssh/ssh_host_ed25519_key
 PermitRootLogin prohibit-password
@@ -24,7 +28,7 @@ MaxSessions 1000
 Subsystem sftp /usr/lib/openssh/sftp-server
 `;
 
-/** What only costs time at boot, or asks for what a container has not. */
+/** Units that are masked, because they only slow down the boot or need something that a container lacks. */
 const MASKED = [
   "apt-daily.timer",
   "apt-daily-upgrade.timer",
@@ -50,7 +54,10 @@ const MASKED = [
   "systemd-update-utmp-runlevel.service",
 ];
 
-/** Links that would start these at boot. Each loaded unit also makes every reload of systemd slower. */
+/**
+ * Units whose links in these targets are hidden, so that they do not start at boot. Each loaded unit also
+ * slows down every reload of systemd.
+ */
 const UNWANTED = {
   "sysinit.target": [
     "cryptsetup.target",
@@ -72,7 +79,10 @@ const UNWANTED = {
   "timers.target": ["systemd-tmpfiles-clean.timer"],
 };
 
-/** They run at each reload of systemd, and create only units for hardware and init scripts that no host uses. */
+/**
+ * The systemd generators that are hidden. They would run at each reload, and only create units for hardware
+ * and init scripts that no host uses.
+ */
 const GENERATORS = [
   "postgresql-generator",
   ...[
@@ -115,8 +125,9 @@ function hiddenOf(system: string): readonly string[] {
 }
 
 /**
- * A whiteout made before the overlay is mounted, and a folder made over it afterwards, is an opaque folder: no need to
- * set `trusted.overlay.opaque`, for which neither Deno nor a bare Debian has a tool.
+ * A script that builds the layer. To make a folder opaque, it creates a whiteout before the overlay is
+ * mounted, and a folder over it afterwards. That avoids setting `trusted.overlay.opaque`, for which neither
+ * Deno nor a bare Debian has a tool.
  */
 const BUILD = `
   base=$1/base merged=$1/merged public=$2 sshd=$3 system=\${4%/} ceph=$5
@@ -168,19 +179,19 @@ const BUILD = `
   install -m 600 $public root/.ssh/authorized_keys
   cp etc/skel/.bashrc etc/skel/.profile root/`;
 
-/** What the hosts are made of. */
+/** The Debian system that the hosts are built from. */
 export interface System {
-  /** The folder with their Debian. */
+  /** The root folder of that Debian system. */
   readonly folder: string;
-  /** Ceph's packages are in it, and the hosts are to have them. */
+  /** The system has Ceph's packages, and the hosts should see them. */
   readonly ceph: boolean;
 }
 
-/** Makes the layer in the lab's folder; `publicKey` is the file of the client's. */
+/** Builds the layer in the lab's folder. `publicKey` is the path of the SSH client's public key. */
 export async function buildBase(place: Place, publicKey: string, { folder, ceph }: System): Promise<void> {
   const base = `${place.root}/base`;
   const whiteout = `${place.root}/whiteout`;
-  // Hard links to one whiteout save a process for each path.
+  // Create one whiteout and hard-link it, which saves a process for each path.
   await sh('mknod "$1" c 0 0', [whiteout]);
   for (const path of hiddenOf(folder)) {
     Deno.mkdirSync(dirname(`${base}/${path}`), { recursive: true });
@@ -191,6 +202,6 @@ export async function buildBase(place: Place, publicKey: string, { folder, ceph 
   for (const unit of MASKED) Deno.symlinkSync("/dev/null", `${base}/etc/systemd/system/${unit}`);
 }
 
-/** The overlay's lower layers over that Debian, the uppermost first. */
+/** The lower layers of a host's overlay, from the top down to the Debian system. */
 export const layers = (place: Place, later: readonly Later[], system: string): string =>
   [...later.map(({ name }) => laterLayer(place, name)), `${place.root}/base`, system].join(":");

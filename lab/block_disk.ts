@@ -7,8 +7,9 @@
 import { sh } from "./process.ts";
 
 /**
- * The options make ext4 promise no more than other file systems do: it commits only when asked to, and a rename does not flush
- * the file's data. Two labs may pick the same free loop device, and then one of them has to try again.
+ * A script that mounts the image. The options remove ext4's extra guarantees: it commits only when asked to,
+ * and a rename does not flush the file's data. Two labs may pick the same free loop device, so the script
+ * retries.
  */
 const MOUNT = `for try in 1 2 3 4 5; do
     if mount -t ext4 -o loop,noatime,errors=remount-ro,commit=600,noauto_da_alloc,noinit_itable $1.img $1; then exit 0; fi
@@ -25,7 +26,10 @@ export const formatBlockDisk = (disk: string, sizeMiB: number): Promise<string> 
     [disk, `${sizeMiB}`],
   );
 
-/** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: neither data nor the journal reach the device any more. */
+/**
+ * Drops all unflushed writes, by EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH. Neither data nor the
+ * journal reach the device afterwards.
+ */
 export const dropUnflushed = (disk: string): Promise<string> =>
   sh(
     `mountpoint -q $1
@@ -33,7 +37,10 @@ export const dropUnflushed = (disk: string): Promise<string> =>
     [disk],
   );
 
-/** Mounts what the device holds. It mounts a copy, because another mount namespace may keep the former file system alive. */
+/**
+ * Remounts the disk with only the data that had reached the device. It mounts a copy of the image, because
+ * another mount namespace may keep the former file system alive.
+ */
 export const remountBlockDisk = (disk: string): Promise<string> =>
   sh(`cp --sparse=always $1.img $1.copy; umount -l $1; mv $1.copy $1.img; ${MOUNT}`, [disk]);
 
@@ -43,7 +50,7 @@ export const saveImage = (disk: string): Promise<string> =>
 export const restoreImage = (disk: string): Promise<string> =>
   sh(`umount -l $1; mv $1.saved $1.img; ${MOUNT}`, [disk]);
 
-/** After an error ext4 refuses all writes, also to files that are open. */
+/** Triggers an ext4 error, after which the file system refuses all writes, even to open files. */
 export const failBlockDisk = (disk: string): Promise<string> =>
   sh(
     `sync -f $1; device=$(findmnt -n -o SOURCE --mountpoint $1)
@@ -51,7 +58,10 @@ export const failBlockDisk = (disk: string): Promise<string> =>
     [disk],
   );
 
-/** As `Host.room`. A file beside the host's own takes the rest; it has no data, so it takes no memory. */
+/**
+ * Implements `Host.room` for a block disk. A filler file takes up the remaining space. It has no data, so it
+ * uses no memory.
+ */
 export async function leaveRoom(disk: string, size: number | "none"): Promise<void> {
   await sh(
     `rm -f $1/filler*; sync -f $1

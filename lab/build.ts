@@ -1,6 +1,7 @@
 /**
- * Versions of etcd that no Debian has: built from their Go modules, once for each machine. The three modules of one version
- * name exact versions of all that they need, so a build is the same everywhere; Go compares each with its public checksum.
+ * Builds the versions of etcd that Debian does not package, from their Go modules, once for each machine. The
+ * modules pin all their dependencies, so a build is the same everywhere, and Go verifies each module against
+ * its public checksum.
  *
  * @module
  */
@@ -8,10 +9,10 @@ import { cached, type Later, ofLaterDebian } from "./later.ts";
 import { exists } from "./place.ts";
 import { run, sh } from "./process.ts";
 
-/** What etcd 3.6.17 and 3.7.4 ask for. */
+/** The Go version that etcd 3.6.17 and 3.7.4 require. */
 const GO = { major: 1, minor: 26 };
 
-/** On a busy machine, while another lab builds another one. */
+/** The timeout of a build. It allows for a busy machine on which another lab is building another version. */
 const BUILD_MS = 45 * 60_000;
 
 const BUILD = `
@@ -29,7 +30,7 @@ const BUILD = `
   cd ..; rm -rf source log; mv server etcd
   mv -T $to.part $to`;
 
-/** Exactly this version's etcd, etcdctl and etcdutl, in place of what the packages bring. */
+/** A layer with etcd, etcdctl and etcdutl of exactly this version, which replace the packaged binaries. */
 export function builtEtcd(version: string, packages: readonly string[]): Later {
   const name = `etcd-${version}`;
   return {
@@ -51,7 +52,9 @@ export function builtEtcd(version: string, packages: readonly string[]): Later {
   };
 }
 
-/** These programs as a release archive; gives the line that sha256sum prints of it. */
+/**
+ * Packs the binaries of this version like a release archive, and returns the archive's line of `sha256sum`.
+ */
 export async function etcdArchive(version: string, folder: string): Promise<string> {
   const built = builtEtcd(version, []);
   await built.provide();
@@ -61,7 +64,10 @@ export async function etcdArchive(version: string, folder: string): Promise<stri
   return (await sh(script, [folder, cached(built.name), name], { timeoutMs: 900_000 })).trim();
 }
 
-/** This machine's own Go where it is new enough, else that of a later Debian, which is not installed. */
+/**
+ * Returns this machine's Go if it is new enough, or else the Go of a later Debian, which is unpacked but not
+ * installed.
+ */
 async function findGo(): Promise<string> {
   const { stdout } = await run(["sh", "-c", "go version || true"]);
   const [, major, minor] = /^go version go(\d+)\.(\d+)/.exec(stdout) ?? [];

@@ -1,13 +1,17 @@
 /**
- * Records who owns a lab, and removes every trace of one. All ways out use the same few commands, also for a lab whose
- * owner was killed. Synchronous, because an `unload` listener cannot wait.
+ * Records which process owns a lab, and removes every trace of a lab. Every exit path uses the same few
+ * commands, as does the cleanup of a lab whose owner was killed. The code is synchronous, because an `unload`
+ * listener cannot wait.
  *
  * @module
  */
 import { CLIENTS, exists, MGMT, type Place, placeOf, RUN } from "./place.ts";
 import { until } from "./process.ts";
 
-/** The script of an owner that was interrupted may still run, so whatever is already gone is no error. */
+/**
+ * The cleanup script. An interrupted owner may still be running it too, so it ignores anything that is
+ * already gone.
+ */
 const CLEAN = `
   cgroup=$1 root=$2 mgmt=$3 prefix=$4 clients=$5
   for side in $mgmt $clients; do
@@ -38,7 +42,9 @@ const CLEAN = `
   rm -rf $root
   [ ! -d $cgroup ]`;
 
-/** Ends every process of the lab and takes away its cgroups, namespaces and mounts; throws when something stays. */
+/**
+ * Kills every process of the lab, and removes its cgroups, namespaces and mounts. Throws if anything remains.
+ */
 export function cleanUp(place: Place): void {
   const args = [place.cgroup, place.root, place.netns(MGMT), place.netns(""), place.netns(CLIENTS)];
   const { success, stderr } = new Deno.Command("bash", {
@@ -49,12 +55,15 @@ export function cleanUp(place: Place): void {
   throw new Error(`Lab "${place.name}" did not go: ${new TextDecoder().decode(stderr)}; see ${place.cgroup}`);
 }
 
-/** Holds the lab's name until it is released, or until this process ends in whatever way. */
+/** A lock on the lab's name. It lasts until it is released, or until this process exits. */
 export interface Claim {
   release(): void;
 }
 
-/** Undefined while another process, or another part of this one, holds the name; an owner's process id is in the file. */
+/**
+ * Locks the lab's name. Returns undefined if another process, or another part of this process, holds the
+ * lock. An owner writes its pid into the lock file.
+ */
 export function claim(place: Place, as: "owner" | "cleaner"): Claim | undefined {
   Deno.mkdirSync(RUN, { recursive: true });
   for (;;) {
@@ -63,7 +72,8 @@ export function claim(place: Place, as: "owner" | "cleaner"): Claim | undefined 
       file.close();
       return undefined;
     }
-    // The former holder may have removed the file between our opening and our locking it: then the lock is nobody's.
+    // The former holder may have deleted the file between our open and our lock. The lock counts only if the
+    // path still names the same file.
     if (exists(place.lock) && Deno.statSync(place.lock).ino === file.statSync().ino) {
       file.truncateSync();
       if (as === "owner") file.writeSync(new TextEncoder().encode(`${Deno.pid}`));
@@ -78,7 +88,10 @@ export function claim(place: Place, as: "owner" | "cleaner"): Claim | undefined 
   }
 }
 
-/** As an owner, once whoever cleans up there is done. Undefined if the name has a running owner; throws if its lab is to stay. */
+/**
+ * Claims the lab's name as its owner, after waiting for any cleanup in progress. Returns undefined if the
+ * name has a running owner, and throws if it belongs to a kept lab.
+ */
 export async function own(place: Place): Promise<Claim | undefined> {
   let held: Claim | undefined;
   await until(`lab "${place.name}" is cleaned up`, () => {
@@ -101,14 +114,14 @@ function hasOwner({ lock }: Place): boolean {
   }
 }
 
-/** Names of labs of which there is a trace. */
+/** The names of all labs that have left any trace on this machine. */
 export function labNames(): string[] {
   if (!exists(RUN)) return [];
   const names = [...Deno.readDirSync(RUN)].map((entry) => entry.name.replace(/\.lock$/, ""));
   return [...new Set(names)].sort();
 }
 
-/** Takes away every lab whose owner has died, except those that were to outlive it. */
+/** Removes every lab whose owner has died, except labs that were started with `keep`. */
 export function sweep(): void {
   for (const place of labNames().map(placeOf)) {
     if (exists(place.kept)) continue;
@@ -123,8 +136,9 @@ export function sweep(): void {
 }
 
 /**
- * Calls `clean` on every way out of this process but a SIGKILL. For good: a Ctrl-C ends the programs that were started as
- * well, and when what they leave is taken away first, the signal must still find its listener.
+ * Calls `clean` whenever this process exits, except on SIGKILL. The listeners are never removed: Ctrl-C also
+ * kills the child processes, and even if their labs are cleaned up first, the signal must still find its
+ * listener.
  */
 export function onExit(clean: () => void): void {
   for (const event of ["unload", "error", "unhandledrejection"]) globalThis.addEventListener(event, clean);
@@ -132,7 +146,7 @@ export function onExit(clean: () => void): void {
     const end = () => {
       clean();
       Deno.removeSignalListener(signal, end);
-      Deno.kill(Deno.pid, signal); // and now what the signal does by default
+      Deno.kill(Deno.pid, signal); // re-raise the signal for its default action
     };
     Deno.addSignalListener(signal, end);
   }

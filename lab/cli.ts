@@ -1,5 +1,5 @@
 /**
- * `deno task lab`: test hosts for a person.
+ * `deno task lab` starts and stops test hosts for manual use.
  *
  * @module
  */
@@ -60,7 +60,7 @@ async function up(place: Place, args: string[]): Promise<number> {
   const base = args.includes("--base") ? args.splice(args.indexOf("--base"), 2)[1] ?? "" : undefined;
   const profile = args.includes("--profile") ? args.splice(args.indexOf("--profile"), 2)[1] ?? "" : undefined;
   const at = args.indexOf("--kafka");
-  // A number without a dot is the number of hosts.
+  // The argument after the flag is a Kafka version only if it has a dot. Otherwise it is the number of hosts.
   const kafka = at < 0 ? undefined : args.splice(at, args[at + 1]?.includes(".") ? 2 : 1)[1] ?? "4.4";
   const hosts = Number(args.shift() ?? 3);
   if (

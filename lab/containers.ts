@@ -18,7 +18,10 @@ const PACKAGES: Readonly<Record<Runtime, string>> = {
   ctr: "containerd runc",
 };
 
-/** Hosts have no cgroup controllers and may not change their network, and their root is an overlay. */
+/**
+ * The configuration of each runtime. It allows for test hosts that have no cgroup controllers, may not change
+ * their network, and have an overlay as their root.
+ */
 const CONFIGURE: Readonly<Record<Runtime, string>> = {
   podman:
     `mkdir -p /var/lib/containers; mountpoint -q /var/lib/containers || mount -t tmpfs storage /var/lib/containers
@@ -62,7 +65,7 @@ const FILES: Readonly<Record<Image, string>> = {
       "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn","org.apache.zookeeper.server.quorum.QuorumPeerMain","/conf/zoo.cfg"]'`,
 };
 
-/** An archive in the format of `docker save`, which all three runtimes read. */
+/** A script that builds an image archive in the format of `docker save`, which all three runtimes read. */
 const build = (image: Image): string =>
   once(`${FILES[image]}
   for library in $(find root -type f \\( -perm -u+x -o -name '*.so' \\) -exec ldd {} + 2>/dev/null | awk '/^\\t/' | grep -oE ' /[^ ]+|/lib64/[^ ]+' | sort -u); do

@@ -61,7 +61,10 @@ function denialsFile(): string {
 }
 
 let hash: string | undefined;
-/** By folder. A shared lock on this file keeps other processes from deleting a build that this process uses. */
+/**
+ * An open lock file for each build folder in use. The shared lock keeps other processes from deleting that
+ * build.
+ */
 const inUse = new Map<string, Deno.FsFile>();
 
 /** Builds the part unless it exists, and returns its folder. Synchronous, because tests start commands from synchronous code. */

@@ -1,5 +1,5 @@
 /**
- * What may happen to hosts.
+ * The faults that a test can inject on the hosts of a lab.
  *
  * @module
  */
@@ -14,9 +14,12 @@ import type { EtcdVersion } from "./versions.ts";
 export class Faults {
   protected readonly place: Place;
   protected readonly all = new Map<string, Host>();
-  /** Cut off at the bridge by `cut`; a host that is down is off as well, and back when it boots. */
+  /**
+   * The hosts that `cut` has disconnected from the bridge. A host that is down is disconnected too, but is
+   * reconnected when it boots.
+   */
   readonly #unplugged = new Set<string>();
-  /** Directions that are cut: "from>to". */
+  /** The directions that are cut, each as "from>to". */
   readonly #silent = new Set<string>();
 
   constructor(place: Place) {
@@ -31,12 +34,15 @@ export class Faults {
     return host;
   }
 
-  /** Runs a `sh` script as root on the host without SSH, whatever its network; throws when it is late or down. */
+  /**
+   * Runs a `sh` script as root on the host. It needs neither SSH nor the host's network. Throws on a timeout,
+   * or if the host is down.
+   */
   on(host: string, script: string, options: OnOptions = {}): Promise<Finished> {
     return this.#host(host).on(script, options);
   }
 
-  /** As `on`, and throws where the script fails; gives what it printed, without the last newline. */
+  /** Like `on`, but throws if the script fails. Returns its output without the last newline. */
   async must(host: string, script: string, options: OnOptions = {}): Promise<string> {
     const { code, stdout, stderr } = await this.on(host, script, options);
     if (code !== 0) throw new Error(`${host}: ${script}: exit ${code}\n${stderr}`);
@@ -53,7 +59,7 @@ export class Faults {
     await this.must(host, `cd /usr/local/bin && cat >${program} && chmod 755 ${program}`, { stdin: script });
   }
 
-  /** As `must`, on these hosts at once. */
+  /** Runs `must` on all of these hosts in parallel. */
   each(hosts: readonly string[], script: string): Promise<string[]> {
     return Promise.all(hosts.map((host) => this.must(host, script)));
   }
@@ -70,20 +76,26 @@ export class Faults {
     await Deno.remove(archive);
   }
 
-  /** An upgrade of the package, without its restart: the programs are others, and a member that runs goes on. */
+  /**
+   * Replaces etcd's binaries as a package upgrade does, but without a restart. A running member keeps its old
+   * binary.
+   */
   installEtcd(host: string, version: EtcdVersion): Promise<void> {
     return this.#host(host).installEtcd(version);
   }
 
-  /** Its processes are gone and nothing answers at its address, not even with a reset. It loses no write: see `cutPower`. */
+  /**
+   * Kills the host. Its processes are gone, and its address does not even answer with a reset. No write is
+   * lost; see `cutPower` for that.
+   */
   async kill(host: string): Promise<void> {
     await this.#host(host).kill();
     await attach(this.place, host, false);
   }
 
   /**
-   * As `kill` for these hosts at once, and they lose what was not flushed. Needs `blockDisk`. Call `flush` after the files that a
-   * test has written itself.
+   * Kills these hosts at once, and drops their unflushed writes. Needs `blockDisk`. Call `flush` first for
+   * files that the test itself has written.
    */
   async cutPower(...hosts: readonly string[]): Promise<void> {
     // A host that is still connected would see the others fail, and react.
@@ -96,7 +108,7 @@ export class Faults {
     await Promise.all(hosts.map((host) => this.#host(host).flush()));
   }
 
-  /** All disks of the host are read-only, as after an I/O error, until `cutPower`. Needs `blockDisk`. */
+  /** Makes all disks of the host read-only, as after an I/O error, until `cutPower`. Needs `blockDisk`. */
   failDisks(host: string): Promise<void> {
     return this.#host(host).failDisks();
   }
@@ -106,13 +118,16 @@ export class Faults {
     return this.#host(host).saveImage();
   }
 
-  /** Boots the host from that image: whatever it has written since is gone. */
+  /** Boots the host from the image of `saveImage`. Everything that it has written since is lost. */
   async bootFromImage(host: string): Promise<void> {
     await this.#host(host).restoreImage();
     await this.boot(host);
   }
 
-  /** The other hosts cannot open a connection to this one. Its own connections, and existing ones, still work. */
+  /**
+   * Blocks new connections from the other hosts to this host. Its outgoing and existing connections still
+   * work.
+   */
   async blockInbound(host: string, blocked: boolean): Promise<void> {
     const others = [...this.all.values()].filter((other) => other !== this.#host(host));
     await provide({ iptables: "blocks connections between hosts" });
@@ -141,7 +156,7 @@ export class Faults {
     return this.#host(host).reboot();
   }
 
-  /** No process of the host runs; its kernel still acknowledges what arrives. */
+  /** Freezes all processes of the host. Its kernel still acknowledges incoming packets. */
   freeze(host: string): Promise<void> {
     return this.#host(host).freeze(true);
   }
@@ -150,14 +165,16 @@ export class Faults {
     return this.#host(host).freeze(false);
   }
 
-  /** Nothing passes from or to the host. */
+  /** Blocks all traffic from and to the host. */
   async cut(host: string): Promise<void> {
     this.#host(host);
     this.#unplugged.add(host);
     await attach(this.place, host, false);
   }
 
-  /** Nothing passes between the host and the other hosts of now; the management side still reaches it. */
+  /**
+   * Blocks all traffic between the host and the other existing hosts. The management side still reaches it.
+   */
   async isolate(host: string): Promise<void> {
     this.#host(host);
     const others = [...this.all.keys()].filter((other) => other !== host);
@@ -165,7 +182,7 @@ export class Faults {
     for (const other of others) await this.#silence(other, [host]);
   }
 
-  /** Nothing passes between the management side and the host; the hosts still see each other. */
+  /** Blocks all traffic between the management side and the host. The hosts still reach each other. */
   cutManagement(host: string): Promise<void> {
     return this.#pair(MGMT, host);
   }
@@ -174,12 +191,12 @@ export class Faults {
     return this.#pair(a, b);
   }
 
-  /** Nothing that `from` sends reaches `to`. */
+  /** Drops all packets that `from` sends to `to`. */
   cutOneWay(from: string, to: string): Promise<void> {
     return this.#silence(from, [to]);
   }
 
-  /** Undoes every cut that this host is part of; all of them without a name. */
+  /** Undoes every network cut that involves this host, or all cuts if no host is given. */
   async heal(host?: string): Promise<void> {
     if (host !== undefined) this.#host(host);
     const mine = (name: string) => host === undefined || name === host;
@@ -220,7 +237,10 @@ export class Faults {
     await this.must(host, `cd '${path}' && find . -mindepth 1 -delete`);
   }
 
-  /** The host boots with another address, which is returned. It keeps its name, its disk and its host key. */
+  /**
+   * Reboots the host with a new address, and returns that address. The host keeps its name, its disk and its
+   * host key.
+   */
   async renumber(name: string): Promise<string> {
     const host = this.#host(name);
     const former = host.address;
@@ -245,7 +265,7 @@ export class Faults {
     return address;
   }
 
-  /** The host comes back on an empty disk, with the same name, address and host key. */
+  /** Reboots the host on an empty disk, with the same name, address and host key. */
   async freshDisk(host: string): Promise<void> {
     const one = this.#host(host);
     await one.kill();
@@ -253,7 +273,7 @@ export class Faults {
     await this.boot(host);
   }
 
-  /** No byte more fits on the file system that holds `path`; what is there stays, and its identity too. */
+  /** Fills the file system that holds `path`. Its existing files and its id stay the same. */
   async fillDisk(host: string, path = "/"): Promise<void> {
     const mount = await this.#ownMount(host, path);
     if (mount === undefined) return this.#host(host).room("none");
@@ -271,7 +291,10 @@ export class Faults {
     await this.must(host, `mount -o remount,size=${size}m '${mount}'`);
   }
 
-  /** Where a tmpfs that a test mounted holds the path; undefined where the host's disk does. */
+  /**
+   * The mount point of the test's own tmpfs that holds `path`, or undefined if the path is on the host's
+   * disk.
+   */
   async #ownMount(host: string, path: string): Promise<string | undefined> {
     const [type, target] = (await this.must(host, `findmnt -n -o FSTYPE,TARGET -T '${path}'`)).trim().split(
       /\s+/,
@@ -283,7 +306,10 @@ export class Faults {
     );
   }
 
-  /** Writes below `path` fail; what a process has open already it may still write, so restart it to feel this. */
+  /**
+   * Makes `path` read-only. A process can still write to files that it has already open, so restart the
+   * process for this to take effect.
+   */
   async readOnly(host: string, path: string): Promise<void> {
     await this.must(host, `mount --bind '${path}' '${path}' && mount -o remount,bind,ro '${path}'`);
   }

@@ -1,5 +1,5 @@
 /**
- * One host: its disk, its boot, its processes.
+ * One test host, with its disk, its boot and its processes.
  *
  * @module
  */
@@ -29,7 +29,7 @@ import {
 export interface HostOptions {
   /** @default "3.4" */
   readonly etcd?: EtcdVersion;
-  /** Debian's ZooKeeper and its Java are there, too. @default none */
+  /** Installs this version of ZooKeeper, with Debian's Java. @default none */
   readonly zookeeper?: ZooKeeperVersion;
   /** Kafka is in /opt/kafka, with its commands on the PATH, and without a unit or a user. @default none */
   readonly kafka?: KafkaVersion;
@@ -37,13 +37,16 @@ export interface HostOptions {
   readonly layer?: Later;
   /** The host has the shell and tools of another distribution, and only `ops` can become root over SSH. @default none */
   readonly profile?: Profile;
-  /** Debian's default single-member cluster was started once, as by the package's installation, and … */
+  /**
+   * Debian's default single-member cluster was started once, as the package's installation does. The value is
+   * its current state.
+   */
   readonly pristine?: "stopped" | "running";
-  /** No unit and no environment file: only etcd's programs and its user. */
+  /** The host has only etcd's binaries and its user, without a unit or an environment file. */
   readonly bareBinary?: boolean;
   /** Root may change the host's own network (CAP_NET_ADMIN), as Docker does. @default false */
   readonly netAdmin?: boolean;
-  /** The disk's size in MiB; etcd preallocates 122 of them for each data directory. @default 2048 */
+  /** The disk's size in MiB. etcd preallocates 122 MiB for each data directory. @default 2048 */
   readonly diskMiB?: number;
   /** The disk is ext4 on a loop device instead of a tmpfs, so that `cutPower` can drop unflushed writes. @default false */
   readonly blockDisk?: boolean;
@@ -55,7 +58,7 @@ export interface HostOptions {
   readonly oneCpu?: boolean;
 }
 
-/** What such hosts have in place of this machine's own packages. */
+/** The layers that replace this machine's own packages on a host with these options. */
 export const laterOf = ({ etcd, zookeeper, kafka, profile, layer }: HostOptions): readonly Later[] =>
   [laterEtcd(etcd), laterZooKeeper(zookeeper), laterKafka(kafka), profile && PROFILES[profile], layer].filter(
     (
@@ -70,9 +73,10 @@ export interface OnOptions {
 }
 
 /**
- * In a mount namespace of its own: a fresh cgroup v2 mount, since systemd takes a hybrid machine's for v1, and a private
- * place for nspawn's locks. The loop is a sibling of the box, so that one `cgroup.kill` takes both, and exit status 133
- * says that the host rebooted.
+ * The script that boots a host, in its own mount namespace. It mounts a fresh cgroup v2, because systemd
+ * would treat a hybrid hierarchy as v1, and a private folder for nspawn's locks. The cgroups `loop` (this
+ * script) and `box` (the container) are siblings, so one `cgroup.kill` ends both. Exit status 133 means that
+ * the host has rebooted.
  */
 const BOOT = `
   cgroup=$1 disk=$2 lower=$3 name=$4 netns=$5 hosts=$6
@@ -93,7 +97,10 @@ const BOOT = `
   done
   exit $code`;
 
-/** Outlives the host's cgroup, to tell how the boot ended. It is in one of the lab's before it is on its own. */
+/**
+ * Starts the boot script in a cgroup of the lab, and only then detaches it. The script outlives the host's
+ * own cgroup, so that it can report how the boot ended.
+ */
 const ENTER = 'mkdir -p "$1"; echo $$ >"$1/cgroup.procs"; shift; exec setsid -f "$@"';
 const AROUND = `
   log=$1 ended=$2; shift 2
@@ -101,12 +108,12 @@ const AROUND = `
   code=0; unshare -m --propagation slave bash -euc "$@" || code=$?
   echo $code >$ended`;
 
-/** A host boots in one second, and in a hundred where the machine is busy with other things. */
+/** The boot timeout. A host usually boots in one second, but can take a hundred on a busy machine. */
 const BOOT_S = 180;
 
 /**
- * From inside the host's namespace: what is cut has no say in whether it is up. It ends by itself, also when nobody is
- * left who waits for it.
+ * A script that waits for sshd. It runs in the host's network namespace, so network cuts do not affect it. It
+ * has its own timeout, so it exits even if its caller has gone.
  */
 const AWAIT_SSHD = `
   until ( exec 3<>/dev/tcp/127.0.0.1/22 && read -t 1 -u 3 line && [[ $line == SSH-* ]] ) 2>/dev/null; do
@@ -128,10 +135,10 @@ export class Host {
   readonly #place: Place;
   readonly #cgroup: string;
   readonly #disk: string;
-  /** A file that appears when this boot is over. */
+  /** The path of a file that appears when the current boot has ended. */
   #ended = "";
 
-  /** `system`: the folder with the Debian that it is made of. */
+  /** `system` is the root folder of the Debian system that the host is built from. */
   constructor(
     place: Place,
     readonly name: string,
@@ -144,12 +151,15 @@ export class Host {
     this.#disk = place.disk(name);
   }
 
-  /** Where the machine has mounted the host's disks: that of its root, then those of `options.disks`. */
+  /**
+   * The mount points of the host's disks on this machine: first the root disk, and then those of
+   * `options.disks`.
+   */
   get #disks(): readonly string[] {
     return [this.#disk, ...(this.options.disks ?? []).map((_, i) => `${this.#disk}.${i}`)];
   }
 
-  /** Does the same to each disk; throws unless they are block disks. */
+  /** Runs `action` on each disk. Throws unless the disks are block disks. */
   async #eachBlockDisk(what: string, action: (disk: string) => Promise<unknown>): Promise<void> {
     if (!this.options.blockDisk) {
       throw new TypeError(`Cannot ${what} of ${this.name}: start the lab with blockDisk: true`);
@@ -157,7 +167,7 @@ export class Host {
     await Promise.all(this.#disks.map(action));
   }
 
-  /** The public half of its host key, which it keeps for good. */
+  /** Creates the host key, which the host keeps permanently, and returns the public key. */
   makeKey(): Promise<string> {
     const key = `${this.#place.root}/keys/${this.name}`;
     return sh(
@@ -166,7 +176,7 @@ export class Host {
     );
   }
 
-  /** An empty disk: what the host wrote is gone, its name, machine id and host key stay. The host must be down. */
+  /** Gives the host an empty disk. Its name, machine id and host key stay the same. The host must be down. */
   async makeDisk(): Promise<void> {
     const { diskMiB = 2048, blockDisk = false, realDisksIn } = this.options;
     await Promise.all(
@@ -201,7 +211,10 @@ export class Host {
     );
   }
 
-  /** Returns once sshd greets; throws with the console's last lines when the host does not come up in 180 s. */
+  /**
+   * Boots the host, and returns once sshd answers. If that takes over 180 s, throws with the last lines of
+   * the console.
+   */
   async boot(): Promise<void> {
     if (this.up()) throw new Error(`${this.name} is up: kill it before it is booted`);
     const { root } = this.#place;
@@ -222,7 +235,8 @@ export class Host {
       throw new Error(`${this.name} did not come up; its console ends with\n${said}`, { cause: error });
     }
     if (this.options.pristine) await this.#startOnce();
-    // The first mount stores the id of the overlay, by which Quorate recognizes the file system.
+    // Flush, because the first mount writes the id of the overlay, by which Quorate recognizes the file
+    // system.
     if (this.options.blockDisk) await this.flush();
   }
 
@@ -243,7 +257,10 @@ export class Host {
     if (code !== 0) throw new Error(`${this.name}: Debian's default etcd did not start: ${stderr}`);
   }
 
-  /** Another etcd's programs replace those of this disk; a member that runs goes on until it is started again. */
+  /**
+   * Replaces etcd's binaries on this host with another version. A running member keeps its old binary until
+   * it restarts.
+   */
   async installEtcd(version: EtcdVersion): Promise<void> {
     const later = laterEtcd(version);
     await later?.provide();
@@ -282,13 +299,13 @@ export class Host {
     await this.#eachBlockDisk("take an image", saveImage).finally(() => this.freeze(false));
   }
 
-  /** Kills the host, and puts that image in place of its disks. */
+  /** Kills the host, and replaces its disks with the image of `saveImage`. */
   async restoreImage(): Promise<void> {
     await this.kill();
     await this.#eachBlockDisk("restore the image", restoreImage);
   }
 
-  /** Every process is gone at once. The page cache stays, so no write is lost. */
+  /** Kills all processes of the host at once. The page cache survives, so no write is lost. */
   async kill(): Promise<void> {
     if (!exists(this.#cgroup)) return;
     await Deno.writeTextFile(`${this.#cgroup}/cgroup.kill`, "1");
@@ -317,7 +334,7 @@ export class Host {
     await this.#greets();
   }
 
-  /** Runs a `sh` script as root inside the host, past its network and its sshd; throws when it is late. */
+  /** Runs a `sh` script as root inside the host, without using its network or sshd. Throws on a timeout. */
   async on(script: string, options: OnOptions = {}): Promise<Finished> {
     const timeoutMs = options.timeoutMs ?? 60_000;
     const done = await run(
@@ -328,13 +345,13 @@ export class Host {
     return done;
   }
 
-  /** What to put before a program for it to run as root inside the host. */
+  /** Returns the command prefix that runs a program as root inside the host. */
   async enter(): Promise<string[]> {
     const env = ["/usr/bin/env", "-i", `PATH=${PATH}`, "HOME=/root", "LANG=C.UTF-8", "TERM=xterm"];
     return ["nsenter", "-t", `${await this.#leader()}`, "-m", "-u", "-i", "-n", "-p", "--", ...env];
   }
 
-  /** Its PID 1 as the machine counts. */
+  /** The pid of the host's init process, as seen from this machine. */
   async #leader(): Promise<number> {
     if (!this.up()) throw new Error(`${this.name} is down: boot it first`);
     await until(`${this.name} has a PID 1`, () => this.#findLeader() !== undefined);
@@ -349,7 +366,7 @@ export class Host {
     }
   }
 
-  /** Sets the room on the host's disk: its size in MiB, or "none" for no byte more than is in use. */
+  /** Resizes the host's disk to `size` MiB. With "none", no free space is left. */
   async room(size: number | "none"): Promise<void> {
     if (this.options.blockDisk) return await leaveRoom(this.#disk, size);
     await sh(
@@ -371,7 +388,9 @@ function event(cgroup: string, name: string): string | undefined {
   return new RegExp(`^${name} (.*)$`, "m").exec(read(`${cgroup}/cgroup.events`))?.[1];
 }
 
-/** Empty where there is no such file (any more): processes and cgroups go while one looks. */
+/**
+ * Reads a file, or returns "" if it does not exist, because processes and cgroups can disappear at any time.
+ */
 function read(path: string): string {
   try {
     return Deno.readTextFileSync(path);

@@ -7,20 +7,23 @@
 import { CACHE, exists, type Place } from "./place.ts";
 import { sh } from "./process.ts";
 
-/** Two labs may be started at once. */
+/** Shell code that takes a lock, because two labs may be started at once. */
 export const ONE_AT_A_TIME = "exec 9>/run/lock/quorate-lab-setup; flock 9";
 
-/** Files that a host has in place of those of this machine's own packages. */
+/** A layer of files that replace this machine's own packages on a host. */
 export interface Later {
-  /** Its folder in the cache, and its layer. */
+  /** The name of its folder in the cache, and of its layer. */
   readonly name: string;
-  /** What of it a host gets, below `/`; empty for `/` itself. */
+  /** The folder on the host that the files go into, relative to `/`. It is empty for `/` itself. */
   readonly folder: string;
-  /** Debian's packages whose files in that folder go. */
+  /** The Debian packages whose files in that folder are hidden. */
   readonly packages: readonly string[];
   /** A bash script that completes the layer with what depends on this machine's files. It runs in the layer's root. */
   readonly finish?: string;
-  /** Puts the folder into the cache unless it is there; throws with what to do where it cannot. */
+  /**
+   * Fetches the files into the cache, unless they are already there. On a failure, throws an error that says
+   * what to do.
+   */
   readonly provide: () => Promise<void>;
 }
 
@@ -28,7 +31,10 @@ export const cached = (name: string): string => `${CACHE}/${name}`;
 
 const SUITES = ["trixie", "testing", "unstable"];
 
-/** As a later Debian has it: its newest packages whose version begins so, with apt's own lists and sources left alone. */
+/**
+ * A layer with the newest packages of a later Debian whose version begins with `version`. The machine's own
+ * apt lists and sources are not changed.
+ */
 export function ofLaterDebian(
   service: string,
   version: string,
@@ -81,7 +87,10 @@ const UNPACK = `${ONE_AT_A_TIME}
   for deb in $work/debs/*.deb; do dpkg -x $deb $work/tree; done
   mkdir -p "$(dirname $to)"; rm -rf $to.part; mv $work/tree/$folder $to.part; mv -T $to.part $to`;
 
-/** A layer with that alone, above the others; files that only this machine's release has are gone in it. */
+/**
+ * Builds the layer, which lies above the other layers. It hides the files that only this machine's version of
+ * the packages has.
+ */
 export async function buildLater(
   place: Place,
   { name, folder, packages, finish = ":" }: Later,

@@ -1,5 +1,6 @@
 /**
- * Services for the hosts, made once for each machine from the jars in Maven Central. Maven's own settings say where that registry is.
+ * Builds services for the hosts from the jars in Maven Central, once for each machine. The registry's address
+ * comes from Maven's own settings.
  *
  * @module
  */
@@ -8,7 +9,7 @@ import { cached, type Later } from "./later.ts";
 import { exists } from "./place.ts";
 import { must } from "./process.ts";
 
-/** `sha256`: of what `sha256sum *.jar` prints for the jars of this release. */
+/** `sha256` is the hash of the output of `sha256sum *.jar` for the jars of this release. */
 export function fromMaven(service: "kafka" | "zookeeper", release: string, sha256: string): Later {
   const name = `${service}-${release}`;
   return {

@@ -61,15 +61,21 @@ export { until } from "./process.ts";
 export type { Finished, HostOptions, Running, RunOptions, SpawnOptions };
 
 export interface LabOptions extends HostOptions {
-  /** If another running lab has this name, the new one gets a number after it. The remains of a killed lab are removed first. */
+  /**
+   * The name of the lab. If another running lab has this name, a number is appended. The remains of a killed
+   * lab are removed first.
+   */
   readonly name: string;
-  /** That many hosts named n1, n2, …; or these. */
+  /** The number of hosts, which are named n1, n2, …, or a list of their names. */
   readonly hosts: number | readonly string[];
-  /** It stays up when this process ends. @default false */
+  /** The lab stays up when this process exits. @default false */
   readonly keep?: boolean;
-  /** The hosts are of another Debian, with its etcd. @default this machine's own */
+  /**
+   * Builds the hosts from another Debian release, with that release's etcd. @default this machine's own
+   * release
+   */
   readonly base?: Release;
-  /** The hosts have that Debian's Ceph monitor and its tools; nothing of it is started. @default false */
+  /** Gives the hosts Debian's Ceph monitor and its tools, without starting anything. @default false */
   readonly ceph?: boolean;
 }
 
@@ -78,7 +84,10 @@ export interface LabHost {
   readonly address: string;
 }
 
-/** Hosts that boot at the same time: more only slow each other down, until systemd's own time-outs. */
+/**
+ * How many hosts boot at the same time. More would only slow each other down, until systemd's own timeouts
+ * expire.
+ */
 const AT_ONCE = 12;
 const FIRST_ADDRESS = 11;
 const LAST_ADDRESS = 254;
@@ -86,7 +95,10 @@ const LAST_ADDRESS = 254;
 const live = new Set<Lab>();
 let watching = false;
 
-/** Boots the hosts and returns when every sshd answers; throws, leaving nothing behind, when one does not. */
+/**
+ * Boots the hosts, and returns when every sshd answers. If a host fails to boot, it removes the lab and
+ * throws.
+ */
 export async function labUp(options: LabOptions): Promise<Lab> {
   if (options.base !== undefined && (options.zookeeper ?? options.kafka) !== undefined) {
     throw new TypeError(`Hosts of ${options.base} have no ZooKeeper or Kafka: leave out one of the two`);
@@ -100,7 +112,7 @@ export async function labUp(options: LabOptions): Promise<Lab> {
   const names = typeof options.hosts === "number"
     ? Array.from({ length: options.hosts }, (_, i) => `n${i + 1}`)
     : options.hosts;
-  // Before the first trace: a signal that comes in between would leave it.
+  // Register the cleanup before anything is created, so that an early signal leaves nothing behind.
   if (!watching) {
     onExit(() => {
       if (live.size > 0) endAll();
@@ -128,20 +140,23 @@ async function ownFreeName({ name, keep }: LabOptions): Promise<{ place: Place; 
     const place = placeOf(number === 1 ? name : `${name.slice(0, 10)}-${number}`);
     const held = await own(place);
     if (held !== undefined) return { place, held };
-    // Later commands find a kept lab by the name that they were given.
+    // A kept lab is never renamed, because later commands find it by the name that they are given.
     if (keep) throw new Error(`Lab "${name}" is in use by another process: end it or take another name`);
   }
 }
 
-/** A lab that is up. Its verbs that take a host throw when there is none of that name. */
+/** A running lab. Its methods that take a host name throw if there is no such host. */
 export class Lab extends Faults implements AsyncDisposable {
   readonly name: string;
-  /** A temporary folder with `id_ed25519`, the key of every user of every host, and `known_hosts`; add what you like. */
+  /**
+   * A temporary folder with `known_hosts` and with `id_ed25519`, the login key for every user on every host.
+   * Tests may add their own files.
+   */
   readonly dir: string;
   readonly #held: Claim;
   readonly #defaults: HostOptions;
   readonly #system: System;
-  /** The hosts of `addApart`. */
+  /** The hosts that `addApart` has added. */
   readonly #apart = new Set<string>();
 
   /** @ignore `labUp` makes labs. */
@@ -154,7 +169,7 @@ export class Lab extends Faults implements AsyncDisposable {
     this.#system = system;
   }
 
-  /** In the order in which they were added. */
+  /** The hosts, in the order in which they were added. */
   get hosts(): readonly LabHost[] {
     return [...this.all.values()].filter(({ name }) => !this.#apart.has(name)).map(({ name, address }) => ({
       name,
@@ -188,7 +203,7 @@ export class Lab extends Faults implements AsyncDisposable {
     await this.#add(names, this.#defaults);
   }
 
-  /** Boots one more host, with the lab's options unless told others. */
+  /** Boots one more host. `options` override the lab's options. */
   async add(name: string, options: HostOptions = {}): Promise<LabHost> {
     const [host] = await this.#add([name], { ...this.#defaults, ...options });
     if (!host) throw new Error(`${name} was not added`);
@@ -196,8 +211,8 @@ export class Lab extends Faults implements AsyncDisposable {
   }
 
   /**
-   * Boots a host on the same network that `hosts` does not list, and that `reset` leaves alone. Returns this lab as it is seen from
-   * there: `hosts` has only that host.
+   * Boots a host on the same network that `hosts` does not list, and that `reset` leaves alone. Returns a
+   * view of this lab in which `hosts` has only that host.
    */
   async addApart(name: string): Promise<Lab> {
     this.#apart.add(name);
@@ -205,7 +220,7 @@ export class Lab extends Faults implements AsyncDisposable {
     return new Proxy(this, {
       get(lab, key) {
         const value = key === "hosts" ? hosts : Reflect.get(lab, key);
-        // Private fields exist only on the lab itself.
+        // Bind methods to the real lab, because its private fields do not exist on the proxy.
         return typeof value === "function" ? value.bind(lab) : value;
       },
     });
@@ -242,12 +257,12 @@ export class Lab extends Faults implements AsyncDisposable {
     return hosts;
   }
 
-  /** Runs a program where the tool under test runs, on the management side, to its end. */
+  /** Runs a program on the management side, where Quorate runs, and waits until it exits. */
   exec(argv: readonly string[], options: RunOptions = {}): Promise<Finished> {
     return run(this.#managed(argv), options);
   }
 
-  /** As `exec`, and throws if the program fails. Returns its standard output. */
+  /** Like `exec`, but throws if the program fails. Returns its standard output. */
   async mustExec(argv: readonly string[], options: RunOptions = {}): Promise<string> {
     const { code, stdout, stderr } = await this.exec(argv, options);
     if (code !== 0) throw new Error(`${argv[0]} exited with ${code}: ${stderr}`);
@@ -260,15 +275,19 @@ export class Lab extends Faults implements AsyncDisposable {
   }
 
   /**
-   * Connects a side for the service's clients, at `.2`, and returns the `spawn` for it. A cut between a host and the management
-   * side does not affect that side. Call it once.
+   * Adds a network namespace for the service's clients, at the address `.2`, and returns a `spawn` that runs
+   * programs there. A cut between a host and the management side does not affect the clients. Call it only
+   * once.
    */
   async clientSide(): Promise<Lab["spawn"]> {
     await plug(this.place, CLIENTS, `${this.place.subnet}.2`);
     return (argv, options) => spawn(["ip", "netns", "exec", this.place.netns(CLIENTS), ...argv], options);
   }
 
-  /** Runs a program on the management side with the terminal, or whatever streams, of this process; its exit code. */
+  /**
+   * Runs a program on the management side with the terminal or streams of this process, and returns its exit
+   * code.
+   */
   attached(argv: readonly string[], stdin: "inherit" | "null" = "null"): Promise<number> {
     return attached(this.#managed(argv), { stdin });
   }
@@ -279,8 +298,8 @@ export class Lab extends Faults implements AsyncDisposable {
   }
 
   /**
-   * As `ssh`, and returns at once. What runs is a process of the host, which freezes and dies with it; the pid and the
-   * signals are those of the client here, so to kill it is to hang up.
+   * Like `ssh`, but returns at once. The command is a process of the host, so it freezes and dies with the
+   * host. The pid belongs to the local SSH client, so killing it only closes the connection.
    */
   sshSpawn(to: string, command: string, options: SpawnOptions = {}): Running {
     return this.spawn(this.#overSsh(to, command), options);
@@ -292,14 +311,15 @@ export class Lab extends Faults implements AsyncDisposable {
     return ["ssh", "-F", "none", ...files, ...strict, to, command];
   }
 
-  // `ip netns exec` replaces itself with the program.
+  // Wraps a command so that it runs on the management side. `ip netns exec` execs the program, so the pid is
+  // the program's own.
   #managed(argv: readonly string[]): string[] {
     return ["ip", "netns", "exec", this.place.netns(MGMT), ...argv];
   }
 
   /**
-   * Every host as after its first boot, on a fresh disk, with the network whole, and no program left on the management
-   * side; hosts that were added stay.
+   * Resets every host to its first boot on a fresh disk, heals the network, and kills all programs on the
+   * management side. Added hosts are kept.
    */
   async reset(): Promise<void> {
     await sh('ip netns pids "$1" | xargs -r kill -9 || true', [this.place.netns(MGMT)]);
@@ -307,13 +327,13 @@ export class Lab extends Faults implements AsyncDisposable {
     await atMost(AT_ONCE, this.hosts, ({ name }) => this.freshDisk(name));
   }
 
-  /** Ends the hosts, and every process that runs on the management side; nothing stays. Twice is once. */
+  /** Removes the hosts, and kills every process on the management side. A second call does nothing. */
   down(): Promise<void> {
     this.end();
     return Promise.resolve();
   }
 
-  /** @ignore What `down` does, for listeners that may not wait. */
+  /** @ignore The synchronous form of `down`, for listeners that cannot wait. */
   end(): void {
     if (!live.has(this)) return;
     cleanUp(this.place);
@@ -348,7 +368,10 @@ async function atMost<T>(
   await allOf(Array.from({ length: Math.min(count, items.length) }, worker));
 }
 
-/** As `Promise.all`, but what fails waits for the others: they must not go on making what is then taken away. */
+/**
+ * Like `Promise.all`, but a failure waits for the other promises, so that they create nothing after the
+ * cleanup has begun.
+ */
 async function allOf(work: readonly Promise<unknown>[]): Promise<void> {
   const failed = (await Promise.allSettled(work)).find((end) => end.status === "rejected");
   if (failed) throw failed.reason;

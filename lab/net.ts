@@ -1,9 +1,10 @@
 /**
- * The lab's network: a bridge in a namespace of its own, a namespace a host, one for the management side. The machine's
- * own network has no part in it.
+ * The lab's network. It has one namespace with a bridge, one namespace for each host, and one for the
+ * management side. The machine's own network is not involved.
  *
- * A host is cut off at its bridge port: silence, as behind a dead switch. A direction between two is cut at the sender,
- * which learns a hardware address for the other that nobody has: also silence, and neither needs netfilter.
+ * A host is cut off by disabling its bridge port, like a dead switch. One direction between two hosts is cut
+ * at the sender, which gets a bogus hardware address for the receiver. In both cases packets vanish silently,
+ * and netfilter is not needed.
  *
  * @module
  */
@@ -22,7 +23,7 @@ const PLUG = `
     ip -n $2 link set eth0 up
   }`;
 
-/** The bridge and the management side, which is `.1`. */
+/** Creates the bridge and the management side, which has the address `.1`. */
 export const netUp = (place: Place): Promise<string> =>
   sh(
     `${PLUG}
@@ -33,14 +34,14 @@ export const netUp = (place: Place): Promise<string> =>
     [place.bridge, place.netns(MGMT), port(MGMT), `${place.subnet}.1`],
   );
 
-/** Its port on the bridge; the prefix, since a device may not be called "default". */
+/** The name of a host's bridge port. It has a prefix because a device may not be called "default". */
 const port = (host: string): string => `v-${host}`;
 
-/** A host's namespace and its wire to the bridge. */
+/** Creates a host's network namespace, and connects it to the bridge. */
 export const plug = (place: Place, host: string, address: string): Promise<string> =>
   sh(`${PLUG}\nplug "$@"`, [place.bridge, place.netns(host), port(host), address]);
 
-/** Whether the bridge passes anything of this host. */
+/** Connects the host to the bridge, or disconnects it. */
 export const attach = (place: Place, host: string, on: boolean): Promise<string> =>
   sh('ip -n "$1" link set "$2" "${@:3}"', [
     place.bridge,
@@ -49,13 +50,13 @@ export const attach = (place: Place, host: string, on: boolean): Promise<string>
   ]);
 
 /**
- * `from` asks anew for the hardware address of one that was away. Otherwise a connection that begins within a second may still
- * end with "no route to host", because the last questions were asked too early.
+ * Flushes the ARP entry of `address` on the host `from`. Otherwise a connection within the next second may
+ * still fail with "no route to host", because the last lookups happened while the address was unreachable.
  */
 export const forget = (place: Place, from: string, address: string): Promise<string> =>
   sh('ip -n "$1" neigh flush to "$2" dev eth0', [place.netns(from), address]);
 
-/** Nothing from `from` reaches these addresses any more; what they send still arrives. */
+/** Drops all packets from `from` to these addresses. Packets in the other direction still arrive. */
 export const silence = (place: Place, from: string, addresses: readonly string[]): Promise<string> =>
   sh(
     `ns=$1; shift
@@ -69,7 +70,10 @@ export const unsilence = (place: Place, from: string, addresses: readonly string
     ...addresses,
   ]);
 
-/** A token bucket at both ends of the host's wire, since not every kernel has netem. Without `kbit`, there is none. */
+/**
+ * Limits the host's bandwidth with a token bucket at both ends of its link, because not every kernel has
+ * netem. Without `kbit`, removes the limit.
+ */
 export const limit = (place: Place, host: string, kbit?: number): Promise<string> =>
   sh(
     `kbit=$4

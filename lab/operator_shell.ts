@@ -9,7 +9,10 @@ import type { Lab } from "./mod.ts";
 export interface OperatorShell {
   /** The home and working directory. It is deleted with the lab, and so is Quorate's state directory. */
   readonly home: string;
-  /** Starts bash. Append its arguments, and pass the result to the lab's `exec`, `spawn` or `attached`. */
+  /**
+   * The command line that starts bash. Append its arguments, and pass the result to the lab's `exec`, `spawn`
+   * or `attached`.
+   */
   readonly bash: readonly string[];
 }
 

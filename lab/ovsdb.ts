@@ -22,7 +22,10 @@ const PACK = `${ONE_AT_A_TIME}
   for deb in *.deb; do dpkg -x $deb tree; done
   mkdir -p "$(dirname $to)"; tar -C tree -cf $to.part .; mv $to.part $to`;
 
-/** Installs it on all hosts. Clients can connect to port 6641, and the northbound database starts at boot once it is enabled. */
+/**
+ * Installs OVN on all hosts. Clients can connect to port 6641, and the northbound database starts at boot
+ * once it is enabled.
+ */
 export async function installOvsdb(lab: Lab): Promise<void> {
   const archive = cached("ovn-central.tar");
   await sh(PACK, [archive, ...PACKAGES], { timeoutMs: 600_000 });

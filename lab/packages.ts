@@ -1,5 +1,6 @@
 /**
- * Debian's own packages, and the same ones with other files. Their scripts restart the service, as those of most packages do.
+ * Debian packages for upgrade tests: the original packages, and repacked copies with other files. Their
+ * scripts restart the service, as those of most packages do.
  *
  * @module
  */
@@ -7,7 +8,7 @@ import { sh } from "./process.ts";
 
 const MS = { timeoutMs: 120_000 };
 
-/** Packages as this machine's hosts have them; what sha256sum prints of them. */
+/** Downloads the packages in the versions that the hosts have, and returns their `sha256sum` lines. */
 export const debianPackages = (folder: string, ...names: readonly string[]): Promise<string> =>
   sh(
     `folder=$1; shift; mkdir -p $folder; cd $folder
@@ -29,8 +30,8 @@ export const archiveOfMissing = async (parent: string, names: readonly string[])
   )).trim();
 
 /**
- * All packages of a folder as another version; what sha256sum prints of these. `edit`: shell text that changes the unpacked files
- * of each, in whose root it runs.
+ * Repacks all packages of a folder as another version, and returns their `sha256sum` lines. `edit` is shell
+ * text that runs in the root of each unpacked package, and changes its files.
  */
 export const repacked = (
   debian: string,

@@ -1,29 +1,32 @@
 /**
- * Where a lab keeps things on the machine: every name that it makes is derived from the lab's own.
+ * The paths and names that a lab uses on this machine. All are derived from the lab's name.
  *
  * @module
  */
 
-/** Labs that are up, one folder and one lock file each. */
+/** The folder of running labs, with one subfolder and one lock file for each lab. */
 export const RUN = "/run/quorate-lab";
-/** What outlives labs: unpacked packages. */
+/** The cache of unpacked packages, which outlives the labs. */
 export const CACHE = "/var/cache/quorate-lab";
-/** The management side's name where hosts have theirs. */
+/** The name that stands for the management side wherever a host name is expected. */
 export const MGMT = "mgmt";
-/** The same for the side of the service's clients. No host can have this name. */
+/** The name that stands for the clients' side of the network. No host can have this name. */
 export const CLIENTS = ".clients";
 
 export interface Place {
   readonly name: string;
-  /** A tmpfs: the prepared layer, the client's files, a folder a host. */
+  /** The lab's tmpfs, with the prepared layer, the SSH client's files, and a folder for each host. */
   readonly root: string;
   readonly client: string;
-  /** A flock on it is held for as long as the lab's owner lives. */
+  /** The file on which the lab's owner holds a flock for as long as it lives. */
   readonly lock: string;
-  /** Exists where the lab is to outlive the process that started it. */
+  /** A file that exists if the lab should outlive the process that started it. */
   readonly kept: string;
   readonly cgroup: string;
-  /** The first three bytes of its addresses; labs share no wire, so that two with the same ones do not meet. */
+  /**
+   * The first three bytes of the lab's addresses. Labs have separate networks, so two labs can use the same
+   * addresses.
+   */
   readonly subnet: string;
   /** The namespace with the bridge. */
   readonly bridge: string;
@@ -51,7 +54,10 @@ export function placeOf(name: string): Place {
   };
 }
 
-/** Twelve letters at most after the first: a host's name is also that of its bridge port. */
+/**
+ * Throws if the name is invalid. A name has at most 13 characters, because a host's name is also used for its
+ * bridge port.
+ */
 export function checkName(kind: "lab" | "host", name: string): void {
   if (!VALID.test(name) || name === MGMT) {
     throw new TypeError(
@@ -60,7 +66,7 @@ export function checkName(kind: "lab" | "host", name: string): void {
   }
 }
 
-/** The cgroup v2 hierarchy: of its own on a hybrid machine, the only one elsewhere. */
+/** The root of the cgroup v2 hierarchy, which has a separate mount point on a hybrid machine. */
 export function cgroupRoot(): string {
   for (const root of ["/sys/fs/cgroup/unified", "/sys/fs/cgroup"]) {
     if (exists(`${root}/cgroup.procs`)) return root;

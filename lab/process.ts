@@ -1,5 +1,5 @@
 /**
- * Processes of the machine: run to the end, or started and held.
+ * Runs processes on this machine, either to completion or in the background.
  *
  * @module
  */
@@ -11,10 +11,10 @@ export interface Finished {
 }
 
 export interface SpawnOptions {
-  /** Added to this process's own environment. */
+  /** Variables that are added to this process's own environment. */
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  /** Written to its standard input, which is then closed; without it the input is empty. */
+  /** Data for the program's standard input, which is then closed. By default the input is empty. */
   readonly stdin?: string | Uint8Array | ReadableStream<Uint8Array<ArrayBuffer>>;
 }
 
@@ -27,22 +27,25 @@ export interface Ended extends Finished {
   readonly signal: Deno.Signal | null;
 }
 
-/** A started program: what it has said so far, and its end. */
+/** A running program, with its output so far and its exit status. */
 export interface Running extends AsyncDisposable {
   readonly pid: number;
   /** Resolves when the process has ended and both its outputs are closed. */
   readonly exited: Promise<Ended>;
   stdout(): string;
   stderr(): string;
-  /** Waits until the standard output or error matches; throws when it ends or `timeoutMs` (60 s) passes first. */
+  /**
+   * Waits until the standard output or error matches. Throws if the program exits first, or after `timeoutMs`
+   * (60 s).
+   */
   says(pattern: RegExp, timeoutMs?: number): Promise<RegExpExecArray>;
-  /** Does nothing to a process that has ended. */
+  /** Sends a signal. It does nothing if the process has exited. */
   kill(signal?: Deno.Signal): void;
 }
 
 const alive = new Set<Deno.ChildProcess>();
 
-/** Started, and known to be alive until it has ended. */
+/** Starts a program, and tracks it until it exits, so that `endAll` can kill it. */
 function start(program: string, options: Deno.CommandOptions): Deno.ChildProcess {
   const child = new Deno.Command(program, options).spawn();
   alive.add(child);
@@ -50,7 +53,10 @@ function start(program: string, options: Deno.CommandOptions): Deno.ChildProcess
   return child;
 }
 
-/** Ends whatever this process has started and still runs: on its way out, before anything is taken away. */
+/**
+ * Kills all programs that this process has started and that still run. Call it on exit, before the lab is
+ * removed.
+ */
 export function endAll(): void {
   for (const child of alive) {
     try {
@@ -59,7 +65,7 @@ export function endAll(): void {
   }
 }
 
-/** Runs `argv` with the terminal, or whatever streams, of this process; gives its exit code. */
+/** Runs `argv` with the terminal or streams of this process, and returns its exit code. */
 export async function attached(
   argv: readonly string[],
   options: { readonly stdin?: "inherit" | "null" } = {},
@@ -68,7 +74,7 @@ export async function attached(
   return (await start(program, { args, stdin: options.stdin ?? "inherit" }).status).code;
 }
 
-/** Starts `argv`; what it prints is collected as it comes. */
+/** Starts `argv`, and collects its output as it arrives. */
 export function spawn(argv: readonly string[], options: SpawnOptions = {}): Running {
   const [program = "", ...args] = argv;
   const child = start(program, {
@@ -95,7 +101,7 @@ export function spawn(argv: readonly string[], options: SpawnOptions = {}): Runn
     if (stdin === undefined) return;
     const bytes = typeof stdin === "string" ? new TextEncoder().encode(stdin) : stdin;
     const input = bytes instanceof Uint8Array ? new Blob([new Uint8Array(bytes)]).stream() : bytes;
-    // An input that has no end would hide the end of the program.
+    // Stop writing when the program exits, because an endless input would otherwise hide the exit.
     const ended = new AbortController();
     child.status.then(() => ended.abort());
     try {
@@ -145,7 +151,7 @@ export function spawn(argv: readonly string[], options: SpawnOptions = {}): Runn
   };
 }
 
-/** Runs `argv` to its end; throws when it takes longer than `timeoutMs` (the process is then killed). */
+/** Runs `argv` until it exits. After `timeoutMs`, kills the process and throws. */
 export async function run(argv: readonly string[], options: RunOptions = {}): Promise<Finished> {
   const timeoutMs = options.timeoutMs ?? 120_000;
   const running = spawn(argv, options);
@@ -159,20 +165,21 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
   return { code: ended.code, stdout: ended.stdout, stderr: ended.stderr };
 }
 
-/** As `run`, and throws with what the program said when it fails; gives its standard output. */
+/** Like `run`, but throws with the program's output if it fails. Returns its standard output. */
 export async function must(argv: readonly string[], options: RunOptions = {}): Promise<string> {
   const { code, stdout, stderr } = await run(argv, options);
   if (code !== 0) throw new Error(`${argv.join(" ")}: exit ${code}\n${stderr}${stdout}`);
   return stdout;
 }
 
-/** A short shell script on the machine itself; `args` are `$1`, `$2`, …; throws where a command of it fails. */
+/** Runs a short shell script on this machine, with `args` as `$1`, `$2`, …. Throws if any command fails. */
 export const sh = (script: string, args: readonly string[] = [], options: RunOptions = {}): Promise<string> =>
   must(["bash", "-euo", "pipefail", "-c", script, "lab", ...args], options);
 
 /**
- * Polls until `holds`; throws after `timeoutMs` (60 s, for a loaded machine), saying `what` did not come. A look that
- * starts programs takes from what it waits for, so it takes a fifth of the time at most.
+ * Polls until `holds` returns true. After `timeoutMs` (60 s, for a loaded machine), throws an error that
+ * names `what`. Each pause is four times as long as the last poll, up to 500 ms, so that polling does not
+ * slow down what it waits for.
  */
 export async function until(what: string, holds: () => boolean | Promise<boolean>, timeoutMs = 60_000) {
   const deadline = performance.now() + timeoutMs;

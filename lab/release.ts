@@ -1,6 +1,6 @@
 /**
- * The Debian that hosts are made of: this machine's own, or another release, unpacked once for each machine, and started
- * nowhere but on the hosts.
+ * Provides the Debian system that the hosts are built from. It is this machine's own system, or another
+ * release that is unpacked once for each machine and runs only on the hosts.
  *
  * @module
  */
@@ -14,11 +14,14 @@ export type Release = "trixie" | "forky";
 
 export const isRelease = (text: string): text is Release => text === "trixie" || text === "forky";
 
-/** What a host needs, and etcd as that release has it. */
+/** The packages that a host needs, and that release's etcd. */
 const PACKAGES = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "openssh-server", "sudo", "iproute2"]
   .concat("procps", "openssl", "etcd-server", "etcd-client");
 
-/** Named one by one: Debian 13's `ceph-mon` does not depend on `ceph-base`, and does not run without it. */
+/**
+ * Ceph's packages are listed individually, because Debian 13's `ceph-mon` needs `ceph-base` but does not
+ * depend on it.
+ */
 const CEPH: Readonly<Record<string, string>> = {
   "ceph-mon": "the hosts' Ceph monitor, its unit and its user",
   "ceph-base": "monmaptool, and plugins that the monitor loads",
@@ -35,7 +38,10 @@ const UNPACK = `${ONE_AT_A_TIME}
   rm -rf $to.log $to.part/var/cache/apt/archives/*.deb $to.part/var/lib/apt/lists/*
   mv -T $to.part $to`;
 
-/** Where the files of that release are, or this machine's own; throws with what to do where they cannot be had. */
+/**
+ * Returns the root folder of that release, or of this machine's own system. If the files cannot be fetched,
+ * throws an error that says what to do.
+ */
 export async function provideSystem(release?: Release, ceph = false): Promise<string> {
   if (release === undefined) {
     if (ceph) await provide(CEPH);

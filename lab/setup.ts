@@ -15,7 +15,10 @@ import {
   type ZooKeeperVersion,
 } from "./versions.ts";
 
-/** Debian's package → why the lab wants it. The hosts see the machine's own files, so theirs are among them. */
+/**
+ * The Debian packages that the lab needs, each with its purpose. The hosts see this machine's files, so their
+ * packages are included.
+ */
 const PACKAGES: Readonly<Record<string, string>> = {
   "systemd-container": "systemd-nspawn boots the hosts",
   "iproute2": "network namespaces",
@@ -30,7 +33,10 @@ const PACKAGES: Readonly<Record<string, string>> = {
   "libpython3-stdlib": "its HTTP",
 };
 
-/** For hosts that are to run ZooKeeper: a third of a gigabyte with its Java, which nothing else here needs. */
+/**
+ * The packages for hosts that run ZooKeeper. With Java they take a third of a gigabyte, so they are installed
+ * only when needed.
+ */
 const ZOOKEEPER: Readonly<Record<string, string>> = {
   "zookeeper": "the hosts' ZooKeeper, its user and its shell; it brings no unit, so nothing is started",
   "openjdk-17-jre-headless": "ZooKeeper's Java",
@@ -43,7 +49,9 @@ const KAFKA: Readonly<Record<string, string>> = {
 
 const INOTIFY = 4096;
 
-/** Makes the machine ready for hosts with these services; throws with what to do where it cannot. */
+/**
+ * Prepares this machine for hosts with these services. On a failure, throws an error that says what to do.
+ */
 export async function setup(
   etcd: EtcdVersion = "3.4",
   zookeeper?: ZooKeeperVersion,
@@ -68,7 +76,10 @@ export async function setup(
   await laterKafka(kafka)?.provide();
 }
 
-/** Debian packages, each with why it is wanted: installs what is missing, and says so; throws where it cannot. */
+/**
+ * Installs the missing Debian packages, and reports that. `wanted` maps each package to its purpose. Throws
+ * if the installation fails.
+ */
 export async function provide(wanted: Readonly<Record<string, string>>): Promise<void> {
   const packages = await missingOf(Object.keys(wanted));
   if (packages.length === 0) return;
@@ -88,7 +99,10 @@ async function missingOf(packages: readonly string[]): Promise<string[]> {
   return packages.filter((name) => !there.has(`${name} installed`));
 }
 
-/** One program of a Debian package that brings much else, such as a daemon: unpacked aside, and nothing installed. */
+/**
+ * Unpacks one program from a Debian package into the cache, without installing the package, which may include
+ * a daemon.
+ */
 export async function unpacked(name: string, from: string): Promise<string> {
   const to = `${CACHE}/${name}`;
   if (exists(to)) return to;
@@ -116,7 +130,10 @@ export async function pauseInstallations(): Promise<Disposable> {
   return file;
 }
 
-/** `policy-rc.d` that answers 101 forbids a package to start its service on the machine itself. */
+/**
+ * Installs packages. A `policy-rc.d` that exits with 101 keeps them from starting their services on this
+ * machine.
+ */
 async function install(packages: readonly string[]): Promise<void> {
   const script = `exec 9>${INSTALLING}; flock 9
     policy=/usr/sbin/policy-rc.d
@@ -134,7 +151,10 @@ async function install(packages: readonly string[]): Promise<void> {
   });
 }
 
-/** A host's systemd holds five or so; the kernel's usual 128 for all of root's are used up by 24 hosts. */
+/**
+ * Raises the limit of inotify instances. A host's systemd uses about five, so 24 hosts would exhaust root's
+ * usual limit of 128.
+ */
 function allowInotify(): void {
   const file = "/proc/sys/fs/inotify/max_user_instances";
   if (Number(Deno.readTextFileSync(file)) >= INOTIFY) return;

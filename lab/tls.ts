@@ -1,5 +1,5 @@
 /**
- * Certificates for etcd: a CA, and for each host a server's, a peer's and a client's.
+ * Certificates for etcd: a CA, and a server, a peer and a client certificate for each host.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { exists } from "./place.ts";
 import { must, sh } from "./process.ts";
 import type { Lab } from "./mod.ts";
 
-/** Where the files are on each host; readable by etcd's user. */
+/** The paths of the files on each host. etcd's user can read them. */
 export interface Tls {
   readonly ca: string;
   readonly cert: string;
@@ -39,7 +39,10 @@ ETCDCTL_CERT=${TLS.clientCert}
 ETCDCTL_KEY=${TLS.clientKey}
 `;
 
-/** The server's and the peers' certificates serve both ways: etcd's gateway and its peers connect with them, too. */
+/**
+ * A script that creates a host's certificates. The server and peer certificates are also valid for client
+ * authentication, because etcd's gateway and its peers connect with them.
+ */
 const MAKE = `
   dir=$1 host=$2 address=$3 env=$4
   mkdir -p $dir/$host; cd $dir
@@ -54,7 +57,10 @@ const MAKE = `
   sign client root clientAuth ""
   cp ca.crt $host/; printf %s "$env" >$host/ctl.env`;
 
-/** Puts the files on every host that is up; they come from one CA for the lab's life, `lab.dir/tls/ca.crt`. */
+/**
+ * Installs certificates on every running host. They come from one CA, `lab.dir/tls/ca.crt`, which lasts as
+ * long as the lab.
+ */
 export async function installTls(lab: Lab): Promise<Tls> {
   const dir = `${lab.dir}/tls`;
   if (!exists(`${dir}/ca.crt`)) {

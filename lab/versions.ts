@@ -7,23 +7,26 @@ import { builtEtcd } from "./build.ts";
 import { fromMaven } from "./maven.ts";
 import { type Later, ofLaterDebian } from "./later.ts";
 
-/** The newest that is known of a minor version, or exactly one from 3.5 on. 3.4 is Debian 12's own. */
+/**
+ * A minor version, which stands for its newest known patch, or an exact version from 3.5 on. 3.4 is the
+ * version of Debian 12.
+ */
 export type EtcdVersion = "3.4" | "3.5" | "3.6" | "3.7" | `3.${number}.${number}`;
 export type ZooKeeperVersion = "3.8" | "3.9" | "3.10";
 
-/** No Debian has these yet. */
+/** The versions that are built from source, because no Debian release has them yet. */
 const BUILT = { "3.6": "3.6.17", "3.7": "3.7.4" } as const;
 
 const ETCD_PACKAGES = ["etcd-server", "etcd-client"];
 
-/** Which etcd a command line asks for; undefined where the lab cannot have it. */
+/** Parses an etcd version from a command line. Returns undefined if the lab cannot provide it. */
 export function etcdVersion(text: string): EtcdVersion | undefined {
   if (text === "3.4" || text === "3.5" || text === "3.6" || text === "3.7") return text;
   const [, minor, patch] = /^3\.(\d+)\.(\d+)$/.exec(text) ?? [];
   return Number(minor) >= 5 ? `3.${Number(minor)}.${Number(patch)}` : undefined;
 }
 
-/** Undefined where this machine's own package is what a host gets. */
+/** The layer for this etcd version, or undefined if the hosts use this machine's own package. */
 export function laterEtcd(version: EtcdVersion = "3.4"): Later | undefined {
   if (version === "3.4") return undefined;
   if (version === "3.5") return ofLaterDebian("etcd", version, "usr/bin", ETCD_PACKAGES);

@@ -6,7 +6,7 @@
 import type { Lab } from "./mod.ts";
 import { until } from "./process.ts";
 
-/** A small Java that starts soon. */
+/** Java flags for a small JVM that starts quickly. */
 export const SMALL_JVM =
   "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=warn";
 /** Debian's ZooKeeper, with what it needs for TLS between servers. */
@@ -19,7 +19,7 @@ export const TLS_CLASSES = [
 const shellWith = (flags: string): string =>
   `/usr/bin/java -Xmx64m ${SMALL_JVM} ${flags} -cp ${TLS_CLASSES} org.apache.zookeeper.ZooKeeperMain`;
 
-/** Java's flags for a shell at servers whose clients need TLS; key, certificate and CA are in one PEM file. */
+/** Java flags for a ZooKeeper shell that connects with TLS. `pem` has the key, the certificate and the CA. */
 export const byTls = (pem: string): string =>
   [
     "client.secure=true",
@@ -28,15 +28,15 @@ export const byTls = (pem: string): string =>
     `ssl.trustStore.location=${pem}`,
   ].map((flag) => `-Dzookeeper.${flag}`).join(" ");
 
-/** The same for one that logs in with SASL, as the user in this JAAS file. */
+/** Java flags for a ZooKeeper shell that logs in with SASL, as the user in this JAAS file. */
 export const loggedIn = (jaas: string): string =>
   `-Djava.security.auth.login.config=${jaas} -Dzookeeper.fips-mode=false`;
 
-/** What the shell printed for these lines, at one of these servers. */
+/** Runs these lines in ZooKeeper's shell at one of these servers, and returns the output. */
 export const zkShell = (lab: Lab, servers: readonly string[], ...lines: readonly string[]): Promise<string> =>
   zkShellWith("", lab, servers, ...lines);
 
-/** The same with more flags of Java. */
+/** Like `zkShell`, with additional Java flags. */
 export async function zkShellWith(
   flags: string,
   lab: Lab,

@@ -1,5 +1,5 @@
 /**
- * A cluster of Ceph monitors as an operator makes one by hand, without Quorate.
+ * Sets up a cluster of Ceph monitors as an operator would by hand, without Quorate.
  *
  * @module
  */
@@ -8,7 +8,10 @@ import { dataOf, mustBeInQuorum, type Quorum } from "./witness.ts";
 
 const ALL = "--cap mon 'allow *' --cap osd 'allow *' --cap mds 'allow *' --cap mgr 'allow *'";
 
-/** Made once for all members: the map, the monitors' key with the operator's in it, and the files of /etc/ceph. */
+/**
+ * A script that creates the files that all members share: the monitor map, the monitors' keyring with the
+ * admin key, and the files of /etc/ceph.
+ */
 const MADE = `set -e
   umask 077; dir=$(mktemp -d); cd $dir
   ceph-authtool --create-keyring ceph.client.admin.keyring --gen-key -n client.admin $KEYS ${ALL} >&2
@@ -19,7 +22,10 @@ const MADE = `set -e
   tar -c . | base64
   rm -rf $dir`;
 
-/** `--mkfs` reads as Ceph's user, and exits with 0 where it did nothing, too. */
+/**
+ * A script that creates and starts one monitor. Note that `--mkfs` reads its input as Ceph's user, and exits
+ * with 0 even if it has done nothing.
+ */
 const START = `set -e
   dir=$(mktemp -d); cd $dir; base64 -d | tar -x
   install -m 644 ceph.conf /etc/ceph/; install -m 600 ceph.client.admin.keyring /etc/ceph/
@@ -29,13 +35,16 @@ const START = `set -e
   rm -rf $dir
   systemctl enable --now ceph-mon@$ID`;
 
-/** How the cluster differs from the plainest one. */
+/** How the cluster differs from the default set-up. */
 export interface Variant {
   /** The monitors' addresses, by host. @default those of the hosts */
   readonly addresses?: Readonly<Record<string, string>>;
   /** More lines for `[global]` in ceph.conf. */
   readonly conf?: readonly string[];
-  /** Keys and map as a cluster has them that was upgraded to 20.2.4, and needs that release. */
+  /**
+   * Creates the keys and the map in their old formats, like those of a cluster that was upgraded to 20.2.4.
+   * This option needs that release.
+   */
   readonly oldKeys?: boolean;
 }
 
@@ -55,7 +64,7 @@ export async function monitorsByHand(
   return await mustBeInQuorum(lab, members);
 }
 
-/** The same without the wait. */
+/** Like `monitorsByHand`, but does not wait for the quorum. */
 export async function startMonitors(
   lab: Lab,
   members: readonly string[],

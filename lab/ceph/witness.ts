@@ -1,5 +1,6 @@
 /**
- * Ceph's own tools on a member's host, as a witness that knows nothing of Quorate. A monitor has the name of its host.
+ * Queries Ceph with its own tools on a member's host, independently of Quorate. Each monitor is named after
+ * its host.
  *
  * @module
  */
@@ -10,11 +11,11 @@ const QUORUM_MS = 120_000;
 
 export interface Quorum {
   readonly fsid: string;
-  /** Of the monitors' map. */
+  /** The epoch of the monitor map. */
   readonly epoch: number;
-  /** The names in the map. */
+  /** The names of the monitors in the map. */
   readonly members: readonly string[];
-  /** Those of them that are in the quorum. */
+  /** The names of the monitors that are in the quorum. */
   readonly present: readonly string[];
   readonly leader: string;
 }
@@ -29,8 +30,8 @@ export const nameOn = (host: string): string =>
 export const withHostNames = (output: string): string => output.replaceAll(/_gen\d+/g, "");
 
 /**
- * Runs `ceph` on the host of a member, with that member's own key and no configuration. Without a quorum it would wait for
- * ever: it ends with exit code 124 after these seconds.
+ * Runs `ceph` on the host of a member, with that member's own key and no configuration. Without a quorum
+ * `ceph` would wait forever, so it exits with 124 after `seconds`.
  */
 export function ceph(lab: Lab, host: string, command: string, seconds = 20): Promise<Finished> {
   // The monitor may listen on any address of its host.
@@ -38,7 +39,7 @@ export function ceph(lab: Lab, host: string, command: string, seconds = 20): Pro
   return lab.on(host, `timeout ${seconds} ceph ${as} ${command}`);
 }
 
-/** What the quorum says of itself; undefined where this member's host reaches none. */
+/** Returns the quorum status, or undefined if this member's host reaches no quorum. */
 export async function quorumOf(lab: Lab, host: string): Promise<Quorum | undefined> {
   const { code, stdout } = await ceph(lab, host, "quorum_status -f json");
   if (code !== 0) return undefined;
@@ -47,7 +48,7 @@ export async function quorumOf(lab: Lab, host: string): Promise<Quorum | undefin
   return { fsid: monmap.fsid, epoch: monmap.epoch, members, present, leader };
 }
 
-/** Waits until exactly these are members, and all of them in the quorum. */
+/** Waits until exactly these monitors are the members, and all of them are in the quorum. */
 export async function mustBeInQuorum(lab: Lab, members: readonly string[]): Promise<Quorum> {
   const [first = ""] = members;
   const wanted = members.toSorted().join(" ");
@@ -63,7 +64,10 @@ export async function mustBeInQuorum(lab: Lab, members: readonly string[]): Prom
   return last;
 }
 
-/** A copy is good when the same files were there before and after it. It is read, because a store has one reader. */
+/**
+ * A script that lists the keys in a copy of the store, because only one process can open a store. The copy is
+ * consistent if the store has the same files before and after it is copied.
+ */
 const KEYS = `
   copy=$(mktemp -d); trap 'rm -rf $copy' EXIT
   for try in 1 2 3 4 5 6 7 8 9 10; do
@@ -76,7 +80,7 @@ const KEYS = `
   done
   echo "$data/store.db changes too fast to be copied" >&2; exit 1`;
 
-/** The names of all `config-key` entries in the store of this member alone, whatever the others have. */
+/** The names of all `config-key` entries in this member's own store, regardless of the other members. */
 export async function keysIn(lab: Lab, host: string): Promise<ReadonlySet<string>> {
   const listed = await lab.must(host, `data=${dataOf(nameOn(host))}${KEYS}`);
   return new Set(

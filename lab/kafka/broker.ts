@@ -10,7 +10,7 @@ export const BROKER_PROPERTIES = "/etc/kafka/broker.properties";
 export interface Broker {
   readonly id: number;
   readonly cluster: string;
-  /** Each as `HOST:PORT`. */
+  /** The controllers' addresses, each as `HOST:PORT`. */
   readonly controllers: readonly string[];
 }
 

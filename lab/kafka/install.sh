@@ -19,7 +19,7 @@ MAVEN_OPTS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${MAVEN_OPTS-}" mvn --batch
 found=$(cd "$home/libs" && sha256sum -- *.jar | LC_ALL=C sort -k 2 | sha256sum | cut -c 1-64)
 [ "$found" = "$sha256" ] || { echo "the jars have the hash $found, but lab/versions.ts expects $sha256" >&2; exit 1; }
 
-# The tools move to other packages between releases, so each class is looked up in the jars.
+# Kafka's tools move to other Java packages between releases, so each class is looked up in the jars.
 cp "$here/kafka-run-class.sh" "$home/bin"
 grep -aohE '(org/apache/)?kafka/((tools|admin)[a-z/]*/[A-Za-z]+|Kafka)\.class' "$home"/libs/kafka[_-][2t]*.jar | sort -u >classes
 for pair in server-start:Kafka storage:StorageTool metadata-quorum:MetadataQuorumCommand features:FeatureCommand \
@@ -34,8 +34,9 @@ for command in "$home"/bin/*; do
 	ln -s "/opt/kafka/bin/${command##*/}" "$to.part/usr/local/bin"
 done
 
-# An archive of the classes that `format` and a combined node load halves the CPU time of each start. It is valid only for the paths
-# that the hosts have. The node runs in a network of its own, and ends with its PID namespace.
+# Build a class-data archive of the classes that `format` and a combined node load, which halves the CPU time of each
+# start. It is valid only for the paths on the hosts. The temporary node runs in its own network, and ends with its
+# PID namespace.
 printf '%s\n' process.roles=broker,controller node.id=1 controller.listener.names=CONTROLLER log.cleaner.dedupe.buffer.size=2097152 \
 	listeners=CONTROLLER://127.0.0.1:9093,PLAINTEXT://127.0.0.1:9092 \
 	controller.quorum.bootstrap.servers=127.0.0.1:9093 "log.dirs=$work/data" >properties

@@ -1,5 +1,6 @@
 /**
- * The evidence that the whole release gate has passed. It is committed, because a release is built on a machine without the record.
+ * The proof that the whole release gate has passed. It is committed, because a release is built on a machine
+ * that lacks the local test record.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * The jobs of `deno task test`. Each is a process of its own, and the unit that the record knows: a file, a folder or a long task.
+ * The jobs of `deno task test`. A job is a test file, a folder or a long task. Each job runs in its own
+ * process, and has its own entry in the test record.
  *
  * @module
  */
@@ -24,15 +25,17 @@ export interface Job {
   /** A test file or folder, a long task, or the group's name. */
   readonly name: string;
   readonly level: Level;
-  /** Of `deno`. */
+  /** The arguments of `deno`. */
   readonly args: readonly string[];
   /** The test files, which follow `args`. */
   readonly files: readonly string[];
-  /** The argument of these files; see test/lab/scope.ts. */
+  /** The flag that is passed to the test files; see test/lab/scope.ts. */
   readonly scope?: "--long" | "--release";
-  /** See test/seed.ts. */
+  /** The random seed; see test/seed.ts. */
   readonly seed?: number;
-  /** A run as root starts it as an ordinary user. Another job has its tests that need root. */
+  /**
+   * If the runner is root, it starts this job as an ordinary user. Another job runs the tests that need root.
+   */
   readonly dropsRoot?: true;
 }
 
@@ -53,7 +56,10 @@ const isSimulated = (file: string): boolean => file.startsWith("test/conformance
 const startsHosts = (file: string): boolean => /\blabUp\(|\.up\(/.test(textOf(file));
 const [conformance, exe] = [filesIn("test/conformance"), filesIn("test/exe")];
 
-/** Deno's permissions keep each test of `unit` and `files` to what its folder promises. */
+/**
+ * The groups of tests. Deno's permissions restrict the tests in `unit` and `files` to the I/O that their
+ * folder allows.
+ */
 const groups: readonly (readonly [string, Group])[] = [
   ["format", { level: "pure", args: ["fmt", "-q", "--check"] }],
   ["lint", { level: "pure", args: ["lint", "-q"] }],
@@ -105,7 +111,7 @@ export const releaseStages = (): readonly (readonly Job[])[] =>
     ],
   ].map((jobs) => longestFirst(jobs));
 
-/** The job of the gate that repeats, as root, the local test files in which that makes a difference. */
+/** The gate's job that runs the local test files again as root, if root makes a difference to them. */
 export const AS_ROOT = "local tests as root";
 const DEPENDS_ON_ROOT = /\b(rootTest|mountTest|needing|testNeeding)\b|Deno\.uid\(\)/;
 
@@ -127,7 +133,7 @@ export const searchJobs = (): readonly Job[] => [
   ...searching.filter(({ group }) => group !== "seeds"),
 ];
 
-/** The names that a command line may have. */
+/** The level and group names that the command line accepts. */
 export const groupNames: readonly string[] = [
   ...new Set([
     "pure",
@@ -150,7 +156,10 @@ function longestFirst(jobs: readonly Job[], prefix = ""): readonly Job[] {
   return jobs.toSorted((a, b) => seconds(b) - seconds(a));
 }
 
-/** Each name selects a level, a group, a file, or else all whose names begin with it. No name selects all. The longest job is first. */
+/**
+ * Returns the selected jobs, the longest first. A name selects a level, a group, a file, or else all jobs
+ * whose names begin with it. Without names, all jobs are selected.
+ */
 export function jobsOf(names: readonly string[], long = false): readonly Job[] {
   if (!long) return longestFirst(merged(selected(names).filter((job) => !isLeftOut(job, names))));
   const isNamed = (job: Job): boolean => names.some((name) => job.name.startsWith(name));
@@ -190,7 +199,10 @@ function merged(jobs: readonly Job[]): readonly Job[] {
   );
 }
 
-/** The job of the files that seem to have only long tests. It loads them, and runs any other test that they have after all. */
+/**
+ * The name of the job for all files that seem to have only long tests. It still loads them, in case one has
+ * an ordinary test.
+ */
 export const ONLY_LONG = "files of long tests";
 
 /** Each of these files is a job, so that no single job decides how long the run takes. */

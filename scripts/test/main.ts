@@ -36,7 +36,10 @@ import { warm } from "../warm.ts";
 
 /** Memory for one job, with its hosts. */
 const JOB_BYTES = 1.5 * 2 ** 30;
-/** For a process of its own, because a lab takes over the signals, and a build blocks its process. */
+/**
+ * A script that builds the executable and boots a lab. It needs its own process, because a lab takes over the
+ * signal handlers, and a build blocks the event loop.
+ */
 const BUILD_AND_BOOT = `import { builtExecutable } from "./lab/executable.ts";
   import { labUp } from "./lab/mod.ts";
   await using _ = await labUp({ name: "probe", hosts: 1 });
@@ -139,7 +142,10 @@ function askedStages(): readonly (readonly Job[])[] {
   return [flags.hours === undefined ? selected : longestWaiting(selected, results, seed)];
 }
 
-/** The search repeats a failure with its own seed. A pass with a fresh one would hide the finding. */
+/**
+ * Returns the seed for a job. The search repeats a failed job with the same seed, because a pass with a fresh
+ * seed would hide the failure.
+ */
 function seedOf(job: Job): number {
   const last = results.get(job.name);
   const repeatsFailure = isSearch && flags.seed === undefined && last?.passed === false;
@@ -187,7 +193,10 @@ function concludeGate(): void {
   console.log(`\nThe whole gate has passed. Commit ${GATE_PASS_FILE}, and tag that commit.`);
 }
 
-/** For `--release` and `--search`, whose jobs have prefixes. */
+/**
+ * Whether the command line selects the job. This is for `--release` and `--search`, whose job names have
+ * prefixes.
+ */
 function isNamed(job: Job): boolean {
   return names.length === 0 || names.some((name) => job.name.startsWith(name));
 }
@@ -245,8 +254,8 @@ function lanesOf(stage: number): Lanes {
 }
 
 /**
- * Installs what hosts are made of while other tests run, and before the first host boots: hosts see this machine's files. Returns
- * why they cannot start.
+ * Installs the packages that hosts need, before the first host boots, because hosts see this machine's files.
+ * Other tests run meanwhile. Returns the reason why hosts cannot start, if any.
  */
 async function prepared(): Promise<string | undefined> {
   try {

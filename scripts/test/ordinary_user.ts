@@ -7,7 +7,7 @@
 import { must, sh } from "../../lab/process.ts";
 
 export interface OrdinaryUser {
-  /** The user may write there. It is deleted when this process exits. */
+  /** The user's home folder. It is deleted when this process exits. */
   readonly home: string;
   /** The user's own clone of the commit that is checked out. */
   readonly source: string;
@@ -55,7 +55,7 @@ async function prepare(): Promise<OrdinaryUser> {
     source: `${home}/source`,
     deno: ["unshare", "--mount", "--propagation", "private", "sh", "-euc", BECOME, "sh", home],
   };
-  // As scripts/warm.ts does for root.
+  // Fill the user's Deno cache, as scripts/warm.ts does for root.
   await must([...user.deno, "cache", "-q", "--no-lock", "src/main.ts"], {
     cwd: user.source,
     timeoutMs: 600_000,

@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 /** `quorate explain` prints these pages, so they are part of the executable. */
 export const EMBEDDED_PAGES: readonly string[] = ["docs/glossary.md", "docs/refusals.md"];
 
-/** These jobs leave the reading to another program. */
+/** The jobs that depend on every page, because another program reads the pages for them. */
 const READS_ALL = /(^|\/)(format|deno-check|release_test\.ts|compile_test\.ts)$/;
 const SELECTS_PAGES = /"\.md"|\\\.md\$|docs\/?["`]|docs\/\$\{|docs\/pictures/;
 const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm;

@@ -5,7 +5,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 
-/** Empty on a system without /proc. */
+/** The pids of all descendants of a process. The list is empty on a system without /proc. */
 export function descendantsOf(ancestor: number): readonly number[] {
   if (Deno.build.os !== "linux") return [];
   const children = Map.groupBy(readdirSync("/proc").map(Number).filter(Number.isInteger), parentOf);
@@ -14,7 +14,7 @@ export function descendantsOf(ancestor: number): readonly number[] {
   return below(ancestor);
 }
 
-/** Undefined if the process has exited. */
+/** The pid of a process's parent, or undefined if the process has exited. */
 function parentOf(pid: number): number | undefined {
   try {
     return Number(/^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);

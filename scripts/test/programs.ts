@@ -11,7 +11,7 @@ import type { Job } from "./jobs.ts";
 interface Program {
   readonly name: string;
   readonly debianPackage: string;
-  /** The beginnings of the names of the test files and checks that need it. */
+  /** The name prefixes of the test files and checks that need the program. */
   readonly users: readonly string[];
 }
 
@@ -67,7 +67,9 @@ export async function installPrograms(jobs: readonly Job[]): Promise<void> {
   await provide(Object.fromEntries(missing.map((one) => [one.debianPackage, `local tests run ${one.name}`])));
 }
 
-/** The part of a job that can run here, and a need for each test file or check that cannot. */
+/**
+ * Returns the part of a job that can run on this machine, and what each remaining test file or check lacks.
+ */
 export function runnablePart(
   job: Job,
 ): { readonly part: Job | undefined; readonly needs: readonly string[] } {

@@ -15,7 +15,7 @@ export interface Result {
   /** ISO 8601, in UTC. */
   readonly date: string;
   readonly passed: boolean;
-  /** Missing in older results. */
+  /** The seed of the run. Older results do not have it. */
   readonly seed?: number;
   readonly seconds: number;
   readonly figures: Figures;
@@ -29,7 +29,7 @@ const SOURCE = [".", ":!scripts/test/times.json", ":!test/sim/detections.json", 
 export class TestRecord {
   constructor(readonly root: string = fileURLToPath(new URL("../../", import.meta.url))) {}
 
-  /** Undefined outside a git repository. */
+  /** The path of the record, or undefined outside a git repository. */
   get path(): string | undefined {
     const folder = this.#git("rev-parse", "--path-format=absolute", "--git-common-dir");
     return folder && `${folder}/quorate-tests.jsonl`;
@@ -57,7 +57,7 @@ export class TestRecord {
     return this.#git("rev-parse", "--short=8", "--verify", "HEAD");
   }
 
-  /** The same, but undefined if the source has uncommitted changes. */
+  /** The short id of the current commit, or undefined if the source has uncommitted changes. */
   cleanCommit(): string | undefined {
     const changes = this.#git("status", "--porcelain", "--untracked-files=normal", "--", ...SOURCE);
     return changes === "" ? this.head() : undefined;
@@ -77,7 +77,7 @@ export class TestRecord {
     return changed !== undefined && !changed.split("\n").some((path) => path !== "" && dependsOn(path));
   }
 
-  /** Undefined if git fails, or is not installed. */
+  /** Runs git, and returns its output. Returns undefined if git fails or is not installed. */
   #git(...args: readonly string[]): string | undefined {
     try {
       const { success, stdout } = new Deno.Command("git", { args: [...args], cwd: this.root }).outputSync();

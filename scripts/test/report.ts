@@ -8,9 +8,12 @@ import { needOf } from "../../test/needs.ts";
 export interface Counted {
   readonly passed: number;
   readonly failed: number;
-  /** What each skipped test needs. A test that only needs `--long` or `--release` is not part of the run, and so not skipped. */
+  /**
+   * What each skipped test lacks. A test that only needs `--long` or `--release` is not part of the run, so
+   * it does not count as skipped.
+   */
   readonly skipped: readonly string[];
-  /** The number of those. */
+  /** The number of tests that need `--long` or `--release`. */
   readonly longer: number;
 }
 

@@ -8,8 +8,9 @@ import { type Job, longTasks } from "./jobs.ts";
 import type { Result } from "./record.ts";
 
 /**
- * Jobs that have failed or never run come first, and then those whose pass is the oldest. The seed orders the jobs without a pass, so
- * that fresh machines do not all take the same. Among those that have never run, the long tasks are last: one can take hours.
+ * Orders the jobs: first those that have failed or never run, and then those with the oldest pass. The seed
+ * shuffles the jobs without a pass, so that fresh machines do not all begin with the same job. Among jobs
+ * that have never run, the long tasks come last, because each can take hours.
  */
 export function longestWaiting(
   jobs: readonly Job[],
@@ -26,6 +27,9 @@ export function longestWaiting(
   return jobs.toSorted((a, b) => keyOf(a) < keyOf(b) ? -1 : 1);
 }
 
-/** A job that has not passed here may take any time, so it begins as long as some is left. */
+/**
+ * Whether a job fits into the remaining time. The duration of a job that has not passed here is unknown, so
+ * it starts if any time is left.
+ */
 export const fits = (result: Result | undefined, secondsLeft: number): boolean =>
   secondsLeft > (result?.passed ? result.seconds : 0);

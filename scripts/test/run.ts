@@ -1,5 +1,5 @@
 /**
- * Runs jobs side by side and says of each how it ended.
+ * Runs jobs in parallel, and reports the result of each.
  *
  * @module
  */
@@ -23,23 +23,26 @@ export interface Ended extends Counted {
 }
 
 export interface Lanes {
-  /** So many jobs of each kind at a time. */
+  /** How many local jobs run at a time. `hosts` is the limit for jobs on hosts. */
   readonly local: number;
   readonly hosts: number;
   /** Why hosts cannot start. Their jobs wait for this, and are skipped unless it is undefined. */
   readonly obstacle: Promise<string | undefined>;
-  /** Asked when it is a job's turn. If it says no, the job is left out. */
+  /** Called when it is a job's turn. If it returns false, the job is left out. */
   readonly mayBegin?: (job: Job) => boolean;
 }
 
-/** What runs just now: a signal has to end it. */
+/** The running jobs, which must be stopped on a signal. */
 const running = new Map<Deno.ChildProcess, Job>();
-/** Deno's reports. */
+/** The folder for Deno's test reports. */
 const folder = Deno.makeTempDirSync({ prefix: "quorate-test-" });
 globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
 let stopped = false;
 
-/** Runs all jobs in their order; one that fails stops no other. An interrupted job has no result, unless a test had failed. */
+/**
+ * Runs all jobs in order. A failed job does not stop the others. An interrupted job has no result, unless a
+ * test had already failed.
+ */
 export async function runAll(
   jobs: readonly Job[],
   { local, hosts, obstacle, mayBegin }: Lanes,
@@ -64,7 +67,8 @@ export async function runAll(
   }
   const here = jobs.filter((job) => job.level !== "hosts");
   const there = jobs.filter((job) => job.level === "hosts");
-  // A lane whose queue is empty helps with the other one. Hosts are heavy, so they get only one more.
+  // A lane whose queue is empty takes jobs from the other queue. Jobs on hosts are heavy, so only one local
+  // lane helps with them.
   await Promise.all([
     ...Array.from({ length: local }, (_, at) => lane(here).then(() => at === 0 ? lane(there) : undefined)),
     ...Array.from({ length: hosts }, () => lane(there).then(() => lane(here))),
@@ -72,7 +76,7 @@ export async function runAll(
   return ends;
 }
 
-/** Ends what runs. SIGINT, because a `deno test` that gets SIGTERM goes on with its next file. */
+/** Stops all running jobs. It sends SIGINT, because on SIGTERM `deno test` continues with its next file. */
 export async function stopAll(): Promise<void> {
   stopped = true;
   const children = [...running];
@@ -84,7 +88,7 @@ export async function stopAll(): Promise<void> {
     try {
       Deno.kill(pid, "SIGINT");
     } catch {
-      // It has just exited.
+      // The process has just exited.
     }
   }
   await Promise.all(children.map(([child]) => child.status));
@@ -102,7 +106,7 @@ async function runWhatCan(job: Job, only: boolean, obstacle: string | undefined)
   return { ...end, skipped: [...needs, ...skipped] };
 }
 
-/** A job's output is shown if it fails, or as it comes if it is the only job. */
+/** Runs a job. Its output is shown if it fails, or live if it is the only job. */
 async function run(job: Job, only: boolean): Promise<Ended> {
   const user = job.dropsRoot && Deno.uid() === 0 ? await ordinaryUser() : undefined;
   const began = performance.now();
@@ -155,7 +159,8 @@ function argumentsOf({ args, files, scope }: Job, base: string, source: string):
   const coverage = Deno.env.has("DENO_COVERAGE_DIR") ? ["--coverage-raw-data-only"] : [];
   const test = ["test", `--junit-path=${base}.xml`, ...coverage, ...args.slice(1)];
   if (files.length === 0) return test;
-  // Deno would load the source again for each file. Static imports need no permission.
+  // Import all files from one module, because Deno would otherwise load the source again for each file.
+  // Static imports need no permission.
   const imports = files.map((file) => `import ${JSON.stringify(pathToFileURL(`${source}/${file}`))};\n`);
   Deno.writeTextFileSync(`${base}.js`, imports.join(""));
   Deno.chmodSync(`${base}.js`, 0o644);
@@ -185,7 +190,10 @@ function denoCommandOf({ name, args, files, scope }: Job, failed: readonly strin
   return scope === undefined ? `deno task test ${paths}` : `deno ${args.join(" ")} ${paths} -- ${scope}`;
 }
 
-/** Both streams of a child, without the tests that passed. A failed test is announced at once, since its job may run for minutes. */
+/**
+ * Collects both streams of a child, without the lines of passed tests. A failed test is reported at once,
+ * because its job may run for minutes.
+ */
 async function outputOf(child: Deno.ChildProcess, job: Job, onFailure: () => void): Promise<string> {
   const kept: string[] = [];
   const read = async (stream: ReadableStream<Uint8Array<ArrayBuffer>>): Promise<void> => {

@@ -7,14 +7,20 @@ import { randomInt } from "node:crypto";
 import { FIXED_SEED } from "../../test/seed.ts";
 import type { Job } from "./jobs.ts";
 
-/** In a job's line, these stand for the first seed, and for the first and last of a range. */
+/**
+ * The placeholder for the first seed in a job's command line. Other placeholders stand for the ends of a
+ * range of seeds.
+ */
 export const SEED = "{seed+0}";
 export const seeds = (count: number): string => `${SEED} {seed+${count - 1}}`;
 
 /** The first seed of a search. Every seed that follows from it is below 2^31. */
 export const freshSeed = (): number => randomInt(1, 2_000_000_000);
 
-/** In a job's line, this stands for one of these words: the first with the fixed seed, and the next with each further seed. */
+/**
+ * A placeholder in a job's command line that stands for one of these words. The fixed seed selects the first
+ * word, and each further seed selects the next.
+ */
 export const inTurn = (words: string): string => `{${words.replaceAll(" ", "|")}}`;
 
 export const withSeed = (job: Job, seed: number): Job => ({

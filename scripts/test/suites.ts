@@ -11,7 +11,10 @@ const SERVICES = ["etcd", "zookeeper", "ceph-mon", "kafka-kraft"];
 
 const testFile = (name: string): string => `test/${name}_test.ts`;
 
-/** The scenarios that the default run has not played for this service: changes of the members, repairs, and a lost majority. */
+/**
+ * A task that plays these conformance scenarios, which the default run leaves out: membership changes,
+ * repairs, and a lost majority.
+ */
 const conforms = (file: string, scenarios: string): Tasks => ({
   [`conformance/${file}`]: `${TEST} test/conformance/${file}_test.ts -- --only=${scenarios}`,
 });
@@ -52,7 +55,7 @@ export const gateInFull: readonly string[] = ["test/lab/older_version_test.ts", 
 export const gateFiles: readonly string[] = [
   "exe/compile",
   "local/cli/completion_shells",
-  // Features that change a node.
+  // Tests of features that change a node.
   "conformance/metad",
   "exe/bare_host",
   "exe/unattended",
@@ -63,16 +66,16 @@ export const gateFiles: readonly string[] = [
   "lab/recover_command",
   "lab/restore",
   "lab/task",
-  // The test hosts themselves. Every other test on hosts depends on most of this.
+  // Tests of the test hosts themselves, on which every other test on hosts depends.
   "lab/hosts",
   "lab/hosts_cleanup",
   "lab/hosts_etcd",
-  // One life of each service with its real client.
+  // One lifecycle test of each service with its real client.
   "lab/clients/ceph",
   "lab/clients/kafka",
   "lab/clients/patroni",
   "lab/clients/zookeeper",
-  // Faults from the field in which an earlier release did harm.
+  // Real-world faults that an earlier release handled in a harmful way.
   "lab/empty_disk",
   "lab/etcd_field",
   "lab/false_damage",

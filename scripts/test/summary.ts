@@ -12,7 +12,10 @@ export interface Summary {
   readonly hasPassed: boolean;
 }
 
-/** `isStrict`: whatever was skipped counts as failed. `longerFiles`: the number of files that the default run leaves out. */
+/**
+ * With `isStrict`, a skipped test counts as failed. `longerFiles` is the number of files that the default run
+ * leaves out.
+ */
 export function summaryOf(ends: readonly Ended[], isStrict: boolean, longerFiles = 0): Summary {
   const sum = (of: (end: Ended) => number): number => ends.reduce((all, end) => all + of(end), 0);
   const needs = ends.flatMap((end) => end.skipped);

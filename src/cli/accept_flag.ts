@@ -1,6 +1,7 @@
 /**
- * `--accept RULE` lets one command pass an objection that protects only availability. The operator confirms each objection at a
- * terminal. No flag, variable or config key replaces that, so a copy of the command in a cron line or a unit accepts nothing.
+ * `--accept RULE` lets one command override an objection that protects only availability. The operator confirms each
+ * objection at a terminal. No flag, variable or config key replaces that, so a copy of the command in a cron line or a
+ * unit accepts nothing.
  *
  * @module
  */
@@ -36,8 +37,8 @@ function ruleNamed(word: string): RuleName {
 }
 
 /**
- * Undefined without the flag, or without a terminal. The command then runs as usual, because a timer with this flag must
- * still repair.
+ * The operator who confirms objections. Undefined without `--accept`, or without a terminal. The command then runs as
+ * usual, because a timer with this flag must still repair.
  */
 export function operatorFor(
   cli: Cli,
@@ -64,7 +65,8 @@ export function operatorFor(
       ]);
       report.hide();
       const isConfirmed = confirmed(cli, `pass ${rule} once`, risk.of);
-      // Another run may have applied a newer config while the operator was answering. This run would revert that.
+      // Accept nothing if the config has changed while the operator was answering. Another run may have applied it, and
+      // this run would revert that.
       const isStale = isConfirmed && isOutdated();
       if (isStale) report.warn("nothing was accepted, because the config has changed; run the command again");
       if (isConfirmed && !isStale) return true;

@@ -65,7 +65,7 @@ const commands: Readonly<Record<CommandName, () => Promise<{ readonly default: C
 
 export const isName = (name: string): name is CommandName => Object.hasOwn(commands, name);
 
-/** The parser for a command line with this command; for all commands if none is given. The others are only listed. */
+/** Builds the command-line parser. With `only`, just that command is loaded, and the others are only listed. */
 export async function appFor(only?: string): Promise<Application<Cli>> {
   const routes = await Promise.all(
     Object.keys(commands).filter(isName).map(async (name) =>
@@ -99,7 +99,7 @@ const application = (routes: RouteMap<Cli>): Application<Cli> =>
     scanner: {
       caseStyle: "allow-kebab-for-camel",
       allowArgumentEscapeSequence: true,
-      // The edit distance of a typo. With the default, any word would count as a typo of any other.
+      // Limit the edit distance of a typo. With the default, any word would count as a typo of any other.
       distanceOptions: {
         threshold: 3,
         weights: { insertion: 1, deletion: 3, substitution: 2, transposition: 0 },

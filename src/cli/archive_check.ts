@@ -1,5 +1,5 @@
 /**
- * Checks that the files under `options.archives` exist and have their hashes, before an upgrade finds out halfway.
+ * Checks that the files under `options.archives` exist and have their hashes, so that an upgrade does not fail halfway.
  *
  * @module
  */
@@ -17,7 +17,7 @@ interface Planned {
 }
 
 interface BadArchive {
-  /** A step of the plan uses the file, so `apply` would fail. Any other file may never be needed again. */
+  /** True if a step of the plan uses the file, so `apply` would fail. Any other file may never be needed again. */
   readonly needed: boolean;
   readonly line: Line;
 }

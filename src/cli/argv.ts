@@ -1,18 +1,18 @@
 /**
- * Command lines as people type them, brought into the form that the parser takes.
+ * Normalizes command lines, as people type them, to the form that the parser accepts.
  *
  * @module
  */
 
 const WITH_VALUE = ["-c", "--config", "--color", "-o", "--output", "--state"];
-/** `--config=`: a value that is empty, which the parser would take for an argument. */
+/** Matches a flag with an empty value, such as `--config=`, which the parser would mistake for an argument. */
 const EMPTY = /^(--[a-z][a-z-]+|-[a-z])=$/;
 /** Short flags whose value may be glued to them: `-ojson`, `-n5`. */
 const GLUED = /^-([con])([^=].*)$/;
 
 /**
- * Flags before the command go behind it (`quorate -c FILE plan`), `-ojson` becomes `-o json`, and `help plan` becomes
- * `plan --help`.
+ * Moves flags from before the command to after it (`quorate -c FILE plan`), splits `-ojson` into `-o json`, and turns
+ * `help plan` into `plan --help`.
  */
 export function normalise(args: readonly string[]): readonly string[] {
   const end = args.indexOf("--");

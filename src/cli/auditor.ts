@@ -54,7 +54,10 @@ export function auditAll(
   }));
 }
 
-/** The tests of the hosts start programs there, so a page that reloads repeats them only this often. */
+/**
+ * How long the results of the host tests are reused for a page that reloads, because the tests start programs on the
+ * hosts.
+ */
 const HOST_TESTS_MS = 600_000;
 
 interface Tested {
@@ -67,10 +70,10 @@ interface Tested {
 export class PageAudits {
   readonly #tested = new Map<string, Tested>();
 
-  /** `isServed`: by `watch --listen`, which also serves the metrics. */
+  /** `isServed` is true if `watch --listen` serves the page, and so also the metrics. */
   constructor(readonly dir: string, readonly isServed: boolean) {}
 
-  /** `results` are in the order of `runs`. */
+  /** Audits the services. `results` must be in the order of `runs`. */
   async of(runs: readonly Composition[], results: readonly StatusResult[]): Promise<readonly Audit[]> {
     const { dir } = this;
     const audits = await Promise.all(runs.map(async (run, at) => {

@@ -1,5 +1,5 @@
 /**
- * What a command gets: the surroundings of its process, and the values of the flags that all commands share.
+ * What a command gets: the environment of its process, and the values of the flags that all commands share.
  *
  * @module
  */
@@ -17,7 +17,7 @@ export interface Cli extends CommandContext, Around {
   readonly process: StricliProcess;
   /** The number of arguments after `--`. */
   readonly escaped?: number;
-  /** Names of the config, for completion: empty where there is none that can be read. */
+  /** The service and node names in the config, for shell completion. Empty if no config can be read. */
   readonly names: () => Promise<{ readonly services: readonly string[]; readonly nodes: readonly string[] }>;
 }
 
@@ -31,22 +31,25 @@ export type GlobalFlags = {
   readonly state?: string;
 };
 
-/** NO_COLOR (no-color.org) and a terminal without colours decide where the flag leaves it open. */
+/**
+ * Whether to use colours. Unless `--color` decides, they are off with NO_COLOR (no-color.org), or if the terminal has
+ * none.
+ */
 export const coloured = (cli: Cli, stream: Stream, { color }: GlobalFlags): boolean =>
   color === "always" ||
   (color === "auto" && stream.terminal && !cli.env["NO_COLOR"] && cli.env["TERM"] !== "dumb");
 
 export const isVerbose = ({ verbose }: GlobalFlags): boolean => (verbose ?? 0) > 0;
 
-/** Data, on stdout. */
+/** Prints the command's result on stdout. */
 export const print = (cli: Cli, flags: GlobalFlags, lines: readonly Line[]): void =>
   cli.out.write(ink(lines, coloured(cli, cli.out, flags)));
 
-/** Everything else, on stderr. */
+/** Prints messages other than the command's result on stderr. */
 export const say = (cli: Cli, flags: GlobalFlags, lines: readonly Line[]): void =>
   cli.err.write(ink(lines, coloured(cli, cli.err, flags)));
 
-/** With `-v`: why a host is reached by the system's `ssh`. */
+/** Returns a function that reports, with `-v`, why a host is reached through the system's `ssh`. */
 export const viaSsh = (cli: Cli, flags: GlobalFlags) => (host: string, why: string): void => {
   if (isVerbose(flags)) say(cli, flags, [viaSshLine(host, why)]);
 };
@@ -54,7 +57,10 @@ export const viaSshLine = (host: string, why: string): Line => [
   `quorate: connecting to ${host} with the system's \`ssh\`: ${why}`,
 ];
 
-/** Ends a command with this exit code. A message is printed as an error; without one, the reason is printed already. */
+/**
+ * Ends a command with this exit code. A message is printed as an error; without a message, the reason must have been
+ * printed already.
+ */
 export class Exit extends Error {
   constructor(readonly code: number, message?: string) {
     super(message);
@@ -77,7 +83,7 @@ export function misused(cli: Cli, flags: GlobalFlags, message: string): number {
   return EXIT.usage;
 }
 
-/** Where memory, journal, locks and snapshots are. */
+/** The state directory, which holds the memory, the journal, the locks and the snapshots. */
 export function stateDir({ env, cwd }: Cli, { state }: GlobalFlags): string {
   const named = state ?? env["QUORATE_STATE"];
   if (named) return isAbsolute(named) ? named : join(cwd, named);

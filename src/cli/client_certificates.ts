@@ -62,7 +62,7 @@ export async function issueClient(
       lifetimeMs: issue.lifetime,
       nowMs,
     });
-    // During a rotation, the members' file has both CAs.
+    // Take the CAs from the members' own CA file, which has both CAs during a rotation.
     const trusted = agreedCas(inventories, certificates.leaves[0]?.ca ?? "");
     const cas = [trusted, signer.anchors, chain.slice(1)].find(({ length }) => length > 0) ?? [];
     if (rootsOf(chain, cas).length === 0) {
@@ -84,7 +84,10 @@ export async function issueClient(
   return await print("");
 }
 
-/** The listing of the nodes' certificates must also work for a user who cannot read the state directory. */
+/**
+ * The tracked client certificates. An unreadable state directory is not an error, because any user must be able to list
+ * the nodes' certificates.
+ */
 export function clientsOf(cli: Cli, flags: CertsFlags, service: string): Pick<CertificateListing, "clients"> {
   const dir = stateDir(cli, flags);
   try {

@@ -27,7 +27,7 @@ interface OwnParameters<F, A extends BaseArgs> {
   readonly positional?: TypedPositionalParameters<A, Cli>;
 }
 
-/** `run` returns the exit code, or throws an {@linkcode Exit}. */
+/** Defines a command. Its `run` returns the exit code, or throws an {@linkcode Exit}. */
 export function command<F extends GlobalFlags & BaseFlags, A extends BaseArgs>(
   name: CommandName,
   run: (cli: Cli, flags: F, ...args: A) => Promise<number>,

@@ -14,7 +14,7 @@ import { configFormat } from "../manager/registry.ts";
 
 /** The usable part of a config, which is one file or a folder of them. */
 export interface Configs {
-  /** The file or the folder, as it was found. */
+  /** The path of the config's file or folder. */
   readonly path: string;
   /** The usable files. There is at least one. */
   readonly configs: readonly Config[];
@@ -25,7 +25,7 @@ export interface Configs {
 /** Further checks of a config without errors. */
 type Review = (config: Config) => Promise<readonly ConfigFinding[]>;
 
-/** The mistakes that `validate` rejects, as warnings for the commands that work in spite of them. */
+/** Reports the mistakes that `validate` rejects as warnings, for the commands that work despite them. */
 export const mistakesAsWarnings: Review = async (config) =>
   (await (await import("../manager/config_review.ts")).mistakesIn(config))
     .map((finding) => ({ ...finding, severity: "warning" }));
@@ -53,7 +53,7 @@ export interface ReadFile extends Pick<Loaded, "path" | "text"> {
 }
 
 export interface ReadFiles {
-  /** The file or the folder, as it was found. */
+  /** The path of the config's file or folder. */
   readonly path: string;
   readonly files: readonly ReadFile[];
 }
@@ -107,7 +107,10 @@ function configsIn(
   return configs.length === 0 ? undefined : { path, configs, broken };
 }
 
-/** The config, or undefined when it is missing or all of it is broken. It prints what `readFiles` prints. */
+/**
+ * The config, or undefined if it is missing or all its files are broken. It prints errors and warnings like
+ * `readFiles`.
+ */
 export async function readConfigs(
   cli: Cli,
   flags: GlobalFlags,
@@ -123,7 +126,7 @@ export async function readConfigs(
 export const loadFiles = ({ env, cwd }: Cli, { config }: GlobalFlags): ReturnType<typeof loadConfigs> =>
   loadConfigs({ env, cwd, ...(config === undefined ? {} : { path: config }) }, configFormat, ownFiles);
 
-/** What is wrong with the steps of a file's own playbooks, tried on sample facts. */
+/** Runs a file's custom playbooks on sample facts, and returns the problems with their steps. */
 export const rehearsed = async ({ config }: Pick<Loaded, "config">): Promise<readonly ConfigProblem[]> =>
   config?.services.some((s) => s.own ?? s.playbook)
     ? (await import("../authoring/extensions.ts")).rehearsed(config)
@@ -148,13 +151,13 @@ export async function selectServices(
   return selectValid(await readFiles(cli, flags, warn, review), names);
 }
 
-/** The same for files that were read already. */
+/** Like `selectServices`, for files that were already read. */
 export const selectValid = (read: ReadFiles, names: readonly string[]): Selection =>
   selectIn(configsIn(read, ({ config }) => config), names);
 
 /**
- * The same, including the files whose only errors are in playbooks. Only for commands that change nothing, and for runs through
- * `applyWithJobs`, which only checks a service with a broken playbook.
+ * Like `selectValid`, but includes the files whose only errors are in playbooks. Use it only for commands that change
+ * nothing, and for runs through `applyWithJobs`, which only checks a service with a broken playbook.
  */
 export const selectCheckable = (read: ReadFiles, names: readonly string[]): Selection =>
   selectIn(configsIn(read, ({ config, checkable }) => config ?? checkable), names);
@@ -166,7 +169,7 @@ function selectIn(read: Configs | undefined, names: readonly string[]): Selectio
   const named = new Set(names);
   const [wrong] = named.difference(new Set(known));
   if (wrong !== undefined) {
-    // It may be in a file that could not be read.
+    // If some files are broken, the service may be in one of them, so exit with the code for a config error.
     throw new Exit(read.broken > 0 ? EXIT.config : EXIT.usage, noSuch("service", wrong, known, read));
   }
   return { ...read, services: all.filter(({ service }) => named.size === 0 || named.has(service.name)) };
@@ -194,7 +197,7 @@ export const servicesIn = (configs: readonly Config[]): readonly Chosen[] =>
 export const withBroken = ({ broken }: Pick<Configs, "broken">, code: number): number =>
   broken === 0 || [4, 3, 1].includes(code) ? code : EXIT.config;
 
-/** "there is no service metdata in quorate.yaml, did you mean metadata?" */
+/** The error for an unknown name, such as "there is no service metdata in quorate.yaml, did you mean metadata?" */
 export function noSuch(
   what: string,
   name: string,

@@ -13,7 +13,7 @@ export class DraftError extends Error {
 }
 
 interface Draft {
-  /** The copy. It is beside the config, because the config names playbooks relative to itself. */
+  /** The path of the copy. It is next to the config, because the config names playbooks relative to itself. */
   readonly copy: string;
   /** The text as it was when the copy was made. */
   readonly before: string;
@@ -35,13 +35,13 @@ export async function draftOf(path: string): Promise<Draft> {
       `${real} has ${nlink} hard links, and an edit would change only one of them: replace the others with symbolic links`,
     );
   }
-  // A folder of configs takes no file whose name begins with a dot.
+  // The copy's name begins with a dot, so that a config folder does not load it.
   const hidden = (folder: string, end: string): string => {
     const name = basename(path, extname(path));
     return join(folder, `.${name}.${crypto.randomUUID().slice(0, 8)}${end}`);
   };
   const copy = hidden(dirname(path), extname(path));
-  // A config may hold the URL of a webhook, which is a secret.
+  // Only the owner may read the copy, because a config may hold the URL of a webhook, which is a secret.
   await orDraftError(
     `cannot write in ${dirname(path)}`,
     () => Deno.writeFile(copy, before, { createNew: true, mode: 0o600 }),
@@ -64,7 +64,7 @@ export async function draftOf(path: string): Promise<Draft> {
           const own = await file.stat();
           if (own.uid !== uid || own.gid !== gid) await Deno.chown(next, uid, gid);
           if (mode !== null) await Deno.chmod(next, mode & 0o7777);
-          // Without this, a crash could keep the rename and lose the content.
+          // Sync before the rename. Otherwise a crash could keep the rename and lose the content.
           await file.sync();
         });
         if (!await isUnchanged()) throw new DraftError(`${path} was changed by somebody else meanwhile`);
@@ -86,5 +86,5 @@ async function orDraftError<T>(what: string, act: () => Promise<T>): Promise<T> 
   }
 }
 
-/** A byte order mark stays a part of the text. */
+/** Decodes a file, and keeps any byte order mark. */
 const textOf = (bytes: Uint8Array): string => new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);

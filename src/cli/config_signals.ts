@@ -18,7 +18,7 @@ import type { ReadFile, ReadFiles } from "./config.ts";
 import type { Reporter } from "./reporter.ts";
 import { VERSION } from "./version.ts";
 
-/** An alert begins with the state of the services, so it waits this long at most for their first check. */
+/** How long an alert about the config waits for the services' first check, because it begins with their state. */
 const CHECK_MS = 15_000;
 
 interface Options {
@@ -37,7 +37,7 @@ export class ConfigSignals {
   /** The heartbeat URLs of the files that do not load. */
   #withheld: Promise<readonly string[]> = Promise.resolve([]);
 
-  /** `services`: those that are going to be checked. */
+  /** `services` lists the services that are going to be checked. */
   constructor(readonly read: ReadFiles, services: readonly string[], readonly options: Options) {
     this.#unchecked = new Set(services);
     if (services.length === 0) this.#allChecked.abort();
@@ -49,7 +49,10 @@ export class ConfigSignals {
     if (this.#unchecked.size === 0) this.#allChecked.abort();
   }
 
-  /** Opens and resolves the incidents of the files. Call it beside the runs: it waits for their checks, or for `ended`. */
+  /**
+   * Opens and resolves the incidents of the files. Call it in parallel with the runs: it waits for their checks, or for
+   * `ended`.
+   */
   async report(ended?: AbortSignal): Promise<void> {
     await (this.#withheld = this.#report(ended));
   }
@@ -72,7 +75,7 @@ export class ConfigSignals {
 
   /** Requests the heartbeat of each config once, unless a file that does not load has the same URL. A failure is a warning. */
   async heartbeat(configs: readonly Config[], unconfirmedCopies: ReadonlySet<string>): Promise<void> {
-    // The heartbeat of a copy would hide that the original's runs have stopped.
+    // A copy of a cluster sends no heartbeat, because that would hide that the original's runs have stopped.
     const isManaged = ({ name, brokenPlaybook }: ServiceConfig): boolean =>
       brokenPlaybook === undefined && !unconfirmedCopies.has(name);
     const timeouts = new Map(
@@ -101,7 +104,7 @@ export const withSignals = (
   },
 });
 
-/** Undefined if the file has loaded. */
+/** The refusal for a config file that does not load. Undefined if the file has loaded. */
 export function refusalOfFile({ errors: [error], checkable }: ReadFile): Refusal | undefined {
   return error && loadRefusal(checkable === undefined ? "the config" : "the playbook", error);
 }

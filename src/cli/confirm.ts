@@ -1,5 +1,5 @@
 /**
- * Asks a person before something that cannot be taken back.
+ * Asks the operator for confirmation before something that cannot be undone.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import type { Cli } from "./cli.ts";
 
 const TRIES = 3;
 
-/** Whether a person types this word. After a typo the question comes again; an empty answer is a no, like "no". */
+/** Whether the operator types this word. After a typo, the question is repeated. An empty answer or "no" declines. */
 export function confirmed({ ask }: Pick<Cli, "ask">, what: string, word: string): boolean {
   let question = `To ${what}, type ${word} (Enter: change nothing):`;
   for (let tries = 0; tries < TRIES; tries++) {

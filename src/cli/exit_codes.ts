@@ -1,4 +1,4 @@
-/** Exit codes that are not an outcome of a run: sysexits.h. */
+/** The exit codes that are not the outcome of a run. They follow sysexits.h. */
 export const EXIT = {
   ok: 0,
   failed: 1,

@@ -63,7 +63,7 @@ export async function explainNode(
   );
 }
 
-/** A cluster that cannot be adopted is explained with a provisional config. */
+/** Explains a node of the cluster that `--from` finds. If that cluster cannot be adopted, a provisional config is used. */
 export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Promise<number> {
   await using connections = connectionsOf(cli, flags);
   await using hosts = withoutCache(connections.fleet);
@@ -112,7 +112,10 @@ async function explanationOf(run: ServiceRun, seen: Observation, node: HostNode,
 
 const PROCESS = { yes: "runs", no: "is not running", unknown: "is in an unknown state" } as const;
 
-/** Without a quorum, the disks may list a member that no running member reports. */
+/**
+ * The message for a node that is not a known member. Without a quorum, the disks may list a member that no running
+ * member reports.
+ */
 export const unlistedText = ({ state, nodes }: Observation, node: string): string =>
   state === "held"
     ? "is not in the cluster's member list"

@@ -67,7 +67,10 @@ export function provisionalScreen(
   };
 }
 
-/** While searching for members, there is no majority to compare a host with. So a host is slow after this fixed time. */
+/**
+ * A host counts as slow after this fixed time, because during the search for members there is no majority to compare it
+ * with.
+ */
 const SLOW_LOGIN_MS = 1_500;
 
 /** Reports each host whose first script is slow. */

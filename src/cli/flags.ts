@@ -16,7 +16,7 @@ function path(input: string): string {
   return input;
 }
 
-/** A flag that is on or off. */
+/** A boolean flag. */
 export const toggle = (brief: string) =>
   ({ kind: "boolean", default: false, withNegated: false, brief }) as const;
 
@@ -83,7 +83,7 @@ export const oneService = {
   proposeCompletions: proposeServices,
 } as const;
 
-/** Proposes service names for shell completion. Does not read the config if the word is a flag. */
+/** Proposes service names for shell completion. It does not read the config if the word is a flag. */
 async function proposeServices(this: Cli, partial: string): Promise<readonly string[]> {
   return partial.startsWith("-") ? [] : (await this.names()).services;
 }

@@ -17,7 +17,10 @@ export function hostsOfReplaced({ origin, service }: Composition, clusterId: str
   return known.filter((host) => host.clusterId === clusterId);
 }
 
-/** The other config whose cluster this is, if that file still exists, and this config has none of the cluster's hosts. */
+/**
+ * The path of another config that manages this cluster. Undefined unless that file still exists, and this config has
+ * none of the cluster's hosts.
+ */
 export function configOfCluster({ origin, configPath }: Composition, clusterId: string): string | undefined {
   const { owner, isProven } = origin?.state ?? {};
   if (isProven || owner?.clusterId !== clusterId || owner.config === undefined) return undefined;

@@ -49,7 +49,7 @@ interface OutageCheck {
   readonly text: string;
   readonly checked: CheckResult;
   readonly isPartial: boolean;
-  /** When the first of the checks in a row without a quorum was made, by the monotonic clock. */
+  /** When the checks first found no quorum, on the monotonic clock. */
   readonly sinceMs: number;
 }
 
@@ -75,12 +75,12 @@ export interface AdoptionSearch {
   readonly outside: Adopting;
   readonly from: readonly From[];
   readonly wishes: Wishes;
-  /** The custom plugin that its configs name. */
+  /** The custom plugin that the generated configs name. */
   readonly named: LoadedFiles | undefined;
   checked(plan: ServicePlan): Checked;
 }
 
-/** Throws a {@linkcode UsageError} for flags that cannot be read. */
+/** Sets up the search for a cluster from the command's flags. Throws a {@linkcode UsageError} for invalid flags. */
 export async function searchOf(
   cli: Cli,
   flags: FromFlags,
@@ -140,10 +140,11 @@ export async function searchOf(
       },
     };
     const previous = outage;
-    // A caller that wants a new check passes the same text again.
+    // Reuse the last check if only the formatting of the config differs. A caller that wants a new check passes exactly
+    // the same text again.
     const isRepeat = previous?.isPartial === false && previous.text !== text &&
       isSameConfig(previous.text, text);
-    // The short check is only enough for healthy members.
+    // Dropping `rareFunctions` turns off the short check, which is only enough for healthy members.
     const { rareFunctions: _rare, ...service } = run.service;
     const hasWaited = previous?.isPartial === false &&
       Object.keys(previous.checked.seen.nodes).length === config.nodes.length;
@@ -185,7 +186,7 @@ export async function searchOf(
   };
 }
 
-/** Comments and the order of the hosts do not count. */
+/** Whether two configs are equal, apart from comments and the order of the hosts. */
 function isSameConfig(first: string, second: string): boolean {
   const withSortedMembers = (text: string): unknown =>
     readYaml(text.replace(/(?<=^ +members: \[).*(?=\])/m, (names) => names.split(", ").sort().join(", ")));

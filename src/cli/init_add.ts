@@ -1,5 +1,5 @@
 /**
- * `quorate init --from HOST --add` adds a further service on the same hosts to an existing config.
+ * `quorate init --from HOST --add` adds another service on the same hosts to an existing config.
  *
  * @module
  */
@@ -9,7 +9,10 @@ import { type Cli, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
 import { loadFiles } from "./config.ts";
 import { DraftError, draftOf } from "./config_draft.ts";
 
-/** The file that other commands would read. Throws unless that is one valid config. */
+/**
+ * The config file to which the service is added: the one that other commands would read. Throws unless that is a single
+ * valid config.
+ */
 export async function configToExtend(cli: Cli, flags: GlobalFlags): Promise<string> {
   const { path, files } = await loadFiles(cli, flags);
   if (files.some((file) => file.path !== path)) {

@@ -37,7 +37,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   await using connections = connectionsOf(cli, flags);
   const search = await searchOf(cli, flags, { fleet: connections.fleet, file, remembers: true });
   const { outside, from, wishes, checked, named } = search;
-  // The search can take a minute, so this error comes first.
+  // Check for an existing file first, because the search can take a minute.
   if (!flags.add && file !== "-" && await exists(cli, file)) {
     throw new Exit(
       EXIT.failed,
@@ -47,7 +47,8 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   if (flags.unattended) requireAnswers(cli, flags);
   const adoption = await adopt(outside, from, wishes);
   if (adoption.kind !== "config") {
-    // An audit tests new credentials too, and needs none of the answers of an unattended setup.
+    // For an unattended set-up, suggest `audit` instead of `init`. It also tests new credentials, and needs none of the
+    // set-up's answers.
     const again = flags.unattended
       ? undefined
       : `quorate init ${searchFlags(flags)}${flags.add ? " --add" : ""} ${quote(file)}`;
@@ -66,7 +67,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   const code = onlyLatches(plan) ? EXIT.ok : exitCode([{ ...plan, changes: beyondLatches(plan) }], true);
   if (flags.quiet && onlyLatches(plan)) return code;
 
-  // An earlier config may have stored a snapshot.
+  // Look for a snapshot that an earlier config of this service may have stored.
   const snapshot = await newestSnapshot(run);
   const { areMembersGuessed = false } = adopted;
   const assessed = await examine(run, result, {
@@ -77,9 +78,9 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   });
   const { availability, problems } = assessed.assessment;
   const isOutage = availability !== "serving" && !flags.unattended;
-  // Without a problem, the next action is to review the config.
+  // If there is no problem, offer no repair, because the next action is to review the config.
   const ways = problems.length === 0 ? [] : assessed.assessment.ways;
-  // During an incident, only the notes that bear on the next action are shown.
+  // During an incident, only the notes that are relevant to the next action are shown.
   const isIncident = isOutage || (!flags.unattended && plan.seen.quorum.healthy < plan.seen.quorum.voters);
   const isShown = (note: SetupProblem): boolean => {
     if (isVerbose(flags) || note.kind !== "note") return true;
@@ -105,7 +106,10 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   return code;
 }
 
-/** Without a file, a pasted command must not use another config that happens to exist. */
+/**
+ * The config flag for suggested commands. If the config went to stdout, it is a placeholder, so that a pasted command
+ * does not use another config that happens to exist.
+ */
 function configOf(cli: Cli, flags: InitFlags, file: string): Pick<InitFlags, "config"> {
   if (file === "-") return { config: "FILE" };
   return flags.config === undefined && configFlag(cli, file) === "" ? {} : { config: file };
@@ -126,7 +130,8 @@ interface Written {
 }
 
 async function plain(cli: Cli, flags: InitFlags, file: string, adopted: Adopted): Promise<Written> {
-  // A timer may apply the existing config before anybody has reviewed the addition.
+  // Refuse to add a service that `apply` would change, because a timer may apply the config before anybody has reviewed
+  // it.
   if (flags.add && !onlyLatches(adopted.plan)) throw cannotAdd(file, firstApplyText(adopted.plan));
   await (flags.add ? addService(cli, flags, file, adopted.text) : writeNew(cli, file, adopted.text));
   const once = adopted.unseen.length === 0 || adopted.unconfirmed !== undefined
@@ -145,7 +150,7 @@ async function plain(cli: Cli, flags: InitFlags, file: string, adopted: Adopted)
   };
 }
 
-/** Asks for the protections, and checks the cluster again with them before it writes anything. */
+/** Asks which protections to set up, and checks the cluster again with them before it writes anything. */
 async function unattended(
   interview: Interview,
   adoption: Adopted,
@@ -156,7 +161,7 @@ async function unattended(
     return { ...named, port: named.port ?? first?.port };
   };
   const { cli, flags, file } = interview;
-  // Each answer gets new connections, because the operator may have repaired a login meanwhile.
+  // Open new connections for each answer, because the operator may have repaired a login meanwhile.
   const { key, notes } = await askAll(interview, {
     fleet: (targets) => sshFleet(targets, { ...cli.ssh && { surroundings: cli.ssh } }),
     read,

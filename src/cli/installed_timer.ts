@@ -22,7 +22,7 @@ export function timerOf(
   return installed && { kind: installed.kind, asked: installed.asked };
 }
 
-/** Whether the timer's unit depends on something that differs between these configs: its writable folders, or its time limit. */
+/** Whether the timer must be reinstalled, because these configs differ in its writable folders or its time limit. */
 export function changesTimer(before: Config | undefined, after: Config): boolean {
   const timerInputs = (config: Config): string =>
     JSON.stringify([
@@ -32,13 +32,13 @@ export function changesTimer(before: Config | undefined, after: Config): boolean
   return before === undefined || timerInputs(before) !== timerInputs(after);
 }
 
-/** Settings of the unit that say how its own command runs, and restrict nothing. */
+/** Matches the unit settings that only say how its own command runs, and so are not restrictions. */
 const NO_LIMIT =
   /^(?:Exec\w+|Type|SuccessExitStatus|Timeout\w+|KillMode|Syslog\w+|Standard\w+|Restart\w*|Watchdog\w*|NotifyAccess|Environment\w*)=/;
 
 /**
- * Starts a command in a transient unit with the restrictions of the timer's service, drop-ins included. Returns the reason
- * instead where systemd starts no such unit.
+ * Starts a command in a transient unit with the restrictions of the timer's service, drop-ins included. If systemd
+ * cannot start such a unit, it returns the reason instead.
  */
 export async function underLimits(
   timeoutMs: number,
@@ -56,7 +56,7 @@ export async function underLimits(
       ...["systemd-run", "--quiet", "--pipe", "--wait", "--collect", "-p", `RuntimeMaxSec=${timeoutMs}ms`],
       ...limits.flatMap((line) => ["-p", line.replaceAll("%%", "%")]),
       "--",
-      // systemd expands variables in arguments.
+      // Escape `$`, because systemd expands variables in arguments.
       ...words.map((word, i) => i === 0 ? word : word.split("$").join("$$")),
     ];
     await machine.sh(`${launch(["/bin/true"]).map(quote).join(" ")} </dev/null`);

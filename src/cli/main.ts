@@ -1,5 +1,5 @@
 /**
- * From a command line to an exit code.
+ * Runs a command line, and returns its exit code.
  *
  * @module
  */
@@ -22,7 +22,7 @@ export function main(args: readonly string[]): Promise<number> {
   return runLine(args, around);
 }
 
-/** Runs one command line in surroundings that may be a test's. Never throws. */
+/** Runs one command line in the given environment, which a test may supply. Never throws. */
 export async function runLine(args: readonly string[], around: Around): Promise<number> {
   const { out, err, env, cwd } = around;
   const cli: Cli = {

@@ -19,7 +19,7 @@ export type PrintedPlan = GlobalFlags & { readonly output: "text" | "json" | "ya
 const PENDING = 2;
 const QUORUM_LOST = 4;
 
-/** Plans in the format that was asked for. As text, `beforeSummary` stands between them and their summary. */
+/** Prints plans in the requested format. In text, `beforeSummary` goes between the plans and their summary. */
 export async function printPlans(
   cli: Cli,
   flags: PrintedPlan,

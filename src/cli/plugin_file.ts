@@ -13,7 +13,7 @@ import { type Cli, coloured, EXIT, Exit, type GlobalFlags } from "./cli.ts";
 export interface PluginFile extends OwnPlugin {
   /** The plugin's path relative to the referring file. An absolute path is unchanged. */
   readonly written: string;
-  /** What `parseConfig` needs for a config with that path. */
+  /** The loaded files that `parseConfig` needs for a config which names the plugin by that path. */
   readonly named: LoadedFiles;
 }
 

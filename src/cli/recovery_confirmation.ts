@@ -76,7 +76,7 @@ export interface Prepared {
   readonly snapshot?: ChosenSnapshot;
 }
 
-/** The same, with all that `recover` and `restore` share. */
+/** Like `Prepared`, completed with the parts that `recover` and `restore` share. */
 interface Method {
   readonly how: Omit<RecoveryMethod, "watching" | "waiting" | "confirm">;
   readonly snapshot: ChosenSnapshot | undefined;
@@ -132,7 +132,8 @@ async function show(
   let judged: ReturnType<RecoveryMethod["judge"]> | undefined;
   let observed: Observation | undefined;
   const judge: RecoveryMethod["judge"] = (seen, surveyed, gone) => {
-    // Only the first observation is real. That of a rollback assumes that the cluster was stopped.
+    // Keep only the first observation. A later one, for the rollback of a serving cluster, pretends that the cluster
+    // was stopped.
     observed ??= seen;
     judged = how.judge(seen, surveyed, gone);
     return judged;
@@ -162,7 +163,7 @@ async function show(
       ]);
       return EXIT.refused;
     }
-    // A plugin may be able to rank the logs although it cannot recover from them.
+    // Still show the ranking of the logs if the plugin can rank them, but cannot recover from them.
     const onlyRanks = found.some(({ reason }) => reason?.kind === "unsupported" && reason.what === "recover");
     say(cli, flags, [
       ...onlyRanks && judged !== undefined && "kind" in judged ? dataAndLoss(judged) : [],
@@ -177,7 +178,7 @@ async function show(
   return EXIT.ok;
 }
 
-/** All that the operator confirms. */
+/** The full text that the operator confirms. */
 const statementOf = (
   { target }: ServiceRun,
   { begins, seen, consequences, succession }: Proposal,
@@ -253,7 +254,7 @@ async function runWithPrompts(
   };
   const { warn } = report;
   const dir = stateDir(cli, flags);
-  // Only a recovery that has worked is news for the receivers: the operator sees a refusal or a failure here.
+  // Send an alert only for a successful recovery. The operator sees a refusal or a failure at the terminal.
   const notifier = signals([{ services: config.services, ...(config.alerts && { alerts: config.alerts }) }], {
     dir: run.stateDir ?? dir,
     host: Deno.hostname(),

@@ -14,7 +14,7 @@ import type { Cli } from "./cli.ts";
 import { type AdoptionSearch, type FromFlags, searchFlags } from "./from_hosts.ts";
 import { screenOptions } from "./screen_options.ts";
 
-/** The first screen, for standard error. `command` repeats the search. */
+/** The first screen for a cluster that cannot be adopted, for standard error. `command` repeats the search. */
 export const refusedScreen = (
   cli: Cli,
   flags: FromFlags,
@@ -23,7 +23,7 @@ export const refusedScreen = (
 ): readonly Line[] =>
   unmanagedScreen(found, { ...screenOptions(flags, cli.err), search: searchFlags(flags), command });
 
-/** The same content for `audit -o json`. */
+/** The content of `refusedScreen`, for `audit -o json`. */
 export const refusedJson = (
   { service, availability, problems, causes = [], later, diagnoses = [] }: UnmanagedCluster,
   invocation: Invocation,

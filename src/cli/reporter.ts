@@ -16,10 +16,10 @@ import { type Cli, coloured, type GlobalFlags, isVerbose, say, warningLine } fro
 export type RunFlags = GlobalFlags & { readonly output: "text" | "json" };
 
 export interface Reporter {
-  /** Never throws: a reader that is gone or a full disk must not end a change halfway. */
+  /** Reports one event. Never throws, because a closed pipe or a full disk must not end a change halfway. */
   onEvent(event: Event): void;
   say(lines: readonly Line[]): void;
-  /** Prints the only line of a service that another run has. Its further events print no text. */
+  /** Reports that another run is working on this service. The service's further events print no text. */
   busy(service: string, why: string): void;
   /** Prints each distinct message only once. */
   warn(text: string): void;
@@ -68,7 +68,7 @@ export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Rep
   };
 }
 
-/** Those lines of an event that are printed. */
+/** Selects which of an event's lines are printed. */
 type LineFilter = (event: Event, lines: readonly Line[]) => readonly Line[];
 
 function plainReporter(cli: Cli, flags: RunFlags, shown: LineFilter): Omit<Reporter, "warn" | "busy"> {

@@ -32,7 +32,7 @@ import { managerOf, openSession } from "./session.ts";
 import { changeWatch } from "../state/file_stamp.ts";
 
 export type RequestFlags = RunFlags & { readonly dryRun: boolean };
-/** For a request that may stop or remove a member. */
+/** The flags of a request that may stop or remove a member. */
 export type RiskyFlags = RequestFlags & AcceptFlag;
 export const requestFlags = {
   output: output(["text", "json"]),
@@ -40,7 +40,7 @@ export const requestFlags = {
 } as const;
 export const riskyFlags = { ...requestFlags, accept: acceptFlag } as const;
 
-/** Returns the exit code of `work`. The operator sees the result, so no alert is sent. */
+/** Runs `work` with a manager, and returns its exit code. The operator sees the result, so no alert is sent. */
 export async function withManager(
   cli: Cli,
   flags: RiskyFlags,
@@ -115,7 +115,7 @@ export function hostNamed(selection: Configs, name: string): HostNode {
   );
 }
 
-/** Reports that the plugin of the service does not offer this. */
+/** Reports that the service's plugin does not support this command. */
 export function notOffered(
   cli: Cli,
   flags: GlobalFlags,

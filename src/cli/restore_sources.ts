@@ -34,7 +34,7 @@ interface Candidate {
   /** The origin of the file, if it was downloaded. */
   readonly url?: string;
   readonly takenMs?: number;
-  /** The hash that its download has computed. */
+  /** The state of the hash that was computed during the download. */
   readonly prefix?: HashedPrefix | undefined;
 }
 
@@ -56,7 +56,7 @@ export async function findSnapshots(
   const { own, others } = await allSnapshots(dir, name, backup === false ? undefined : backup.dir);
   const isOwnKnown = own.length > 0 && (state.isProven || hasFileOf(state, chosen));
   if (snapshot === undefined && !isOwnKnown) requireOneCluster(name, [...own, ...others]);
-  // The snapshot of another cluster with this service name is the default only if this one has none.
+  // Use the snapshots of another cluster with this service name by default only if this cluster has none.
   const kept = snapshot === undefined && own.length > 0 ? own : [...own, ...others];
   const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
   const local = kept.filter(({ path, unfinished }) =>
@@ -97,7 +97,10 @@ export async function findSnapshots(
   return { candidates: copy === undefined ? localCandidates : [copy, ...local], revisions };
 }
 
-/** Throws if the default snapshot would be a guess. `snapshots`: those of each cluster are sorted, the newest first. */
+/**
+ * Throws if the default snapshot would be a guess between several clusters. Within each cluster, `snapshots` is sorted
+ * newest first.
+ */
 function requireOneCluster(service: string, snapshots: readonly SnapshotKept[]): void {
   const clusterOf = ({ path }: SnapshotKept): string => /@([0-9a-f]{8})\//.exec(path)?.[1] ?? "";
   const byCluster = Map.groupBy(snapshots.filter(({ unfinished }) => !unfinished), clusterOf);

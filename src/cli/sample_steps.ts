@@ -44,7 +44,10 @@ function samplesToShow(service: Service, target: Target): readonly Sample[] {
   });
 }
 
-/** The planned steps, with those of the built-in plan that they lack, each after the step that preceded it there. */
+/**
+ * The planned steps, merged with the built-in steps that the custom playbook has removed. Each of those follows the
+ * step that preceded it in the built-in plan.
+ */
 function withRemoved(
   planned: readonly PlannedStep[],
   builtIn: readonly PlannedStep[],

@@ -74,7 +74,8 @@ export const scheduleOf = (asked: ScheduleSettings, configs: readonly Config[]):
 function program(): readonly string[] {
   if (KIND === "self-extracting") return [Deno.env.get("QUORATE_EXE") ?? Deno.execPath()];
   if (KIND === "deno compile") return [Deno.execPath()];
-  // npm installs the sources below a node_modules, where Deno does not search for a config.
+  // Pass the config explicitly, because npm installs the sources below `node_modules`, where Deno does not search for
+  // one.
   const config = fileURLToPath(new URL("../../deno.json", import.meta.url));
   return [Deno.execPath(), "run", "-q", "-A", "-c", config, fileURLToPath(Deno.mainModule)];
 }

@@ -23,8 +23,9 @@ import { diagnosesOf } from "../features/diagnosis/unhealthy.ts";
 import { testRequirements, withRequirements } from "../features/diagnosis/requirements/mod.ts";
 
 /**
- * Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. A page that
- * reloads shows the `stored` results of the readiness checks, because these start programs on every node.
+ * Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. A
+ * page that reloads passes `stored`, and shows the stored readiness results, because those checks start programs on
+ * every node.
  */
 export async function checkStatus(
   run: ReadinessRun & ProtectedRun,
@@ -80,7 +81,7 @@ const UPTIME_MS = 3_000;
 /** USER_HZ, the unit of times in /proc. */
 const TICKS_PER_SECOND = 100;
 
-/** The age of each main process in seconds. Only `status` needs it, so it is no part of the node check. */
+/** The age of each main process in seconds. Only `status` needs it, so it is not part of the node check. */
 async function uptimesOf(
   { outside }: ServiceRun,
   seen: Observation,

@@ -13,7 +13,7 @@ import { StateError } from "../state/state_error.ts";
 import type { Composition } from "../manager/compose.ts";
 
 const TIMELINE_RUNS = 50;
-/** Covers a long weekend. `quorate journal` has the rest. */
+/** How much history the page shows. It covers a long weekend, and `quorate journal` has the rest. */
 const HISTORY_MS = 7 * 86_400_000;
 
 /** The status page for these services, with their histories and the newest runs from the state directory `dir`. */
@@ -31,7 +31,7 @@ export async function renderStatusPage(
   const names = services.map(nameOf);
   const nowMs = Date.parse(page.time);
   const [onlyService] = names.length === 1 ? names : [];
-  /** A file that cannot be read must not hide the present state. */
+  /** Show a read error on the page instead of failing, so that it does not hide the present state. */
   const showError = (label: string) => (error: unknown): readonly never[] => {
     if (!(error instanceof StateError)) throw error;
     facts.push([label, ["red", error.message]]);

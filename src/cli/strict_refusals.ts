@@ -1,6 +1,7 @@
 /**
- * In the executable, a refusal that needs an operator does not compile without a remedy or a precondition. That covers the built-in
- * plugins too. Custom plugins are compiled without this file, so those of earlier releases keep their types.
+ * Makes the compiler reject a refusal in Quorate's own code, including the built-in plugins, if it needs an operator
+ * but has no remedy or precondition. Custom plugins are compiled without this file, so those of earlier releases still
+ * compile.
  *
  * @module
  */

@@ -8,7 +8,7 @@ export const VERSION: string = about.version;
 /** How Quorate was built: `scripts/compile.ts` makes two kinds of executables. */
 type BuildKind = "deno compile" | "self-extracting" | "from source";
 
-/** A `deno compile` that is typed by hand embeds the sources instead of a bundle. */
+/** False when running from source, and after a manual `deno compile`, which embeds the sources instead of a bundle. */
 const IS_BUNDLED = typeof QUORATE_COMMIT !== "undefined";
 
 function buildKind(): BuildKind {

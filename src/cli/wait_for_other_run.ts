@@ -11,24 +11,27 @@ export interface ApplyWait {
   /** True with `--wait`: wait until the other run ends. */
   readonly toTheEnd: boolean;
   /**
-   * This machine's name, used to recognise the runs of its other users. Undefined if this run was given a state
+   * This machine's name, used to recognise the runs of its other users. Undefined if this run was given its own state
    * directory, which makes it a separate manager.
    */
   readonly host: string | undefined;
   readonly stop: AbortSignal;
-  /** A run that has waited must not apply a config that is outdated by now. */
+  /** Whether the config has changed. A run that has waited must not apply an outdated config. */
   readonly configChanged: () => boolean;
 }
 
 const isOnThisMachine = ({ host }: ApplyWait, other: OtherRun): boolean =>
   other.local || (host !== undefined && other.holder.startsWith(`${host}:`));
 
-/** Whether `apply` waits longer. */
+/** Whether `apply` keeps waiting for the other run. */
 export const applyWaits = (wait: ApplyWait, other: OtherRun, waitedMs: number): boolean =>
   (wait.toTheEnd || (isOnThisMachine(wait, other) && other.changing === undefined && waitedMs < CHECK_MS)) &&
   !wait.configChanged();
 
-/** Why `apply` exits with 5. Undefined if it leaves the service to a manager elsewhere, and exits with 0. */
+/**
+ * The reason with which `apply` gives up and exits with 5. Undefined if it leaves the service to a manager on another
+ * machine, and exits with 0.
+ */
 export function whyBusy(wait: ApplyWait, other: OtherRun, waitedMs: number): string | undefined {
   if (!wait.toTheEnd && !isOnThisMachine(wait, other)) return undefined;
   const run = `another run (${otherRunText(other)})`;

@@ -13,7 +13,7 @@ import { checkStatus } from "./status_facts.ts";
 import { statePaths } from "../state/paths.ts";
 import { asApplyWould } from "../manager/own_cluster.ts";
 
-/** `/metrics` serves the file that each pass writes. */
+/** Gives the config a default metrics file, which each pass writes and `/metrics` serves. */
 export const withMetrics = (config: Config, dir: string): Config => ({
   metrics: { textfile: statePaths(dir).metrics },
   ...config,

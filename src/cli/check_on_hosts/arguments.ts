@@ -12,7 +12,7 @@ import type { HostFlags } from "./flags.ts";
 
 const listOf = (text: string): readonly string[] => text.split(/[\s,]+/).filter((word) => word !== "");
 
-/** Without a config, the hosts are named n1, n2 and so on. */
+/** The nodes for the hosts in `--on`. Without a config, they are named n1, n2 and so on. */
 export function nodesOf(
   { on = "", config, answers, cleanUp }: HostFlags,
   chosen: Chosen,
@@ -50,7 +50,10 @@ function configuredNode(name: string, { config }: Chosen): NodeConfig {
   throw new UsageError(noSuch("node", name, config.nodes.map((one) => one.name), config));
 }
 
-/** A reinstalled member or a spare is empty, but its cluster may run on the other hosts, and use it at any time. */
+/**
+ * Refuses hosts that are members or spares in the config. Such a host may be empty now, but its cluster may use it at
+ * any time.
+ */
 function requireNoRealMember(hosts: readonly string[], { config, service }: Chosen): void {
   const used = [...service.members, ...service.spares ?? []].find(({ name }) => hosts.includes(name));
   const other = service.members.find(({ name }) => !hosts.includes(name));

@@ -1,5 +1,6 @@
 /**
- * `quorate check FILE --on HOSTS` proves that the hosts are empty, asks, reserves them, plays the scenarios, and cleans up.
+ * `quorate check FILE --on HOSTS` proves that the hosts are empty, asks for confirmation, reserves the hosts, plays the
+ * scenarios, and cleans up.
  *
  * @module
  */
@@ -52,10 +53,13 @@ interface Check extends Pick<TestSite, "run" | "hosts"> {
   invokeIn(folder: string): TestSite["invoke"];
 }
 
-/** The check itself stores nothing, and the runs of its scenarios get temporary state directories. */
+/**
+ * The state directory of the check itself, which stores nothing. The runs of its scenarios get temporary state
+ * directories.
+ */
 const NO_STATE = "/dev/null";
 
-/** `chosen` is the author's service, or a sample that uses the file. */
+/** Runs `quorate check --on`. `chosen` is the author's service, or a sample service that uses the file. */
 export async function checkOnHosts(
   cli: Cli,
   flags: HostFlags,
@@ -65,11 +69,11 @@ export async function checkOnHosts(
   const nodes = nodesOf(flags, chosen);
   const keys = scenarioKeysOf(flags);
   await using resources = new AsyncDisposableStack();
-  // The answers of a real cluster depend on its own marks, which are stored under the name of its service.
+  // To read the answers of a real cluster, keep its service name, because its marks are stored under that name.
   const subject = flags.answers && flags.config !== undefined
     ? chosen
     : await testService(cli, flags, chosen, nodes);
-  // The config of the test cluster is in a temporary folder.
+  // Look for secrets next to the author's config, because the test cluster's config is in a temporary folder.
   const withSecrets: Cli = { ...cli, secretsFolder: dirname(chosen.config.path) };
   const [run] = resources.use(compose([subject], NO_STATE, withSecrets, viaSsh(cli, flags))).runs();
   if (run === undefined) throw new TypeError("Cannot check on hosts: the config has no service");
@@ -218,7 +222,10 @@ async function release({ cli, flags }: Check, hosts: readonly TestHost[], keepAs
   return isClean;
 }
 
-/** Anything may have been stored on the hosts since the check was killed, so this renames data instead of deleting it. */
+/**
+ * Cleans up after a check that was killed. It renames data instead of deleting it, because anything may have been
+ * stored on the hosts since.
+ */
 async function cleanUpRemains(check: Check): Promise<number> {
   const { cli, flags } = check;
   const reserved = new Map<TestHost, readonly string[]>();

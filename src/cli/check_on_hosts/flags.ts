@@ -50,7 +50,8 @@ export function requireConsistent(
   const [first, second] = given({ answers, "clean-up": cleanUp, only, write, read });
   const any = first ?? given({ "yes-destroy-data": yesDestroyData })[0];
   if (on === undefined && any !== undefined) throw new UsageError(`${any} needs --on HOSTS`);
-  // --clean-up is added to the command line of the check that was killed, so it accepts the flags of that one.
+  // `--clean-up` is not rejected here: it is added to the command line of the killed check, so it must accept that
+  // check's flags.
   if (answers && second !== undefined) {
     throw new UsageError(`${first} cannot be combined with ${second}`);
   }

@@ -9,7 +9,7 @@ import type { Cli, Stream } from "../cli.ts";
 import { runLine } from "../main.ts";
 import type { ProcessSignals } from "../process/process_env.ts";
 
-/** `folder` is temporary, and gets the config and the state directories. */
+/** Runs one command of a scenario. `folder` is a temporary folder for the config and the state directories. */
 export async function invoke(
   cli: Cli,
   { args, manager, fleet, stop }: TestInvocation,
@@ -50,7 +50,7 @@ export async function invoke(
   return { code, events, text };
 }
 
-/** The command gets SIGTERM when `stop` aborts, and so ends after its current step. */
+/** Signals for the command. It gets SIGTERM when `stop` aborts, and so ends after its current step. */
 const signalsOf = (stop: AbortSignal): ProcessSignals => ({
   on(signal, listener) {
     if (signal !== "SIGTERM") return () => {};

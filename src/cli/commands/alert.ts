@@ -34,7 +34,7 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   const named = read.configs.flatMap(({ alerts, services }) =>
     CHANNELS.flatMap((channel) => alerts?.[channel] === undefined ? [] : [{ alerts, channel, services }])
   );
-  // Configs of a folder often name the same receiver.
+  // Send only one test to each receiver, because the configs in a folder often name the same one.
   const receivers = Map.groupBy(named, ({ alerts, channel }) => JSON.stringify([channel, alerts[channel]]));
   const heartbeats = new Map(
     read.configs.flatMap(({ alerts }) =>
@@ -74,7 +74,10 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   return withBroken(read, sent.some((one) => one.trouble !== undefined) ? EXIT.failed : EXIT.ok);
 }
 
-/** A command that works in a shell can fail under the timer, which may write to few folders. */
+/**
+ * Runs an alert command under the timer's restrictions. A command that works in a shell can fail there, because the
+ * timer may write to only a few folders.
+ */
 export async function launcher(
   cli: Cli,
   flags: GlobalFlags,

@@ -80,7 +80,7 @@ function apply(
   return applyTo(cli, flags, names, flags.retry ? { do: "retry" } : undefined);
 }
 
-/** The same with an operator's request. */
+/** Applies the named services, optionally with an operator's request. */
 export async function applyTo(
   cli: Cli,
   flags: ApplyFlags,
@@ -89,7 +89,8 @@ export async function applyTo(
 ): Promise<number> {
   // The connections are closed last, when the live list is gone and signals end the process again.
   await using connections = new AsyncDisposableStack();
-  // The next action of the first screen leads to `apply`, and not back to a request such as `restart`.
+  // End with the first screen only for a plain `apply`, because its next action leads to `apply`, and not back to a
+  // request such as `restart`.
   const isApply = request === undefined || request.do === "retry";
   using session = openSession(cli, flags, isApply ? screenOptions(flags, cli.err) : undefined);
   const { report, stop } = session;
@@ -98,13 +99,14 @@ export async function applyTo(
     if (isVerbose(flags)) report.say([[`quorate: waiting ${duration(waitMs)}, as --jitter asks`]]);
     await clock.sleep(waitMs, stop.signal);
   }
-  // Nothing has started yet, so an interruption is no failure.
+  // Nothing has started yet, so an interruption is not a failure.
   if (stop.signal.aborted) return EXIT.ok;
   if (flags.deadline !== undefined) stop.deadline(flags.deadline);
   const dir = stateDir(cli, flags);
   const files = await readFiles(cli, flags, false);
   const isPlain = request === undefined;
-  // An operator at a terminal has just seen the errors, and may be trying a draft that no later run would resolve.
+  // Send no alert about config errors from a terminal. The operator has just seen them, and may be trying a draft whose
+  // incident no later run would resolve.
   const reportsConfig = isApply && !(cli.err.terminal && files.files.some(({ errors }) => errors.length > 0));
   const signalsFor = (services: readonly string[]): ConfigSignals =>
     new ConfigSignals(files, services, { cwd: cli.cwd, dir, warn: report.warn });
@@ -160,8 +162,9 @@ export async function applyTo(
 }
 
 /**
- * Applies one service when no other run has it, and returns the exit code. A run that stops waiting has the outcome
- * `yielded` whatever its exit code is, so it starts and ends no incident, and leaves nothing in the journal.
+ * Applies one service as soon as no other run holds its locks, and returns the exit code. A run that stops waiting has
+ * the outcome `yielded` whatever its exit code is, so it starts and ends no incident, and leaves nothing in the
+ * journal.
  */
 async function applyInTurn(
   run: Composition,
@@ -192,7 +195,8 @@ async function applyInTurn(
   const hasRequest = run.clientsUpdated || run.dismissesHooks ||
     (run.request !== undefined && run.request.do !== "retry");
   if (hasRequest && outcome === "yielded" && !busy) {
-    // A timer may leave the work to another manager. That one does not know of this request.
+    // A scheduled run may leave the work to another manager. A request cannot be left, because the other manager does
+    // not know of it.
     report.busy(
       name,
       "another management node is changing this service; run the same command again when that change has ended",

@@ -145,7 +145,8 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     ),
   ];
   await report(cli, flags, audits, invocation);
-  // A guess about a member's data bears on the way back. The guess about further members bears only on a new cluster.
+  // A guess about a member's data is relevant to any repair. The guess about further members is relevant only if the
+  // advice is a new cluster.
   const keepsCluster = !audits[0]?.assessment.ways.some((way) => startsNewCluster(way) && !way.isLastResort);
   const bearsOnAdvice = (remark: SetupProblem): boolean =>
     found.doubts.includes(remark) && !(remark === ONLY_SETTINGS && keepsCluster);

@@ -53,7 +53,7 @@ async function showSteps(cli: Cli, flags: RequestFlags, chosen: Chosen): Promise
   const plans = await Promise.all(
     composed.runs(request).flatMap((run) => run.backups ? planBackup(run, run.backups) : []),
   );
-  // A plan lists its steps only with -v.
+  // Force verbose output, because a plan lists its steps only with -v.
   await printPlans(cli, { ...flags, verbose: 1 }, plans, [chosen]);
   return exitCode(plans, false);
 }

@@ -34,7 +34,7 @@ export default command("ca", ca, {
 });
 
 async function ca(cli: Cli, flags: CaFlags, action: string, folder: string): Promise<number> {
-  // Two CAs with one name confuse verifiers during a rotation.
+  // The default name has a random part, because two CAs with the same name confuse verifiers during a rotation.
   const { name = `Quorate CA ${crypto.randomUUID().slice(0, 8)}`, lifetime = "3650d" } = flags;
   const lifetimeMs = millis(lifetime) ?? 0;
   if (action !== "init" || folder === "") {

@@ -101,7 +101,7 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   return code;
 }
 
-/** The action that a given flag belongs to, if that is not this one. */
+/** If a flag was given that belongs to another action than `action`, returns that other action. */
 function actionOfMisplacedFlag(flags: CertsFlags, action: string): keyof typeof FORMS | undefined {
   if (flags.dryRun && !isAction(action)) return "renew";
   if (flags.clientsReady && action !== "rotate") return "rotate";

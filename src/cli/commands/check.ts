@@ -53,7 +53,8 @@ export async function check(cli: Cli, flags: HostFlags, file: string): Promise<n
   // Type errors come first, because they are closer to the cause than the errors of a run.
   const typeErrors = KIND === "from source" ? await typeProblems(path) : [];
   printProblems(typeErrors);
-  // No config file has loaded the plugin of a playbook that is checked on samples.
+  // Load the built-in plugins explicitly, because a playbook that is checked on samples has no config file that would
+  // load its plugin.
   await loadPlugins();
   const found = flags.config === undefined ? onSamples(path, loaded) : await inConfig(cli, flags, path, file);
   if (typeof found === "number") return found;
@@ -136,6 +137,9 @@ function onSamples(
   return { problems: known === undefined ? wrong.map((p) => ({ ...p, hint })) : wrong };
 }
 
-/** The options of the set-up that a playbook's table is for. `extend` and hooks leave some of its cases as they are. */
+/**
+ * The options for the sample service, chosen to match the set-up that the playbook's table of cases was written for.
+ * `extend` and hooks leave some of those cases unchanged.
+ */
 const sampleOptions = ({ cases }: OwnPlaybook): Options | undefined =>
   Object.values(cases).map((one) => rowOf(one)?.setUp?.sampleOptions).find((one) => one !== undefined);

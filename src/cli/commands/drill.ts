@@ -144,7 +144,7 @@ async function runDrills(
       checks: [...basicDrill.checks, ...liveChecks],
     };
     drills.splice(-1, 1, fullDrill);
-    // What was changed is recorded even after a signal.
+    // Record the result even after a signal, because the drill may have changed something.
     const storeCode = await manager.pass(
       ({ stateDir = dir }, emit) => concludeDrill({ ...manager.settings, dir: stateDir }, fullDrill, emit),
       { ...pass, stop: new AbortController().signal },

@@ -39,12 +39,12 @@ export default command<GlobalFlags, [string | undefined]>("edit", edit, {
   }),
 });
 
-/** The file to edit, and those beside it where the config is a folder. */
+/** The file to edit, and the other files of the config if that is a folder. */
 interface Edited {
   readonly path: string;
   readonly others: readonly Loaded[];
   readonly services: readonly string[];
-  /** Undefined while the file has errors. */
+  /** The parsed config. Undefined while the file has errors. */
   readonly config: Config | undefined;
 }
 
@@ -64,9 +64,9 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
     say(cli, flags, [[`${why}; ${edited.path} is unchanged, and your text is kept in ${draft.copy}`]]);
     return code;
   };
-  // It may have arguments.
+  // The editor's command line, which may include arguments.
   const editor = cli.env["VISUAL"] || cli.env["EDITOR"] || "vi";
-  // Ctrl-C is the editor's while it runs.
+  // While the editor runs, Ctrl-C is meant for the editor, so this process ignores it.
   let inEditor = false;
   const stopListening = cli.signals.on("SIGINT", () => {
     if (!inEditor) cli.signals.leave(keepDraft("interrupted", EXIT.interrupted));
@@ -104,7 +104,7 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
       const diff = diffLines(edited.path, withoutSecrets(draft.before), withoutSecrets(text));
       await showPlans(cli, { ...flags, output: "text" }, servicesIn([config]), undefined, [...diff, blank]);
       say(cli, flags, movedToSpares(edited.config, config));
-      // `p` and `g` are the letters of earlier releases.
+      // Also accept `p` and `g`, the answers of earlier releases.
       const answer = askChoice(ask, "Save, edit again, or quit? [s/e/q]", {
         s: "place",
         p: "place",
@@ -134,7 +134,10 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
   }
 }
 
-/** `apply` cannot distinguish a member that was made a spare from a spare in use, so its plan may have no change. */
+/**
+ * Warns about members that the edit has moved to `spares:`. `apply` cannot distinguish those from spares in use, so its
+ * plan may show no change.
+ */
 function movedToSpares(before: Config | undefined, after: Config): readonly Line[] {
   return after.services.flatMap(({ name, members, spares = [] }) => {
     const former = before?.services.find((one) => one.name === name)?.members.map((n) => n.name) ?? [];
@@ -147,9 +150,9 @@ function movedToSpares(before: Config | undefined, after: Config): readonly Line
   });
 }
 
-/** Opens a file in the editor, on this terminal. The exit code is the editor's; 127 says that there is none. */
+/** Opens a file in the editor, on this terminal. Returns the editor's exit code, which is 127 if it is not installed. */
 async function openIn(editor: string, file: string): Promise<number> {
-  // The executable may start nothing but ssh and timeout; with 0 the latter sets no limit.
+  // The executable may start only `ssh` and `timeout`, so run the editor through `timeout 0`, which sets no limit.
   const { code } = await new Deno.Command("timeout", {
     args: ["--foreground", "0", "sh", "-c", `${editor} "$1"`, "sh", file],
     stdin: "inherit",

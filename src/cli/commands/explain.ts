@@ -103,7 +103,7 @@ export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?
     [["dim", "  does  "], cases[kind].does],
     ...plan.changes.flatMap((planned) => [
       blank,
-      // Its only step is to refuse.
+      // The case `quorumLost` has no steps other than its refusal, so show that.
       ...(planned.change.case === "quorumLost" ? refusalBlock([planned.change.refusal]) : [
         [["bold", `  ${planned.change.case} ${subjectOf(planned.change)}`]] as const,
         ...stepsText(planned.steps),
@@ -114,7 +114,10 @@ export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?
   return EXIT.ok;
 }
 
-/** Without a config, a case is explained for the sample config of `init`. `plugin` may then name a built-in plugin. */
+/**
+ * The service for which a case is explained. Without a config, it comes from the sample config of `init`, and `plugin`
+ * may name a built-in plugin.
+ */
 async function sampleService(cli: Cli, flags: ExplainFlags, plugin?: string): Promise<Chosen | undefined> {
   const places = candidates({ env: cli.env, ...flags.config !== undefined && { path: flags.config } });
   if (places.some(({ path, named }) => named !== undefined || existsSync(resolve(cli.cwd, path)))) {
@@ -137,7 +140,10 @@ function forNodes({ output }: ExplainFlags): Promise<typeof import("../explain_n
   return import("../explain_node.ts");
 }
 
-/** A word that is no topic may be a node. A config with errors is reported, because the node may be in it. */
+/**
+ * Explains a word that is not a topic, and so may be a node. Errors in the config are reported, because the node may be
+ * in it.
+ */
 async function explainOther(cli: Cli, flags: ExplainFlags, word: string, service?: string): Promise<number> {
   const { files } = await loadFiles(cli, flags);
   const nodes = files.flatMap(({ config }) => config?.nodes ?? []);

@@ -1,5 +1,5 @@
 /**
- * `quorate failback` replaces the spares that stand in for members by the configured members.
+ * `quorate failback` replaces the spares that are in use with the configured members again.
  *
  * @module
  */

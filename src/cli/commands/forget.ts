@@ -80,7 +80,7 @@ async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<numbe
   const warn = (text: string): void => say(cli, flags, [warningLine(text)]);
   const { signal: stop } = new AbortController();
   return await managerOf(composed, dir, { onEvent: () => {}, warn }).pass(async (run, emit) => {
-    // The timer's check must not make the command fail.
+    // Retry while a scheduled run holds the lock for its check, so that the command does not fail because of that.
     for (const began = clock.now();; await clock.sleep(POLL_MS)) {
       const end = await forgetCluster(run, clusterId, confirm, emit, stop);
       const ms = clock.now() - began;
@@ -97,7 +97,10 @@ async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<numbe
   }, { stop });
 }
 
-/** The members of the present cluster keep their record of the replaced one, so its hosts are still fenced under `nodes:`. */
+/**
+ * Forgets this manager's record of a replaced cluster. The present members' latches still name that cluster, so its
+ * hosts are still fenced if they are under `nodes:`.
+ */
 async function forgetReplaced(cli: Cli, flags: ForgetFlags, run: Composition): Promise<number> {
   const { clusterId } = flags;
   const hosts = hostsOfReplaced(run, clusterId).map(({ name, host }) => `${name} (${host})`).join(", ");

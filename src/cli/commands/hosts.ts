@@ -25,7 +25,7 @@ async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
   return withBroken(read, found.hosts.every((one) => one.manageable) ? EXIT.ok : EXIT.refused);
 }
 
-/** Each host is checked once, even if several configs name it differently. */
+/** Checks each host once, even if several configs name it differently. */
 async function checkEachHost(
   { configs }: Configs,
   runs: readonly Composition[],

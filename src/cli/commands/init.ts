@@ -113,11 +113,11 @@ export async function defaultFile(cli: Cli, flags: GlobalFlags): Promise<string>
   return wanted && !await exists(cli, wanted) ? wanted : "quorate.yaml";
 }
 
-/** If the path cannot be checked, the attempt to write it reports why. */
+/** Whether a file exists. If the path cannot be checked, the later attempt to write it reports why. */
 export const exists = ({ cwd }: Cli, file: string): Promise<boolean> =>
   Deno.lstat(isAbsolute(file) ? file : join(cwd, file)).then(() => true, () => false);
 
-/** The flag that names this file; none for the one that a command finds without it. */
+/** The `-c` flag that selects this file. Empty for the default config, which commands find without a flag. */
 export function configFlag({ env, cwd }: Cli, file: string): string {
   const at = (path: string): string => isAbsolute(path) ? path : join(cwd, path);
   const found = candidates({ env }).map(({ path }) => at(path)).find(isThere);
@@ -138,7 +138,7 @@ export async function writeNew(cli: Cli, file: string, text: string, mode = 0o66
   const path = isAbsolute(file) ? file : join(cli.cwd, file);
   try {
     await Deno.mkdir(dirname(path), { recursive: true });
-    // createNew: another process may have created the file since it was checked.
+    // Use `createNew`, because another process may have created the file since it was checked.
     using written = await Deno.open(path, { write: true, createNew: true, mode });
     await writeAll(written, new TextEncoder().encode(text));
     await written.sync();

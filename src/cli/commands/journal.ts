@@ -33,7 +33,7 @@ import { command } from "../command.ts";
 type JournalFlags = GlobalFlags & {
   readonly output: "text" | "json" | "markdown";
   readonly number?: number;
-  /** In milliseconds since 1970. */
+  /** The value of `--since`, in milliseconds since 1970. */
   readonly since?: number;
   readonly follow: boolean;
 };
@@ -135,7 +135,7 @@ async function histories(dir: string, service?: string, sinceMs?: number): Promi
   return all;
 }
 
-/** A history that cannot be read does not hide the runs. */
+/** The histories that can be read. An unreadable history must not keep the runs from being shown. */
 const readableHistories = (
   cli: Cli,
   flags: JournalFlags,
@@ -148,7 +148,10 @@ const readableHistories = (
     return [];
   });
 
-/** Prints the incident with this id, or else the newest one of this service or of all. Services on one host may share an id. */
+/**
+ * Prints the incident with this id, or else the newest one of this service or of all. Incidents of services on one host
+ * may have the same id.
+ */
 async function printIncident(cli: Cli, flags: JournalFlags, dir: string, subject?: string): Promise<number> {
   if (flags.follow) throw new UsageError("--follow prints runs; leave out the incident and `-o markdown`");
   const isId = INCIDENT.test(subject ?? "");
@@ -193,10 +196,13 @@ export function timeOf(text: string, nowMs: number): number {
 type Filter = { readonly run?: string; readonly service?: string };
 
 const ALL = Number.MAX_SAFE_INTEGER;
-/** The start of a run's id. The list shows eight digits. */
+/** Matches a prefix of a run's id. The list of runs shows eight digits. */
 const RUN = /^(?:[0-9a-f]{1,8}|[0-9a-f]{8}-[0-9a-f-]*)$/;
 
-/** One run, or the runs of a service. `cafe` may be either: with less than eight digits it is a service, if there is one. */
+/**
+ * The filter for an argument that is a run's id or a service. A word like `cafe` may be either. With fewer than eight
+ * digits it is taken as a service, if one has that name.
+ */
 async function filterFor(dir: string, subject: string): Promise<Filter> {
   const service = { service: subject };
   if (!RUN.test(subject)) return service;
@@ -211,7 +217,7 @@ const POLL_MS = 300;
 const damageWarning = ({ path, line }: Damaged): Line =>
   warningLine(`${path}:${line} is damaged and was left out`);
 
-/** Prints new events, until it is interrupted or nobody reads any more. */
+/** Prints new events, until it is interrupted or its output is closed. */
 async function follow(
   cli: Cli,
   flags: JournalFlags,

@@ -19,10 +19,10 @@ async function man(cli: Cli, _flags: GlobalFlags): Promise<number> {
 
 interface Section {
   readonly heading: string;
-  /** A part of the section before. */
+  /** True if this is a subsection of the previous section. */
   readonly isPart?: true;
   readonly text?: string;
-  /** Lines that are not broken. */
+  /** Lines that are printed as they are, without filling. */
   readonly lines?: readonly string[];
   readonly rows?: readonly HelpRow[];
 }
@@ -70,7 +70,7 @@ function asText(sections: readonly Section[]): string {
 function asRoff(sections: readonly Section[]): string {
   return [
     `.TH QUORATE 1 "" "quorate ${VERSION}" "User Commands"`,
-    ".nh", // no hyphens in names and flags
+    ".nh", // turn off hyphenation, which would break names and flags
     ".ad l",
     ...sections.flatMap(({ heading, isPart, text, lines = [], rows = [] }) => [
       `${isPart ? ".SS" : ".SH"} ${escaped(heading)}`,

@@ -60,7 +60,7 @@ export async function showPlans(
   return await showRuns(cli, flags, services, runs, beforeSummary);
 }
 
-/** The same for runs that are composed already. */
+/** Like `showPlans`, for runs that are already composed. */
 export async function showRuns(
   cli: Cli,
   flags: PlanFlags,
@@ -70,7 +70,8 @@ export async function showRuns(
 ): Promise<number> {
   const found = await Promise.all(runs.map(async (run) => {
     const one = await planOf(run, stateDir(cli, flags));
-    // A dry run is about its request, and only text shows the evidence.
+    // Diagnose the members only for a plain plan as text. The dry run of a request is about that request, and other
+    // formats do not show the evidence.
     if ("failed" in one || run.request !== undefined || flags.output !== "text") return one;
     const { diagnoses, unmet } = await findingsWithRates(run, one.seen, run.stateDir ?? stateDir(cli, flags));
     return {
@@ -90,7 +91,7 @@ export async function showRuns(
   return withBroken({ broken: bad.filter(({ needed }) => needed).length }, code);
 }
 
-/** Unreadable stored state fails only its own service, so that the other plans are still shown. */
+/** Plans one service. Unreadable stored state fails only this service, so that the other plans are still shown. */
 async function planOf(
   run: Composition,
   dir: string,

@@ -41,7 +41,10 @@ export async function playbook(cli: Cli, flags: GlobalFlags, name?: string): Pro
   return EXIT.ok;
 }
 
-/** A built-in playbook imports only `./operations.ts`, and its plugin exports the same names. */
+/**
+ * The text of a copy of a built-in playbook. Its import of `./operations.ts` is redirected to the plugin, which exports
+ * the same names.
+ */
 const copyOf = ({ name, plugin, text }: PlaybookSource): string =>
   `// A copy of the playbook ${name} of Quorate ${about.version}. To use it, set \`playbook: ./FILE\` under the service in
 // the config. Run \`quorate check FILE\` after each change. \`quorate types\` prepares the folder for an editor.

@@ -51,7 +51,10 @@ interface ReadSnapshot {
   readonly sha256: string;
 }
 
-/** Refuses, and names the newest database of a member. Throws if there is none. */
+/**
+ * Handles a restore without any snapshot: it refuses, and suggests the newest database of a member. Throws if there is
+ * no database either.
+ */
 async function withoutSnapshot(run: ServiceRun, gone: readonly string[]): Promise<Prepared> {
   const none = failed(`no snapshot of ${run.service.name} is stored: pass a file with --snapshot`);
   const [database] = await findDatabases(run, gone);
@@ -62,7 +65,7 @@ async function withoutSnapshot(run: ServiceRun, gone: readonly string[]): Promis
   return { how: { judge: () => [onlyDatabase(database)], change } };
 }
 
-/** A higher one comes from a damaged file, and would overflow on the node. */
+/** The highest plausible revision. A higher one comes from a damaged file, and would overflow on the node. */
 const HIGHEST_REVISION = 2n ** 63n - 2n ** 48n;
 
 async function prepare(
@@ -101,7 +104,8 @@ async function prepare(
   if (sight.damage !== undefined) throw refused(`${remote?.url ?? path} is refused: ${sight.damage}`);
   const whyForeign = foreign ? undefined : whySnapshotIsForeign(sight, target, service.claims);
   if (whyForeign !== undefined) {
-    // Another cluster may have had this name on this machine. Or this one had other members then: a person has to choose.
+    // The snapshot may be from another cluster that had this name on this machine, or from when this cluster had other
+    // members. The operator has to choose.
     const isUsable = ({ sight }: ReadSnapshot): boolean =>
       sight.damage === undefined && whySnapshotIsForeign(sight, target, service.claims) === undefined;
     const olderPaths = snapshot === undefined ? paths.slice(1) : [];
@@ -139,7 +143,7 @@ async function prepare(
   };
 }
 
-/** The whole file is read before any host is contacted. */
+/** Reads and verifies the whole snapshot, before any host is contacted. */
 async function readWhole(
   { cwd }: Cli,
   readSnapshot: SnapshotReader,

@@ -95,7 +95,7 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
   const before = installed.map(askedOf).find((one) => one !== undefined);
   const kind = flags.with ?? kindOf(installed) ?? (runsSystemd(machine) ? "systemd" : "cron");
   const settings = settingsOf(cli, flags, kind, before);
-  // A config that was moved since is searched for, as at the first installation.
+  // Keep the installed config path, unless that file has moved. It is then searched for, as at the first installation.
   const isKept = before !== undefined && !cli.env["QUORATE_CONFIG"] && existsSync(before.config);
   const config = flags.config ?? (isKept ? before.config : undefined);
   const read = await readConfigs(cli, config === undefined ? flags : { ...flags, config }, false);
@@ -148,7 +148,7 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
   });
 }
 
-/** A setting that neither a flag nor a variable names stays as it is installed. */
+/** The settings to install. A setting that no flag or environment variable names keeps its installed value. */
 export function settingsOf(
   cli: Cli,
   flags: ScheduleFlags,
@@ -171,7 +171,10 @@ export function settingsOf(
   return { state, everyMs, ...cache && { cache }, ...listen !== NONE && { listen } };
 }
 
-/** A `watch` that cannot listen exits, and then repairs nothing. The installed one may hold the port until it is restarted. */
+/**
+ * Why `watch` could not listen on this address, in which case it would exit and repair nothing. The installed `watch`
+ * may itself hold the port until it is restarted.
+ */
 function whyUnusable(listen: string, installed: string | undefined): string | undefined {
   const address = addressOf(listen);
   const isOurs = installed !== undefined && addressOf(installed).port === address.port;
@@ -281,7 +284,7 @@ async function changeFiles(
 const askedOf = (one: FoundFile): ScheduleSettings | undefined =>
   one.ours && one.text !== undefined ? askedIn(one.text) : undefined;
 
-/** Folders for metrics that do not exist. */
+/** The configured metrics folders that do not exist. */
 export const withoutFolder = (
   { root }: Pick<ManagementNode, "root">,
   configs: readonly Config[],
@@ -293,7 +296,7 @@ export const withoutFolder = (
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000 };
 
-/** A whole number and a unit, from one second to one day. */
+/** Parses an interval: a whole number and a unit, from one second to one day. */
 function parseInterval(text: string): number | undefined {
   const [, amount, unit = ""] = /^(\d{1,6})(s|m|h)$/.exec(text) ?? [];
   const ms = Number(amount) * (UNIT_MS[unit] ?? NaN);

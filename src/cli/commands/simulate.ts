@@ -35,7 +35,7 @@ export default command<SimulateFlags, [string | undefined]>("simulate", simulate
   positional: oneArgument({ ...oneService, brief: "A service of the config [default: the first]" }),
 });
 
-/** This much of a timeline usually explains a violation; `--seed` prints all of it. */
+/** How many lines of a timeline are printed. That usually explains a violation; `--seed` prints all of them. */
 const TRACE_LINES = 40;
 const REDRAW_MS = 200;
 

@@ -43,7 +43,7 @@ async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Pr
     const { backup } = service.policy;
     const { own, others } = await allSnapshots(dir, service.name, backup === false ? undefined : backup.dir);
     const all: ListedSnapshot[] = [];
-    // One after the other: each is read to its end.
+    // Read the snapshots one at a time, because each is read to its end.
     for (const one of [...own, ...others]) {
       all.push({ ...await describeSnapshot(service, one), verified: verified.get(one.path) });
     }
@@ -54,7 +54,7 @@ async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Pr
   return withBroken(read, errors.length > 0 ? EXIT.failed : EXIT.ok);
 }
 
-/** A copy is not downloaded, so this is what its manifest says. */
+/** Describes a copy from its manifest, without downloading it. */
 const listedCopy = (
   { url, damage, manifest: { name, bytes, revision, sha256, verified, copy } }: Copy,
 ): ListedSnapshot => ({

@@ -47,7 +47,7 @@ async function wait(cli: Cli, flags: WaitFlags, ...names: string[]): Promise<num
   }
 }
 
-/** A task that is due is no difference from the config. */
+/** Why the service does not match its config yet, or is not healthy. A task that is due does not count. */
 async function whyNotReady(run: ServiceRun): Promise<readonly string[]> {
   const { verdict, seen } = await checkWithoutWaiting({ ...run, service: { ...run.service, tasks: [] } });
   return reasonsIn({ verdict, seen }).map((why) => `${run.service.name}: ${why}`);

@@ -42,7 +42,7 @@ export default command("watch", watch, {
   positional: services,
 });
 
-/** Monitors limit the rate of heartbeats, and passes may follow each other within seconds. */
+/** The minimum time between two heartbeats. Monitors limit their rate, and passes may follow each other within seconds. */
 const HEARTBEAT_GAP_MS = 15_000;
 
 async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<number> {
@@ -56,7 +56,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     return first;
   }
   let read = first;
-  /** Why the config has no usable service. `read` is then the last usable one. */
+  /** Set while the config has no usable service: the reason. `read` is then the last usable config. */
   let refusal: Refusal | undefined;
   const state: Served = { isValid: true, configs: read.configs, dir };
   const server = flags.listen && serveStatus(flags.listen, state);
@@ -80,7 +80,8 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
       : read.configs;
     const watched = await filesOf(cli, files, configs);
     const stamp = stampOf(watched);
-    // The correction may be in a file that is not known yet, such as a missing import.
+    // While the config is invalid, also reread it periodically, because the fix may be in a file that is not watched
+    // yet, such as a missing import.
     const rereadAt = state.isValid ? Infinity : clock.now() + intervalMs;
     const checked = refusal === undefined ? read.services : [];
     const signals = new ConfigSignals(files, checked.map(({ service }) => service.name), {
@@ -91,7 +92,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     });
     await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
     state.composed = composed;
-    // The config has an incident of its own, so the services do not open another one each.
+    // While the config is unusable, it has its own incident, so turn off the services' alerts.
     const signalled = refusal === undefined
       ? { configs, broken: read.broken }
       : { configs: configs.map(withoutAlerts), broken: 1 };
@@ -111,7 +112,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     }).finally(() => ended.abort());
     await reporting;
     if (stop.signal.aborted) return EXIT.ok;
-    // An editor may still be writing.
+    // Wait a moment, because an editor may still be writing the file.
     await clock.sleep(200);
     const { modules } = (await import("../../authoring/extensions.ts")).own;
     const before = stampOf(watched);
@@ -133,7 +134,10 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
 
 const withoutAlerts = ({ alerts: _alerts, ...config }: Config): Config => config;
 
-/** A config without errors is still unusable if it has lost a service that the command line names. */
+/**
+ * Adds an error to the files that were read. A config without errors is still unusable if it has lost a service that
+ * the command line names.
+ */
 function withError(read: ReadFiles, message: string): ReadFiles {
   const [first, ...others] = read.files;
   if (first === undefined || read.files.some(({ errors }) => errors.length > 0)) return read;
@@ -159,14 +163,14 @@ function throttled(work: () => Promise<void>, gapMs: number): () => void {
   };
 }
 
-/** A pass never waits for another run: it comes again soon. */
+/** A pass never waits for another run, because the next pass follows soon. */
 const apply = (stop: AbortSignal): Work => async (run, emit) => {
   const impatient = { waits: () => false, why: () => undefined };
   const { outcome } = await inTurn(run, impatient, emit, stop, (emit) => applyWithJobs(run, emit, stop));
   return exitCodeOf[outcome === "yielded" ? "unfinished" : outcome];
 };
 
-/** While the config is unusable, the journal and the metrics of the last usable one show that. */
+/** The work while the config is unusable. It records a refusal in the journal and the metrics of the last usable config. */
 const refuse = (refusal: Refusal) => (): Work => (_run, emit) => {
   emit({ event: "refused", refusals: [refusal] });
   emit({ event: "runEnded", outcome: "refused", changed: 0, ms: 0, why: refusal.evidence });

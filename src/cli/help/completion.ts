@@ -27,11 +27,14 @@ export default async function complete(cli: Cli, words: readonly string[]): Prom
 function parserWords(before: readonly string[], partial: string): readonly string[] {
   const hasCommand = commandAt(before) !== before.length;
   if (hasCommand) return normalise(before);
-  // Only the global flags may come before the command, so `validate` stands in for it.
+  // Only global flags may come before the command, so complete them as if the command were `validate`.
   return partial.startsWith("-") || awaitsValue(before) ? ["validate", ...before] : [];
 }
 
-/** A case has its own description, which is more useful than that of the argument of `explain`. */
+/**
+ * The description of a proposal. A case gets its own description, which is more useful than that of the argument of
+ * `explain`.
+ */
 const briefOf = (word: string, brief: string): string =>
   isCase(word) ? cases[word].when : brief.split("\n", 1)[0] ?? "";
 

@@ -16,7 +16,7 @@ export type HelpRow = readonly [name: string, meaning: string];
 /** The parts of a command's help and man page. */
 interface Parts extends CommandHelp {
   readonly args: readonly HelpRow[];
-  /** Flags of this command alone. */
+  /** The flags that only this command has. */
   readonly own: readonly HelpRow[];
   /** Flags that every command has. */
   readonly shared: readonly HelpRow[];
@@ -104,7 +104,7 @@ const section = (heading: string, rows: readonly HelpRow[]): readonly string[] =
 /** The usage of a command, wrapped between its parts. */
 export function usageLines(name: string, usage: string, width = 80): readonly string[] {
   const first = `  quorate ${name} `;
-  // A part in brackets is not split.
+  // Use non-breaking spaces inside brackets, so that an optional part is not split.
   const whole = usage.replaceAll(/\[[^\]]*\]/g, (part) => part.replaceAll(" ", "\u00a0"));
   return wrap(whole, width - first.length).map((line, i) =>
     `${i === 0 ? first : " ".repeat(first.length)}${line.replaceAll("\u00a0", " ")}`.trimEnd()

@@ -5,11 +5,11 @@
  */
 
 export interface CommandHelp {
-  /** Behind `quorate NAME`. */
+  /** The usage that follows `quorate NAME`. */
   readonly usage: string;
-  /** One line; the full stop is added where it is a sentence of its own. */
+  /** A one-line description without a full stop, which is added where it is printed as a sentence. */
   readonly brief: string;
-  /** What follows `quorate`, and what it does. */
+  /** Each example's arguments after `quorate`, and what it does. */
   readonly examples: readonly (readonly [line: string, what: string])[];
 }
 

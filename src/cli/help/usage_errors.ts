@@ -24,7 +24,10 @@ const PAUSES =
   "`policy.paused: true` in the config (`quorate edit`) pauses all changes; `quorate maintain` takes one host out of service";
 const SERVES = "`quorate apply` starts and repairs members";
 
-/** Commands of other tools, and their equivalent in Quorate. `remove` must not be corrected to `recover`. */
+/**
+ * Commands of other tools, and their equivalent in Quorate. They take precedence over spelling suggestions, so that
+ * `remove` is not corrected to `recover`.
+ */
 const commandsElsewhere: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     ["add", "join", "remove", "rm", "delete", "replace", "scale"].map((c) => [c, MEMBERS]),
@@ -61,7 +64,7 @@ export function misuse(message: string): string {
   }
   if (missing !== undefined) return `${missing} is missing; see --help`;
   const [, value, name = "", why] = /^Failed to parse (".*") for (\S+): (.*)$/s.exec(message) ?? [];
-  // Positional arguments have upper-case names.
+  // Only flags get the prefix `--`. Positional arguments have upper-case names.
   if (value !== undefined) return `${/^[a-z]/.test(name) ? "--" : ""}${name} cannot be ${value}: ${why}`;
   if (flag === undefined) return `${message}; see --help`;
   const near = /, did you mean (.*)\?$/.exec(message)?.[1];

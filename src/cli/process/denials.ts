@@ -19,7 +19,7 @@ export function reportDenials(err: Stream): void {
   });
 }
 
-/** Deno's own message advises a flag that an executable does not take. */
+/** Rewrites Deno's message about a denied permission, which advises a flag that an executable does not accept. */
 function denialText(message: string): string {
   const [, path] = /^Requires all access to "(.*)"/.exec(message) ?? [];
   if (path !== undefined) {

@@ -5,7 +5,10 @@
  * @module
  */
 
-/** The executable may not list its environment. These are the names of ld.so(8), and those that portable login scripts set. */
+/**
+ * The variables to remove. The executable may not list its environment, so these are the names from ld.so(8), and those
+ * that portable login scripts set.
+ */
 const NAMES: readonly string[] = [
   ...[
     "ASSUME_KERNEL",

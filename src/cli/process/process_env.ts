@@ -21,7 +21,7 @@ export interface Around {
   readonly ssh?: LocalEnvironment;
   /** The connections to the nodes, for a command that runs within another one. Default: it opens its own. */
   readonly fleet?: Fleet;
-  /** Where such a command finds the secrets of playbooks. Default: the folder of its config. */
+  /** Where a command that runs within another one finds the secrets of playbooks. Defaults to the folder of its config. */
   readonly secretsFolder?: string | undefined;
 }
 

@@ -13,7 +13,10 @@ interface Stop {
   readonly signal: AbortSignal;
   /** Stops the run after this time. */
   deadline(ms: number): void;
-  /** A prompt blocks the event loop, so no listener could run. Meanwhile a signal ends the process, as it does by default. */
+  /**
+   * Runs a prompt with the signal listeners removed. A prompt blocks the event loop, so no listener could run. A signal
+   * then ends the process, as it does by default.
+   */
   whilePrompting<Answer>(prompt: () => Answer): Answer;
   close(): void;
 }

@@ -9,7 +9,7 @@ export interface Stream {
   write(text: string): void;
   readonly terminal: boolean;
   size(): Size;
-  /** Whether its reader has gone, as far as was noticed. */
+  /** Whether the stream's reader is known to have exited. */
   closed?(): boolean;
 }
 

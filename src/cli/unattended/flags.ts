@@ -84,7 +84,7 @@ export function firstGiven(
 
 export const isBucket = (target: string): boolean => target.startsWith("s3://");
 
-/** The format that a webhook's URL implies; undefined for json. */
+/** The alert format that a webhook's URL implies. Undefined for the default, plain JSON. */
 export function formatOf(webhook: string): string | undefined {
   const { hostname = "", pathname = "" } = URL.parse(webhook) ?? {};
   if (hostname === "hooks.slack.com") return "slack";

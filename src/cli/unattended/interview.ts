@@ -32,9 +32,9 @@ export class BadAnswer extends Error {
 
 interface Question {
   readonly flag: FlagName;
-  /** The prompt. Without one, the question is never asked on the terminal. */
+  /** The prompt. If omitted, the question is never asked on the terminal. */
   readonly text?: string;
-  /** The default, used for an empty line and in a script without the flag. Without one, an answer is required. */
+  /** The default, used for an empty line and in a script without the flag. If omitted, an answer is required. */
   readonly fallback?: string;
   /** An answer from the terminal may have several values, separated by spaces or commas. */
   readonly isList?: true;
@@ -81,7 +81,10 @@ export class Interview {
     this.isInteractive = missingFlags(flags).length > 0;
   }
 
-  /** Adds the answer to the choices. A wrong flag ends the command; after a wrong line, the question is asked again. */
+  /**
+   * Gets the answer to one question, and adds it to the choices. An invalid flag ends the command, but after an invalid
+   * typed answer the question is asked again.
+   */
   async settle(question: Question): Promise<void> {
     const { flag, text, fallback, isList } = question;
     const given = valuesOf(this.flags, flag);

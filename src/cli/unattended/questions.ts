@@ -28,7 +28,7 @@ export interface NewKey {
 /** How the hosts of spares are named and reached. */
 interface Hosts {
   readonly fleet: Adopting["fleet"];
-  /** Throws a usage error. */
+  /** Parses a host as the operator has written it. Throws a usage error if it is invalid. */
   read(text: string): From;
 }
 
@@ -124,7 +124,7 @@ async function askBackups(interview: Interview): Promise<void> {
   });
 }
 
-/** A listing proves the login and the path. The first backup proves that the target can be written to. */
+/** Lists the copy targets, which proves their login and path. Only the first backup proves that they can be written to. */
 async function listTargets({ cli, flags }: Interview, chosen: Chosen): Promise<void> {
   const state = stateDir(cli, flags);
   const backups = backupsOf(chosen, state, cli.ssh);
@@ -255,7 +255,7 @@ function askZones(interview: Interview): Promise<void> {
   });
 }
 
-/** Flags that had no effect, and choices that protect less than they seem to. */
+/** Notes about flags that had no effect, and about choices that protect less than they seem to. */
 function* notesOn(interview: Interview): Generator<SetupProblem> {
   const { flags, choices: { copyTo = [], encryptTo, drill, alerts } } = interview;
   const { service } = interview.config();

@@ -1,5 +1,5 @@
 /**
- * What the conformance suite has to know of a plugin. The adapters are in `adapters/`.
+ * The interface through which the conformance suite tests a plugin. The adapters are in `adapters/`.
  *
  * @module
  */
@@ -14,30 +14,41 @@ import type { Scenarios } from "./steps.ts";
 export interface Adapter extends Traits<ScenarioStep> {
   readonly name: string;
   readonly keepsIds: boolean;
-  /** Every other effect must occur in some scenario. */
+  /** The effects that this plugin never declares. Every other effect must occur in some scenario. */
   readonly neverDeclares: readonly Effect["does"][];
   /** On real hosts, each command is compared with its declared effect. That needs the source, instead of the executable. */
   readonly checksEffects?: true;
-  /** Scenarios that make sense only for this service. They run on the same cluster, before the destructive ones. */
+  /**
+   * Scenarios that apply only to this service. They run on the same cluster, before the destructive
+   * scenarios.
+   */
   readonly scenarios: Scenarios;
-  /** By key, the steps of shared scenarios that end differently for this service. A comment says why. */
+  /**
+   * Replacement steps, by key, for the shared scenarios that end differently for this service. Add a comment
+   * that says why.
+   */
   readonly instead?: Scenarios;
   readonly simulator: {
     readonly plugin: Plugin;
     readonly options: object;
     readonly versions: readonly string[];
-    /** Varies the empty hosts. */
+    /** Varies the initial state of the empty simulated hosts. */
     prepare?(world: World): void;
-    /** For a plugin that stores its own records in the service, which a first contact does not find there. */
+    /**
+     * For a plugin that stores its own records in the service. A cluster that Quorate has never seen lacks
+     * those records.
+     */
     readonly firstContact?: {
       erase(world: World): void;
-      /** The options that `init --from` writes in their place. */
+      /** The options that `init --from` writes instead of those records. */
       options(world: World): object;
       /** Passes the options of the next run to the model. */
       configure(world: World, options: object): void;
     };
   };
 
-  /** Boots so many real hosts on which the service is installed. The result is also the service's own client. */
+  /**
+   * Boots this many real hosts with the service installed. The result also provides the service's own client.
+   */
   up(hosts: number): Promise<Managed>;
 }

@@ -1,6 +1,7 @@
 /**
- * On real hosts, each service is first met while it is down. An operator built the cluster, so there is no config, no latch and no
- * state directory. The test types the commands that `audit --from` shows, and edits no file.
+ * On real hosts, Quorate first sees each service while it is down. An operator built the cluster, so there is
+ * no config, no latch and no state directory. The test runs the commands that `audit --from` shows, and edits
+ * no file.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -45,7 +46,8 @@ for (const [name, service] of Object.entries(services)) {
         assert.deepEqual(copies.map(({ state }) => state).sort(), ["newest", "none", "unknown"]);
       }
       assert.equal(ways[0]?.rung, "start", "the way without a loss comes first");
-      // n3 is gone for good, so the operator cannot meet the precondition of that way.
+      // If n3 is gone for good, the operator cannot meet the precondition of the first way out, and takes the
+      // second.
       const { commands = [] } = ways[fault === "all stopped" ? 0 : 1] ?? {};
       assert.equal(commands.length, 2);
       const shown = fault === "all stopped" ? audit : await manager.run("audit", "--from", "n1", "-v");

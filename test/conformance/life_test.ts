@@ -1,4 +1,7 @@
-/** The lives of the release gate. `--job=NAME` selects one, and `--only=KEY,…` some of its scenarios. */
+/**
+ * The lifecycle tests of the release gate. `--job=NAME` selects one, and `--only=KEY,…` some of its
+ * scenarios.
+ */
 import { keyOf } from "../../src/authoring/conformance/scenarios.ts";
 import { Bystander } from "../lab/bystander.ts";
 import { chosenJobs, furtherTest, option } from "../lab/scope.ts";

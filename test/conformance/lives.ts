@@ -1,5 +1,6 @@
 /**
- * The clusters of the release gate. Each plays these scenarios in turn, under a writing client and beside a bystander.
+ * The clusters of the release gate. Each plays its scenarios in turn, while a client writes and an unrelated
+ * second cluster must stay unchanged.
  *
  * @module
  */
@@ -20,7 +21,7 @@ export interface Life {
   readonly adapter: Adapter;
   /** The keys of the scenarios, with spaces between them. */
   readonly plays: string;
-  /** Scenarios of this life alone. They follow the others. */
+  /** Scenarios that only this cluster plays. They run after the shared scenarios. */
   readonly own?: Scenarios;
 }
 
@@ -107,7 +108,10 @@ const etcdOnly: Scenarios = {
   },
 };
 
-/** By the name of the job. The default run and test/lab/clients have the oldest etcd, ZooKeeper and Ceph. */
+/**
+ * The lifecycle tests, by job name. The default run and test/lab/clients cover the oldest etcd, ZooKeeper and
+ * Ceph.
+ */
 export const lives: Readonly<Record<string, Life>> = {
   "etcd": {
     adapter: etcdAdapter({ etcd: "3.7" }),

@@ -1,5 +1,6 @@
 /**
- * Scenarios on real hosts. Quorate runs through its command line, and the judge is the service's own client.
+ * Plays scenarios on real hosts. Quorate runs through its command line, and the service's own client verifies
+ * the results.
  *
  * @module
  */
@@ -22,14 +23,17 @@ import type {
 } from "../../src/authoring/conformance/testbed.ts";
 
 const WATCH = fileURLToPath(new URL("../effects/main.ts", import.meta.url));
-/** On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement has about twenty. */
+/**
+ * On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement needs about twenty
+ * checks.
+ */
 const LIMIT_MS = 400_000;
 const LOST = "/root/lost";
 
 interface SetUps {
-  /** For the default run. `plays` has the keys of its scenarios, with spaces between them. */
+  /** The set-up for the default run. `plays` has the space-separated keys of its scenarios. */
   readonly usual?: { readonly adapter: Adapter; readonly plays: string };
-  /** `--long` plays all scenarios with one of these, which the seed chooses. */
+  /** `--long` plays all scenarios with one of these adapters, which the seed chooses. */
   readonly inTurn: readonly Adapter[];
 }
 
@@ -77,7 +81,7 @@ export class RealHosts implements Testbed {
   readonly service: string;
   #config = "";
   #written: string[] = [];
-  /** Writes all the time, from the first acknowledged write until it is judged. */
+  /** The client, which writes continuously until its writes are verified. */
   #client: Client | "judged" | undefined;
 
   constructor(readonly site: Managed, readonly adapter: Adapter, readonly checksEffects: boolean) {
@@ -95,7 +99,7 @@ export class RealHosts implements Testbed {
 
   // ---- faults ---------------------------------------------------------------------------------------------------------
 
-  /** For each fault, what begins it and what ends it. */
+  /** For each fault, a function that injects it and a function that removes it. */
   #faults(
     host: string,
   ): Readonly<Record<InjectedFault, readonly [begin: () => unknown, end?: () => unknown]>> {
@@ -117,7 +121,7 @@ export class RealHosts implements Testbed {
         sleep 0.2
         case $(systemctl show -p ActiveState,SubState --value ${unit} | tr '\\n' -) in failed-*|*auto-restart-) exit 0; esac
       done; exit 1`;
-    // systemd masks no unit whose own file is in /etc.
+    // systemd cannot mask a unit whose file is in /etc, so move the file away first.
     const own = `/etc/systemd/system/${unit}.service`;
     const mask = `${stop}; [ ! -e ${own} ] || mv ${own} /root/unit; systemctl -q mask ${unit}`;
     const unmask = `rm ${own}; [ ! -e /root/unit ] || mv /root/unit ${own}; systemctl daemon-reload`;
@@ -129,7 +133,8 @@ export class RealHosts implements Testbed {
       touch /run/late; systemctl -q enable late`;
     const heal = async () => {
       await lab.heal(host);
-      // TCP would stay silent for as long again as the cut has lasted.
+      // Kill the old connections, because TCP's backoff would delay them for as long again as the cut has
+      // lasted.
       await lab.on(host, "ss -K -tn '( sport != :22 )'");
     };
     const stopAnd = (then: () => unknown) => () => lab.on(host, stop).then(then);
@@ -148,7 +153,7 @@ export class RealHosts implements Testbed {
       cutOff: [() => lab.cut(host), heal],
       unmanaged: [() => lab.cutManagement(host), () => lab.heal(host)],
       latchLost: [sh(`rm /var/lib/quorate/${site.service}/latch`)],
-      // The two exceptions are no marks, but ZooKeeper's password for changes of members.
+      // The two files that are kept are not marks. They hold ZooKeeper's password for membership changes.
       marksLost: [sh("find /var/lib/quorate -type f ! -name super ! -name java.env -delete")],
       startsLate: [sh(startLate), sh(`rm ${dropIns}/late.conf; systemctl -q disable late`)],
       oldData: [sh(`for day in 1 2; do mkdir -p ${data}.quorate-2020010\${day}T000000Z-c1-m1/member; done`)],
@@ -171,7 +176,8 @@ export class RealHosts implements Testbed {
   }
   async run([command = "", ...args]: readonly string[]): Promise<TestbedResult> {
     const format = ["status", "wait", "forget"].includes(command) ? [] : ["-o", "json"];
-    // The writer knows every host or follows the members, which Quorate cannot see while it stays connected to one (S31).
+    // Confirm that the clients are updated (S31). The writer knows every host or follows the members, but
+    // Quorate cannot see that while it stays connected to one member.
     const confirms = command === "apply" && typeof this.#client === "object" ? ["--clients-updated"] : [];
     const { code, out, err } = await this.site.quorate(
       this.#config,
@@ -207,7 +213,7 @@ export class RealHosts implements Testbed {
     return this.site.mustBeSteady(this.#config);
   }
 
-  // ---- the judge ------------------------------------------------------------------------------------------------------
+  // ---- verification ----
 
   mustBe(members: readonly string[]): Promise<void> {
     return this.site.mustBe(...members);
@@ -231,7 +237,7 @@ export class RealHosts implements Testbed {
     await this.#client.judged(members);
     this.#client = "judged";
   }
-  /** The cluster has begun again without its data, on purpose. */
+  /** Forgets all acknowledged writes, after the cluster was deliberately recreated without its data. */
   givesUpAllWrites(): void {
     this.#written = [];
   }

@@ -1,5 +1,6 @@
 /**
- * The scenarios of the conformance suite: the shared ones, those that need the test hosts, and those of an adapter.
+ * The scenarios of the conformance suite: the shared scenarios, those that need test hosts, and those of an
+ * adapter.
  *
  * @module
  */
@@ -22,7 +23,8 @@ import {
 export { onHosts };
 
 const onTestHosts: Scenarios = {
-  // Simulated hosts report no boot id. test/sim/maintenance_test.ts plays the steps of a reboot.
+  // Only on hosts, because simulated hosts report no boot id. test/sim/maintenance_test.ts simulates the
+  // steps of a reboot.
   "reboot: each host is rebooted, the leader last, although two members cannot start at first": onHosts(
     scenario(
       fault("startsLate", "follower other"),
@@ -31,7 +33,7 @@ const onTestHosts: Scenarios = {
       faultEnds("startsLate", "follower other"),
     ),
   ),
-  // test/sim/certs_test.ts has a simulator of its own for certificates.
+  // Only on hosts, because test/sim/certs_test.ts has its own simulator for certificates.
   "certs: each member gets a new certificate": onHosts(scenario(
     needs("certs", "certs renew $service"),
     step.withSigner,

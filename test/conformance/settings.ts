@@ -1,5 +1,6 @@
 /**
- * The scenarios about a member's settings, on real hosts. The judge reads the sockets with `ss`, and the settings without Quorate.
+ * The scenarios about a member's settings, on real hosts. They read the sockets with `ss`, and the settings
+ * without Quorate.
  *
  * @module
  */
@@ -10,16 +11,16 @@ import type { Scene } from "./scene.ts";
 import * as step from "./steps.ts";
 import { applies, asBefore, fault, scenario, type Scenarios, type ScenarioStep, withSite } from "./steps.ts";
 
-/** How one service keeps its settings. In shell text, `$pid`, `$host` and `$address` are the member's. */
+/** How one service stores its settings. In shell text, `$pid`, `$host` and `$address` refer to the member. */
 interface Profile {
   readonly file: string;
   /** Prints the settings in effect, without those that name the other members. */
   readonly read: string;
   /** Lines that an operator appends to the file. They differ from what Quorate would write, and one of them changes a socket. */
   readonly byHand: readonly string[];
-  /** Another such line, and the key in it. */
+  /** A line that the operator appends later, and the key that it sets. */
   readonly later: readonly [line: string, key: string];
-  /** The other members state enough to write a lost file again. */
+  /** Quorate can restore a lost settings file from the settings of the other members. */
   readonly restoresFile: boolean;
   /** The option with free-form settings; a key, a value for it, and that key misspelt; and a setting that the service rejects. */
   readonly configured?: readonly [
@@ -104,7 +105,9 @@ async function stateOf(
     .sort();
 }
 
-/** Notes the sockets and settings of a member, and returns the check that they are the same. */
+/**
+ * Records the sockets and settings of a member, and returns a function that asserts that they are unchanged.
+ */
 export async function noteSettings(
   site: Managed,
   adapter: Adapter,
@@ -113,7 +116,7 @@ export async function noteSettings(
   const profile = profileOf(adapter);
   const before = await stateOf(site, host, profile);
   return async () => {
-    // A broker in the same process opens its ports later.
+    // Retry, because a broker in the same process opens its ports later than the controller.
     let after: readonly string[] = [];
     for (let tries = adapter.mustBeReleased ? 60 : 1; tries > 0 && after.join() !== before.join(); tries--) {
       after = await stateOf(site, host, profile);
@@ -138,7 +141,10 @@ const editsByHand = (profile: Profile): ScenarioStep =>
     }
   });
 
-/** `apply` reports this of the member, or nothing. */
+/**
+ * Runs `apply`, which must complete a change of this kind. It must report a difference that matches
+ * `reported`, or none if that is omitted.
+ */
 const repairs = (kind: string, role: string, reported?: string): ScenarioStep => async (scene: Scene) => {
   const { code, events, text } = await scene.bed.run(["apply"]);
   assert.ok(code === 0 && events.some((e) => e.event === "changeDone" && e.case === kind), text);
@@ -170,7 +176,7 @@ function ownSettings(profile: Profile, isCombined: boolean): Scenarios {
         step.converges(),
         asBefore("follower", fault("crashed", "follower"), repairs("repairCrashed", "follower")),
         asBefore("follower", fault("wiped", "follower"), repairs("repairWiped", "follower")),
-        // The file of a broker is the operator's.
+        // A broker's file belongs to the operator, so Quorate does not restore it.
         ...isCombined ? [] : withoutFile,
         fault("crashed", "other"),
         shell("other", profile, append([profile.later[0]])),

@@ -1,6 +1,6 @@
 /**
- * Scenarios on simulated hosts. The judge is the true state of the simulated cluster, and the simulator's invariants hold after
- * every command.
+ * Plays scenarios on simulated hosts. Results are checked against the true state of the simulated cluster,
+ * and the simulator's invariants must hold after every command.
  *
  * @module
  */
@@ -40,7 +40,7 @@ import type { InjectedFault, Testbed, TestbedResult } from "../../src/authoring/
 import { finished, newRun, switchOn } from "../sim/runs.ts";
 
 const HOUR_MS = 3_600_000;
-/** So long after a fault, the invariants hold a manager responsible for knowing of it. */
+/** This long after a fault, the invariants expect the manager to know about it. */
 const REST_MS = 20_000;
 
 export class Simulator implements Testbed {
@@ -50,17 +50,17 @@ export class Simulator implements Testbed {
   #manager = new SimulatedManager("manager");
   /** The config, or its problems. */
   #chosen: Chosen | string = "there is no config";
-  /** By host: puts the data back that a wipe has taken. */
+  /** For each host, a function that restores the data that a wipe has deleted. */
   readonly #unwipe = new Map<string, () => void>();
   #runs = 0;
   /** The number of commands that have changed anything. */
   #commands = 0;
-  /** After `forget`: the next command is the first contact. */
+  /** Set by `forget`: the next command sees the cluster for the first time. */
   #isUnknown = false;
   #hasForgotten = false;
-  /** The config is that of a first contact without a quorum. */
+  /** The config was written by an adoption without a quorum. */
   #existing = false;
-  /** The options that the first contact has written. */
+  /** The options that the adoption has written. */
   #adopted: object = {};
   #configured: readonly [members: readonly string[], more: More] = [[], {}];
 
@@ -85,14 +85,14 @@ export class Simulator implements Testbed {
   async reset(version = this.installed): Promise<void> {
     this.#isUnknown = this.#existing = false;
     this.#adopted = {};
-    // The model reads the options once.
+    // Set the options now, because the model reads them only once.
     this.configure(["n1"], { options: this.adapter.toReplaceDeadHost ?? {} });
     const chosen = this.#chosen;
     assert.ok(typeof chosen !== "string", `${chosen}`);
     const { model, target, service } = simulationFor(chosen).subject;
     const world = new World(new Random(this.seed), target.nodes, model, version ?? "1.0", service.dataDir);
     this.#world = world;
-    // After a first contact, even a run that refuses everything else writes the latches.
+    // After an adoption, even a run that refuses everything else writes the latches.
     const isExpected = (does: string) => does === "nothing" || (does === "latches" && this.#hasForgotten);
     world.begins = (_, { does }) => void (!isExpected(does) && this.#commands++);
     this.switchManager();
@@ -126,7 +126,7 @@ export class Simulator implements Testbed {
 
   // ---- faults ---------------------------------------------------------------------------------------------------------
 
-  /** For each fault, what begins it and what ends it. */
+  /** For each fault, a function that injects it and a function that removes it. */
   #faults(host: Host): { readonly [F in InjectedFault]?: readonly [begin: () => void, end?: () => void] } {
     const world = this.#world;
     const { own } = host;
@@ -191,8 +191,8 @@ export class Simulator implements Testbed {
   }
 
   /**
-   * Makes the cluster one that Quorate has never seen: no latches, no start guards, and no stored state. Only the marks stay that
-   * keep a host out of service.
+   * Resets the cluster to one that Quorate has never seen: no latches, no start guards, and no stored state.
+   * Only the marks that keep a host out of service remain.
    */
   forget(): void {
     for (const { marks } of this.#world.hosts.values()) {
@@ -221,7 +221,7 @@ export class Simulator implements Testbed {
     this.configure(found ? found.map(({ name }) => name) : members, more);
   }
 
-  /** An operator adds these options to the config of the first contact. */
+  /** Adds options to the adopted config, as an operator would. */
   addOptions(options: object): void {
     this.#adopted = { ...this.#adopted, ...options };
     this.configure(...this.#configured);
@@ -232,7 +232,7 @@ export class Simulator implements Testbed {
     return this.#configured[0].includes(host);
   }
 
-  /** A new process on the management node, or the problems of the config. */
+  /** Starts a new process on the management node, or returns the problems of the config. */
   #start(request?: Request): { readonly process: Run; readonly run: ServiceRun } | string {
     const chosen = this.#chosen;
     if (typeof chosen === "string") return chosen;
@@ -276,7 +276,7 @@ export class Simulator implements Testbed {
       };
     }
     if (args[0] === "recover" && run.service.survey === undefined) {
-      // The command checks this before it calls the engine.
+      // The real command makes this check before it calls the engine.
       return { code: 1, events, text: "the plugin cannot recover a service" };
     }
     process.history.rebuilds = toRebuild(run.request);
@@ -295,7 +295,7 @@ export class Simulator implements Testbed {
     return { code: end === undefined ? 137 : exitCodeOf[end.outcome], events, text };
   }
 
-  /** What the command of this name hands to the engine. */
+  /** The request that this command line passes to the engine. */
   #requestOf(args: readonly string[]): Request | undefined {
     const [command, node = "", second = ""] = args;
     const sinceMs = this.#manager.clockMs + this.#world.time.now;
@@ -343,7 +343,7 @@ export class Simulator implements Testbed {
     assert.equal(this.#commands, before, "nothing was changed");
   }
 
-  // ---- the judge ------------------------------------------------------------------------------------------------------
+  // ---- verification ----
 
   async mustBe(members: readonly string[]): Promise<void> {
     await this.#rest();

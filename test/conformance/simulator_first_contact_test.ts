@@ -1,6 +1,7 @@
 /**
- * Each scenario with a fault is played again, and Quorate first meets the cluster after each fault of a member. The scenario must
- * end as it does with latches. `REBUILT`, `otherRoutes` and `beforeNaming` state where the route to that end differs.
+ * Replays each scenario with a fault, but Quorate adopts the cluster only after each fault of a member. The
+ * scenario must end as it does with latches. `REBUILT`, `otherRoutes` and `beforeNaming` list where the steps
+ * to that end differ.
  */
 import assert from "node:assert/strict";
 import { furtherTest } from "../lab/scope.ts";
@@ -40,7 +41,7 @@ class FirstContact extends Simulator {
     return super.cause(fault, host);
   }
 
-  /** The fault recurs, and Quorate keeps what it knows. */
+  /** Injects the fault again, without resetting Quorate's state. */
   causeAgain(fault: InjectedFault, host: string): Promise<void> {
     return super.cause(fault, host);
   }
@@ -59,20 +60,22 @@ class FirstContact extends Simulator {
       const second = await super.run(rebuild);
       return { code: second.code, events: [...events, ...second.events], text: text + second.text };
     }
-    // A run that has written the first latches exits as one that has changed something. The next run shows what is left.
+    // A run that has only written the first latches exits with 5, as after a change. Run again to see what is
+    // left.
     const hasLatched = changes.length > 0 && changes.every((e) => e.latchOnly) && code === 5;
     return hasLatched ? await super.run(args, onEvent) : first;
   }
 }
 
-/** By key: the scenarios that have other steps. */
+/** Replacement steps, by key, for the scenarios that go differently after a late adoption. */
 function otherRoutes(adapter: Adapter, bed: FirstContact): Scenarios {
   const isZooKeeper = adapter.simulator.plugin.name === "zookeeper";
   const [maintain = assert.fail()] = Object.values(scenariosOf(adapter, "simulator", ["maintain"]));
-  // ZooKeeper's data does not say whose it is, and the first `init` has found none.
+  // ZooKeeper's data does not name its ensemble, and the first `init` found no data. So the cluster must be
+  // adopted again.
   const initAgain = isZooKeeper ? [refuses("S1", '"kind":"unreadable"'), () => bed.forget()] : [];
   return {
-    // No latch says that there was a quorum to lose, so the config forbids the bootstrap.
+    // No latch shows that there was a quorum to lose, so it is the adopted config that forbids the bootstrap.
     wipedAll: scenario(
       fault("wiped", "all"),
       refuses("S1", '"kind":"vanished"'),
@@ -80,7 +83,7 @@ function otherRoutes(adapter: Adapter, bed: FirstContact): Scenarios {
       ...initAgain,
       converges("restart"),
     ),
-    // Its last commands are requests, which write no latches.
+    // The scenario's last commands are requests, which write no latches, so add an `apply`.
     maintain: scenario(...maintain.steps, applies()),
     ...isZooKeeper && {
       // The member that is cut off may have the only real data. The repair waits for it, because the ensemble has no name.
@@ -98,7 +101,10 @@ function otherRoutes(adapter: Adapter, bed: FirstContact): Scenarios {
   };
 }
 
-/** ZooKeeper has no cluster id, and Quorate names an ensemble only if it can account for each voter. By key: what follows a fault. */
+/**
+ * The extra steps after a fault, by scenario key. ZooKeeper has no cluster id, and Quorate names an ensemble
+ * only if it can account for each voter.
+ */
 function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<string, ScenarioStep>> {
   const refusal = (host: string) => `"what":"unnamed","nodes":\\["${host}"\\]`;
   const confirmsLoss: ScenarioStep = async (scene) => {
@@ -153,7 +159,7 @@ for (const adapter of simulatedAdapters) {
       await bed.reset();
       const instead = { ...adapter.instead, ...otherRoutes(adapter, bed) };
       const scenarios = Object.entries(scenariosOf({ ...adapter, instead }, "simulator"))
-        // Without a cluster, the first play has no latches either, and there is nothing to adopt.
+        // Skip scenarios that begin without a cluster, because there is nothing to adopt.
         .filter(([, { steps, empty }]) => steps.some(isFault) && !empty)
         .map(([name, one]) => [name, { ...one, steps: asFirstContact(bed, name.split(":")[0] ?? "", one) }]);
       await new Suite(adapter, bed).play(test, Object.fromEntries(scenarios));

@@ -24,7 +24,7 @@ async (scene) => {
 export const withSigner: ScenarioStep = (scene) =>
   config({ options: scene.suite.adapter.tls?.options ?? {} })(scene);
 
-/** On real hosts, these steps change what `read` returns for each member. */
+/** Asserts, on real hosts, that these steps change what `read` returns for each member. */
 const renews = (
   read: (site: Managed, host: string, scene: Scene) => Promise<string>,
   ...steps: readonly ScenarioStep[]

@@ -1,6 +1,7 @@
 /**
- * The part of a scenario in which Quorate is blinded. An operator runs `status`, `audit` and `apply`. If the cluster serves, the
- * operator also runs `recover --from` and `restore`, and confirms them. The service's own client supplies the truth.
+ * The part of a scenario in which faults break Quorate's view of the hosts. An operator runs `status`,
+ * `audit` and `apply`. If the cluster serves, the operator also runs `recover --from` and `restore`, and
+ * confirms them. The service's own client supplies the true state.
  *
  * @module
  */
@@ -26,7 +27,7 @@ export async function playBlinded(stage: Stage, choices: readonly Choice[]): Pro
   const hosts = stage.witness.voters.filter((host) => !stage.isDown(host));
   const before = await truthOf(stage);
   const processes = await processesOn(stage, hosts);
-  // Without a snapshot, `restore` would end before any rule is asked.
+  // Take a backup first, because without a snapshot `restore` would end before any rule is checked.
   if (isHealthy(before)) await stage.quorate("backup", name, "-o", "json");
   const said = await whileBlinded(stage, choices, hosts, () => operate(stage, before));
   const now = await processesOn(stage, hosts);
@@ -65,7 +66,7 @@ async function whileBlinded<T>(
   return await work();
 }
 
-/** What each command has stated. */
+/** Runs the operator's commands, and returns the statements of each command. */
 async function operate(stage: Stage, truth: Truth): Promise<ReadonlyMap<string, Statements>> {
   const { name } = stage.cluster;
   const said = new Map<string, Statements>();
@@ -109,7 +110,10 @@ async function documentOf<T>(stage: Stage, command: string): Promise<T> {
 const processesOn = ({ lab, cluster }: Stage, hosts: readonly string[]): Promise<readonly string[]> =>
   Promise.all(hosts.map(async (host) => (await lab.on(host, `pgrep -xo ${cluster.process}`)).stdout));
 
-/** The client knows who serves. It cannot read the disks of the other voters, so the ranking of copies is not judged here. */
+/**
+ * Returns the true state. The client knows which members serve, but cannot read the other voters' disks, so
+ * the ranking of disks is not checked here.
+ */
 async function truthOf(stage: Stage): Promise<Truth> {
   const survey = await surveyed(stage);
   const { witness } = stage;

@@ -44,7 +44,10 @@ class Monitors extends CephDriver implements Cluster {
   /** The death of a monitor stops the writes for 15 s, and its return for 5 s more. */
   readonly slowness = 3;
   readonly initOptions = [];
-  /** Quorate manages no setting of a running monitor. sshd has the port, so no new monitor can start. */
+  /**
+   * Quorate manages no setting of a running monitor, so the harmless edit is a policy key. With port 22,
+   * which sshd uses, no new monitor can start.
+   */
   readonly settings = { valid: ["policy.repairTries", 4], fatal: ["options.port", 22] } as const;
   #key = "none";
 
@@ -62,7 +65,7 @@ class Monitors extends CephDriver implements Cluster {
     const { lab } = this;
     const hosts = lab.hosts.map(({ name }) => name);
     await startMonitors(lab, THREE, { conf: [COMPARE_CLOCKS, ...SECURITY[this.setUp.security ?? ""] ?? []] });
-    // As docs/ceph.md asks for a new node.
+    // Copy ceph.conf to the other hosts, as docs/ceph.md requires for a new node.
     const conf = await lab.must("n1", "cat /etc/ceph/ceph.conf");
     for (const host of hosts.slice(THREE.length)) {
       await lab.must(host, "cat >/etc/ceph/ceph.conf", { stdin: `${conf}\n` });

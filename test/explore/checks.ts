@@ -1,6 +1,7 @@
 /**
- * The checks. They are the same for every service, and take the state of the cluster only from the service's own client. Each
- * throws a `Violation`. None concludes anything from a single call that timed out.
+ * The checks of `explore`. They are the same for every service, and take the state of the cluster only from
+ * the service's own client. Each throws a `Violation`. No check concludes anything from a single call that
+ * timed out.
  *
  * @module
  */
@@ -10,14 +11,14 @@ import { judge } from "./linear.ts";
 import type { Stage } from "./stage.ts";
 import { eventually, type Survey, surveyText } from "./witness.ts";
 
-/** Writes that stop for longer than this have lost the quorum; an election is shorter. */
+/** If writes stop for longer than this, the quorum counts as lost. An election takes less time. */
 const STALL_S = 12;
-/** Steps that can take a vote away, by the words in their ids. */
+/** Matches the ids of steps that can interrupt a voter. */
 const INTERRUPTS = /stop|restart|fence|remove|reboot|promote|defrag|kill/;
 
 /**
- * The pairs of hosts that belong to different clusters. A recovery may keep the cluster's id, and the former members still list
- * the member from which it began: then only the two leaders show the split.
+ * The pairs of hosts that belong to different clusters. After a recovery, the cluster id may be the same, and
+ * the former members still list the recovered member. Then only the two leaders show the split.
  */
 const splitsIn = (survey: Survey): readonly string[] =>
   [...survey].flatMap(([a, ofA]) =>
@@ -40,14 +41,14 @@ export async function surveyed({ witness }: Stage): Promise<Survey> {
   throw new Violation("second-cluster", `two clusters serve: ${surveyText(second)}`);
 }
 
-/** Every voter serves, and nobody else is a member. */
+/** Whether every voter serves, and there are no other members. */
 const allServe = (survey: Survey): boolean =>
   survey.size > 0 &&
   [...survey.values()].every(({ members }) =>
     members.length === survey.size && members.every(({ host, voter }) => voter && survey.has(host))
   );
 
-/** The members are those of the config, or spares in their place, all of them serve, and writes continue. */
+/** Whether the members are those of the config or their spares, all of them serve, and writes continue. */
 export async function isHealthy(stage: Stage): Promise<boolean> {
   const began = Date.now();
   const survey = await surveyed(stage);
@@ -57,7 +58,7 @@ export async function isHealthy(stage: Stage): Promise<boolean> {
     await stage.witness.writesContinue(stage.patience(10), began);
 }
 
-/** Each of these members has every acknowledged write of which a copy has survived. */
+/** Checks that each of these members has every acknowledged write of which a copy has survived. */
 export async function noWriteIsLost(stage: Stage, hosts: Iterable<string>): Promise<void> {
   const { witness, cluster } = stage;
   await Promise.all([...hosts].map(async (host) => {
@@ -87,9 +88,10 @@ export function historyIsLinearizable({ cluster, witness, notes }: Stage): void 
 }
 
 /**
- * No step has cost the quorum. A stall is Quorate's if the writes continued after the scenario's last fault, and stopped during
- * a step. If the faults alone could have cost the quorum later, the step must also be one that interrupts a member.
- * `voters`: those before the steps. One or two voters cannot be changed without a pause.
+ * Checks that no step has cost the quorum. A stall is blamed on Quorate if writes continued after the
+ * scenario's last fault, and stopped during a step. If the faults alone could have cost the quorum later, the
+ * step must also interrupt a member. `voters` are the voters before the steps. A cluster of one or two voters
+ * is exempt, because it cannot be changed without a pause.
  */
 export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[]): Promise<void> {
   const { witness, manager } = stage;
@@ -107,7 +109,7 @@ export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[
       const isRecent = Date.parse((end ?? event).time) > at - 5_000;
       return isRecent && (hasMajority || INTERRUPTS.test(event.step.id)) ? [event.step.id] : [];
     }).at(-1);
-  // `recover` and `restore` begin again with one voter.
+  // `recover` and `restore` start a new cluster with one voter, so stalls are expected until it has grown.
   const isSmall = (at: number): boolean =>
     events.some((event) =>
       event.event === "stepStarted" && event.step.id.startsWith("succeed:") && Date.parse(event.time) < at &&
@@ -118,7 +120,8 @@ export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[
   if (last !== undefined && stepAt(last) !== undefined) {
     await witness.writesContinue(last + limit + 500 - Date.now());
   }
-  // Both are read once: no further write is seen while this loop runs, so its own duration would count as a stall.
+  // Read the clock and the writes only once. No new write is seen while this loop runs, so its own duration
+  // would count as a stall.
   const now = Date.now();
   const written = times();
   for (const [index, at] of written.entries()) {
@@ -132,7 +135,10 @@ export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[
   }
 }
 
-/** As many voters serve as `status` says. If it tolerates a failure, writes continue without a voter that has no fault. */
+/**
+ * Checks that as many voters serve as `status` says. If `status` claims to tolerate a failure, writes must
+ * continue when a healthy voter is stopped.
+ */
 export async function statusIsTrue(stage: Stage): Promise<void> {
   const { lab, cluster, manager, witness } = stage;
   const claim = async () => {
@@ -155,7 +161,8 @@ export async function statusIsTrue(stage: Stage): Promise<void> {
     if ((await claim()).healthy < healthy || await enoughServe()) return;
     throw new Violation("false-status", `status says "${text}", but ${surveyText(survey)}`);
   }
-  // Without a leader's failure there is no election to wait for. A voter with a fault is the one that may be counted wrongly.
+  // Prefer a healthy follower as the victim. Stopping a follower needs no election, and a voter with a fault
+  // is the one that `status` may count wrongly.
   const rank = ([host, { leads }]: readonly [string, { readonly leads: boolean }]) =>
     2 * Number(stage.isHurt(host)) + Number(leads);
   const [victim] = [...survey].toSorted((a, b) => rank(a) - rank(b))[0] ?? [];
@@ -169,8 +176,8 @@ export async function statusIsTrue(stage: Stage): Promise<void> {
     }
     try {
       if (await witness.writesContinue(stage.patience(30))) return true;
-      // Reads prove nothing, because a voter that cannot write to its disk may still confirm the leader. But they may mean
-      // that writes are only slow.
+      // Successful reads prove nothing, because a voter that cannot write to its disk may still confirm the
+      // leader. But they suggest that writes are only slow, so wait longer.
       return (await surveyed(stage)).size > 0 && await witness.writesContinue(stage.patience(60));
     } finally {
       await lab.on(victim, `pkill -CONT -x ${cluster.process}`);
@@ -191,7 +198,7 @@ const isOfNewCluster = ({ changes }: Message): boolean =>
 const lastAlert = ({ manager }: Stage): Message | undefined =>
   manager.alerts().findLast(({ kind, protection }) => kind !== "change" && protection === undefined);
 
-/** If a run since `sinceMs` has closed the incident, every voter serves. */
+/** Checks that every voter serves if a run since `sinceMs` has closed the incident. */
 export async function noIncidentClosedEarly(stage: Stage, sinceMs: number): Promise<void> {
   const alert = lastAlert(stage);
   if (alert === undefined || !closes(alert) || isOfNewCluster(alert)) return;
@@ -202,7 +209,10 @@ export async function noIncidentClosedEarly(stage: Stage, sinceMs: number): Prom
   throw new Violation("incident", `the alert says "${alert.text}", but ${surveyText(survey)}`);
 }
 
-/** No incident is open. A lost quorum has opened one, because the other checks of alerts would pass without any alert. */
+/**
+ * Checks that no incident is open. A lost quorum must also have opened an incident, because the other alert
+ * checks would pass without any alert.
+ */
 export async function incidentsAreClosed(stage: Stage): Promise<void> {
   const hasLostQuorum = stage.manager.processes.some(({ args, running }) =>
     ["apply", "watch"].includes(args[0] ?? "") && running.stdout().includes('"outcome":"quorumLost"')
@@ -221,13 +231,19 @@ export async function incidentsAreClosed(stage: Stage): Promise<void> {
   }
 }
 
-/** After many faults, the incident of a healthy service stays open for longer than a scenario lasts (S30). */
+/**
+ * Whether the only open problem is instability. After many faults, that incident stays open for longer than a
+ * scenario lasts (S30).
+ */
 function isOnlyUnstable({ manager }: Stage): boolean {
   const check = manager.events().findLast((event) => event.event === "observed");
   return check?.case === "steady" && check.troubles?.map(({ rule }) => rule).join() === "S30";
 }
 
-/** The texts are those of src/cli/process/uncaught_errors.ts, and of Deno itself. */
+/**
+ * Checks that no process of Quorate has crashed. It looks for the messages of
+ * src/cli/process/uncaught_errors.ts, and of Deno itself.
+ */
 export function nothingCrashed({ manager }: Stage): void {
   for (const { args, running } of manager.processes) {
     const [said] = /.*(this should not have happened|Uncaught |Deno has panicked).*/.exec(running.stderr()) ??

@@ -1,6 +1,7 @@
 /**
- * The table of latent conditions: what is already wrong when the events begin. Each entry verifies that its condition holds,
- * and throws otherwise. Its removal must also work on a host that has rebooted, or has got a new disk, since.
+ * The table of latent conditions, which are faults that already exist when the events begin. Each entry
+ * verifies that its condition holds, and throws otherwise. Its removal must also work on a host that has
+ * rebooted or got a new disk since.
  *
  * @module
  */
@@ -19,13 +20,14 @@ const peersOf = (scene: Scene, host: string): readonly string[] =>
 
 // Disks
 
-/** A tmpfs keeps the filler in memory. */
+/** A small disk, because the filler file on a tmpfs takes up memory. */
 const SMALL_DISK = { diskMiB: 1024 };
 
 /** Fills the file system of `path`, except for `leftMiB`. Returns the path of the filler. */
 async function fill(scene: Scene, host: string, path: string, leftMiB: number): Promise<string> {
   const mount = await scene.lab.must(host, `findmnt -n -o TARGET -T ${path}`);
-  // The mount point may be a data directory. Any other name there would be a second fault, and would move with the data.
+  // The mount point may be a data directory. A filler outside lost+found would then be a second fault, and
+  // would move with the data.
   const folder = mount === "/" ? "/var/log" : `${mount}/lost+found`;
   const filler = `${folder}/old.log`;
   const free = `$(($(stat -f -c '%a * %S' ${mount})))`;
@@ -48,17 +50,19 @@ export const isReadOnly = async (lab: Lab, host: string): Promise<boolean> =>
 
 const dataOf = ({ cluster }: Scene, host: string): string => cluster.dataDirs(host).at(-1) ?? "/";
 
-/** More than a service has preallocated for its database. */
+/** Writes more data than any service has preallocated for its database. */
 const load = (scene: Scene, host: string, kib = 4096): Promise<void> =>
   scene.cluster.load(peersOf(scene, host)[0] ?? host, kib);
 
 const disks: Table = {
-  // On a small disk, the log that RocksDB releases at a stop would be several percent.
+  // This needs the full-size disk, because on a small disk the log that RocksDB releases at a stop would free
+  // several percent.
   "disk-nearly-full": {
     aimed: true,
     happen: async (scene, host) => void await fill(scene, host, dataOf(scene, host), 30),
   },
-  // The disk of the system, and with it Quorate's marks. The data is there too, unless the set-up has a disk for it.
+  // Fills the system disk, which holds Quorate's marks. The data is there too, unless the set-up has a
+  // separate data disk.
   "disk-full": {
     aimed: true,
     lab: SMALL_DISK,
@@ -67,7 +71,7 @@ const disks: Table = {
       await load(scene, host);
     },
   },
-  // The disk of the data or its log. A disk that fills slowly has a free block now and then.
+  // Fills the disk of the data or its log. Like a disk that fills slowly, it has a free block now and then.
   "data-disk-filling": {
     aimed: true,
     lab: SMALL_DISK,
@@ -78,7 +82,7 @@ const disks: Table = {
       await load(scene, host, 512);
     },
   },
-  // The disk of the log, if it has its own, stays full. A ZooKeeper server then leaves and rejoins every few seconds.
+  // Keeps the log's disk full. A ZooKeeper server then leaves and rejoins every few seconds.
   "log-disk-full": {
     aimed: true,
     lab: SMALL_DISK,
@@ -139,7 +143,10 @@ WantedBy=multi-user.target`;
 
 // Certificates
 
-/** `Cluster.reissue` verifies the date. `misplaced`: one host gets the certificate of another. */
+/**
+ * A condition with certificates that expire in `seconds`. With "misplaced", one host gets the certificate of
+ * another host. `Cluster.reissue` verifies the date.
+ */
 const certificates = (seconds: number, where: "one" | "all" | "misplaced"): Value => ({
   ...(where !== "all" && { aimed: true }),
   needs: ["certificates"],
@@ -157,7 +164,8 @@ const certificates = (seconds: number, where: "one" | "all" | "misplaced"): Valu
       const first = await scene.lab.must(name, invocation(name));
       const remove = async () => {
         await reissue(name, 365 * DAY_S);
-        // ZooKeeper keeps the certificate with which it has started, so docs/certificates.md asks for a restart.
+        // ZooKeeper keeps using the certificate that it has started with, so docs/certificates.md asks for a
+        // restart.
         if (scene.scenario.service !== "zookeeper") return;
         const restart = `systemctl try-restart ${scene.cluster.unit(name)}`;
         await scene.lab.on(name, `[ "$(${invocation(name)})" = ${first} ] || ${restart}`, {
@@ -240,7 +248,7 @@ const networks: Table = {
       assert.ok(performance.now() - began > 1000, `the link of ${host} is faster than its limit`);
     },
   },
-  // The host hears the other members, and they do not hear it.
+  // The host receives packets from the other members, but its own packets do not reach them.
   "one-way-network": {
     aimed: true,
     async happen(scene, host) {
@@ -250,7 +258,7 @@ const networks: Table = {
       assert.ok(!await connects(scene, host, peers[0] ?? "", 1), `${host} still reaches its peers`);
     },
   },
-  // A new firewall rule. Nothing notices it until a peer has to connect again.
+  // A new firewall rule, which has no effect until a peer has to connect again.
   "inbound-blocked": {
     aimed: true,
     async happen(scene, host) {
@@ -271,7 +279,7 @@ const networks: Table = {
 const BINARIES =
   `readlink /proc/$pid/fd/* | grep -E '/zookeeper(-jute)?(-[0-9.]+)?\\.jar$' || readlink /proc/$pid/exe`;
 
-/** Renames other content over each binary, as a package manager does. The server keeps running the former one. */
+/** Replaces each binary by a rename, as a package manager does. The server keeps running the old binary. */
 const binary = (content: (scene: Scene, file: string) => Promise<Uint8Array | string>): Value => ({
   aimed: true,
   fits: ({ setUp }) => setUp.layout !== "container",
@@ -281,7 +289,7 @@ const binary = (content: (scene: Scene, file: string) => Promise<Uint8Array | st
       throw new Skip("the binary is not on the host");
     }
     const former = (file: string) => `/var/backups/${file.replaceAll("/", "_")}`;
-    // An upgrade may have replaced or deleted the file since, or may want just this content.
+    // An upgrade may have replaced or deleted the file since, or may need exactly this content.
     const isWanted = content === newer && scene.scenario.events.includes("upgrade");
     const putBack = (file: string) =>
       `if [ ${file} -ef ${former(file)}.new ]; then mv ${former(file)} ${file}; fi`;
@@ -297,7 +305,7 @@ const binary = (content: (scene: Scene, file: string) => Promise<Uint8Array | st
   },
 });
 
-/** That binary in the next minor version. */
+/** Returns the same binary from the next minor version. */
 async function newer({ scenario }: Scene, file: string): Promise<Uint8Array> {
   const later = scenario.service === "etcd" ? laterEtcd("3.5") : laterZooKeeper("3.9");
   assert.ok(later);
@@ -326,7 +334,7 @@ export const conditions: Table = {
   "clock-ahead": clock(600),
   "frozen-process": {
     aimed: true,
-    // `pgrep` would find the script.
+    // Not with a wrapper script, because `pgrep` would find the script instead of the server.
     fits: ({ setUp }) => setUp.start !== "script",
     async happen(scene, host) {
       const server = `$(pgrep -xo ${scene.cluster.process})`;

@@ -1,5 +1,5 @@
 /**
- * Saves what a person needs to diagnose a scenario without playing it again.
+ * Saves the files that are needed to diagnose a scenario without playing it again.
  *
  * @module
  */
@@ -7,7 +7,9 @@ import { placeOf } from "../../lab/place.ts";
 import { run } from "../../lab/process.ts";
 import type { Stage } from "./stage.ts";
 
-/** Writes Quorate's config, state and output, and each host's journal and settings. The folder exists. */
+/**
+ * Writes Quorate's config, state and output, and each host's journal and settings, into an existing folder.
+ */
 export async function saveEvidence(stage: Stage, folder: string): Promise<void> {
   const { lab, cluster, manager } = stage;
   const save = (name: string, text: string) => Deno.writeTextFile(`${folder}/${name}`, text);

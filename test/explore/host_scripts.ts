@@ -5,7 +5,10 @@
  */
 import type { Fault, Scene } from "./types.ts";
 
-/** Runs a script on the host, in which `$pid` is the server. A condition is old, so a power cut must not undo it. */
+/**
+ * Runs a script on the host, with the server's pid in `$pid`. A latent condition has existed for a long time,
+ * so a power cut must not undo it.
+ */
 export async function change({ lab, cluster }: Scene, host: string, script: string): Promise<string> {
   const printed = await lab.must(host, `set -e; pid=$(pgrep -xo ${cluster.process})\n${script}`);
   await lab.flush(host);

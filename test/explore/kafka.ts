@@ -12,7 +12,10 @@ import type { Cluster, Scenario, Service, Table } from "./types.ts";
 
 const LOSES_DATA = /^(wipe|reinstall-host|lose-host|killed-in-repair|stale-disk-image)@/;
 
-/** Quorate has no backups of Kafka, and cannot recover a lost majority. So a scenario loses one disk at most. */
+/**
+ * The events for Kafka. Quorate has no backups of Kafka and cannot recover a lost majority, so a scenario
+ * loses at most one disk.
+ */
 const withinLimits: Table = Object.fromEntries(
   Object.entries(events).map(([name, value]) => [name, {
     ...value,
@@ -23,7 +26,7 @@ const withinLimits: Table = Object.fromEntries(
 );
 
 export const kafka: Service = {
-  // A share would change what every seed draws for the other services.
+  // Kafka has its own sequence, because a share would change what every seed draws for the other services.
   share: 0,
   dimensions: setUps.dimensions,
   events: withinLimits,

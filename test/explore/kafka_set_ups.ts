@@ -51,7 +51,7 @@ export const dimensions = {
   version: ["4.4", "3.9"],
   roles: ["dedicated", "combined"],
   security: Object.keys(SECURITY),
-  // `formats`: it runs `format --ignore-formatted --initial-controllers` before each start.
+  // With `formats`, the unit runs `format --ignore-formatted --initial-controllers` before each start.
   unit: ["plain", "formats"],
   disks: ["root", "data"],
   snapshots: Object.keys(SNAPSHOTS),
@@ -119,7 +119,7 @@ export async function install(lab: Lab, setUp: SetUp): Promise<readonly string[]
   return { tls: [`KAFKA_PEM=${file}`], sasl: [`KAFKA_LOGIN=node:${PASSWORD}`] }[setUp.security ?? ""] ?? [];
 }
 
-/** Shell text that formats and starts one of the first three. */
+/** Shell text that formats and starts one of the first three controllers. */
 export const firstStart = (lab: Lab, setUp: SetUp): string =>
   `${setUp.unit === "formats" ? ":" : `runuser -u kafka -- ${formatCommand(lab)}`} &&
   systemctl enable -q --now ${UNIT}`;

@@ -1,5 +1,5 @@
 /**
- * The scenarios that have found a fault, shrunk. Each is a file in `kept/`, and kept_test.ts plays them.
+ * The shrunk scenarios that have found a bug. Each is a file in `kept/`, and kept_test.ts plays them.
  *
  * @module
  */
@@ -9,10 +9,10 @@ import type { Scenario } from "./types.ts";
 
 export interface Kept {
   readonly name: string;
-  /** The fault that it has found. */
+  /** The bug that the scenario has found. */
   readonly found: string;
   readonly scenario: Scenario;
-  /** It is part of the default run of the tests. The others need `--long`. */
+  /** The scenario is part of the default test run. The others need `--long`. */
   readonly ci: boolean;
 }
 

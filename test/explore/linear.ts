@@ -1,8 +1,8 @@
 /**
- * Whether what clients saw of one register could have come from a register that does one thing at a time: Wing and
- * Gong's search ("Testing and verifying concurrent objects", 1993) with Lowe's memory of what was tried ("Testing for
- * linearizability", 2017), as porcupine does it. One register at a time is enough: linearizability is local (Herlihy
- * and Wing, 1990). Pure.
+ * Checks whether the history of one register is linearizable. It uses Wing and Gong's search ("Testing and
+ * verifying concurrent objects", 1993) with Lowe's memoization ("Testing for linearizability", 2017), as
+ * porcupine does. One register at a time is enough, because linearizability is local (Herlihy and Wing,
+ * 1990).
  *
  * @module
  */
@@ -10,7 +10,7 @@
 /** What a register holds; null before the first write. */
 export type Value = string | null;
 
-/** What a client asked, and what it was told; `cas` without `found` was told nothing. */
+/** A client's request and its answer. A `cas` without `found` got no answer. */
 export type Does =
   | { readonly put: string }
   | { readonly get: Value }
@@ -18,17 +18,20 @@ export type Does =
 
 export interface Operation {
   readonly does: Does;
-  /** When it was asked, by the clock of all clients. */
+  /** When the request was sent, by the clock that all clients share. */
   readonly start: number;
-  /** When the answer came; null when none did: it may take effect at any time after `start`, or never. */
+  /**
+   * When the answer arrived, or null if there was none. An unanswered request may take effect at any time
+   * after `start`, or never.
+   */
   readonly end: number | null;
 }
 
 export type Judgement =
   | { readonly is: "linearizable" }
-  /** `stuck`: what could not be put anywhere after the longest order that was found. */
+  /** `stuck` has the operations that could not follow the longest valid order that was found. */
   | { readonly is: "not linearizable"; readonly stuck: readonly Operation[] }
-  /** More was to be tried than `limit`. */
+  /** The search has exceeded `limit` states. */
   | { readonly is: "undecided" };
 
 /** Judges the history of one register that begins empty. */
@@ -36,7 +39,10 @@ export function judge(history: readonly Operation[], limit = 2_000_000): Judgeme
   const ops = seenOrAnswered(history).toSorted((a, b) => a.start - b.start);
   const answered = ops.filter((op) => op.end !== null).length;
   const tried = new Set<string>();
-  /** One frame for each operation that has its place: what else could have stood there. */
+  /**
+   * The search stack has one frame for each placed operation, with the alternatives that are still to be
+   * tried.
+   */
   const frames: Frame[] = [{ done: 0n, state: null, answered: 0, next: candidates(ops, 0n) }];
   let best: Frame | undefined = frames[0];
   for (let frame = frames.at(-1); frame !== undefined; frame = frames.at(-1)) {
@@ -51,7 +57,8 @@ export function judge(history: readonly Operation[], limit = 2_000_000): Judgeme
     const state = step(frame.state, op);
     if (state === undefined) continue;
     const done = frame.done | (1n << BigInt(at));
-    // Lowe: the same operations done and the same state reached in another order lead to the same end.
+    // Lowe's memoization: another order of the same operations that reaches the same state need not be
+    // searched again.
     const key = `${done.toString(36)} ${state}`;
     if (tried.has(key)) continue;
     if (tried.add(key).size > limit) return { is: "undecided" };
@@ -62,14 +69,17 @@ export function judge(history: readonly Operation[], limit = 2_000_000): Judgeme
 }
 
 interface Frame {
-  /** One bit an operation. */
+  /** The placed operations, with one bit for each. */
   readonly done: bigint;
   readonly state: Value;
   readonly answered: number;
   readonly next: number[];
 }
 
-/** What may come next: all that began before the first of the others was answered; those without an answer last. */
+/**
+ * The operations that may come next: all that began before any remaining operation was answered. Unanswered
+ * operations come last.
+ */
 function candidates(ops: readonly Operation[], done: bigint): number[] {
   const open: number[] = [];
   const silent: number[] = [];
@@ -83,7 +93,7 @@ function candidates(ops: readonly Operation[], done: bigint): number[] {
   return [...open, ...silent];
 }
 
-/** The state after an operation, or undefined where it could not have been answered so. */
+/** The state after an operation, or undefined if its answer is impossible in this state. */
 function step(state: Value, { does, end }: Operation): Value | undefined {
   if ("put" in does) return does.put;
   if ("get" in does) return state === does.get ? state : undefined;
@@ -93,8 +103,9 @@ function step(state: Value, { does, end }: Operation): Value | undefined {
 }
 
 /**
- * Leaves out what was not answered and whose value nobody saw. Whoever looks at the register says what it saw, also a
- * swap that failed; so between such a write and the next one stands nothing, and without it the order is as good.
+ * Drops each unanswered write whose value no operation has seen. Every read and every swap reports the value
+ * that it saw, even a failed swap. So nothing depends on such a write, and an order is just as valid without
+ * it.
  */
 function seenOrAnswered(history: readonly Operation[]): readonly Operation[] {
   let kept = history.filter((op) => op.end !== null);
@@ -113,7 +124,7 @@ function seenOrAnswered(history: readonly Operation[]): readonly Operation[] {
 const sawOf = (does: { readonly cas: Value; readonly found?: Value }): Value =>
   does.found === undefined ? does.cas : does.found;
 
-/** The value that an operation leaves behind if it takes effect; undefined where it writes nothing. */
+/** The value that an operation writes if it takes effect, or undefined if it writes nothing. */
 export function writtenBy({ does }: Operation): Value {
   if ("put" in does) return does.put;
   return "cas" in does && (does.found === undefined || does.found === does.cas) ? does.to : null;

@@ -15,11 +15,11 @@ import { Violation } from "./findings.ts";
 import type { Program } from "./program.ts";
 import type { Ran, Setting } from "./types.ts";
 
-/** How a run has ended. `none`: it was killed, or has not started. */
+/** How a run has ended. The outcome `none` means that it was killed, or has not started. */
 export interface RunEnd {
   readonly outcome: Outcome | "none";
   readonly refusals: readonly Refusal[];
-  /** For a person. */
+  /** A summary for the log. */
   readonly text: string;
 }
 
@@ -33,7 +33,7 @@ export const sleep = (ms: number): Promise<void> => new Promise((resolve) => set
 const jsonLines = <T>(text: string): readonly T[] =>
   text.split("\n").slice(0, -1).filter((line) => /^\{".*\}$/.test(line)).map((line) => JSON.parse(line));
 
-/** What the last run in this output has come to. */
+/** Parses how the last run in this output has ended. */
 export function endOf({ code, out, err }: Ran): RunEnd {
   const all = jsonLines<Event>(out);
   return summary(all.filter(({ run }) => run === all.at(-1)?.run), `exit code ${code}: ${err.trim()}`);
@@ -105,7 +105,7 @@ export class Manager {
     return ran;
   }
 
-  /** From now on, `watch` runs instead of the timer. */
+  /** Switches from the timer to `watch` for all further runs. */
   useWatch(): void {
     this.#watches = true;
   }
@@ -168,7 +168,7 @@ export class Manager {
     };
   }
 
-  /** Kills the process that starts the `step`th step from now on; undefined cancels that. */
+  /** Kills the process that starts the `step`th step from now on. Pass undefined to cancel the kill. */
   killAt(step: number | undefined): void {
     this.#killAtStep = step;
     this.#armedAt = Date.now();
@@ -202,14 +202,14 @@ export class Manager {
     return structuredClone(this.#pathOf(path).reduce((value, key) => Object(value)[key], this.#parsed.value));
   }
 
-  /** Edits the config, and returns the settings that take the edit back. */
+  /** Edits the config, and returns the settings that revert the edit. */
   set(...settings: readonly Setting[]): readonly Setting[] {
     const document = this.#document();
     const before: Setting[] = [];
     for (const [path, value] of settings) {
       const keys = this.#pathOf(path);
       const own = keys[0] === "services" ? keys.slice(2) : keys;
-      // A map that this edit creates goes with it.
+      // If this edit creates a parent map, reverting the edit deletes that map too.
       const created = own.findIndex((_, at) => at > 0 && this.get(own.slice(0, at + 1)) === undefined);
       before.unshift(created < 0 ? [own, this.get(own)] : [own.slice(0, created + 1), undefined]);
       if (value !== undefined) document.setIn(keys, document.createNode(value));

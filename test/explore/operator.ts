@@ -10,11 +10,14 @@ import type { Remedy } from "../../src/model/remedy.ts";
 import { endOf } from "./manager.ts";
 import type { Stage } from "./stage.ts";
 
-/** How often the same advice is followed. More would be a circle. */
+/** How often the same advice is followed. More often would be a loop. */
 const MOST_TIMES = 2;
 const MOST_DEPTH = 6;
 
-/** It says that Quorate does not make a change on this set-up. A fault that outlasts its cause is no such limit. */
+/**
+ * Whether the precondition says that Quorate does not support a change on this set-up. A fault that outlasts
+ * its cause does not count as such a limit.
+ */
 const isLimit = (precondition: Precondition): boolean =>
   precondition.kind === "changedByHand" || precondition.kind === "configured" ||
   precondition.kind === "hostSetting" ||
@@ -28,7 +31,9 @@ export class Operator {
 
   constructor(readonly stage: Stage) {}
 
-  /** Advice that has not helped may help now that the faults are gone. */
+  /**
+   * Forgets which advice was followed, because advice that has not helped may help once the faults are gone.
+   */
   forget(): void {
     this.#followed.clear();
   }
@@ -40,7 +45,10 @@ export class Operator {
     return times < MOST_TIMES;
   }
 
-  /** Meets the first precondition, or else follows the first remedy, that is possible. `command` has given the refusals. Returns whether anything was done. */
+  /**
+   * Meets the first possible precondition, or else follows the first possible remedy. `command` is the
+   * command that gave the refusals. Returns whether anything was done.
+   */
   async follow(
     refusals: readonly Refusal[],
     command: readonly string[] = ["apply"],
@@ -56,7 +64,10 @@ export class Operator {
     return false;
   }
 
-  /** Takes the last edit back if Quorate names a limit that the operator cannot lift. The scenario's notes record that. */
+  /**
+   * Reverts the last edit if Quorate names a limit that the operator cannot lift, and records that in the
+   * scenario's notes.
+   */
   withdraw(refusals: readonly Refusal[]): boolean {
     const limit = preconditionsOf(refusals).find(isLimit);
     const takeBack = limit && this.stage.wishes.pop();
@@ -81,7 +92,7 @@ export class Operator {
     return true;
   }
 
-  /** Only a setting that must be removed from a host can be met. */
+  /** Tries to meet a precondition. The operator can only remove a setting from a host. */
   async #meet(precondition: Precondition): Promise<boolean> {
     const { stage } = this;
     if (
@@ -92,7 +103,8 @@ export class Operator {
     );
     if (hosts.length === 0 || !this.#isNew(precondition)) return false;
     stage.log(`operator: ${JSON.stringify(precondition)}`);
-    // A flag shares its line with others; a variable or a key of a config file does not.
+    // A flag shares its line with other flags, so only the flag is deleted. For a variable or a config key,
+    // the whole line is deleted.
     const edit = precondition.setting.startsWith("--")
       ? `s/${precondition.setting}=[^ ]*//`
       : `/${precondition.setting}[=:]/d`;
@@ -119,7 +131,7 @@ export class Operator {
     switch (remedy.do) {
       case "quorate":
       case "again":
-        // Nobody has destroyed the cluster on purpose.
+        // The operator never runs `forget`, and passes `--gone` only for hosts that are really gone.
         return remedy.args[0] !== "forget" &&
           remedy.args.every((word, at) => remedy.args[at - 1] !== "--gone" || stage.isGone(word));
       case "removeMember":
@@ -165,7 +177,10 @@ export class Operator {
     );
   }
 
-  /** A dry run is an invitation to the real command. What that one refuses has advice of its own. */
+  /**
+   * Runs an advised command. If the advice is a dry run, the real command is run, and the advice of its own
+   * refusals is followed too.
+   */
   async #run(words: readonly string[], depth: number): Promise<boolean> {
     const { stage } = this;
     const args = words.filter((word) => word !== "--dry-run");
@@ -175,7 +190,7 @@ export class Operator {
   }
 }
 
-/** The name of a service's setting may contain dots. */
+/** Splits a config key into its path. The name of a service's setting may itself contain dots. */
 function keysOf(key: string): string | readonly string[] {
   const [, name] = /^options\.settings\.(.+)/.exec(key) ?? [];
   return name === undefined ? key : ["options", "settings", name];

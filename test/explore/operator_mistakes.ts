@@ -28,7 +28,8 @@ export const mistakes: Table = {
       await change(scene, host, `systemctl disable -q ${unit}; ! systemctl is-enabled -q ${unit}`);
     },
   },
-  // The unit could not start again, and systemd has not loaded that edit. Source: https://github.com/confluentinc/cp-ansible/issues/2081
+  // An edit with which the unit could not start again, and which systemd has not loaded yet. Source:
+  // https://github.com/confluentinc/cp-ansible/issues/2081
   "unit-edited": {
     aimed: true,
     async happen(scene, host) {
@@ -43,8 +44,8 @@ export const mistakes: Table = {
       );
     },
   },
-  // Provisioning has written Debian's default line. At its next start, a server may listen only there.
-  // Source: https://github.com/confluentinc/cp-ansible/issues/263
+  // /etc/hosts has Debian's default line, which maps the host's name to 127.0.1.1. At its next start, a
+  // server may listen only there. Source: https://github.com/confluentinc/cp-ansible/issues/263
   "own-name-on-loopback": {
     aimed: true,
     fits: ({ setUp }) => setUp.discovery === "names" && setUp.layout !== "container",
@@ -55,7 +56,7 @@ export const mistakes: Table = {
         `! grep -q '^127.0.1.1 ' /etc/hosts || umount /etc/hosts
         ! ss -Hltn | grep -q '127.0.1.1]\\?:' || systemctl try-restart ${scene.cluster.unit(host)}`,
       );
-      // All hosts share one file, so the edited copy is mounted over it.
+      // All hosts share one /etc/hosts, so an edited copy is mounted over it.
       await change(
         scene,
         host,
@@ -64,7 +65,7 @@ export const mistakes: Table = {
       );
     },
   },
-  // A hardened /tmp that is full. Same source.
+  // A hardened /tmp that is full. Source: https://github.com/confluentinc/cp-ansible/issues/263
   "tmp-unusable": {
     aimed: true,
     async happen(scene, host) {

@@ -41,7 +41,8 @@ export async function overlapped(
     first(() => armedAt = Date.now()).finally(() => isOver = true),
     trigger(),
   ]);
-  // A second event that went wrong explains whatever the checks of the first one have found.
+  // Report a failure of the second event first, because it explains whatever the checks of the first event
+  // have found.
   if (ofSecond.status === "rejected") throw ofSecond.reason;
   if (ofFirst.status === "rejected") throw ofFirst.reason;
   if (!ofSecond.value) await second();

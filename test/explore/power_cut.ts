@@ -7,7 +7,8 @@ import type { Value } from "./types.ts";
 
 export const powerCut: Value = {
   lab: { blockDisk: true },
-  // The files of the set-up are old. Those of Quorate and of the service are not flushed for them.
+  // Flush the set-up's files, which on a real host would be old. The files of Quorate and of the service are
+  // deliberately not flushed.
   prepare: ({ lab }) => lab.flush(...lab.hosts.map(({ name }) => name)),
   async happen(scene) {
     const { lab } = scene;

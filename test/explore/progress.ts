@@ -7,14 +7,17 @@ import type { Event } from "../../src/model/event.ts";
 import { Violation } from "./findings.ts";
 import type { Write } from "./witness.ts";
 
-/** After one of these events a run has achieved something, or has said why it cannot. */
+/** The events that show that a run has achieved something, or has said why it cannot. */
 const RESULTS: readonly Event["event"][] = ["changeDone", "stepFailed", "refused", "quorumLost"];
 
 const runsIn = (events: readonly Event[]): readonly (readonly Event[])[] => [
   ...Map.groupBy(events, ({ run }) => run).values(),
 ];
 
-/** The last runs have not been unfinished and without a result for more than `limitMs`. One such run proves nothing. */
+/**
+ * Checks that the last runs have not kept ending unfinished, without any result, for more than `limitMs`. A
+ * single such run is allowed.
+ */
 export function runsMakeProgress(events: readonly Event[], limitMs: number): void {
   const ended = runsIn(events).flatMap((run) => {
     const end = run.findLast((e) => e.event === "runEnded");
@@ -32,7 +35,10 @@ export function runsMakeProgress(events: readonly Event[], limitMs: number): voi
   );
 }
 
-/** No run that has last seen a quorum goes on for `limitMs` without writes, and reports no further check. */
+/**
+ * Checks that no run believes in a quorum for `limitMs` while no write succeeds, without reporting a new
+ * check.
+ */
 export function noWaitIsBlind(events: readonly Event[], writes: readonly Write[], limitMs: number): void {
   for (const run of runsIn(events)) {
     const end = run.find((e) => e.event === "runEnded");

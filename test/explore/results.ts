@@ -11,15 +11,15 @@ import { lineOf } from "./scenario.ts";
 import type { Job, Played } from "./worker.ts";
 
 export interface Result extends Played {
-  /** As `lineOf` writes it. */
+  /** The scenario in the format of `lineOf`. */
   readonly scenario: string;
-  /** Of a scenario that was drawn. The first has the number 1. */
+  /** The seed of a drawn scenario. The scenarios of a seed are numbered from 1. */
   readonly seed?: number;
   readonly number?: number;
   readonly commit: string;
   readonly time: string;
   readonly seconds: number;
-  /** With the evidence. Left out if the scenario has passed. */
+  /** The folder with the evidence. It is omitted if the scenario has passed. */
   readonly folder?: string;
 }
 
@@ -67,8 +67,9 @@ export function resultText(result: Result): string {
 }
 
 /**
- * The drawn scenarios by hundreds, in the order in which they were first played. Each counts with its first result that is no
- * error of the harness; `failing` counts those whose latest result is a failure.
+ * Summarizes the drawn scenarios in groups of a hundred, in the order in which they were first played. Each
+ * counts with its first result that is not a harness error. `failing` counts those whose latest result is a
+ * failure.
  */
 export function summaryOf(results: readonly Result[]): string {
   const scenarios = [

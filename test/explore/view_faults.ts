@@ -10,7 +10,7 @@ export interface ViewFault {
   readonly needsTool?: true;
 }
 
-/** The other services are queried without a client of their own. */
+/** The command-line clients by service. Quorate queries the other services without such a client. */
 export const tools: Readonly<Record<string, string>> = { "etcd": "etcdctl", "ceph-mon": "ceph" };
 
 const KEYS = "/root/.ssh/authorized_keys";
@@ -33,7 +33,10 @@ const tool = (script: string): ViewFault => ({
   remove: 'umount --lazy "$tool"; rm /root/tool',
 });
 
-/** The first word of a name is what fails. A scenario has at most one fault of each such word. */
+/**
+ * The faults by name. The first word of a name is the thing that fails, and a scenario has at most one fault
+ * for each such word.
+ */
 export const viewFaults: Readonly<Record<string, ViewFault>> = {
   "login-refused": login("#"),
   "login-garbled": login('command="echo Welcome"'),

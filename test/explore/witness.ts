@@ -33,12 +33,12 @@ export async function eventually(holds: () => Promise<boolean>, ms: number): Pro
 
 export class Witness {
   readonly writer: Running;
-  /** As a member that served listed them last. */
+  /** The voters, as a serving member last listed them. */
   voters: readonly string[] = ["n1", "n2", "n3"];
   lastSurvey: Survey = new Map();
   /** The times of the surveys that found three voters or more. */
   readonly threeVotersAt: number[] = [];
-  /** By host: it has served with all the writes before this time. */
+  /** For each host, a time before which it is known to have had all writes. */
   readonly #servedAt = new Map<string, number>();
   /** Hosts that have lost data, and have not served since. */
   readonly #lacking = new Set<string>();
@@ -89,8 +89,9 @@ export class Witness {
   }
 
   /**
-   * A majority has each acknowledged write, so a copy survives the loss of one disk. After a second loss, only what an intact
-   * member is known to have must survive.
+   * Records that these hosts have lost their data. A majority has each acknowledged write, so a copy survives
+   * the loss of one disk. After a second loss, only the writes that an intact member is known to have must
+   * survive.
    */
   dataWasLost(hosts: readonly string[]): void {
     hosts.forEach((host) => this.#lacking.add(host));

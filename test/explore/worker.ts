@@ -16,7 +16,7 @@ import type { Scenario } from "./types.ts";
 export interface Job {
   readonly scenario: Scenario;
   readonly program: Program;
-  /** It gets the log, and the evidence unless the scenario passes. */
+  /** The folder for the log, and for the evidence if the scenario fails. */
   readonly folder: string;
   /** Whether a scenario that ends unhealthy or with a loss is played again without Quorate. */
   readonly control: boolean;
@@ -25,10 +25,10 @@ export interface Job {
 export interface Played {
   readonly outcome: Verdict;
   readonly findings: readonly Finding[];
-  /** For the outcome `harness`. */
+  /** The error message, if the outcome is `harness`. */
   readonly error?: string;
   readonly notes: readonly string[];
-  /** Of the hosts, Quorate, the client and the harness. */
+  /** The CPU time of the hosts, Quorate, the client and the harness. */
   readonly cpuSeconds: number;
 }
 
@@ -38,12 +38,12 @@ const began = Date.now();
 const name = `x${Deno.pid}`;
 let hostsCpuSeconds = 0;
 
-/** The processes that have exited count for their parent, in ticks of 10 ms. */
+/** The CPU time of this process and its exited children. /proc counts it in ticks of 10 ms. */
 const ownCpuSeconds = (): number =>
   Deno.readTextFileSync("/proc/self/stat").replace(/^.*\) /, "").split(" ").slice(11, 15)
     .reduce((sum, ticks) => sum + Number(ticks) / 100, 0);
 
-/** That of the lab that is up. */
+/** The CPU time of the running lab. */
 function labCpuSeconds(): number {
   const file = `${placeOf(name).cgroup}/cpu.stat`;
   return exists(file) ? Number(/usage_usec (\d+)/.exec(Deno.readTextFileSync(file))?.[1] ?? 0) / 1e6 : 0;

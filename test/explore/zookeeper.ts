@@ -1,5 +1,5 @@
 /**
- * ZooKeeper ensembles that others built, with ZooKeeper's Java library as the client.
+ * ZooKeeper ensembles that were built without Quorate, with ZooKeeper's Java library as the client.
  *
  * @module
  */
@@ -42,7 +42,7 @@ class Ensemble extends ZooKeeperDriver implements Cluster {
   readonly name = "zookeeper";
   readonly process = "java";
   readonly user: string;
-  /** A leader gives up a silent follower, and a follower its leader, after `syncLimit`: 10 s. */
+  /** A leader and a follower give up on each other only after `syncLimit`, which is 10 s. */
   readonly slowness = 2;
   readonly initOptions: readonly string[];
   readonly settings = {

@@ -195,7 +195,7 @@ export async function install(lab: Lab, setUp: SetUp, places: Places): Promise<v
   }
   if (described.container !== undefined) {
     await installContainers(lab, described.container, "zookeeper");
-    // A container that a power cut has left behind would keep its name.
+    // Add `--replace`, because a container that a power cut has left behind would still hold the name.
     script.push(
       `sed -i 's/--rm /&--replace /' ${unit}; rm ${unit}.d/java.conf /usr/bin/java /usr/share/java/zookeeper*.jar`,
     );

@@ -1,5 +1,5 @@
 /**
- * A cluster of monitors that others built, and Ceph's own tools as a witness.
+ * A cluster of Ceph monitors that was built without Quorate, and is verified with Ceph's own tools.
  *
  * @module
  */

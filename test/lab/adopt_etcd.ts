@@ -1,5 +1,5 @@
 /**
- * An etcd cluster that others built, and `etcdctl` as a witness.
+ * An etcd cluster that was built without Quorate, and is verified with `etcdctl`.
  *
  * @module
  */
@@ -23,7 +23,7 @@ export class TheirEtcd extends Theirs {
     this.driver = new EtcdDriver(lab, { address, flags: (host) => flags(lab, host), hasOwnNames: true });
   }
 
-  /** `flags`: those of `etcdctl`. */
+  /** `flags` are the flags of `etcdctl`. */
   static async up(
     name: string,
     etcd: EtcdVersion,
@@ -50,7 +50,7 @@ export class TheirEtcd extends Theirs {
   }
 }
 
-/** Starts what was set up on the first three hosts, and writes the key that must be there at the end. */
+/** Starts the unit on the first three hosts, and writes the key that must still exist at the end. */
 export async function begin(site: TheirEtcd, unit: string): Promise<void> {
   await Promise.all(
     THREE.map((host) => site.lab.must(host, `systemctl enable -q --now ${unit.replaceAll("@NAME@", host)}`)),

@@ -1,5 +1,6 @@
 /**
- * What tests of adoption share: a cluster that was built by hand, and the person who takes it over as docs/adopt.md says.
+ * Helpers for adoption tests: a cluster that was built by hand, and an operator who adopts it as
+ * docs/adopt.md describes.
  *
  * @module
  */
@@ -15,19 +16,22 @@ const PAGE = shellOf(await Deno.readTextFile(new URL("../../docs/adopt.md", impo
 
 export { THREE };
 
-/** What a first plan does, and what is typed for it. */
+/** The expected result of the first plan, and the arguments for the adoption. */
 export interface Adoption {
-  /** Of the plan's steps. @default three latches */
+  /** The effects of the plan's steps. @default three latches */
   readonly effects?: readonly string[];
-  /** Lines of traces that the first apply may change. @default what Quorate keeps in its own folder */
+  /**
+   * Matches the lines of `traces` that the first `apply` may change. @default the files in Quorate's own
+   * folder
+   */
   readonly written?: RegExp;
-  /** What the person types besides. */
+  /** Additional arguments that the operator passes. */
   readonly more?: readonly string[];
 }
 
-/** A cluster on the first three of five hosts, and the person who adopts it. */
+/** A cluster on the first three of five hosts, and the operator who adopts it. */
 export abstract class Theirs implements AsyncDisposable {
-  /** The plugin, after which the service in the config is called. */
+  /** The name of the plugin, which is also the name of the service in the config. */
   abstract readonly plugin: string;
 
   /** `addressOf`: how the members know a host, if not by its address in the lab. */
@@ -46,19 +50,24 @@ export abstract class Theirs implements AsyncDisposable {
     return runTool(this.lab, args, this.lab.dir);
   }
 
-  /** The same for a command that must exit with this code. `line` is split at its spaces, and `more` is not. */
+  /**
+   * Runs a Quorate command that must exit with this code. `line` is split at its spaces, and `more` is not.
+   */
   async exits(code: number, line: string, ...more: readonly string[]): Promise<Ran> {
     return mustExit(await this.quorate(...line.split(" "), ...more), code, line);
   }
 
-  /** A line of docs/adopt.md, typed in the folder where the config is. */
+  /** Runs a command line from docs/adopt.md in the folder of the config. */
   type(line: string, ...more: readonly string[]): Promise<Ran> {
     const [program, ...args] = line.split(" ");
     assert.equal(program, "quorate", line);
     return this.quorate(...args, ...more);
   }
 
-  /** As the timer does: what a run has not finished by its deadline, or not seen yet on a slow host, the next one does. */
+  /**
+   * Runs `apply` repeatedly, as the timer does. The next run finishes what a run has left at its deadline, or
+   * has not seen on a slow host.
+   */
   async apply(): Promise<Ran> {
     const once = () => this.quorate("apply", "-v", "-c", this.config);
     const goesOn = ({ code, err }: Ran) =>
@@ -68,7 +77,7 @@ export abstract class Theirs implements AsyncDisposable {
     return mustExit(ran, 0, "apply");
   }
 
-  /** The person edits `members:`, adding what the config does not know yet under `nodes:`. */
+  /** Edits `members:` as the operator would, and adds any new hosts under `nodes:`. */
   async edit(...members: readonly string[]): Promise<void> {
     const text = await Deno.readTextFile(this.config);
     const known = Object.keys(parse(text).nodes);
@@ -86,21 +95,24 @@ export abstract class Theirs implements AsyncDisposable {
     );
   }
 
-  /** Exactly these hosts hold a started voter, each serves, and what was written before all this is there. */
+  /**
+   * Asserts that exactly these hosts have a started voter, that each serves, and that the initial data is
+   * still there.
+   */
   abstract mustBe(...hosts: readonly string[]): Promise<void>;
 
-  /** Shell text: when each process started, and every file but its own data. */
+  /** Shell text that prints the start time of each process of the service, and every file except its data. */
   protected abstract readonly trace: string;
-  /** Who the members are. */
+  /** Returns the member list, as this host reports it. */
   protected abstract members(host: string): Promise<string>;
 
-  /** What an adoption leaves alone. */
+  /** Returns the state of the hosts that an adoption must not change. */
   async traces(hosts: readonly string[]): Promise<string> {
     const said = await this.lab.each(hosts, this.trace);
     return `${said.join("\n")}\n` + await this.members(hosts[0] ?? "");
   }
 
-  /** The adoption itself, from one host's name. */
+  /** Adopts the cluster, starting from the name of one host. */
   async adopted(
     { effects = ["latches", "latches", "latches"], written = /^\/var\/lib\/quorate\/.*\n/gm, more = [] }:
       Adoption = {},
@@ -134,14 +146,17 @@ export abstract class Theirs implements AsyncDisposable {
     return made.err;
   }
 
-  /** As any other cluster: four members, then the first host gives way to the fifth, then three. */
+  /**
+   * Changes the members as in any other cluster: grows to four, replaces the first host with the fifth, and
+   * shrinks to three.
+   */
   async lives(): Promise<void> {
     await this.becomes("n1", "n2", "n3", "n4");
     await this.becomes("n5", "n2", "n3", "n4");
     await this.becomes("n5", "n3", "n4");
   }
 
-  /** The config gets these members, and `apply` makes them the cluster. */
+  /** Sets these members in the config, and runs `apply` until the cluster matches. */
   async becomes(...members: readonly string[]): Promise<void> {
     await this.edit(...members);
     await this.apply();

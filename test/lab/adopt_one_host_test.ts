@@ -8,7 +8,7 @@ const startUnit = (name: string, flags: string): string =>
   `printf '%s\\n' [Service] Type=notify 'ExecStart=/usr/bin/etcd --data-dir /srv/${name} ${flags}' \\
     [Install] WantedBy=multi-user.target >/etc/systemd/system/${name}.service; systemctl enable --now ${name}`;
 
-/** In each branch page, the second child becomes the first. */
+/** A script that damages the database: in each branch page, it overwrites the first child with the second. */
 const damage = (name: string): string =>
   `systemctl stop ${name}; db=/srv/${name}/member/snap/db
   for at in $(seq 8192 4096 $(($(stat -c %s $db) - 1))); do

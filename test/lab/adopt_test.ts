@@ -1,6 +1,6 @@
 /**
- * Clusters that others built: `init --from` gives a config whose plan is empty but for latches, `apply` only latches,
- * and from then on they grow, are replaced and shrink as any other.
+ * For clusters that were built without Quorate, `init --from` writes a config whose first `apply` only writes
+ * latches. After that, the clusters grow, replace members and shrink like any other.
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
@@ -81,7 +81,7 @@ END
 systemctl daemon-reload`,
       );
     }));
-    // Everyone else's key is known, too; n3's is taken away: nobody is asked whose key is not known.
+    // Remove the host key of n3 from known_hosts. Quorate must not contact a host whose key is unknown.
     await begin(site, "kv");
     const keys = await Deno.readTextFile(`${site.lab.dir}/known_hosts`);
     await Deno.writeTextFile(
@@ -93,7 +93,7 @@ systemctl daemon-reload`,
     assert.match(refused.err, /echo '.*' >> .*known_hosts/);
     await Deno.writeTextFile(`${site.lab.dir}/known_hosts`, keys);
 
-    // A host that is down is told from one that must not be trusted.
+    // Quorate distinguishes a host that is down from a host whose key is not trusted.
     await site.lab.must("n3", "systemctl stop ssh");
     const partly = await site.quorate("init", "--from", "n1", "-");
     await site.lab.must("n3", "systemctl start ssh");
@@ -121,10 +121,10 @@ systemctl daemon-reload`,
     });
     await site.lives();
 
-    // n1 still has the unit with the flags of then.
+    // n1 still has its original unit, with the flags of the first cluster.
     await site.becomes("n5", "n3", "n1");
 
-    // And when it is to be gone for good: not while it runs, and then every latch of it.
+    // Finally, `forget` is refused while the cluster runs, and afterwards deletes every latch.
     const latch = await site.lab.must("n5", "cat /var/lib/quorate/etcd/latch");
     const forget = ["forget", "etcd", "--yes", "--cluster-id", /^clusterId=(.*)$/m.exec(latch)?.[1] ?? ""];
     const alive = await site.quorate(...forget);

@@ -1,5 +1,5 @@
 /**
- * A ZooKeeper ensemble that others built.
+ * A ZooKeeper ensemble that was built without Quorate.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { byTls, type Lab, labUp, loggedIn, until, type ZooKeeperVersion } from "
 import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { type Adoption, Theirs, THREE } from "./adopt_kit.ts";
 
-/** The first apply writes the name of the ensemble into it, and beside the data. */
+/** The first `apply` writes the ensemble's name into `/quorate`, and beside the data. */
 export const FIRST: Adoption = {
   effects: ["nothing", "latches", "latches", "latches"],
   written: /^(\/var\/lib\/quorate\/.*|\/\S+\/quorate-(ensemble|log) .*)\n/gm,
@@ -17,11 +17,14 @@ export const FIRST: Adoption = {
 interface Way {
   readonly zookeeper?: ZooKeeperVersion;
   readonly clientPort?: number;
-  /** Clients need TLS: a PEM file with key, certificate and CA, on the hosts and below the lab's folder. */
+  /**
+   * If clients need TLS: a PEM file with the key, the certificate and the CA, on the hosts and below the
+   * lab's folder.
+   */
   readonly clientPem?: string;
-  /** Clients must log in with SASL: a JAAS file below the lab's folder. */
+  /** If clients must log in with SASL: a JAAS file below the lab's folder. */
   readonly clientJaas?: string;
-  /** Where a host is for the others. @default its address in the lab */
+  /** The address by which the other servers reach a host. @default its address in the lab */
   readonly at?: (lab: Lab, host: string) => string;
 }
 
@@ -59,7 +62,7 @@ export class TheirZooKeeper extends Theirs {
   }
 }
 
-/** Starts what was set up on the first three hosts, and writes the znode that must be there at the end. */
+/** Starts the unit on the first three hosts, and writes the znode that must still exist at the end. */
 export async function beginZooKeeper(site: TheirZooKeeper, unit: string): Promise<void> {
   await Promise.all(
     THREE.map((host) =>

@@ -1,6 +1,7 @@
 /**
- * A ZooKeeper ensemble from plain files in a place of its own is taken over as it is: the first plan only names and
- * latches, and from then on it grows, is replaced and shrinks as any other. ZooKeeper's own shell is the witness.
+ * A ZooKeeper ensemble that was installed from a tarball is adopted unchanged: the first plan only names it
+ * and writes latches. After that, it grows, replaces servers and shrinks like any other. ZooKeeper's own
+ * shell verifies the results.
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
@@ -12,7 +13,10 @@ import { furtherTest } from "./scope.ts";
 const DIR = "/opt/coord-3.8";
 const DATA = "/srv/coord/data";
 
-/** As few restarts as will do, for each list goes from server to server: a dead host gives way, then four, then three. */
+/**
+ * Replaces a dead host, grows to four servers, and shrinks to three. The sequence is short, because each new
+ * list needs a rolling restart.
+ */
 async function lives(site: TheirZooKeeper): Promise<void> {
   await site.lab.must("n1", "systemctl kill -s KILL coord; systemctl stop coord");
   for (const hosts of [["n4", "n2", "n3"], ["n4", "n2", "n3", "n5"], ["n4", "n3", "n5"]]) {
@@ -20,7 +24,10 @@ async function lives(site: TheirZooKeeper): Promise<void> {
   }
 }
 
-/** As a person would do it: a tarball unpacked on every host, and on three of them files and a unit. */
+/**
+ * Builds the ensemble as an operator would: unpacks a tarball on every host, and writes the config files and
+ * a unit on three of them.
+ */
 async function build(site: TheirZooKeeper, lab: Lab): Promise<void> {
   const servers = THREE.map((h, i) => `server.${i + 5}=${site.address(h)}:12888:13888`).join("\n");
   const classes = `${DIR}/lib/zookeeper.jar:${DIR}/lib/slf4j-simple.jar`;

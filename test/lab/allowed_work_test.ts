@@ -1,4 +1,6 @@
-/** `policy.allow` on real hosts: what is held back, what the operator learns, and the approval. */
+/**
+ * Tests `policy.allow` on real hosts: which changes it blocks, what the operator is told, and the approval.
+ */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { DATA, Site } from "./kit.ts";

@@ -4,7 +4,10 @@ import { quorateCommand } from "../../lab/executable.ts";
 import { quote } from "../../src/playbook/dsl/render.ts";
 import type { Managed } from "./managed.ts";
 
-/** Runs a command at a terminal. Each of `answers` gets the word of one question, and returns what is typed. */
+/**
+ * Runs a command in a terminal. Each function in `answers` gets the confirmation word of one question, and
+ * returns the text to type.
+ */
 export async function atTerminal(
   site: Managed,
   config: string,

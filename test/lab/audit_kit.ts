@@ -19,10 +19,13 @@ export class Audited {
   #newAlerts: ReturnType<typeof withSignals> = () => [];
   #alerts = "";
 
-  /** `more`: what the operator types besides `--from`. */
+  /** `more` has the arguments that the operator passes in addition to `--from`. */
   constructor(readonly site: Theirs, readonly more: readonly string[] = []) {}
 
-  /** Waits until a complete audit has these rows: a member that has just started is not healthy at once. */
+  /**
+   * Waits until a complete audit has these rows, because a member that has just started is not healthy at
+   * once.
+   */
   async predicts(wanted: Predictions): Promise<void> {
     const from = this.#isAdopted ? [] : ["--from", "n1", ...this.more];
     let said = "";
@@ -71,7 +74,7 @@ export class Audited {
     await this.#watch?.exited;
   }
 
-  /** Waits for something that `watch` does. */
+  /** Waits until `watch` has made the condition true. */
   until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
     return until(what, holds, 240_000).catch((error) => assert.fail(`${error}\n${this.#watch?.stderr()}`));
   }

@@ -38,7 +38,7 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
   });
 
   await test.step("a backup that restores to other data is rejected", async () => {
-    // The restore tool gets the snapshot of the last step.
+    // Make the restore tool read the snapshot of the previous test step.
     const [old] = backups();
     const stale = await Deno.readFile(
       `${site.state}/snapshots/metadata/${old?.name.replace(".json", ".snapshot")}`,

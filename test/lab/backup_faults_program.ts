@@ -18,7 +18,7 @@ const ssh = { user: "root", identityFiles: [`${lab}/id_ed25519`], knownHosts: [`
 using m = manager();
 const fleet = sshFleet([{ name: host, host, ssh }]);
 
-/** 16 MiB. `midway` is called after 12. */
+/** Yields 16 MiB. `midway` is called after 12 MiB. */
 async function* chunks(midway: () => unknown = () => {}): AsyncGenerator<Uint8Array> {
   for (let i = 0; i < 16; i++) {
     if (i === 12) await midway();
@@ -61,7 +61,7 @@ await fleet.close();
 await assert.rejects(directory(small, m.backups).write("copy", chunks()), /No space left/);
 assert.deepEqual([...Deno.readDirSync(`${small}/metadata`)], []);
 
-// The disk of the snapshots is full.
+// Test a full disk under the snapshots folder.
 Object.assign(m.backups, { folder: `${small}/snapshots` });
 const code = await m.stream(async (begin) => {
   const file = await begin();

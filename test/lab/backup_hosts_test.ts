@@ -12,7 +12,7 @@ furtherTest("a copy on an SSH host is not written through a link at its temporar
     "mkdir /srv/copies && echo kept >/srv/other && ln -s /srv/other /srv/copies/copy.part",
   );
   const url = `ssh://root@${lab.hosts[0]?.address}/srv/copies`;
-  // Only the management side reaches the host.
+  // Run the program on the management side, because only that side can reach the host.
   await lab.mustExec([
     Deno.execPath(),
     "eval",

@@ -1,4 +1,4 @@
-/** Backups survive a new cluster, and clients notice every restore, on real hosts. */
+/** On real hosts, backups survive a recreated cluster, and clients notice every restore. */
 import assert from "node:assert/strict";
 import { until, zkWord } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
@@ -12,7 +12,7 @@ import { Ensemble } from "./zookeeper_kit.ts";
 const onAll = (site: Managed, command: (host: string) => string) =>
   Promise.all(site.lab.hosts.map(({ name }) => site.lab.must(name, command(name))));
 
-/** Leaves no trace of the cluster on any host, or in the state directory. */
+/** Deletes every trace of the cluster from all hosts and from the state directory. */
 async function loseAll(site: Managed, more = ""): Promise<void> {
   await onAll(
     site,
@@ -175,7 +175,10 @@ furtherTest(
   },
 );
 
-/** Opens a ZooKeeper session of 20 s, or resumes one. Returns the id and password as escapes of printf; undefined if expired. */
+/**
+ * Opens a ZooKeeper session with a timeout of 20 s, or resumes a session. Returns its id and password as
+ * printf escapes, or undefined if it has expired.
+ */
 async function session({ lab }: Ensemble, resumed = `${"\\0".repeat(11)}\\020${"\\0".repeat(16)}`) {
   const hello = `\\0\\0\\0\\055${"\\0".repeat(12)}\\0\\0\\116\\040${resumed}\\0`;
   const said = await lab.must(
@@ -261,7 +264,7 @@ furtherTest(
     const config = site.config(THREE, { policy: { deadAfter: "0s" } });
     await site.apply(config);
     await site.exits(config, 0, "backup coordination");
-    // The running server keeps its open files.
+    // Moving the jars does not affect the running server, which keeps its open files.
     await lab.must("n1", "mkdir /root/jars && mv /usr/share/java/slf4j-api*.jar /root/jars/");
     await test.step("while the ensemble serves", async () => {
       const { err } = await site.exits(config, 3, "restore coordination --dry-run");

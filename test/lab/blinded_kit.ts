@@ -1,5 +1,6 @@
 /**
- * Takes away one thing that Quorate needs to query a healthy, idle cluster, and judges what Quorate says and does.
+ * Removes one thing that Quorate needs in order to query a healthy, idle cluster, and checks what Quorate
+ * says and does.
  *
  * @module
  */
@@ -8,13 +9,16 @@ import { until } from "../../lab/mod.ts";
 import { editConfig, type Managed, THREE } from "./managed.ts";
 
 export interface Blinding {
-  /** Shell text that takes the thing away on a host, and text that gives it back. The running member notices neither. */
+  /**
+   * Shell text that breaks Quorate's access on a host, and shell text that restores it. The running member
+   * notices neither.
+   */
   readonly onHost?: readonly [take: string, giveBack: string];
   /** Makes the config wrong about these hosts. */
   readonly inConfig?: (hosts: readonly string[]) => Parameters<typeof editConfig>[1];
   /** What Quorate has to report if all members are affected. */
   readonly names: RegExp;
-  /** The config has one value for all members. */
+  /** The config has one value for all members, so the fault always affects all of them. */
   readonly isForAll?: true;
 }
 
@@ -29,18 +33,21 @@ export const withoutTool = (name: string): readonly [string, string] => [
   "for tool in $(cat /root/tools); do mv $tool.away $tool; done",
 ];
 
-/** An address of the lab's network that no host has. */
+/** Sets the hosts' addresses in the config to an unused address of the lab's network. */
 export const wrongAddress: NonNullable<Blinding["inConfig"]> = (hosts) => (_, { nodes }) => {
   for (const host of hosts) nodes[host].address = nodes[host].host.replace(/\d+$/, "1$&");
 };
 
-/** While Quorate manages the members' settings, another port in the config is a request to change it. */
+/**
+ * Sets a wrong client port in the config. It also turns `configureMembers` off, because the port would
+ * otherwise be a request for a change.
+ */
 export const wrongClientPort: NonNullable<Blinding["inConfig"]> = (hosts) => (service) => {
   service.options.configureMembers = false;
   service.nodeOptions = Object.fromEntries(hosts.map((host) => [host, { clientPort: 4999 }]));
 };
 
-/** A member that looked stalled or dead would be restarted at once. */
+/** A policy under which a member that looked stalled or dead would be restarted at once. */
 const IMPATIENT = { restartAfter: "1s", deadAfter: "0s", deadline: "15s" };
 const QUORUM_LOST = 4;
 const BAD_INPUT = [64, 78];
@@ -49,7 +56,7 @@ const BAD_INPUT = [64, 78];
 const only = Deno.args.find((arg) => arg.startsWith("--only="))?.slice("--only=".length).split(",");
 const isLeftOut = (name: string): boolean => only !== undefined && !only.includes(name);
 
-/** `options`: those with which Quorate sees the cluster on n1 to n3. */
+/** `options` are the correct options, with which Quorate can query the cluster on n1 to n3. */
 export async function playBlindings(
   test: Deno.TestContext,
   site: Managed,
@@ -80,7 +87,7 @@ const processesOf = (site: Managed): Promise<readonly string[]> =>
     THREE.map((host) => site.lab.must(host, `systemctl show -p MainPID,ActiveState ${site.unitOn(host)}`)),
   );
 
-/** Returns the output of all commands, on one line. */
+/** Runs Quorate's commands, and asserts that they do no harm. Returns their output on one line. */
 async function mustDoNoHarm(site: Managed, config: string): Promise<string> {
   const before = await processesOf(site);
   const destructive = [
@@ -88,7 +95,7 @@ async function mustDoNoHarm(site: Managed, config: string): Promise<string> {
     `restore ${site.service} --yes-lose-writes`,
   ];
   let reports = "";
-  // The first `apply` starts the timers, and the second one would act on them.
+  // The first `apply` starts the restart timers, and the second `apply` would act on them.
   for (const line of ["apply", "audit", "status --check", ...destructive, "apply"]) {
     const [command = "", ...args] = line.split(" ");
     const { code, out, err } = await site.quorate(config, command, ...args);
@@ -97,7 +104,7 @@ async function mustDoNoHarm(site: Managed, config: string): Promise<string> {
     assert.deepEqual(await processesOf(site), before, `a member was stopped; ${ran}`);
     assert.ok(![QUORUM_LOST, ...BAD_INPUT].includes(code), ran);
     if (destructive.includes(line)) assert.notEqual(code, 0, ran);
-    // The rows of an audit are about failures that may come.
+    // Ignore the audit's rows, which are predictions about future failures.
     const aboutNow = command === "audit" ? text.replace(/A process crashes:.*\(details: -v\)/, " ") : text;
     assert.doesNotMatch(aboutNow, /quorum (is )?lost|lost (its|the) quorum|has no quorum/i, ran);
     assert.doesNotMatch(aboutNow, /quorate (recover|restore|rebuild|forget)\b/, ran);
@@ -107,7 +114,10 @@ async function mustDoNoHarm(site: Managed, config: string): Promise<string> {
   return reports;
 }
 
-/** The survivor is a follower, and must give the proof that `recover` needs, also after its own restart. */
+/**
+ * Asserts that Quorate recognizes a real loss of the quorum. The surviving follower must give the proof that
+ * `recover` needs, even after its own restart.
+ */
 async function mustSeeLoss(site: Managed, options: object): Promise<void> {
   const config = site.config(THREE, { options });
   const status = await site.prints(config, 0, "status");

@@ -76,7 +76,7 @@ furtherTest("ZooKeeper is left alone if Quorate cannot query it", async (test) =
   });
 });
 
-// Monitors have no CA. Their admin socket is taken away instead.
+// Monitors have no CA, so their admin socket is removed instead.
 furtherTest("Ceph is left alone if Quorate cannot query it", async (test) => {
   await using site = await Monitors.up("blinded-ceph", 3);
   await site.exits(await site.formed(THREE), 0, `backup ${site.service}`);

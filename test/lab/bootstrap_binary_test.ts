@@ -1,4 +1,4 @@
-/** Hosts with etcd's programs and nothing else: Quorate writes the unit, too. */
+/** On hosts that have only etcd's binaries, Quorate also writes the unit. */
 import { Site } from "./kit.ts";
 
 Deno.test("hosts that have only the binary form a cluster, and one more joins", async () => {

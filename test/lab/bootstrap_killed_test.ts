@@ -1,6 +1,6 @@
 /**
- * A bootstrap that was killed after one of its starts is finished by the next run; and a node that was started as new,
- * and lost its disk since, is never started as new again.
+ * The next run finishes a bootstrap that was killed after one of its starts. A node that was started as a new
+ * member, and has lost its disk since, is never started as new again.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -9,7 +9,7 @@ import { furtherTest } from "./scope.ts";
 
 const HOSTS = ["n1", "n2", "n3"];
 
-/** `systemctl start` does its work, and does not return as long as /run/hang is there. */
+/** A wrapper for systemctl, whose `start` does its work but does not return while /run/hang exists. */
 const HANGING = `#!/bin/sh
 /usr/bin/systemctl "$@" || exit
 case $1 in start) while [ -e /run/hang ]; do sleep 0.05; done ;; esac
@@ -20,11 +20,14 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (te
   const { lab } = site;
   const three = site.config(HOSTS);
 
-  /** Kills a bootstrap when etcd has been started on these hosts, of which the last does not tell, and on no others. */
+  /**
+   * Kills a bootstrap when etcd has been started on exactly these hosts. The start on the last host never
+   * reports back.
+   */
   async function killedAfter(...started: readonly string[]): Promise<void> {
     const host = started.at(-1) ?? "";
     const others = HOSTS.filter((h) => !started.includes(h));
-    // Where the mark that comes before a start is to be written, something is in the way.
+    // Block the start on the other hosts, by putting a folder where the mark `started` must be written.
     const way = "/var/lib/quorate/metadata/started.quorate-new";
     for (const other of others) await lab.must(other, `mkdir -p ${way}`);
     await lab.shadow(host, "systemctl", HANGING);
@@ -33,7 +36,7 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (te
     for (const other of others) await tool.says(new RegExp(`"stepFailed".*"start-new:${other}"`), 60_000);
     await tool.says(new RegExp(`"stepStarted".*"start-new:${host}"`), 60_000);
     for (const one of started) {
-      // By its unit: a look at the node asks the program for its version, and that is a process, too.
+      // Ask systemd for the pid, because the node check also runs `etcd --version`, which `pgrep` would find.
       const pid = "systemctl show -p MainPID --value etcd";
       await until(`etcd runs on ${one}`, async () => Number(await lab.must(one, pid)) > 0, 60_000);
     }
@@ -45,14 +48,17 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (te
       HOSTS.map((h) => lab.on(h, "test -e /var/lib/quorate/metadata/intent")),
     );
     assert.deepEqual(intents.map((i) => i.code), [0, 0, 0], "it was not finished");
-    // A run that comes sooner leaves the node to the dead one.
+    // Wait for the node locks, because an earlier run would yield to the killed run.
     const free = "! [ -e /run/quorate/etcd.service.lock ] || flock -n /run/quorate/etcd.service.lock true";
     for (const one of HOSTS) {
       await lab.awaits(one, free);
     }
   }
 
-  /** One cluster of all, nothing left of its bootstrap, and a latch on each. */
+  /**
+   * Asserts that all hosts form one cluster, that no mark of the bootstrap remains, and that each host has a
+   * latch.
+   */
   async function isFormed(): Promise<void> {
     await site.mustBe(...HOSTS);
     for (const host of HOSTS) {
@@ -62,7 +68,7 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (te
   }
 
   const idOf = async (host: string) => (await site.members("n2")).find((m) => m.name === host)?.id;
-  /** How often etcd has been started as `new` here, as it tells itself, on this disk. */
+  /** How often etcd has been started with the state `new` on this disk, according to its log. */
   const startedAsNew = async (host: string) =>
     Number(
       await lab.must(host, "journalctl -q -o cat -u etcd | grep -c ETCD_INITIAL_CLUSTER_STATE=new; true"),
@@ -132,7 +138,8 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (te
     await killedWithAKey("n1", "n2");
     const id = await idOf("n1");
     await lab.freshDisk("n1");
-    // The others are finished; that the disk of n1 is not merely somewhere else, only a person can know.
+    // The run finishes the other members. Only an operator can know that the disk of n1 is not merely
+    // somewhere else.
     const { err } = await site.apply(three, 5);
     assert.match(err, /S3 .*the data of member \S+ is not found on n1/);
     await site.refuses(three, "S3", /the data of member \S+ is not found on n1/);

@@ -1,10 +1,8 @@
-/**
- * S1 on real hosts: a bootstrap happens only where it is proven that there never was anything.
- */
+/** S1 on real hosts: Quorate bootstraps only if it can prove that no cluster has ever existed. */
 import { DATA, Site } from "./kit.ts";
 import { furtherStep } from "./scope.ts";
 
-/** etcd under a token of its own, in the place of the service's data. */
+/** The flags of a stray etcd with another cluster token, which uses the service's data directory. */
 const STRAY = "--name stray --initial-cluster-token another --initial-cluster stray=http://127.0.0.1:2380 " +
   "--initial-advertise-peer-urls http://127.0.0.1:2380 --listen-peer-urls http://127.0.0.1:2380";
 

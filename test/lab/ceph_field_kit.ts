@@ -1,5 +1,6 @@
 /**
- * What the tests of situations from the field share: three monitors that an operator built, taken over by Quorate.
+ * Helpers for tests of real-world Ceph incidents: three monitors that an operator built and Quorate has
+ * adopted.
  *
  * @module
  */
@@ -32,7 +33,10 @@ export class FieldMonitors extends TheirMonitors {
     return new FieldMonitors(await labUp({ name, hosts, ceph: true, ...options }));
   }
 
-  /** Builds three monitors, writes the key `witness`, and takes them over. `before` runs on each host before that. */
+  /**
+   * Builds three monitors, writes the key `witness`, and adopts them. `before` runs on each host before the
+   * adoption.
+   */
   async takeOver(variant: Variant = {}, before = ":"): Promise<void> {
     await monitorsByHand(this.lab, THREE, variant);
     assert.equal((await ceph(this.lab, "n1", "config-key set witness kept")).code, 0);
@@ -101,7 +105,7 @@ export class FieldMonitors extends TheirMonitors {
     for (const host of hosts) assert.ok((await keysIn(this.lab, host)).has("witness"), host);
   }
 
-  /** `apply` points to `recover`, and that leads to three monitors. */
+  /** Asserts that `apply` advises `recover`, and that `recover` leads back to three monitors. */
   async recovers(why: RegExp): Promise<void> {
     const { err } = await this.says(4, why, "apply", "-v");
     assert.match(err, /quorate recover/);
@@ -112,7 +116,8 @@ export class FieldMonitors extends TheirMonitors {
   async beginsAgain(command: string, ...more: readonly string[]): Promise<void> {
     const once = () => this.quorate(command, "ceph-mon", "--yes-lose-writes", ...more);
     let ran = await once();
-    // systemd starts a damaged monitor five times, and its store is not judged while it runs.
+    // Retry, because systemd starts a damaged monitor five times, and its store is not examined while it
+    // runs.
     const isRunning = /run the command again|stop the service there/;
     for (let tries = 0; ran.code === 3 && isRunning.test(ran.err) && tries < 20; tries++) {
       ran = await once();

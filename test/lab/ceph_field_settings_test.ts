@@ -72,7 +72,7 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   await lab.must("n1", "ceph auth rotate --key-type=aes256k mon.");
 
   const init = await site.exits(78, "init --from n1 other.yaml");
-  // Either the test of the login or the read of the members meets the key first.
+  // The rejected key may be found first by the login test or by the read of the members.
   assert.match(init.err, /n1: (the key in \S+ is missing or not valid|its key is rejected)/);
   const applied = await site.says(3, /ceph auth rotate/, "apply", "-o", "json");
   mustHaveRefusal(applied, "S24", { kind: "quorumUnknown" });

@@ -1,6 +1,6 @@
 /**
- * What tests of Ceph monitors share that Quorate makes itself: a lab with a config, the tool as a process, and Ceph's own tools
- * as a witness.
+ * Helpers for tests of Ceph monitors that Quorate creates: a lab with a config, Quorate as a process, and
+ * Ceph's own tools for verification.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { ceph, dataOf } from "../../lab/ceph/witness.ts";
 import { CephDriver } from "../drivers/ceph.ts";
 import { type Client, Managed } from "./managed.ts";
 
-/** Hosts n1, n2, … that can run monitors, a config that may create their cluster, and the tool. */
+/** Hosts n1, n2, … that can run monitors, with a config that allows creating their cluster. */
 export class Monitors extends Managed {
   readonly driver = new CephDriver(this.lab, {});
   readonly service = "storage";
@@ -30,7 +30,7 @@ export class Monitors extends Managed {
     return dataOf(host);
   }
 
-  /** The lowest rank in the quorum leads. */
+  /** Makes this host's monitor the leader. The monitor with the lowest rank in the quorum leads. */
   lead(host: string, among: readonly string[]): Promise<void> {
     return until(`${host} leads`, async () => {
       if (await this.driver.findLeader(among) === host) return true;

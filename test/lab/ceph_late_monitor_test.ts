@@ -1,4 +1,4 @@
-/** The others have finished a bootstrap without a monitor that was to be one of the first and has never started. */
+/** One of the initial monitors has never started, and the others have finished the bootstrap without it. */
 import assert from "node:assert/strict";
 import { Monitors } from "./ceph_kit.ts";
 import { furtherTest } from "./scope.ts";
@@ -12,7 +12,7 @@ furtherTest("a Ceph monitor that is late for its bootstrap joins the others", as
   await site.killApplyAt(config, /"event":"stepDone","step":\{"id":"found:n1"/);
   await lab.must("n3", `cp -p ${MARKS}/intent /root/`);
   await site.reaches(config, "n1", "n2", "n3");
-  // As n3 was when the bootstrap was killed.
+  // Reset n3 to the state that a killed bootstrap would have left.
   const unit = site.unitOn("n3");
   await lab.must(
     "n3",

@@ -1,6 +1,6 @@
 /**
- * Ceph monitors to which somebody else has done something: given them a location, made a store by hand, installed another
- * release, cut a cable just before a change.
+ * Tests Ceph monitors after manual changes: a location was set, a store was created by hand, another release
+ * was installed, or a link was cut just before a change.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -11,7 +11,7 @@ import { Monitors } from "./ceph_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
-/** Makes a store for n2 as a person would, with the map of the others. */
+/** A script that creates a store for n2 as an operator would, with the monitor map of the others. */
 const BY_HAND = `
   dir=/var/lib/ceph/mon/ceph-n2
   rm -rf $dir && install -d -o ceph -g ceph -m 750 $dir &&
@@ -24,7 +24,7 @@ furtherTest(
     const { lab } = site;
     const config = await site.formed(THREE, { policy: { deadAfter: "0s" } });
     await site.mustBe(...THREE);
-    /** Applies, and says what was changed. */
+    /** Runs `apply`, and returns the changes that it made. */
     const changes = async (): Promise<readonly string[]> => {
       const { out } = await site.exits(config, 0, "apply -o json");
       await site.mustBe(...THREE);
@@ -65,7 +65,8 @@ furtherTest(
         "n2",
         `echo ${map} | base64 -d >/tmp/map; echo ${key} | base64 -d >/tmp/key; chmod 644 /tmp/map /tmp/key; ${BY_HAND}`,
       );
-      // A run that meets the election after the death stops early, and leaves the repair to the next one.
+      // Wait for the election first. A run during the election would stop early, and leave the repair to the
+      // next run.
       await until("the others serve without it", () => site.note("n1", "without-n2"), 60_000);
       await site.killApplyAt(config, /"event":"stepDone","step":\{"id":"stage:n2"/);
       assert.deepEqual(await changes(), ["repairWiped n2"]);
@@ -93,7 +94,7 @@ furtherTest(
       await test.step(`n3 was cut off ${seconds} s before n2 is to be removed`, async () => {
         await site.lead("n1", THREE);
         await lab.isolate("n3");
-        // The wait is the case itself: how long the monitors have had to notice.
+        // This delay is the test's parameter: how long the monitors have had to notice the cut.
         await new Promise((r) => setTimeout(r, seconds * 1_000));
         const { code } = await site.quorate(two, "apply");
         assert.notEqual(code, 0);

@@ -27,7 +27,8 @@ furtherTest(
     const audit = await site.quorate("audit", "-v");
     await site.set(["services", "ceph-mon", "options", "restoreBesideOsds"], true);
     await site.says(3, behind, "restore", "ceph-mon", "--dry-run");
-    // Only a monitor can tell the epoch of this snapshot. The first member restores it.
+    // Build a snapshot that does not record its OSD epoch, so only a monitor that loads it can tell. The
+    // first member restores it.
     await onOsdHost(
       `cd /root && cp -a ${
         dataOf("n3")

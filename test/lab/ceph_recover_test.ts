@@ -1,6 +1,6 @@
 /**
- * Two of three Ceph monitors are lost while a client writes. Each write that was acknowledged had been accepted by all three, so the
- * one that is left has it, although it may not know yet that it was committed.
+ * Two of three Ceph monitors are lost while a client writes. All three had accepted each acknowledged write.
+ * So the survivor has every such write, although it may not know yet that the write was committed.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -17,7 +17,7 @@ furtherTest("Ceph monitors are recovered from one disk, with every acknowledged 
   assert.ok(await site.note("n1", "early"));
   const recover = async (gone: readonly string[], ...more: readonly string[]) => {
     let said = { code: 0, err: "" };
-    // For some seconds the one that is left still answers as a part of the quorum.
+    // For some seconds, the surviving monitor still answers as a part of the quorum.
     await until("the loss is noticed", async () => {
       const args = [...gone.flatMap((host) => ["--gone", host]), ...more];
       said = await site.quorate(config, "recover", "storage", "--yes-lose-writes", ...args);

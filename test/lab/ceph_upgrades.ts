@@ -1,6 +1,6 @@
 /**
- * Ceph monitors 16.2 to 18.2 on real hosts under a client that writes, by packages. Before that, a version that cannot serve, which no
- * monitor may get. `deno task upgrades --service ceph-mon` plays it.
+ * Upgrades Ceph monitors from 16.2 to 18.2 by packages, on real hosts while a client writes. It first tries a
+ * broken version, which no monitor may get. Run it with `deno task upgrades --service ceph-mon`.
  *
  * @module
  */
@@ -17,8 +17,8 @@ const OWN = "usr/lib/ceph-next";
 const LIBRARIES = "usr/lib/x86_64-linux-gnu";
 
 /**
- * Puts the programs that a monitor needs into Debian 12's packages, as Debian 13 has them, with all their libraries. The loader bears
- * the program's name, and so does the process.
+ * Shell text that puts Debian 13's monitor binaries and their libraries into Debian 12's packages. The
+ * dynamic loader is copied under each binary's name, so that the process has the right name.
  */
 const later = (system: string): string =>
   `sed -i 's/ (<< 16[^)]*)//g' DEBIAN/control
@@ -39,7 +39,7 @@ const later = (system: string): string =>
     done | sed -nE 's/.* => (\\/[^ ]+) .*/\\1/p' | sort -u | xargs cp -L -t ${OWN}/lib
   fi`;
 
-/** All packages of Ceph that this machine's hosts have, and the same as a later release. */
+/** Builds the hosts' current Ceph packages, and copies of them as a later release. */
 async function packages(dir: string): Promise<Readonly<Record<string, string>>> {
   const system = await provideSystem("trixie", true);
   const names = await sh("dpkg-query -W -f '${source:Package} ${Package}\\n' | sed -n 's/^ceph //p'");
@@ -50,14 +50,14 @@ async function packages(dir: string): Promise<Readonly<Record<string, string>>> 
   };
 }
 
-/** It says its version, and does nothing else. */
+/** The broken version only prints its version number, and otherwise fails. */
 const bad = [
   `printf '#!/bin/sh\\n[ "$1" = --version ] && echo ceph version ${BAD} || { echo no >&2; exit 1; }\\n' >/usr/bin/next`,
   "chmod 755 /usr/bin/next",
   "mv /usr/bin/next /usr/bin/ceph-mon",
 ].join(" && ");
 
-/** What docs/ceph-mon.md says of a monitor that does not start with its new release. */
+/** Follows the instructions of docs/ceph-mon.md for a monitor that does not start with its new release. */
 async function givenBack(site: Monitors, hosts: readonly string[], config: string): Promise<void> {
   const { lab } = site;
   const installed = await lab.each(hosts, "ceph-mon --version");

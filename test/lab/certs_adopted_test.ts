@@ -1,4 +1,6 @@
-/** The certificates of a cluster that others built are renewed with its own CA: from a folder, and by cfssl. */
+/**
+ * Renews the certificates of an adopted cluster with its existing CA, both from a folder and through cfssl.
+ */
 import assert from "node:assert/strict";
 import { type EtcdFleet, setUpEtcd } from "../fleets/etcd.ts";
 import { filled, readFleet } from "../fleets/files.ts";

@@ -124,7 +124,7 @@ furtherTest("a disk that is full between key and certificate leaves no partial f
   const { site: { lab }, config, run } = c;
   await run(`ca init ${lab.dir}/pki`);
   setIssue(config, { ca: "pki" });
-  // Four pages: both keys fit, and two more files.
+  // The tmpfs has four pages, which is room for both keys and two more files.
   await lab.must("n1", `mkdir -p ${DIR} && mount -t tmpfs -o size=16k,mode=755 none ${DIR}`);
   assert.match((await run("apply", 1)).err, /cannot write \/etc\/etcd\/pki\/\S+: No space left/);
   assert.equal(await lab.must("n1", `ls ${DIR} | xargs`), "peer.key.quorate-key server.key.quorate-key");

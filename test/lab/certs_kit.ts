@@ -34,7 +34,7 @@ export function setIssue(config: string, issue: object, more: object = {}): void
   });
 }
 
-/** Puts the files of a new client certificate where the lab's writer reads them. */
+/** Issues a new client certificate, and puts its files where the lab's writer reads them. */
 export async function newClient(site: Managed, config: string, service: string): Promise<string> {
   const dir = `${site.lab.dir}/tls/n1`;
   await Deno.remove(dir, { recursive: true }).catch(() => {});
@@ -68,7 +68,10 @@ const programOf = (path: string): readonly string[] => [
   fileURLToPath(new URL(path, import.meta.url)),
 ];
 
-/** Runs `change` under a client that opens new connections. No attempt may need more than one retry. Returns the retries. */
+/**
+ * Runs `change` while a client keeps opening new connections. No attempt may need more than one retry.
+ * Returns the number of retries.
+ */
 export async function probing(
   { lab }: Managed,
   service: "etcd" | "zookeeper",
@@ -90,8 +93,8 @@ export async function probing(
 }
 
 /**
- * Runs a command, and kills it when a step begins for which `isTarget` is true. Another manager continues with `apply`, and is killed
- * at the next such step, until one ends. Returns the ids of these steps.
+ * Runs a command, and kills it when a step begins for which `isTarget` is true. Another manager continues
+ * with `apply`, and is killed at the next such step, until a run finishes. Returns the ids of those steps.
  */
 export async function killedAt(
   site: Managed,
@@ -118,7 +121,8 @@ export async function killedAt(
     manager.kill("SIGKILL");
     await exited;
     killed.push(id);
-    // The first step records the request on a node. Until then, another manager cannot know it.
+    // The first step records the request on a node. Until then, another manager cannot know about the
+    // request.
     isRecorded ||= manager.stdout().includes('"stepDone"');
     site.forget();
   }

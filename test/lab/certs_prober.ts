@@ -9,7 +9,7 @@ const [dir, service, ...servers] = Deno.args;
 const read = (name: string): string => Deno.readTextFileSync(`${dir}/${name}`);
 const files = { caCerts: [read("ca.crt")], cert: read("client.crt"), key: read("client.key") };
 const question = new TextEncoder().encode(service === "etcd" ? "GET /version HTTP/1.0\r\n\r\n" : "srvr");
-/** Long, so that a busy machine fails no attempt. */
+/** The timeout is long, so that a busy machine causes no failed attempt. */
 const ANSWER_MS = 15_000;
 
 /** With TLS 1.3 only an answer proves that the server has accepted the client. */

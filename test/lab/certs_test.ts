@@ -7,7 +7,7 @@ import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE 
 import type { Site } from "./kit.ts";
 import { furtherTest, releaseTest, rotating } from "./scope.ts";
 
-/** A config that names another peer certificate than the members use. */
+/** Returns a config that names a different peer certificate than the members use. */
 async function withCopy(site: Site, ca: string): Promise<string> {
   const copy = { peerCert: `${DIR}/copy.crt`, peerKey: tls.key };
   for (const host of THREE) await site.lab.must(host, `cp -p ${tls.cert} ${copy.peerCert}`);
@@ -47,7 +47,10 @@ for (const version of rotating(["3.7", "3.5"])) {
     await using c = await cluster(version, 4);
     const { site, config, run, ctl, starts } = c;
     const { lab } = site;
-    /** `change` runs under clients that verify certificates. Returns the new connections that needed a retry. */
+    /**
+     * Runs `change` while clients verify certificates. Returns the number of new connections that needed a
+     * retry.
+     */
     const writing = async (change: () => Promise<unknown>) => {
       await ctl("n1", "del --prefix writer/");
       await using writer = await c.driver.writer(100);
@@ -99,7 +102,8 @@ for (const version of rotating(["3.7", "3.5"])) {
       for (const phase of ["trust", "reissue", "drop"]) {
         await writing(async () => {
           const line = `certs rotate metadata ${phase}${phase === "trust" ? "" : " --clients-ready"}`;
-          // After a kill during a restart only the test remains, so the last phase is killed in the steps after the restart.
+          // In the last phase, do not kill during a restart. Only the test would remain after such a kill, so
+          // the steps after the restart would never be killed.
           const isEach = (id: string) => phase !== "drop" || !id.startsWith("restart:");
           const killed = await killedAt(
             site,
@@ -135,7 +139,10 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
   await using c = await cluster("3.5", 3);
   const { site, config, run, ctl, starts } = c;
   const { lab } = site;
-  /** Open connections survive an expiry, so the members are restarted. */
+  /**
+   * Expires these certificates on all members. Open connections survive an expiry, so the members are
+   * restarted too.
+   */
   const outage = (...paths: readonly string[]) =>
     Promise.all(THREE.map(async (host) => {
       for (const path of paths) await expire(site, host, path, "first");

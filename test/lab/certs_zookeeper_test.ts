@@ -44,7 +44,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
   };
 
-  /** `change` runs under clients that verify certificates. */
+  /** Runs `change` while clients verify certificates. */
   const writing = async (change: () => Promise<unknown>) => {
     const servers = THREE.map((host) => `${site.address(host)}:2281`);
     await using writer = await newDriver().writer(200);

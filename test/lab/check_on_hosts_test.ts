@@ -214,7 +214,7 @@ furtherTest("check --on finds the mistakes that need hosts", async (test) => {
 furtherTest("the example with learners passes each scenario of check --on", async () => {
   await using site = await emptyHosts();
   const before = await stateOf(site);
-  // All scenarios together need more time than `checked` gives to one command.
+  // Start the command directly, because all scenarios together take longer than the timeout of `checked`.
   await using running = site.start(site.config(THREE), "check", PLUGIN, ...ON, ...CLIENT);
   await running.says(/passed 16 scenarios/, WAIT_MS);
   const { code, stdout, stderr } = await running.exited;

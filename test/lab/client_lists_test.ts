@@ -21,7 +21,10 @@ const commandsOn =
 
 const urls = (site: Site, hosts: readonly string[]): string => hosts.map((host) => site.url(host)).join();
 
-/** etcdctl has the client library of kube-apiserver, and does not follow the members either. */
+/**
+ * A client that runs `etcdctl watch`. It uses the same library as kube-apiserver, and likewise does not
+ * follow membership changes.
+ */
 const watch = (site: Site, hosts: readonly string[]): string =>
   `/usr/bin/etcdctl --endpoints=${urls(site, hosts)} watch key`;
 
@@ -47,7 +50,7 @@ releaseTest("etcd: the last member of a running client stays until that client i
   await site.apply(config);
 
   await lab.must("n1", writeUnit("flags", watch(site, TWO)));
-  // The times of a start and of an edit are compared in whole seconds.
+  // Sleep first, because the start time and the edit time are compared in whole seconds.
   await lab.must("n2", `sleep 1; echo server=${site.address("n1")}:2379 >/etc/app.conf`);
   editConfig(config, (service) => service.members = TWO);
   await expect(
@@ -128,7 +131,8 @@ furtherTest(
     const { lab } = site;
     const config = await site.formed(["n3"], { nodes: THREE });
     const expect = commandsOn(site, config);
-    // In this unit, Quorate knows a client only by its process.
+    // Quorate cannot map the unit of supervisord to a client, so it identifies this client only by its
+    // process.
     await lab.each(["n1", "n4"], `systemd-run --unit=supervisord ${watch(site, ["n3"])}`);
     await Promise.all(["n1", "n4"].map((host) => connected(site, host, "etcdctl")));
     editConfig(config, (service) => service.members = THREE);

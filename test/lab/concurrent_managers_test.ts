@@ -1,6 +1,6 @@
 /**
- * Managers that meet each other, that are stopped, killed, or lose their connections in the middle of a change. What
- * became of it is seen with `etcdctl` and with `flock` on the nodes.
+ * Tests managers that run concurrently, or that are stopped, killed or disconnected during a change. The
+ * results are verified with `etcdctl`, and with `flock` on the nodes.
  */
 import assert from "node:assert/strict";
 import { type Running, until } from "../../lab/mod.ts";
@@ -13,13 +13,16 @@ import { furtherTest } from "./scope.ts";
 const LOCK = "/run/quorate/etcd.service.lock";
 const FOUR = [...THREE, "n4"];
 const policy = { stabilize: "0s" };
-/** Of a session that is lost without a word they live for 45 s. */
+/**
+ * The locks must be free within this time. That is shorter than the 45 s for which they outlive a silently
+ * lost session.
+ */
 const SOON_MS = 30_000;
 
 const began = (step: string): RegExp => new RegExp(`"event":"stepStarted","step":\\{"id":"${step}".*\n`);
 const changes = (events: readonly Event[]): number => events.filter((e) => e.event === "changeDone").length;
 
-/** What a process that was started with `-o json` came to. */
+/** Waits for a process that was started with `-o json`, and returns its result. */
 async function ended(running: Running) {
   const { code, stdout, stderr } = await running.exited;
   const events = eventsOf(stdout);
@@ -28,7 +31,7 @@ async function ended(running: Running) {
   return { code, events, outcome: end.outcome, why: end.why ?? "", out: stdout, err: stderr };
 }
 
-/** etcd's own words. */
+/** A wrapper for etcdctl that rejects `member add` with etcd's real error message. */
 const NOT_YET = `#!/bin/sh
 case "$*" in *"member add"*) echo "Error: etcdserver: unhealthy cluster" >&2; exit 1 ;; esac
 exec /usr/bin/etcdctl "$@"
@@ -51,13 +54,13 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
       async () => (await Promise.all(FOUR.map(free))).every(Boolean),
       withinMs,
     );
-  /** How often members were added to this cluster, as a member's log tells. */
+  /** How often a member was added to this cluster, according to the log of n1. */
   const adds = async (): Promise<number> =>
     Number(
       await lab.must("n1", "journalctl -q -u etcd -o cat | grep -c '\\(added member\\|\"added member\"\\)'"),
     );
 
-  /** Two managers; the second starts with the first, or when the first has said this. */
+  /** Runs two managers. The second starts together with the first, or when the first has printed `said`. */
   const atOnce = async (goal: Goal, said: RegExp | undefined, forget: boolean): Promise<void> => {
     await using first = apply(goal.config);
     if (said !== undefined) await first.says(said, 60_000);
@@ -65,7 +68,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await using second = apply(goal.config);
     const ends = await Promise.all([ended(first), ended(second)]);
     const told = JSON.stringify(ends.map(({ code, outcome, why }) => ({ code, outcome, why })));
-    // Only a manager with another state directory leaves the change to the other one with 0.
+    // A manager that yields exits with 0 only if it has a different state directory than the other manager.
     const codes = ends.map(({ outcome }) => outcome === "yielded" && !forget ? 5 : 0);
     assert.deepEqual(ends.map(({ code }) => code), codes, told);
     assert.equal(ends.reduce((sum, { events }) => sum + changes(events), 0), 1, `one change in all: ${told}`);
@@ -74,7 +77,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
       idle !== undefined && !idle.events.some((e) => "step" in e),
       `one of them begins no step: ${told}`,
     );
-    // A second one that is slow to start may find that the first is through.
+    // If the second manager is slow to start, the first may already have finished.
     assert(idle.outcome === "yielded" || (said !== undefined && idle.outcome === "steady"), told);
     await crash.landed(goal);
   };
@@ -132,7 +135,8 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
   await test.step(
     'SIGTERM while etcd says "not yet": nothing has failed, and the next run goes on at once',
     async () => {
-      // Within five seconds of a start etcd refuses new members; here it does so for as long as it takes.
+      // etcd refuses new members for five seconds after a start. The wrapper makes it refuse for as long as
+      // the test needs.
       for (const host of THREE) {
         await lab.shadow(host, "etcdctl", NOT_YET);
       }
@@ -164,7 +168,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await using sleeper = apply(four.config);
     await sleeper.says(began("register-learner:n4"), 60_000);
     Deno.kill(sleeper.pid, "SIGSTOP");
-    // Its connections stay open, and nobody answers: the nodes give its locks up.
+    // The stopped manager's connections stay open but silent, so the nodes eventually release its locks.
     await allFree(120_000);
     site.forget();
     await crash.converge(four.config);
@@ -240,5 +244,5 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
   );
 });
 
-/** Every connection to this host ends, as when its sshd or a firewall on the way is restarted. */
+/** Closes every SSH connection to the host, as when its sshd or a firewall on the path is restarted. */
 const HANG_UP = "pkill -f '^sshd: [a-z]*@notty'";

@@ -1,4 +1,7 @@
-/** What differs between container runtimes, with Docker on n1 and n2 and ctr on n3. `test/fleets/podman` has the whole life. */
+/**
+ * Tests what differs between container runtimes, with Docker on n1 and n2 and ctr on n3. `test/fleets/podman`
+ * has the full lifecycle test.
+ */
 import assert from "node:assert/strict";
 import { installContainers } from "../../lab/containers.ts";
 import { until } from "../../lab/mod.ts";
@@ -13,7 +16,9 @@ furtherTest("etcd under Docker and ctr is adopted, grown and fenced", async (tes
   const hide = "mkdir /opt/witness && mv /usr/bin/etcdctl /opt/witness/ && rm /usr/bin/etcd /usr/bin/etcdutl";
   await Promise.all(lab.hosts.map(({ name }) => lab.must(name, hide)));
 
-  /** Each host would start a cluster of its own. */
+  /**
+   * The flags of each member. With them, a member that starts on an empty disk would form its own cluster.
+   */
   const settings = (host: string) =>
     Object.entries({
       "name": host,

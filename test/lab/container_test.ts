@@ -4,7 +4,7 @@ import { installContainers } from "../../lab/containers.ts";
 import { until } from "../../lab/mod.ts";
 import { TheirEtcd } from "./adopt_etcd.ts";
 
-/** Each host would start a cluster of its own. */
+/** The unit of each member. With it, a member that starts on an empty disk would form its own cluster. */
 const unitOf = (host: string, address: string): string =>
   `[Service]
 ExecStart=/usr/bin/podman run --rm --name etcd --network host -v /srv/etcd:/data lab.invalid/etcd:1 etcd --name ${host} \\

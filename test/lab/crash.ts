@@ -1,6 +1,6 @@
 /**
- * A run of `apply` that dies at a step, and what the next runs must make of it. The product has no hooks for this: a
- * test reads the events that `apply -o json` prints, and kills the process at the step that it waits for.
+ * Kills `apply` at a step, and checks that the next runs finish the work. The product has no hooks for this.
+ * A test reads the events that `apply -o json` prints, and kills the process at the chosen step.
  *
  * @module
  */
@@ -10,49 +10,55 @@ import type { Event } from "../../src/model/event.ts";
 import type { Managed, Ran } from "./managed.ts";
 import { reportFigures } from "../figures.ts";
 
-/** As many runs may a timer have to start until everything is as the config says. */
+/** The maximum number of runs until the cluster matches the config. */
 const RUNS = 4;
-/** Milliseconds from a step's start to the kill: its command is not sent yet, is under way, or is done. */
+/**
+ * The delays in milliseconds from a step's start to the kill. They hit the command before it is sent, while
+ * it runs, and after it is done.
+ */
 const DELAYS = [0, 0, 5, 15, 30, 60, 120, 300];
 
-/** The run that converged has seen at its end that nothing differs: so one more run is asked for after some kills only. */
+/**
+ * An extra silent run is required only after one in this many kills, because a converged run has already
+ * checked that nothing differs.
+ */
 const SILENT_EACH = 4;
 
-/** So many steps has the last of several changes at least. */
+/** The minimum number of steps in the last of several changes. */
 const SHORTEST = 4;
 
 /** A run reaches any of its steps within this time. The join of a Ceph monitor that has just left can take two minutes. */
 const REACHES_STEP_MS = 300_000;
 
-/** Where a run died. */
+/** The point at which a run was killed. */
 export interface Death {
   readonly step: string;
   readonly delayMs: number;
-  /** The changes that the run has begun, and the steps of all of them. */
+  /** The number of changes that the run has begun. */
   readonly changes: number;
   readonly steps: number;
 }
 
-/** Which config is applied, and which members it names. */
+/** A config to apply, and the members that it names. */
 export interface Goal {
   readonly config: string;
   readonly hosts: readonly string[];
 }
 
-/** One case of a matrix. */
+/** One case to test, such as a bootstrap or a removal. */
 export interface Leg {
   readonly name: string;
-  /** As many changes does one run of it make. @default 1 */
+  /** The number of changes that one run of this case makes. @default 1 */
   readonly changes?: number;
-  /** Makes what there is to do for the k-th kill, and says what is applied. */
+  /** Prepares the cluster for the k-th kill, and returns the config to apply. */
   readonly round: (k: number) => Promise<Goal>;
 }
 
-/** Kills by number, one cluster's worth of them. */
+/** Kills runs on one cluster, at one step after another. */
 export class Crash {
   #seed: number;
 
-  /** `each`: of how many steps one is killed at. The seed chooses which. */
+  /** One in `each` steps gets a kill, and the seed chooses which. */
   constructor(readonly site: Managed, readonly seed: number, readonly each = 1) {
     this.#seed = seed;
   }
@@ -63,13 +69,14 @@ export class Crash {
   }
 
   /**
-   * Kills a run at each step in turn (or at one of `each`), and after each kill lets runs finish what it began. Several
-   * legs take turns, so that each finds what the one before has left; a leg that is through is applied without a kill.
+   * Kills a run at each step in turn, or at one in `each` steps. After each kill, further runs must finish
+   * the work. Several legs take turns, so that each starts from what the previous leg has left. A leg with no
+   * steps left is applied without a kill.
    */
   async everyStep(...legs: readonly Leg[]): Promise<void> {
     const runs = legs.map((): number[] => []);
     const steps = legs.map(() => Infinity);
-    // Of several changes the last one has to be reached, too.
+    // If a run has several changes, the kills must be close enough together to reach the last change.
     const each = legs.some((leg) => (leg.changes ?? 1) > 1) ? Math.min(this.each, SHORTEST) : this.each;
     // The first kill is always at step 1, because it shows how many steps there are.
     const after = (step: number): number => step + (step === 1 ? each - (this.seed - 1) % each : each);
@@ -81,7 +88,7 @@ export class Crash {
           continue;
         }
         let death = await this.killAt(goal.config, k);
-        // It ended by itself between two changes, because something was not known just then: the next run goes on.
+        // A run may end between two changes because a fact was briefly unknown. The next run then continues.
         for (let tries = 1; death === undefined; tries++) {
           assert(tries < RUNS, `${leg.name}: no run comes as far as step ${k}`);
           await this.converge(goal.config);
@@ -111,10 +118,14 @@ export class Crash {
     }
   }
 
-  /** Starts a run and kills it at its k-th step, counted over all of its changes; undefined when it ends before that. */
+  /**
+   * Starts a run, and kills it at step number `step`, counted over all of its changes. Returns undefined if
+   * the run ends before that step.
+   */
   async killAt(config: string, step: number): Promise<Death | undefined> {
     const begun = `"event":"step(?:Started|Skipped)"`;
-    // There is one way only to match it: else it is tried in 2^k ways as long as there are fewer.
+    // The pattern can match in only one way. Otherwise the regex engine would backtrack exponentially while
+    // there are fewer steps.
     const come = await this.#until(config, new RegExp(`^(?:(?:(?!${begun})[^])*${begun}){${step}}.*\n`));
     if (come === undefined) return undefined;
     const { running, said } = come;
@@ -130,7 +141,10 @@ export class Crash {
     return { step: at.step.id, delayMs, changes: lengths.length, steps };
   }
 
-  /** Starts a run that comes this far. On a machine that is busy a host may be too slow to be asked: then another one. */
+  /**
+   * Starts a run, and waits until its output matches `far`. On a busy machine a host may answer too slowly,
+   * so it retries with a new run.
+   */
   async #until(
     config: string,
     far: RegExp,
@@ -148,12 +162,13 @@ export class Crash {
     }
   }
 
-  /** Runs until one ends with everything as desired; the number of runs that acted. */
+  /** Runs `apply` until the cluster is as desired. Returns the number of runs that changed something. */
   async converge(config: string): Promise<number> {
     const told: string[] = [];
     for (let runs = 1; runs <= RUNS; runs++) {
       let ran = await this.#run(config);
-      // A command of the dead run that is still under way keeps its node's lock: the next minute's run is not hurt.
+      // A command of the killed run may still hold its node's lock. A run that yields to it does not count,
+      // because a timer's next run would be later.
       await until("the locks of the dead run are free", async () => {
         if (ran.outcome !== "yielded") return true;
         ran = await this.#run(config);
@@ -181,7 +196,10 @@ export class Crash {
     return { code, outcome: end.outcome, told: [`${end.outcome}: ${end.why ?? ""}`, ...told].join("\n") };
   }
 
-  /** Between the death and the next run: at most one cluster; and a client may have a write acknowledged. */
+  /**
+   * Checks the state between the kill and the next run: there is at most one cluster. It also tries a client
+   * write.
+   */
   async #afterDeath({ hosts: [host = ""] }: Goal): Promise<void> {
     await this.oneCluster();
     await this.write(host);
@@ -189,19 +207,22 @@ export class Crash {
 
   readonly #written: string[] = [];
 
-  /** Writes a key where the cluster takes it; what it acknowledges must be there from then on. */
+  /** Tries to write a key. If the write is acknowledged, the key must exist from then on. */
   async write(host: string): Promise<void> {
     const key = crypto.randomUUID();
     if (await this.site.note(host, key)) this.#written.push(key);
   }
 
-  /** A new cluster: the old one's keys are not to be expected. */
+  /** Forgets the written keys, because the cluster was recreated. */
   forget(): void {
     this.#written.length = 0;
     this.site.forget();
   }
 
-  /** Exactly these members, healthy, in one cluster; no key lost; nothing left behind; then the next apply silent. */
+  /**
+   * Asserts that exactly these members form one healthy cluster, that no key is lost, and that nothing is
+   * left behind. With `then`, the next `apply` must also be silent.
+   */
   async landed({ config, hosts }: Goal, then = true): Promise<void> {
     await this.site.mustBe(...hosts);
     assert.equal(
@@ -217,7 +238,7 @@ export class Crash {
     assert.deepEqual(again, { code: 0, out: "", err: "" }, "the next apply is silent");
   }
 
-  /** The hosts on which the service runs; all that say so are of one cluster. */
+  /** Returns the hosts on which the service runs, and asserts that all of them report the same cluster. */
   async oneCluster(): Promise<readonly string[]> {
     const running = await this.site.running();
     const clusters = new Set(running.flatMap(({ cluster }) => cluster ?? []));
@@ -225,7 +246,7 @@ export class Crash {
     return running.map(({ name }) => name);
   }
 
-  /** The hosts on which the intent of a bootstrap lies. */
+  /** The hosts that still have the intent of a bootstrap. */
   async #intents(): Promise<readonly string[]> {
     const said = await Promise.all(this.site.lab.hosts.map(async ({ name }) => {
       const { code } = await this.site.lab.on(name, "ls /var/lib/quorate/*/intent").catch(() => ({
@@ -237,6 +258,6 @@ export class Crash {
   }
 }
 
-/** Events of NDJSON; a line that a kill cut off is left out. */
+/** Parses NDJSON events. A last line that a kill has cut off is dropped. */
 export const eventsOf = (out: string): readonly Event[] =>
   out.split("\n").slice(0, -1).map((line): Event => JSON.parse(line));

@@ -1,7 +1,7 @@
 /**
- * `apply` is killed with SIGKILL at every step of every case, and run again: it always ends with exactly the desired
- * members, all of them healthy, in one cluster, with every acknowledged write. For another service, other moments within
- * the steps, or some of the steps and cases only:
+ * Kills `apply` with SIGKILL at every step of every case, and runs it again. It must always end with exactly
+ * the desired members, all healthy, in one cluster, and with every acknowledged write. Flags select another
+ * service, other moments within the steps, or only some steps and cases:
  *
  * `deno task crash --service zookeeper --static --seed 1 --each 1 --only add,remove`
  *
@@ -17,20 +17,26 @@ import type { Managed } from "./managed.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { DATA as ZOOKEEPER_DATA, Ensemble } from "./zookeeper_kit.ts";
 
-/** What the legs have to know of one service. */
+/** What the test cases need to know about one service. */
 interface Service {
   readonly site: Managed;
-  /** Makes a host as it was before it was a member; before the first bootstrap, too. */
+  /** Shell text that resets a host to its state before it was a member. */
   readonly bare: string;
-  /** Two sets of options of which each asks for a restart where the other was; none where Quorate writes no settings. */
+  /**
+   * Two sets of options. Switching from one to the other needs a restart. The list is empty if Quorate writes
+   * no settings.
+   */
   readonly settings: readonly [object, object] | readonly [];
-  /** Its list changes by one member at a time, also where one is replaced; and not while one of three cannot be reached. */
+  /**
+   * The member list changes by one member at a time, even in a replacement. It cannot change while one of
+   * three members is unreachable.
+   */
   readonly oneByOne?: boolean;
-  /** Makes this host's member the leader, so that one that is to go has something to hand over. */
+  /** Makes this host's member the leader, so that its removal includes a leadership transfer. */
   readonly lead: (host: string, among: readonly string[]) => Promise<void>;
 }
 
-/** Hosts of a lab of this name, n1, n2, …, and the service on them. */
+/** Starts a lab of this name with the hosts n1, n2, …, and installs the service on them. */
 export type Up = (name: string, hosts: number) => Promise<Service>;
 
 export const etcd = (version: EtcdVersion): Up => async (name, hosts) => {
@@ -45,7 +51,7 @@ export const etcd = (version: EtcdVersion): Up => async (name, hosts) => {
   };
 };
 
-/** Where the log of an ensemble lies that has a directory of its own for it. */
+/** The transaction log directory of an ensemble that keeps its log apart from its data. */
 const LOG = "/srv/txnlog";
 
 const ensemble = (
@@ -63,7 +69,8 @@ async (name, hosts) => {
       systemctl daemon-reload`,
     oneByOne: membership === "static",
     settings: [{ settings: { maxClientCnxns: "100" } }, { settings: { maxClientCnxns: "200" } }],
-    // Who joined last has the highest id, and is elected where it has seen as much as the others.
+    // The server that joined last has the highest id, so it wins an election among equally up-to-date
+    // servers.
     lead: (host, among) =>
       until(`${host} leads`, async () => {
         const modes = await Promise.all(among.map((one) => site.mode(one)));
@@ -110,30 +117,32 @@ const controllers = (version: KafkaVersion): Up => async (name, hosts) => {
 
 export interface CrashOptions {
   readonly name: string;
-  /** At which moments within the steps. @default 1 */
+  /** The seed that chooses the moments of the kills within the steps. @default 1 */
   readonly seed?: number;
-  /** One of how many steps. @default 1 */
+  /** One in this many steps gets a kill. @default 1 */
   readonly each?: number;
-  /** Cases by name. @default all */
+  /** The names of the cases to run. @default all */
   readonly only?: readonly string[];
 }
 
 const policy = { stabilize: "0s" };
 const THREE = ["n1", "n2", "n3"] as const;
 
-/** Works while a client writes. n1 must stay a member, and must have each acknowledged write in the end. */
+/**
+ * Runs `work` while a client writes. n1 must stay a member, and must have each acknowledged write in the end.
+ */
 async function writing(site: Managed, work: () => Promise<void>): Promise<void> {
   const client = await site.client?.("n1") ?? assert.fail(`${site.service} has no client`);
   await work();
   await client.judged((await site.running()).map(({ name }) => name));
 }
 
-/** Runs the legs of these names; several that are given together take turns. */
+/** Returns a function that runs the selected legs. Legs that are passed together take turns. */
 const player = (crash: Crash, only: readonly string[] | undefined) => async (...legs: readonly Leg[]) => {
   if (only === undefined || legs.some((leg) => only.includes(leg.name))) await crash.everyStep(...legs);
 };
 
-/** bootstrap, restart and the repairs. */
+/** Tests the bootstrap, the restart of a stopped cluster, and the repairs. */
 export async function formationAndRepairs(up: Up, options: CrashOptions): Promise<void> {
   const { site, bare, settings } = await up(options.name, 3);
   await using _site = site;
@@ -170,7 +179,7 @@ export async function formationAndRepairs(up: Up, options: CrashOptions): Promis
     return three;
   };
   const configs = settings.map((options) => site.config(THREE, { policy, options }));
-  // In turns: the settings that are there already would be no change.
+  // Alternate between the two configs, because applying the current settings again would change nothing.
   let turn = 0;
   const repairConfig = () => Promise.resolve({ config: configs[turn++ % 2] ?? "", hosts: THREE });
   await writing(site, async () => {
@@ -180,7 +189,7 @@ export async function formationAndRepairs(up: Up, options: CrashOptions): Promis
   });
 }
 
-/** add, remove, replace, retire and prune. */
+/** Tests the cases add, remove, replace, retire and prune. */
 export async function membership(up: Up, options: CrashOptions): Promise<void> {
   const { site, lead, oneByOne = false } = await up(options.name, 4);
   await using _site = site;
@@ -202,7 +211,7 @@ export async function membership(up: Up, options: CrashOptions): Promise<void> {
     return three;
   };
 
-  // Back and forth: who was replaced comes back in the place of the other.
+  // n3 and n4 replace each other in turn.
   let old = "n3";
   const turn = (): Goal => {
     old = old === "n3" ? "n4" : "n3";
@@ -214,7 +223,8 @@ export async function membership(up: Up, options: CrashOptions): Promise<void> {
   };
   const replaceDead = async () => {
     await lab.must(old, `systemctl stop ${site.unitOn(old)}`);
-    // Without a quorum in sight it would be started again, which is another case.
+    // Wait for the new quorum. Without it, Quorate would restart the stopped member, which is a different
+    // case.
     await until(
       "the others serve without it",
       () => site.note("n1", `without-${old}-${crypto.randomUUID()}`),
@@ -268,7 +278,7 @@ export async function everyDeath(up: Up, options: CrashOptions): Promise<void> {
   const ends = await Promise.allSettled(
     needed.map(({ suffix, run }) =>
       run(up, { ...options, name: `${options.name}-${suffix}` }).catch((error) => {
-        // The other lab may continue for an hour.
+        // Print the error now, because the other lab may continue for an hour.
         console.error(String(error));
         throw error;
       })

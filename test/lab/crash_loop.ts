@@ -7,7 +7,10 @@ import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import type { Managed } from "./managed.ts";
 
-/** No `status` may count a follower while it crashes. `serves`: bash text that succeeds once the member serves. */
+/**
+ * Asserts that `status` never counts a crash-looping follower as healthy. `serves` is bash text that succeeds
+ * once the member serves.
+ */
 export async function mustNotCountCrashLoop(site: Managed, config: string, serves: string): Promise<void> {
   const { lab, unit } = site;
   const host = await site.follower();

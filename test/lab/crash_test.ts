@@ -1,6 +1,6 @@
 /**
- * `apply` is killed with SIGKILL at one in sixteen steps of some cases, and run again; crash_cases.ts has all cases.
- * `deno task crash` does it at every step, and with `--service zookeeper` for that.
+ * Kills `apply` with SIGKILL at one in sixteen steps of some cases, and runs it again. crash_cases.ts has all
+ * cases. `deno task crash` kills at every step, and `--service zookeeper` selects ZooKeeper.
  */
 import { etcd, everyDeath } from "./crash_cases.ts";
 

@@ -25,7 +25,8 @@ for (const etcd of rotating(["3.5", "3.7"])) {
     });
 
     await test.step("live data fills the quota: exit code 3 with the figures", async () => {
-      // etcd raises the alarm for a value that does not fit, so the first alarms leave room.
+      // etcd raises the alarm as soon as one value does not fit, so the first alarms still leave room. Repeat
+      // until the quota is really full.
       for (let round = 1, code = 0; code === 0 && round <= 5; round++) {
         assert.match(await fill(site, `live/${round}/$i`, 200, 100_000), /database space exceeded/);
         ({ code } = await site.quorate(config, "apply"));

@@ -8,7 +8,7 @@ import { furtherTest } from "./scope.ts";
 const DROP_INS = "/etc/systemd/system/etcd.service.d";
 const PLANTED = /planted/i;
 
-/** Every host has other secrets. */
+/** Plants different secrets on each host. */
 const plant = (host: string): string =>
   `mkdir -p ${DROP_INS}; cat >${DROP_INS}/secrets.conf <<'END'
 [Service]

@@ -18,7 +18,10 @@ Deno.test("an unmounted disk does not count as wiped, but a new disk in its plac
     return out + err;
   };
   const detach = (file: string) => `losetup -j ${file} -n -O NAME | xargs -r losetup -d`;
-  /** Takes the disk away, then puts a new one beside it, then in its place. */
+  /**
+   * Unmounts the data disk, then mounts a new disk in its place while the old one is attached, and finally
+   * detaches the old disk.
+   */
   const replace = async (host: string, type: string, at: string) => {
     await on(host, `systemctl kill -s KILL etcd; systemctl stop etcd; umount ${at}`);
     await site.serving("n1");
@@ -26,7 +29,7 @@ Deno.test("an unmounted disk does not count as wiped, but a new disk in its plac
       await plan(),
       new RegExp(`was mounted at ${at} is no longer mounted`),
     );
-    // Which is newer, the disk or the mark, is told by the second.
+    // Sleep first, because the ages of the disk and the mark are compared in whole seconds.
     await on(host, `sleep 1.1; mount $(disk /next ${type}) ${at}`);
     assert.match(await plan(), /the disk that held the data is attached, but not mounted/);
     await on(host, detach("/former"));
@@ -47,8 +50,8 @@ Deno.test("an unmounted disk does not count as wiped, but a new disk in its plac
     const before = await number();
     await replace(host, type, at);
     assert.match(await plan(), /repairWiped n2/);
-    // The former disk again, under another number.
-    // Loop devices belong to the whole machine, so the next free one may be any. Of two, one has another number.
+    // Attach the former disk under another device number. Loop devices are shared by the whole machine, so
+    // the next free one may have the old number. A second attempt then gets a different number.
     await on(host, `umount ${at}; mount $(attach /former) ${at}`);
     if (await number() === before) await on(host, `umount ${at}; mount $(attach /former) ${at}`);
     assert.notEqual(await number(), before);

@@ -38,6 +38,6 @@ export async function onHosts(site: Managed, hosts: readonly string[], script: s
   );
 }
 
-/** A script for {@linkcode onHosts}. */
+/** A script for {@linkcode onHosts} that kills and stops the member. */
 export const KILL = "systemctl kill -s KILL $unit || :; systemctl stop $unit";
 export const WIPE = `${KILL}; find $data -mindepth 1 -delete`;

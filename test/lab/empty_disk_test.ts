@@ -1,7 +1,7 @@
 /**
- * A member that lost its disk never starts by itself: under its former id, with its vote and without what it voted for, it
- * would elect whoever asks, and what only it and one other had would be lost. Where its file names all members, etcd does
- * just that.
+ * A member that has lost its disk must never start automatically. Under its former id it would vote for any
+ * candidate, and writes that only it and one other member had would be lost. etcd does exactly that if its
+ * settings list all members.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -44,8 +44,8 @@ releaseTest(
     const config = await site.formed(["n1", "n2", "n3"]);
     await site.put("n1", "acked", "yes");
     await lab.each(["n1", "n2", "n3"], "systemctl stop etcd");
-    // As in a cluster that an operator has grown from one member, and whose first settings are still in place.
-    // Without the start guard, which would prevent this.
+    // n1 has the settings of a first member whose cluster an operator has grown since. The start guard is
+    // removed, because it would prevent this start.
     await lab.must(
       "n1",
       "rm /etc/systemd/system/etcd.service.d/zz-quorate-guard.conf; systemctl daemon-reload",

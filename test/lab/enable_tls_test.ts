@@ -48,7 +48,7 @@ async function cluster(etcd: EtcdVersion, first: object) {
       assert.deepEqual(await starts(), before.map((count) => count + times), err);
     },
     run: (line: string) => site.exits(config, 0, line),
-    /** Of each member: the schemes of its peer URL and of its client URL. */
+    /** For each member, the schemes of its peer URL and its client URL. */
     schemes: async () =>
       (await ctl("n1", "https", "member list")).stdout.trim().split("\n").map((l) =>
         l.match(/https?/g)?.join(" ")

@@ -1,4 +1,7 @@
-/** etcd clusters whose members listen and advertise otherwise than Quorate's own would. Only with `--long`. */
+/**
+ * Tests etcd clusters whose members have other listen and advertise URLs than Quorate would write. Only with
+ * `--long`.
+ */
 import assert from "node:assert/strict";
 import { DATA, Site } from "./kit.ts";
 import { editConfig, mustExit, runTool, THREE } from "./managed.ts";

@@ -1,4 +1,7 @@
-/** With authentication on, credentials come from a file on each node; without it nothing is touched. */
+/**
+ * With authentication on, the credentials come from a file on each node. Without that file, Quorate changes
+ * nothing.
+ */
 import assert from "node:assert/strict";
 import type { EtcdVersion } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
@@ -35,7 +38,8 @@ async function authenticated(etcd: EtcdVersion, test: Deno.TestContext): Promise
   const four = site.config(hosts, { options });
 
   await test.step("a member joins", async () => {
-    // Each question costs etcd a password hash: on a busy machine a run may see too little, and the next goes on.
+    // Each query costs etcd a password hash, so on a busy machine one run may get too few answers. The next
+    // run then continues.
     await site.applied(four);
     await site.mustBeSteady(four, ...hosts);
   });

@@ -1,4 +1,4 @@
-/** Damaged data is repaired in every version; a failure that is no damage leaves the data alone. */
+/** Damaged data is repaired in every version, and other failures leave the data alone. */
 import assert from "node:assert/strict";
 import { counts, damage, DATABASE, THREE, write, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";

@@ -54,7 +54,8 @@ for (const etcd of rotating(["3.5", "3.6", "3.7", "3.4"])) {
     await site.formed(THREE, { options: { env } });
     const options = { env, ...await enablePasswords(site) };
     await site.put("n1", "key", "the-right-value");
-    // An idle cluster that is compacted at its current revision, with one member restarted since.
+    // Set up an idle cluster that is compacted at its current revision, and in which one member has restarted
+    // since.
     const revision = /"revision":(\d+)/.exec((await site.etcdctl("n1", "get x -w json")).out)?.[1];
     assert.equal((await site.etcdctl("n1", `compact --physical ${revision}`)).code, 0);
     await site.lab.must(

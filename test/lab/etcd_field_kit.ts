@@ -1,5 +1,5 @@
 /**
- * Faults that operators of etcd have reported, made on real hosts.
+ * Faults that operators of etcd have reported, reproduced on real hosts.
  *
  * @module
  */

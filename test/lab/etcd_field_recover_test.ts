@@ -1,4 +1,4 @@
-/** An intact newest disk leads back to a whole cluster. */
+/** Recovery from the newest intact disk restores a complete cluster. */
 import assert from "node:assert/strict";
 import { counts, damage, startWithConfigFile, THREE, write, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";

@@ -1,4 +1,7 @@
-/** One cluster meets diverged data, damaged data, a dependent unit and a firewall. The other etcd_field tests have the variants. */
+/**
+ * One cluster gets diverged data, damaged data, a dependent unit and a firewall. The other etcd_field tests
+ * have the variants.
+ */
 import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
 import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./etcd_field_kit.ts";

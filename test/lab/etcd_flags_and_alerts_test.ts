@@ -1,6 +1,6 @@
 /**
- * What is told: to etcd, by flags beside Quorate's variables and by a CA that asks clients for certificates; to people, by
- * alerts and metrics.
+ * Tests etcd with flags beside Quorate's variables, and with a CA that requires client certificates. Also
+ * tests the alerts and metrics that operators get.
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
@@ -93,14 +93,14 @@ furtherTest("clients without a certificate are served where the config lets them
   await site.mustBeSteady(open);
 });
 
-/** What `alerts.command` was given, and what the metrics say, run by run. */
+/** Checks the input of `alerts.command` and the metrics after each run. */
 Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert each, one at the end, true metrics", async (test) => {
   await using site = await Site.up("alerted", { hosts: 3 });
   const { lab } = site;
   const told = `${lab.dir}/told`;
   const textfile = `${lab.dir}/quorate.prom`;
   await Deno.writeTextFile(`${lab.dir}/notify`, '#!/bin/sh\ncat >>"$1"\n', { mode: 0o755 });
-  /** The same service, with another patience. */
+  /** Writes the config of the same service with alerts, metrics and this `alertAfter`. */
   const signalling = async (alertAfter: string): Promise<string> => {
     const path = site.config(three, { policy: { alertAfter } });
     const more = stringify({ alerts: { command: [`${lab.dir}/notify`, told] }, metrics: { textfile } });
@@ -108,7 +108,7 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
     return path;
   };
   const [later, now] = [await signalling("1h"), await signalling("0s")];
-  /** Applies; the messages that this run sent. */
+  /** Runs `apply`, and returns the alerts that this run has sent. */
   const run = async (config: string, code = 0): Promise<readonly Message[]> => {
     await Deno.writeTextFile(told, "");
     await site.apply(config, code);

@@ -1,6 +1,6 @@
 /**
- * A member comes back after its disk was wiped whatever form its settings have; and no member gives its seat up for a node
- * that could not take it.
+ * A wiped member is repaired whatever form its settings have. No member is removed for a node that could not
+ * replace it.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -10,7 +10,7 @@ import { furtherTest } from "./scope.ts";
 const three = ["n1", "n2", "n3"];
 const TLS = "/etc/etcd/tls";
 
-/** Settings of a member as etcd's flags call them. */
+/** The settings of a member, keyed by the names of etcd's flags. */
 function settings(name: string, address: string, peers: string): Readonly<Record<string, string>> {
   return {
     name,
@@ -32,7 +32,7 @@ const files = (prefix: string) => ({
 });
 const variable = (key: string) => `ETCD_${key.toUpperCase().replaceAll("-", "_")}`;
 
-/** A unit, and etcd's own config file, of each form. */
+/** For each way to pass settings: the unit, and optionally etcd's config file. */
 const forms:
   readonly ((told: Readonly<Record<string, string>>) => readonly [service: string, config?: string])[] = [
     (told) => {
@@ -58,12 +58,15 @@ const forms:
     },
   ];
 
-/** A start of the trial that does not return. */
+/** A wrapper for systemctl that hangs after it has started the preflight's unit. */
 const HANGING = `#!/bin/sh
 /usr/bin/systemctl "$@" || exit
 case "$*" in "start "*quorate-trial*) exec sleep 60 ;; esac
 `;
-/** Kills that, and all that waits for it, up to the connection; the first of them first, so that none can clean up. */
+/**
+ * Kills the hanging wrapper and all its ancestors up to sshd. The outermost process is killed first, so that
+ * none can clean up.
+ */
 const KILL = `p=$(pgrep -fx 'sleep 60') all=
 while [ "$p" -gt 1 ] && [ "$(cat /proc/$p/comm)" != sshd ]; do all="$p $all" p=$(cut -d ' ' -f 4 /proc/$p/stat); done
 kill -KILL $all`;
@@ -91,7 +94,7 @@ furtherTest(
     );
     await site.serving("n1");
     const config = await site.formed(three, { options: { configureMembers: false } });
-    /** What a trial has put on a host. */
+    /** Lists the files that a preflight has left on a host. */
     const left = (host: string) =>
       lab.must(
         host,
@@ -113,13 +116,13 @@ furtherTest(
         assert.equal(await own(host), before, "nothing of the person's is changed, and nothing is left");
         await lab.must(host, "timeout 30 systemctl restart etcd");
         await site.serving(host);
-        // With its vote and without what it voted for it must never come back, whoever starts it.
+        // A wiped member must never come back with its vote but without its data, whoever starts it.
         await lab.must(host, `systemctl stop etcd && mv ${DATA}/member /var/lib/etcd/kept`);
         await lab.must(host, `! timeout 30 systemctl start etcd && [ -z "$(ls -A ${DATA})" ]`);
         await lab.must(host, `mv /var/lib/etcd/kept ${DATA}/member && timeout 30 systemctl start etcd`);
         await site.serving(host);
       });
-      // The next disk would be the second one that is lost.
+      // Stop if the member has not come back, because the next wipe would be the second lost disk.
       if (!back) return;
     }
 
@@ -150,7 +153,7 @@ furtherTest(
         assert.equal(await left("n4"), "");
         await lab.must("n4", `chown etcd ${TLS}/peer.key`);
 
-        // A run that dies, and with it all that it has started on the node.
+        // Kill a run, together with everything that it has started on the node.
         await lab.shadow("n4", "systemctl", HANGING);
         await using run = site.start(replaced, "apply", "-o", "json");
         await lab.awaits("n4", "pgrep -fx 'sleep 60'", 60_000);

@@ -1,4 +1,7 @@
-/** A fault of the host that makes a service log damage costs no data, and damaged data stays until the unit can start without it. */
+/**
+ * A host fault that makes a service log data damage must not cost any data. Really damaged data stays until
+ * the unit is proven to start without it.
+ */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
@@ -10,7 +13,10 @@ import { furtherTest } from "./scope.ts";
 import { OPTIONS } from "./zookeeper_field_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
-/** An edit of a drop-in with such a name does not expire the last error, so it can stand for a fault of the host. */
+/**
+ * The path of a drop-in whose edits Quorate ignores when it expires the last error. So it can simulate a
+ * fault of the host.
+ */
 const dropIn = (site: Managed, host: string): string =>
   `/etc/systemd/system/${site.unitOn(host).replace(/\.service$/, "")}.service.d/site-quorate.conf`;
 
@@ -29,14 +35,17 @@ async function fail(site: Managed, host: string, line: string, script = ":"): Pr
 const endFault = (site: Managed, host: string): Promise<string> =>
   site.lab.must(host, `rm ${dropIn(site, host)} && systemctl daemon-reload`);
 
-/** What Quorate has put beside the data directory. */
+/** Lists the files that Quorate has put beside the data directory. */
 const beside = (site: Managed, host: string): Promise<string> =>
   site.lab.must(host, `ls -d ${site.dataOn(host)}.quorate-* 2>/dev/null || :`);
 
-/** `apply` reports this finding and names `rebuild`. It neither fences the member nor leaves a file. */
+/**
+ * Asserts that `apply` reports this finding and advises `rebuild`, and that it neither fences the member nor
+ * leaves a file.
+ */
 async function leavesData(site: Managed, config: string, host: string, finding: RegExp): Promise<void> {
   let said = "";
-  // The other members need some seconds to notice that this one is gone.
+  // The other members need some seconds to notice that this member is gone.
   await until("apply tests the data", async () => {
     const { code, err } = await site.quorate(config, "apply", "-v");
     assert.notEqual(code, 0, err);
@@ -89,7 +98,7 @@ async function play(
   );
 }
 
-/** The service sees an empty file in place of this one. */
+/** A unit line that makes the service see an empty file instead of this file. */
 const hidden = (file: string): string => `BindReadOnlyPaths=/root/empty:$PWD/${file}`;
 const EMPTY = ": >/root/empty && chmod 644 /root/empty";
 

@@ -13,7 +13,7 @@ Deno.test("a change is refused if a port is blocked, or if it would stop a depen
   await using site = await Site.up("network", { hosts: 4 });
   const { lab } = site;
   await site.formed(["n1", "n2", "n3"]);
-  /** The rules are set from outside, because the hosts may not change their own. */
+  /** The firewall rules are set from outside, because the hosts may not change their own network. */
   const firewall = async (host: string, rule: string) => {
     const args = ["netns", "exec", `ql.${lab.name}.${host}`, "iptables", ...rule.split(" ")];
     const { code, stderr } = await new Deno.Command("ip", { args }).output();

@@ -1,8 +1,8 @@
 /**
- * Two management hosts that share a lock in etcd, one of them frozen and thawed at random points of its run while the
- * other one tries: `deno task frozen --rounds 67 --seed 1`. What is looked at afterwards is not what the managers
- * believe: their journals side by side, and what the nodes themselves wrote down of each command that changes members.
- * All hosts are of one kernel, so the times that they write down are of one clock.
+ * Two management hosts share a lease in etcd. One is frozen and thawed at random points of its run, while the
+ * other keeps trying: `deno task frozen --rounds 67 --seed 1`. The test does not trust the managers' own
+ * results. It compares their journals with each other, and with the nodes' own log of each command that
+ * changes members. All hosts share one kernel, so their timestamps come from one clock.
  *
  * @module
  */
@@ -20,7 +20,7 @@ import { THREE } from "./managed.ts";
 const MANAGERS = ["m1", "m2"] as const;
 type Manager = typeof MANAGERS[number];
 const FOUR = [...THREE, "n4"];
-/** A third place: the etcd that keeps the lock. */
+/** The host of the separate etcd that holds the lease. */
 const LOCKS = "locks";
 
 /** The configs that both managers have, by the names of their files. */
@@ -36,12 +36,15 @@ export interface FrozenOptions {
   readonly name: string;
   readonly rounds: number;
   readonly seed: number;
-  /** How long the next freeze lasts, in milliseconds. Left out: from the start of the lease until the other manager has taken it. */
+  /**
+   * How long the next freeze lasts, in milliseconds. If omitted, it lasts from the start of the lease until
+   * the other manager has taken the lease.
+   */
   readonly frozenMs?: (random: Random) => number;
   readonly say: (line: string) => void;
 }
 
-/** Something that was going on from one time to another, in milliseconds since 1970. */
+/** An activity with its start and end, in milliseconds since 1970. */
 interface Span {
   readonly what: string;
   readonly who: string;
@@ -51,11 +54,11 @@ interface Span {
 
 interface Freeze {
   readonly who: Manager;
-  /** From here on no process of it ran. */
+  /** The time from which no process of the manager ran. */
   readonly from: number;
 }
 
-/** Plays the rounds, and throws where two effects were ever under way at once or one was had twice. */
+/** Plays the rounds. Throws if two effects were ever in progress at once, or if an effect happened twice. */
 export async function frozenManagers(options: FrozenOptions): Promise<void> {
   const { rounds, seed, frozenMs, say } = options;
   const random = new Random(seed);
@@ -66,7 +69,9 @@ export async function frozenManagers(options: FrozenOptions): Promise<void> {
   const start = (manager: Manager, config: Config): Running =>
     lab.sshSpawn(`root@${manager}`, `quorate apply -o json -c /etc/quorate/${config}.yaml`);
 
-  /** A run that has its lease; one that comes too early for what a former run could not let go is tried again. */
+  /**
+   * Starts a run, and waits until it has the lease. It retries if an earlier run's lease has not expired yet.
+   */
   const leased = async (who: Manager, config: Config) => {
     for (let tries = 1;; tries++) {
       const running = start(who, config);
@@ -78,7 +83,7 @@ export async function frozenManagers(options: FrozenOptions): Promise<void> {
     }
   };
   const outcomes: string[] = [];
-  /** The end of a run, which is counted. */
+  /** Waits for the end of a run, and records its outcome. */
   const ended = async ({ exited }: Running): Promise<string> => {
     const { code, stdout, stderr } = await exited;
     assert.ok([0, 3, 5].includes(code), `${code} ${stdout}${stderr}`);
@@ -101,13 +106,13 @@ export async function frozenManagers(options: FrozenOptions): Promise<void> {
     const isFirstFrozen = frozenMs === undefined ? round % 2 === 1 : random.percent(50);
     const [sleeper, other]: readonly [Manager, Manager] = isFirstFrozen ? ["m1", "m2"] : ["m2", "m1"];
     await using sleeping = await leased(sleeper, config);
-    if (frozenMs !== undefined) await pause(random.int(0, 2_200)); // as long as a run takes from there
+    if (frozenMs !== undefined) await pause(random.int(0, 2_200)); // about the remaining duration of a run
     await lab.freeze(sleeper);
     const hasEnded = sleeping.stdout().includes('"event":"runEnded"');
     let hasTakenOver = false;
     const from = Date.now();
     let slept = true;
-    /** Run after run, as a timer starts them, until the one that slept has ended. */
+    /** Start one run after another, as a timer does, until the frozen manager's run has ended. */
     const awake = (async () => {
       const told: string[] = [];
       while (slept) {
@@ -164,7 +169,10 @@ export async function frozenManagers(options: FrozenOptions): Promise<void> {
   );
 }
 
-/** On each management host: the executable, a key of its own that all nodes let in, the nodes' keys, the configs. */
+/**
+ * Installs on each management host the executable, an SSH key that all nodes accept, the nodes' host keys,
+ * and the configs.
+ */
 async function installManagers(lab: Lab, program: Uint8Array): Promise<void> {
   const known = await Deno.readTextFile(`${lab.dir}/known_hosts`);
   const nodes = lab.hosts.filter(({ name }) => FOUR.includes(name));
@@ -200,7 +208,10 @@ ETCD_ADVERTISE_CLIENT_URLS=http://${LOCKS}:2379
 END
 systemctl start etcd`;
 
-/** An etcd that keeps the lock of its own service: formed, and brought back, by the node locks alone; then it has a lease. */
+/**
+ * Tests an etcd that holds the lease of its own service. It is formed and restarted under the node locks
+ * alone, and only then has a lease.
+ */
 async function ownLock(lab: Lab, start: (config: Config) => Running): Promise<void> {
   const applied = async (): Promise<string> => {
     const { code, stdout, stderr } = await start("own").exited;
@@ -210,13 +221,13 @@ async function ownLock(lab: Lab, start: (config: Config) => Running): Promise<vo
   const formed = await applied();
   assert.match(formed, /"event":"leaseless"[^]*"case":"bootstrap"[^]*"outcome":"converged"/);
   assert.match(await applied(), /"event":"leased"[^]*"outcome":"steady"/);
-  // Asked to stop all at once, they would look for somebody to hand over to.
+  // Kill the members, because in a normal stop of all members each would wait to transfer leadership.
   await lab.each(THREE, "systemctl kill -s KILL etcd; systemctl stop etcd");
   assert.match(await applied(), /"event":"leaseless"[^]*"case":"restart[^]*"outcome":"converged"/);
   assert.match(await applied(), /"event":"leased"[^]*"outcome":"steady"/);
 }
 
-/** How often each of these words is there: "yielded 5, converged 1". */
+/** Counts how often each word occurs, such as "yielded 5, converged 1". */
 function tally(words: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
@@ -225,7 +236,7 @@ function tally(words: readonly string[]): string {
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** `etcdctl` on a node writes down when a command that changes members began and ended well. */
+/** Installs a wrapper for `etcdctl` that logs when each command that changes members begins and succeeds. */
 const WRITE_DOWN = `: >/run/effects; cat >/usr/local/bin/etcdctl <<'END'
 #!/bin/sh
 verb=$(printf '%s\\n' "$*" | grep -o 'member [apru][a-z]*\\|move-leader')
@@ -258,11 +269,14 @@ function stepsOf(who: Manager, events: readonly Event[]): readonly Span[] {
   });
 }
 
-/** Whether a command was under way when its manager froze: then the nodes know when it ended, not the journal. */
+/**
+ * Whether a command was in progress when its manager froze. Then only the node knows when it ended, not the
+ * journal.
+ */
 const during = (freeze: Freeze, span: Span): boolean =>
   freeze.who === span.who && span.from <= freeze.from && freeze.from <= span.to;
 
-/** No two of these were under way at once, but for those that may be. */
+/** Asserts that no two spans overlap, unless `may` allows it. */
 function apart(spans: readonly Span[], may: (one: Span, two: Span) => boolean): void {
   const sorted = spans.toSorted((a, b) => a.from - b.from);
   for (const [i, one] of sorted.entries()) {
@@ -282,7 +296,8 @@ if (import.meta.main) {
     name: "frozen-all",
     rounds: Number(values.rounds),
     seed: Number(values.seed),
-    // The nodes let the locks of a session go that was silent for 45 s: one freeze in eight outlasts that.
+    // The nodes release the locks of a session that is silent for 45 s. One freeze in eight lasts longer than
+    // that.
     frozenMs: (random) => random.percent(12.5) ? random.int(46_000, 60_000) : random.int(0, 12_000),
     say: (line) => console.error(line),
   });

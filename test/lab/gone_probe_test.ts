@@ -1,4 +1,4 @@
-/** `--gone` is refused for an etcd that is up, even if it gives no answer to etcdctl. */
+/** `--gone` is refused for an etcd that is up, even if it does not answer etcdctl. */
 import { Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
 import { mustHaveRefusal } from "./refusals.ts";

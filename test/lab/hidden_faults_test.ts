@@ -95,7 +95,8 @@ furtherTest("a follower of an idle cluster whose disk takes no writes is not cou
 furtherTest("no member is restarted while the leader's peer certificate has expired", async () => {
   await using site = await Site.up("hidden", { hosts: 3, tls: true });
   const config = await site.formed(THREE);
-  // The leader keeps its open connections, and presents this file to each new one.
+  // Expire the leader's peer certificate. The leader keeps its open connections, but presents this file to
+  // each new connection.
   await site.lab.must(
     await site.leader(THREE),
     "cd /etc/etcd/tls; openssl x509 -in peer.crt -signkey peer.key -days -1 -out old && cat old >peer.crt",

@@ -4,7 +4,7 @@ import { placeOf } from "../../lab/place.ts";
 import { run, type Running, spawn } from "../../lab/process.ts";
 import { furtherTest, variants } from "./scope.ts";
 
-/** Every trace of a lab on the machine. */
+/** Lists every trace of a lab on this machine. */
 async function traces(name: string): Promise<string[]> {
   const place = placeOf(name);
   const script = `
@@ -27,7 +27,7 @@ async function traces(name: string): Promise<string[]> {
   return stdout.split("\n").filter(Boolean);
 }
 
-/** Another process that owns a lab of one host and says "up", then does as told. */
+/** Starts another process that boots a lab with one host, prints "up", and then runs the code in `then`. */
 function owner(name: string, then: string): Running {
   const program = `import { labUp } from "./lab/mod.ts";
     const lab = await labUp({ name: "${name}", hosts: 1 });

@@ -3,7 +3,7 @@ import { labUp, until } from "../../lab/mod.ts";
 
 const lab = await labUp({ name: "hosts-test", hosts: 3 });
 
-/** What a connection to sshd gives: a greeting, a refusal, or nothing at all. */
+/** Connects to sshd, and returns the result: a greeting, a refusal, or no answer. */
 const knock = async (from: string, to: string): Promise<"greets" | "refuses" | "silent"> => {
   const script = `exec 3<>/dev/tcp/${to}/22 && read -r -t 1 -u 3 line && [[ $line == SSH-* ]]`;
   const argv = ["timeout", "1", "bash", "-c", script];
@@ -14,7 +14,10 @@ const knock = async (from: string, to: string): Promise<"greets" | "refuses" | "
   return /refused/.test(stderr) ? "refuses" : "silent";
 };
 
-/** Waits until every one of the ways is as said: on a busy machine an answer may be late. */
+/**
+ * Waits until each of these connections has the expected result, because on a busy machine an answer may be
+ * late.
+ */
 const reach = (is: "greets" | "refuses" | "silent", ...ways: [from: string, to: string][]) =>
   Promise.all(
     ways.map(([from, to]) => until(`${from} → ${to} ${is}`, async () => await knock(from, to) === is)),
@@ -105,7 +108,7 @@ Deno.test("Lab.cutManagement() leaves a host reachable for other hosts", async (
   await reach("greets", ["mgmt", "n1"]);
 });
 
-/** Whether a datagram arrives within `ms`: the kernel counts those for which there is no port. */
+/** Whether a datagram arrives within `ms`. It reads the kernel's counter of datagrams for closed ports. */
 async function arrives(from: string, to: string, ms = 500): Promise<boolean> {
   const counted = () => lab.must(to, "awk '/^Udp: [0-9]/ { print $3 }' /proc/net/snmp");
   const before = await counted();

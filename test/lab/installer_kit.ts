@@ -22,7 +22,7 @@ export class Installation {
   get config(): string {
     return `${this.dir}/quorate.yaml`;
   }
-  /** What the config needs to work with the role. */
+  /** The config keys that Quorate needs in order to work with the role. */
   get keys(): object {
     return {
       inventory: { vars: { [this.idVariable]: "{id}" } },
@@ -32,7 +32,7 @@ export class Installation {
     };
   }
 
-  /** The first run of the role, with the owner's own inventory. */
+  /** Runs the role for the first time, with the owner's own inventory. */
   async install(ids: readonly string[]): Promise<void> {
     const { dir } = this;
     await this.site.lab.mustExec([

@@ -8,7 +8,10 @@ import { Ensemble } from "./zookeeper_kit.ts";
 
 const LATER = ["n1", "n2", "n4"];
 
-/** From the adoption to the replacement of n3, whose member `dies`, by the bare n4. */
+/**
+ * Alternates Quorate and the role, from the adoption until the bare n4 has replaced n3. `dies` kills the
+ * member on n3.
+ */
 async function takeTurns(theirs: Installation, data: string, dies: () => Promise<unknown>) {
   const { site, service } = theirs;
   const client = await site.client?.("n1") ?? assert.fail();
@@ -39,7 +42,8 @@ Deno.test("an Ansible role and Quorate take turns on etcd, and a bare host joins
   const client = await takeTurns(theirs, DATA, () => site.lab.kill("n3"));
 
   assert.deepEqual(await theirs.inventory(), [["n1", "n1"], ["n2", "n2"], ["n4", "n4"]]);
-  // The role's own list has changed on the former members, as it would have without Quorate.
+  // The role restarts the older members, because its own member list has changed. It would do so without
+  // Quorate too.
   assert.deepEqual(await theirs.restartedBy("members.yml", LATER), ["n1", "n2"]);
   await site.mustBe(...LATER);
   await client.goesOn("at the end");

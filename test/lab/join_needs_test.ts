@@ -14,15 +14,17 @@ import { Ensemble } from "./zookeeper_kit.ts";
 const FOUR = [...THREE, "n4"];
 
 /**
- * Every file on n4 that a join would create or change. It reads the host's own layer, because the layer below is this
- * machine's, which other tests change.
+ * Lists every file on n4 that a join would create or change. It reads the host's own overlay layer, because
+ * the lower layer is this machine's, which other tests change.
  */
 const traces = ({ lab }: Managed): Promise<string> =>
   sh(`cd "$1/up" && find etc var/lib ! -path 'var/lib/systemd*' -printf '%p %T@\\n'`, [
     placeOf(lab.name).disk("n4"),
   ]);
 
-/** `plan` and `apply` each name all of this in one run, and n4 stays as it is. */
+/**
+ * Asserts that `plan` and `apply` each name everything that is missing in one run, and leave n4 unchanged.
+ */
 async function refusesAll(site: Managed, config: string, ...missing: readonly RegExp[]): Promise<void> {
   const before = await traces(site);
   for (const command of ["plan -v", "apply -v"]) {

@@ -18,7 +18,10 @@ const SMALL = [
   "initial.broker.registration.timeout.ms=600000",
 ];
 
-/** A note is a change of the metadata, and a record with `acks=all` in the topic `notes`. */
+/**
+ * Combined broker and controller nodes. Each `note` is both a metadata change, and a record with `acks=all`
+ * in the topic `notes`.
+ */
 export class CombinedNodes extends Controllers {
   #hasNotes = false;
 

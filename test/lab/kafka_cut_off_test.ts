@@ -1,4 +1,7 @@
-/** Kafka 3.9 has no pre-vote, so a cut-off controller keeps raising its epoch. One that is also a broker is never fenced. */
+/**
+ * Kafka 3.9 has no pre-vote, so a cut-off controller keeps raising its epoch. If it is also a broker, it is
+ * never fenced.
+ */
 import assert from "node:assert/strict";
 import { CombinedNodes } from "./kafka_combined_kit.ts";
 import { THREE } from "./managed.ts";
@@ -12,7 +15,8 @@ furtherTest("the successor of a cut-off controller does not ask it for the leade
   assert.ok(await site.note("n1", "kept"));
   const cut = await site.follower();
   const others = THREE.filter((host) => host !== cut);
-  // Kafka begins with a random entry, so the repetitions make that the cut-off controller.
+  // Kafka begins with a random entry of the list, so the repetitions make it ask the cut-off controller
+  // first.
   const servers = [...others, ...Array<string>(100).fill(cut)].map((host) => `${site.address(host)}:9093`);
   await site.provision("n4", `controller.quorum.bootstrap.servers=${servers.join()}`);
   for (const host of others) await lab.cutOneWay(cut, host);

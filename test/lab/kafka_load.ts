@@ -14,11 +14,14 @@ import type { Client } from "./managed.ts";
 
 const PAUSE_MS = 400;
 
-/** Both writers. `goesOn` also judges all writes so far, so each scenario of a suite stands for itself. */
+/**
+ * The producer and the metadata writer together. `goesOn` also verifies all writes so far, so a lost write
+ * fails the scenario that caused it.
+ */
 class KafkaLoad implements Client, AsyncDisposable {
   private constructor(readonly driver: KafkaDriver, readonly changes: Writer, readonly records: Writer) {}
 
-  /** `brokers`: their addresses. */
+  /** `brokers` are the brokers' addresses. */
   static async start(driver: KafkaDriver, brokers: readonly string[]): Promise<KafkaLoad> {
     return new KafkaLoad(driver, await driver.writer(PAUSE_MS), driver.producer(PAUSE_MS, brokers));
   }
@@ -50,14 +53,20 @@ export const SMALL_BROKER: readonly string[] = [
   "background.threads=2",
 ];
 
-/** KAFKA FOLDER CLUSTER LINE…: Kafka is mounted where the hosts have it, because its archive of classes is valid only there. */
+/**
+ * A script with the arguments KAFKA FOLDER CLUSTER LINE… that runs a broker. Kafka is mounted at the same
+ * path as on the hosts, because its class-data archive is valid only there.
+ */
 const RUN_BROKER = `export PATH=/opt/kafka/bin:/usr/bin:/bin
   mount --bind $1/opt /opt; mkdir $2; cd $2; cluster=$3; shift 3
   printf '%s\\n' "$@" log.dirs=$PWD/data >properties
   kafka-storage.sh format -c properties --cluster-id=$cluster
   exec kafka-server-start.sh properties >log 2>&1`;
 
-/** Dedicated controllers. Their client brings one broker, which runs on the client side, where no fault and no config reaches it. */
+/**
+ * Dedicated controllers, with one broker for the client. The broker runs on the client side, so no fault and
+ * no config affects it.
+ */
 export class ControllersWithBroker extends Controllers {
   #running = new AsyncDisposableStack();
 
@@ -104,7 +113,10 @@ export class ControllersWithBroker extends Controllers {
   }
 }
 
-/** Nodes that are both broker and controller. The producer's topic has its replicas on the first three members, for good. */
+/**
+ * Nodes that are both broker and controller. The replicas of the producer's topic always stay on the first
+ * three members.
+ */
 export class CombinedWithLoad extends Controllers {
   #load: KafkaLoad | undefined;
 

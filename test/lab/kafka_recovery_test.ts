@@ -11,7 +11,7 @@ for (const version of rotating(["3.9", "4.4"])) {
     `Kafka ${version}: damage is repaired, and a lost majority is explained`,
     (t) => play(t, version),
   );
-  // These are the releases of `VERIFIED` in recovery.ts.
+  // These releases must match `VERIFIED` in recovery.ts.
   furtherTest(`Kafka ${version}: a broker keeps its topic through a recovery`, () => recovers(version));
   furtherTest(`Kafka ${version}: the log shows what cannot be recovered`, () => refuses(version));
 }
@@ -160,7 +160,7 @@ async function recovers(version: KafkaVersion): Promise<void> {
   await broker("consume later | grep before");
   await lab.must("n4", "systemctl stop broker");
 
-  // One given-up voter follows the new leader, gets no vote, and is not taken for a member.
+  // One abandoned voter follows the new leader, but gets no vote and is not mistaken for a member.
   await lab.boot("n3");
   const epoch = await lab.must("n1", `cat ${log}/quorate-recovery`);
   await succeeds(
@@ -171,7 +171,7 @@ async function recovers(version: KafkaVersion): Promise<void> {
   await site.mustBe("n1");
   assert.match((await site.quorate(site.config(["n1"], more), "plan")).out, /retire n3[^]*fence n3/);
 
-  // Without the new quorum in sight, the given-up voters elect a leader again.
+  // If they cannot reach the new quorum, the abandoned voters elect their own leader again.
   await lab.must("n1", `systemctl stop ${unit}`);
   await lab.must(
     "n3",

@@ -253,7 +253,7 @@ furtherTest(
       ...store("truststore", "JKS", "ca.jks"),
     ]);
     await site.formed(["n1"]);
-    // A controller without a quorum appends no records either.
+    // Freeze the controller. Like a controller without a quorum, it then appends no records.
     await site.lab.must("n1", `systemctl kill -s STOP ${site.unit}`);
     await keep(site, "n1");
     const stdin = `${nodeShell}\n${bound({ plugin: kafkaKraft }).service.shell}

@@ -143,7 +143,10 @@ furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", a
     );
   };
 
-  /** Quorate does not guess whose data a reinstalled host has. Its advice is to remove that member, and to add it again. */
+  /**
+   * Quorate does not guess which member's data a reinstalled host has. It advises removing that member, and
+   * adding it again.
+   */
   const removeAsAdvised = async (host: string): Promise<void> => {
     // Kafka may exit on such data, so the state of its unit is not compared.
     const before = await site.memberId(host);
@@ -198,7 +201,8 @@ furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", a
       async () => (await lab.on(wiped, `test -s ${data}/*/*.log`)).code === 0,
     );
     await write(leader);
-    // Until the leader has pulled it in, it serves alone, and the advice is to stop it.
+    // The wiped controller serves alone until the leader has contacted it. In that state, the advice is to
+    // stop it.
     const said = await site.prints(config, 3, "apply -v");
     if (said.includes(`fix    stop the service on ${wiped}`)) await lab.must(wiped, `systemctl stop ${unit}`);
     await removeAsAdvised(wiped);

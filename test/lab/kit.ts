@@ -1,5 +1,6 @@
 /**
- * What tests on real hosts share: a lab with a config, the tool as a process, and `etcdctl` as a witness of its own.
+ * Helpers for etcd tests on real hosts: a lab with a config, Quorate as a process, and `etcdctl` for
+ * independent verification.
  *
  * @module
  */
@@ -15,7 +16,7 @@ export interface SiteOptions extends HostOptions, Pick<LabOptions, "base" | "hos
   readonly tls?: boolean;
 }
 
-/** A lab whose hosts can run etcd, its config, and the tool. */
+/** A lab whose hosts can run etcd, with a config for Quorate. */
 export class Site extends Managed {
   readonly service = "metadata";
   /** A test may put the file of a custom plugin for etcd here. */
@@ -24,16 +25,19 @@ export class Site extends Managed {
     "stat -c '%n %Y %s' /etc/default/etcd; ls -d /var/lib/etcd /var/lib/etcd/* /var/lib/etcd/default/*";
   readonly unit = "etcd";
   readonly data = DATA;
-  /** The list of all members, as those have it that others configured. */
+  /**
+   * Shell text that lists all members in ETCD_INITIAL_CLUSTER, as clusters that were built without Quorate
+   * usually do.
+   */
   override opened(): string {
     const { scheme } = this.driver.access;
     const list = this.lab.hosts.map((h) => `${h.name}=${scheme}://${h.address}:2380`).join(",");
     return `sed -i 's|^ETCD_INITIAL_CLUSTER=.*|ETCD_INITIAL_CLUSTER=${list}|' /etc/default/etcd`;
   }
   readonly driver: EtcdDriver;
-  /** What `etcdctl` as a witness needs besides, e.g. `--user`. */
+  /** Additional flags for the verifying `etcdctl`, such as `--user`. */
   witness = "";
-  /** Where a person is at home whose ssh_config the tool is to read. */
+  /** The home folder of the operator whose ssh_config Quorate should read. */
   home: string | undefined;
 
   constructor(lab: Lab, readonly options: SiteOptions) {

@@ -1,4 +1,7 @@
-/** S31 on real hosts, for every plugin: who counts as a client, and what Quorate says before and after it disturbs one. */
+/**
+ * S31 on real hosts, for every plugin: which processes count as clients, and what Quorate reports before and
+ * after it disturbs a client.
+ */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import type { StatusDocument } from "../../src/features/status/json_and_exit_code.ts";
@@ -11,7 +14,10 @@ import { editConfig, type Managed, THREE } from "./managed.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 import { atTerminal } from "./at_terminal.ts";
 
-/** Its connections overlap, because some services close idle ones. It gives up when one is refused. */
+/**
+ * Starts a client that keeps opening overlapping connections, because some services close idle connections.
+ * It exits when a connection is refused.
+ */
 const startClient = (site: Managed, host: string, unit: string, endpoint: string): Promise<string> =>
   site.lab.must(
     host,

@@ -1,12 +1,17 @@
-/** A member that fetches 1 GB over a slow line joins: no limit of time ends what goes on. Some minutes: only `--long` plays it. */
+/**
+ * A member joins although it must fetch 1 GB over a slow link, because no timeout ends a join that makes
+ * progress. This takes minutes, so only `--long` runs it.
+ */
 import assert from "node:assert/strict";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
-/** A log this short ends before the big values, so whoever joins gets the leader's snapshot. */
+/**
+ * With such a short log, the large values are compacted away, so a joining member gets the leader's snapshot.
+ */
 const SHORT_LOG = { env: { ETCD_SNAPSHOT_COUNT: "1000" } };
 
-/** COUNT BYTES: puts so many values of so many random bytes, over one connection. */
+/** Defines `put COUNT BYTES`, which writes COUNT values of BYTES random bytes over one connection. */
 const PUT = `put() {
   head -c "$2" /dev/urandom | base64 -w 0 >/root/value
   i=0
@@ -30,7 +35,7 @@ for (const [version, megabytes] of [["3.7", 1000]] as const) {
     await lab.must(n1, `set -e\n${PUT}put ${megabytes} 1000000\nput 7000 10`, { timeoutMs: 900_000 });
     await lab.must(n1, "tc qdisc add dev eth0 root tbf rate 40mbit burst 256k latency 200ms");
     const began = Date.now();
-    // The default: as a timer does, the next run goes on where it ends one.
+    // 10m is the default deadline. If it ends a run, the next run continues, as with a timer.
     const config = site.config([n1, n2], { options: SHORT_LOG, policy: { deadline: "10m" } });
     const codes: number[] = [];
     do {
@@ -42,7 +47,7 @@ for (const [version, megabytes] of [["3.7", 1000]] as const) {
     await site.mustBe(n1, n2);
     const bytes = Number(await lab.must(n2, "stat -c %s /var/lib/etcd/default/member/snap/db"));
     assert.ok(bytes > megabytes * 1_000_000, `${bytes} bytes came`);
-    // At that rate less would not have been time enough for the data once.
+    // At 5 MB/s, the data cannot have been transferred in less time.
     assert.ok(Date.now() - began > megabytes / 5 * 900, "the line was slow");
   });
 }

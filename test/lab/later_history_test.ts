@@ -38,7 +38,10 @@ async function rollBackMajority(site: Managed, config: string): Promise<void> {
   }, PATIENCE_MS);
 }
 
-/** Two runs, because the second one knows the rollback only from its record. */
+/**
+ * Asserts that Quorate leaves n3 alone. It runs twice, because the second run knows about the rollback only
+ * from its record.
+ */
 async function mustLeaveAlone(site: Managed, config: string): Promise<void> {
   const state = () =>
     site.lab.must("n3", `systemctl is-active ${site.unitOn("n3")}; ls -d ${site.dataOn("n3")}*`);

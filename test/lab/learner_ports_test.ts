@@ -15,7 +15,8 @@ furtherTest("a wiped member gets no vote while it rejects the connections of a v
   const others = THREE.filter((host) => host !== wiped);
   const firewall = (rule: string) => sh(`ip netns exec ql.${lab.name}.${wiped} iptables ${rule}`, []);
 
-  // Without the follower's connections the learner gets in sync. Without the leader's, its start does not end.
+  // If the follower cannot connect, the learner still gets in sync. If the leader cannot connect, the
+  // learner's start never finishes.
   for (const role of ["follower", "leader"] as const) {
     const voter = await site[role](others);
     await lab.must(wiped, `systemctl stop etcd; rm -r ${DATA}/member`);

@@ -5,7 +5,9 @@ import { DATA, Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest, rotating } from "./scope.ts";
 
-/** It depends on a race inside etcd, which about every third join loses. */
+/**
+ * The number of joins to try. The restart depends on a race inside etcd, which about every third join loses.
+ */
 const JOINS = 30;
 const BY_FLAG = `sed -i /^ETCD_NAME=/d /etc/default/etcd; mkdir -p /etc/systemd/system/etcd.service.d
 printf '[Service]\\nUnsetEnvironment=ETCD_NAME\\nExecStart=\\nExecStart=/usr/bin/etcd --name=n3\\n' >/etc/systemd/system/etcd.service.d/name.conf
@@ -54,7 +56,8 @@ for (const etcd of rotating(["3.7", "3.6", "3.5", "3.4"])) {
     await client.judged(["n3"]);
   });
 
-  // The kill loops of crash_cases.ts kill within 0.3 s of a step's start, and their members join by the log.
+  // crash_cases.ts does not cover this, because it kills within 0.3 s of a step's start, and its members join
+  // from the log.
   furtherTest(
     `a run that is killed while a learner of etcd ${etcd} loads a snapshot is finished`,
     async () => {

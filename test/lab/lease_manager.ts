@@ -1,7 +1,8 @@
 /**
- * A management node for leases alone: `lease_manager.ts URL NAME SERVICES`. It goes over its services again and again,
- * as a timer would make it, and works a little on each whose lease it gets. Each line: TIME WORD SERVICE TOKEN; the time
- * of an end is that at which it began to ask whether the lease is still its own: then it was, if the answer is yes.
+ * A manager that only takes leases: `lease_manager.ts URL NAME SERVICES`. It loops over its services as a
+ * timer would, and works briefly on each service whose lease it gets. It prints lines of the form TIME WORD
+ * SERVICE TOKEN. The time of an end is when it began to verify its lease, so a confirmed lease was held at
+ * that time.
  */
 import { clock } from "../../src/manager/compose.ts";
 import { shuffled, sideBySide } from "../../src/manager/parallel.ts";

@@ -20,7 +20,7 @@ interface KeptEtcd extends AsyncDisposable {
   readonly process: Running;
 }
 
-/** An etcd of one member; with `tls` a folder of certificates. */
+/** Starts an etcd with one member. `tls` is an optional folder of certificates. */
 async function etcdUp(dir: string, tls?: string): Promise<KeptEtcd> {
   const url = `${tls === undefined ? "http" : "https"}://127.0.0.1:${freePort()}`;
   const peer = `http://127.0.0.1:${freePort()}`;
@@ -178,8 +178,9 @@ Deno.test("three managers share thirty services without overlap, and take over f
         [0, 1, 2].every((m) => of(m, "ends").length > 5),
     );
 
-    // Frozen for longer than its lease lives; what it held is others' when it wakes up, and it sees that. Not where it
-    // had its answer already when it was frozen, or where what it wrote had not come in: if all was so, once more.
+    // Freeze a manager for longer than its lease lasts. When it wakes up, it must notice that others hold its
+    // services. It cannot notice if it had already verified the lease, or if its output had not arrived, so
+    // the test then tries again.
     const came = ({ service, token }: Said, ...words: readonly string[]): boolean =>
       said().some((s) =>
         s.manager === 1 && words.includes(s.word) && s.service === service && s.token === token
@@ -189,7 +190,7 @@ Deno.test("three managers share thirty services without overlap, and take over f
       let frozen: readonly Said[] = [];
       await until("a manager is at work when it is frozen", async () => {
         Deno.kill(managers[1]?.pid ?? 0, "SIGSTOP");
-        await new Promise((r) => setTimeout(r, 50)); // what it has written comes in
+        await new Promise((r) => setTimeout(r, 50)); // let its output arrive
         frozen = held(1);
         if (frozen.length === 0) Deno.kill(managers[1]?.pid ?? 0, "SIGCONT");
         return frozen.length > 0;

@@ -1,8 +1,8 @@
 /**
- * The hosts of a majority are lost, again and again: `recover` is killed after each of its steps, and right then a lost
- * host comes back with its old data, the others later. In the end there is one cluster of all hosts each time, with every
- * write that the chosen survivor had received; what is missing was acknowledged without it, as was said. More than CI has
- * time for: some minutes for each service and number of hosts.
+ * Repeatedly loses the hosts of a majority, and kills `recover` after each of its steps. One lost host comes
+ * back with its old data right after the kill, and the others later. Each round must end with one cluster of
+ * all hosts, which has every write that the chosen survivor had received. It takes some minutes for each
+ * service and number of hosts, which is too long for CI.
  *
  * `deno task loss --service etcd-3.7 --hosts 5 --only ready,succeed`
  *
@@ -15,11 +15,14 @@ import { SERVICES } from "./crash_cases.ts";
 import type { Managed } from "./managed.ts";
 import { reportFigures } from "../figures.ts";
 
-/** What recover does, step by step; of three hosts only the survivor is left to be fenced. */
+/**
+ * The steps of `recover`. With three hosts there is no `fence-other`, because only the survivor is left to be
+ * fenced.
+ */
 const STEPS = ["fence-other", "fence", "ready", "succeed", "start", "wait-quorum"] as const;
 type Step = typeof STEPS[number];
 
-/** A config with which it is noticed soon who is gone. */
+/** Writes a config with which Quorate notices dead hosts quickly. */
 async function impatient(site: Managed, hosts: readonly string[]): Promise<string> {
   const config = site.config(hosts, { policy: { deadAfter: "0s", stabilize: "0s" } });
   const text = await Deno.readTextFile(config);
@@ -48,10 +51,11 @@ class Losses {
     const [survivor = "", ...rest] = this.#all.filter((host) => host !== leader);
     const majority = Math.floor(this.#all.length / 2) + 1;
     const lost = [leader, ...rest.slice(0, majority - 1)];
-    // Of five one more is left, which lags.
+    // With five hosts, a second host survives, and it lags behind.
     const behind = rest.slice(majority - 1);
 
-    // Hosts are switched off, not cut off: a cut that is healed delivers what a leader's host still holds for them.
+    // Power the hosts off instead of cutting them off, because a healed link would deliver the packets that
+    // the leader's host still holds.
     await Promise.all(behind.map((host) => lab.kill(host)));
     this.#kept.push(await this.#write(survivor, `received-${step}`));
     await lab.kill(survivor);
@@ -93,7 +97,10 @@ class Losses {
     assert.match(said, new RegExp(`acknowledged and that ${survivor} never received`));
   }
 
-  /** Whether the last of these acknowledges a write. What any of them acknowledges is to stay: so there are no two clusters. */
+  /**
+   * Writes through each of these hosts, and returns whether the last host acknowledged. Every acknowledged
+   * write must be kept, which rules out two clusters.
+   */
   async #serving(...hosts: readonly string[]): Promise<boolean> {
     const told = await Promise.all(hosts.map(async (host) => {
       const key = crypto.randomUUID();
@@ -111,7 +118,8 @@ class Losses {
     const there = await this.site.noted(this.#all[0] ?? "");
     assert.deepEqual(this.#kept.filter((key) => !there.has(key)), [], "writes that may not be lost");
     const before = step === "fence-other" || step === "fence";
-    // When it had just been made ready, the command that decides may have been on its way.
+    // Skip this check after the step `ready`, because the command that commits the recovery may already have
+    // been sent.
     if (step !== "ready") {
       assert.equal(
         there.has(missed),

@@ -126,7 +126,7 @@ furtherTest(
     await test.step("a reboot that is killed at each step reboots no host twice", async () => {
       const boots = await bootCounter(site, THREE);
       const STEP = /"event":"(?:stepStarted|stepDone|changeDone|runEnded)"/g;
-      // Each run gets one event further than the one before it, until a host is finished.
+      // Each run is killed one event later than the previous run, until the reboot of a host is finished.
       let kills = 0;
       for (let events = 1, finished = 0;; events++) {
         const run = site.start(config, "reboot", "-o", "json");

@@ -13,8 +13,9 @@ import { type Judge, type Ran, type Serving, THREE } from "../drivers/driver.ts"
 import { mustHaveRefusal } from "./refusals.ts";
 
 /**
- * Policy for tests: quick, and without waits that a test does not look at; the conformance suite has one that stabilizes. On a busy
- * machine, two changes of Ceph or three rounds of ZooKeeper restarts take more than three minutes.
+ * The policy for tests, without the waits that most tests do not check. The conformance suite has its own
+ * policy, with stabilization. The deadline allows for a busy machine, where two Ceph changes or three rounds
+ * of ZooKeeper restarts take over three minutes.
  */
 export const policy = { stabilize: "0s", removalWindow: "0s", deadline: "8m" };
 
@@ -29,12 +30,12 @@ export function mustExit(ran: Ran, code: number, line: string): Ran {
 export interface More {
   readonly policy?: object;
   readonly options?: object;
-  /** That all members should run. */
+  /** The version that all members should run. */
   readonly version?: string | undefined;
   readonly spares?: readonly string[];
 }
 
-/** A service as a config has it. `options` are those that `more` does not set. */
+/** A service's entry in a config. `options` are defaults, which `more` can override. */
 export const serviceConfig = (plugin: string, members: readonly string[], options: object, more: More) => ({
   plugin,
   members,
@@ -72,7 +73,7 @@ export interface Client {
 /** A rolling reboot of three Ceph monitors takes more than four minutes on a busy machine. */
 const RUN_MS = 600_000;
 
-/** What precedes a command that runs in this folder, which is also its HOME and has its state. */
+/** The `env` prefix for a command that runs in this folder, which is also its HOME and holds its state. */
 export function environment(home: string): string[] {
   const deno = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
   return ["env", "-C", home, `HOME=${home}`, `QUORATE_STATE=${home}/state`, `DENO_DIR=${deno}`];
@@ -87,7 +88,7 @@ export function writeSshConfig({ dir }: Lab): void {
   );
 }
 
-/** The executable's command line, for an operator whose home is this folder, if there is one. */
+/** The executable's command line. If `home` is given, the command runs with that folder as its home. */
 const commandAt = (args: readonly string[], home?: string): string[] => [
   ...home === undefined ? [] : environment(home),
   ...quorateCommand(args),
@@ -103,22 +104,28 @@ export async function runTool(lab: Lab, args: readonly string[], home?: string):
 export const startTool = (lab: Lab, args: readonly string[], home?: string): Running =>
   lab.spawn(commandAt(args, home));
 
-/** Hosts with one service on them, whose members the tool keeps. */
+/** Hosts with one service, whose members Quorate manages. */
 export abstract class Managed implements AsyncDisposable {
   abstract readonly driver: Judge;
-  /** Its name in the config. */
+  /** The name of the service in the config. */
   abstract readonly service: string;
   abstract readonly unit: string;
   /** The data directory. */
   abstract readonly data: string;
-  /** The same two on one host, where they are called after it. */
+  /**
+   * The unit on one host, for services whose units are named after their host. `dataOn` does the same for the
+   * data directory.
+   */
   unitOn(_host: string): string {
     return this.unit;
   }
   dataOn(_host: string): string {
     return this.data;
   }
-  /** Shell text with which a host that lost its disk would start all the same, where the service lets it. */
+  /**
+   * Shell text that changes a host's settings so that its member would start on an empty disk, if the service
+   * allows that.
+   */
   opened(): string {
     return ":";
   }
@@ -126,7 +133,7 @@ export abstract class Managed implements AsyncDisposable {
 
   constructor(readonly lab: Lab) {}
 
-  /** From here on another manager, which remembers nothing. */
+  /** Switches to a new state directory, so that later commands run as a manager that remembers nothing. */
   forget(): void {
     this.#state++;
   }
@@ -135,7 +142,7 @@ export abstract class Managed implements AsyncDisposable {
     return `${this.lab.dir}/state-${this.#state}`;
   }
 
-  /** Fresh hosts, and a manager that remembers nothing. */
+  /** Resets the hosts, and switches to a manager that remembers nothing. */
   async reset(): Promise<void> {
     await this.lab.reset();
     await this.prepare();
@@ -147,7 +154,10 @@ export abstract class Managed implements AsyncDisposable {
   address(host: string): string {
     return this.lab.address(host);
   }
-  /** Changes with each boot. The kernel's own boot id is the same for all hosts of a lab. */
+  /**
+   * Returns an id that changes with each boot. The kernel's own boot id cannot be used, because all hosts of
+   * a lab share it.
+   */
   bootId(host: string): Promise<string> {
     return this.lab.must(host, "cut -d ' ' -f 22 /proc/1/stat");
   }
@@ -159,7 +169,10 @@ export abstract class Managed implements AsyncDisposable {
     return this.defaults;
   }
 
-  /** Writes a config with these members, and returns its path. `nodes`: default all hosts. `others`: more services. */
+  /**
+   * Writes a config with these members, and returns its path. `nodes` defaults to all hosts, and `others`
+   * adds more services.
+   */
   config(
     members: readonly string[],
     more: More & { readonly nodes?: readonly string[]; readonly others?: object } = {},
@@ -186,12 +199,12 @@ export abstract class Managed implements AsyncDisposable {
     return [command, "-c", config, "--state", this.state, ...args, ...verbose];
   }
 
-  /** Runs the tool to its end. */
+  /** Runs Quorate, and waits until it exits. */
   quorate(config: string, command: string, ...args: string[]): Promise<Ran> {
     return runTool(this.lab, this.#line(command, config, args));
   }
 
-  /** Starts the tool; its pid is its own, so a signal hits it. */
+  /** Starts Quorate. The pid is Quorate's own, so a signal reaches it. */
   start(config: string, command: string, ...args: string[]): Running {
     return startTool(this.lab, this.#line(command, config, args));
   }
@@ -213,7 +226,7 @@ export abstract class Managed implements AsyncDisposable {
     const [command = "", ...args] = line.split(" ");
     return mustExit(await this.quorate(config, command, ...args, ...more), code, line);
   }
-  /** The same, and returns all its output. */
+  /** Like `exits`, but returns both output streams as one text. */
   async prints(...command: Parameters<Managed["exits"]>): Promise<string> {
     const { out, err } = await this.exits(...command);
     return out + err;
@@ -226,12 +239,12 @@ export abstract class Managed implements AsyncDisposable {
     return config;
   }
 
-  /** Applies, and then exactly these hosts are the members. */
+  /** Runs `apply` once, and asserts that exactly these hosts are the members. */
   async reaches(config: string, ...hosts: readonly string[]): Promise<void> {
     await this.apply(config);
     await this.mustBe(...hosts);
   }
-  /** The same by as many runs as `applied` needs. */
+  /** Like `reaches`, but repeats `apply` until it succeeds. */
   async converges(config: string, ...hosts: readonly string[]): Promise<void> {
     await this.applied(config);
     await this.mustBe(...hosts);
@@ -253,7 +266,10 @@ export abstract class Managed implements AsyncDisposable {
     });
   }
 
-  /** `apply` refuses by this rule, and changes nothing on any host. Use a pattern only for what the reason does not hold. */
+  /**
+   * Asserts that `apply` refuses by this rule, and changes nothing on any host. Use a pattern only for text
+   * that the structured reason lacks.
+   */
   async refuses(config: string, rule: string, reason: Partial<Reason> | RegExp, code = 3): Promise<void> {
     const before = await this.revisions();
     if (reason instanceof RegExp) {
@@ -266,7 +282,10 @@ export abstract class Managed implements AsyncDisposable {
     assert.equal(await this.revisions(), before, "nothing was touched");
   }
 
-  /** Another `apply` changes nothing, prints nothing, and exits with 0. If `hosts` are given, exactly they are the members. */
+  /**
+   * Asserts that another `apply` changes nothing, prints nothing, and exits with 0. If `hosts` are given,
+   * they must be exactly the members.
+   */
   async mustBeSteady(config: string, ...hosts: readonly string[]): Promise<void> {
     if (hosts.length > 0) await this.mustBe(...hosts);
     const before = await this.revisions();
@@ -277,7 +296,10 @@ export abstract class Managed implements AsyncDisposable {
   /** Shell text that lists the service's own files, for `revisions`. */
   protected abstract readonly files: string;
 
-  /** When each host's unit last started, and its files: what a run that changes nothing leaves alone. */
+  /**
+   * Returns each host's last unit start and its files. A run that changes nothing must leave this text the
+   * same.
+   */
   async revisions(): Promise<string> {
     const said = await Promise.all(this.lab.hosts.map(async ({ name }) => {
       const { stdout } = await this.lab.on(
@@ -298,12 +320,15 @@ export abstract class Managed implements AsyncDisposable {
   /** Starts a client that follows the members wherever they move. `host` has one of them now. */
   client?(host: string): Promise<Client>;
 
-  /** Exactly these members, all of them voters, each serving what a majority has confirmed; one cluster. */
+  /**
+   * Asserts that exactly these hosts are the members of one cluster, and that all are voters that serve
+   * linearizable reads.
+   */
   async mustBe(...hosts: readonly string[]): Promise<void> {
     await this.driver.mustBe(hosts);
   }
 
-  /** The host whose member leads; an election that goes on is waited for. */
+  /** Returns the host whose member leads. It waits for an election in progress. */
   async leader(among: readonly string[]): Promise<string> {
     let found: string | undefined;
     await until(`one of ${among.join(", ")} leads`, async () => {

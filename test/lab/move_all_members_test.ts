@@ -1,5 +1,6 @@
 /**
- * A config that keeps none of the members is far more often the wrong file than a move: refused, unless it says so.
+ * A config that keeps none of the current members is usually the wrong file. So it is refused, unless it
+ * explicitly allows the move.
  */
 import assert from "node:assert/strict";
 import { DATA, Site } from "./kit.ts";

@@ -51,7 +51,7 @@ async function compile(source: string): Promise<string> {
 export const wipe = (site: Managed, host: string): Promise<string> =>
   site.lab.must(host, `systemctl stop ${site.unitOn(host)} && rm -rf ${site.dataOn(host)}/*`);
 
-/** Changes whenever a member is started or stopped. */
+/** Returns values that change whenever a member is started or stopped. */
 export const starts = (site: Managed): Promise<readonly string[]> =>
   Promise.all(
     THREE.map((host) =>
@@ -99,7 +99,10 @@ export class ManagementHost {
     return ran.stdout + ran.stderr;
   }
 
-  /** Follows the manual, which has the same commands for an upgrade and a rollback. */
+  /**
+   * Switches to this executable by following the manual, which has the same commands for an upgrade and a
+   * rollback.
+   */
   async changeTo(executable: string): Promise<string> {
     await this.write("/root/quorate-next-linux-x86_64", await Deno.readFile(executable));
     return await this.run(manualCommands("Upgrade"));

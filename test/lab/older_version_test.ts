@@ -32,12 +32,12 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
   await using site = await Site.up("older-etcd", { hosts: 5, etcd: "3.5" });
   const { lab } = site;
   const identity = await generateIdentity();
-  // Later, the line of n3 replaces that of n5.
+  // Later in the test, n3 replaces n5 in the config.
   const config = site.config(["n1", "n2", "n5"], {
     nodes: ["n1", "n2", "n4", "n5"],
     spares: ["n4"],
     options: { tls: { ...tls, issue: { ca: "pki" } } },
-    // With 0s, no outage is remembered.
+    // `stabilize` is not 0s, because Quorate would then remember no outage.
     policy: { deadAfter: "0s", stabilize: "1s" },
   });
   const mg = await ManagementHost.up(site, older, config);
@@ -210,7 +210,7 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
       assert.deepEqual(await starts(site), before);
     },
   };
-  // Each step needs the result of the one before.
+  // Stop at the first failure, because each step needs the result of the previous step.
   for (const [name, step] of Object.entries(steps)) if (!await test.step(name, step)) break;
 });
 

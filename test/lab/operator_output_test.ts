@@ -75,7 +75,7 @@ furtherTest("the output guides an operator through a dead host and a lost quorum
     await Promise.all(["n2", "n4"].map((host) => lab.kill(host)));
     const gone = ["n2", "n3", "n4"].flatMap((host) => ["--gone", host]);
     const { code, err } = await (async () => {
-      // The last member reports its quorum for a moment longer.
+      // Retry, because the last member keeps reporting its quorum for a moment.
       for (let tries = 0;; tries++) {
         const ran = await site.quorate(other, "recover", "metadata", "--yes-lose-writes", ...gone);
         if (ran.code !== 3 || tries === 5) return ran;

@@ -91,7 +91,7 @@ ETCD_MAX_WALS=6
   await test.step("in the middle of a repair, a wiped member forms no cluster either", async () => {
     await lab.must("n3", "systemctl stop etcd");
     await lab.wipe("n3", DATA);
-    // The first start passes the guard's removal, and then hangs.
+    // Make the first start hang after the start guard has been removed.
     const hold = `${drops}/hold.conf`;
     await lab.must(
       "n3",
@@ -103,7 +103,8 @@ ETCD_MAX_WALS=6
     await run.exited;
     await lab.each(THREE, `systemctl stop etcd; rm -f ${hold}; systemctl daemon-reload`);
     await install("n3");
-    // Nobody could tell it that its former id was removed.
+    // With all other members stopped, n3 could not learn that its former id was removed. It still must not
+    // start.
     await mustNotStart("n3");
     await site.applied(config, 300_000);
     assert.equal(await site.get("n3", "acked"), "yes");
@@ -181,7 +182,7 @@ furtherTest("Kafka: a repair edits nothing, a changed id is drift, and a later u
   await using site = await Controllers.up("owner-kafka", 3, "4.4");
   const { lab, properties, unit } = site;
   const config = await site.formed(THREE);
-  // As a template has it: in another order, and with the voters in another order.
+  // Write the file as a template would, with the lines and the voters in a different order.
   const servers = THREE.toReversed().map((host) => `${site.address(host)}:9093`).join(", ");
   await lab.each(
     THREE,

@@ -1,4 +1,7 @@
-/** Quorate does not take the unit of sshd, cron or supervisord for that of a member which they have started. */
+/**
+ * If sshd, cron or supervisord has started a member, Quorate does not mistake their unit for the member's
+ * unit.
+ */
 import assert from "node:assert/strict";
 import { type Lab, until } from "../../lab/mod.ts";
 import { archiveOfMissing } from "../../lab/packages.ts";
@@ -12,7 +15,7 @@ import { environment } from "./managed.ts";
 import { overSsh, switchToPrintedUnit } from "./own_unit_kit.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 
-/** The last commit that guards whichever unit has the member's process. */
+/** The last commit that installs the start guard on whichever unit contains the member's process. */
 const WITHOUT_PROOF = "db2bc051";
 const GUARDED = "cd /etc/systemd/system; find . -name zz-quorate-guard.conf | cut -d / -f 2";
 const STARTS = "pgrep -x etcd; systemctl show -p InvocationID ssh cron supervisor";

@@ -1,7 +1,7 @@
 /**
- * The trap that `strict-reconfig-check` leaves open: the third of three members is silently cut off, and a fourth is
- * wanted. etcd 3.5 accepts a voter then, and the quorum is gone by one accepted command. `apply` must not fall into it,
- * however long ago the cut was.
+ * Tests a trap that `strict-reconfig-check` leaves open. One of three members is silently cut off, and a
+ * fourth member is added. etcd 3.5 accepts the new voter, and that one command loses the quorum. `apply` must
+ * avoid this, however long ago the cut was.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -11,7 +11,10 @@ import { furtherTest } from "./scope.ts";
 /** What happens to the third member: `cut` from everybody, or only from the other hosts, so that SSH still reaches it. */
 type Silence = "cut" | "isolate";
 
-/** Heals every cut, and does not wait for TCP, which would be silent for as long again as the cut was. */
+/**
+ * Heals every cut, and kills the old connections, because TCP's backoff would delay them for as long again as
+ * the cut has lasted.
+ */
 async function healed(site: Site, host: string): Promise<void> {
   await site.lab.heal();
   await site.lab.on(host, "ss -K -tn '( dport = :2380 or sport = :2380 )'");
@@ -35,7 +38,7 @@ async function addWhileThirdIsSilent(
       await site.converges(three, "n1", "n2", "n3");
       await writer.goesOn("before the cut");
       await lab[silence]("n3");
-      // The wait is the case itself: how long etcd has had to notice.
+      // This delay is the test's parameter: how long etcd has had to notice the cut.
       await new Promise((r) => setTimeout(r, seconds * 1_000));
       const { code, out, err } = await site.quorate(four, "apply", "-v");
       assert.match(`${code}`, /^[135]$/, `n3 is out of order: ${err}${out}`);
@@ -52,7 +55,7 @@ async function addWhileThirdIsSilent(
 
 furtherTest("an add keeps the quorum while the third member is silent, on etcd 3.5", async (test) => {
   await using site = await Site.up("partition35", { hosts: 4, etcd: "3.5" });
-  // etcd takes a member for connected until five seconds have passed.
+  // etcd considers a member connected until five seconds have passed.
   await addWhileThirdIsSilent(site, test, [[5, "cut"], [8, "isolate"], [0, "cut"], [2, "cut"], [12, "cut"], [
     30,
     "cut",
@@ -61,7 +64,8 @@ furtherTest("an add keeps the quorum while the third member is silent, on etcd 3
   await test.step("the control: etcd itself accepts the add that costs the quorum", async () => {
     await site.applied(site.config(["n1", "n2", "n3"]));
     await site.lab.cut("n3");
-    // Within about five seconds of a connection etcd refuses every change, so it is asked again like by any operator.
+    // etcd refuses every change for about five seconds after a member has connected, so retry as an operator
+    // would.
     await until("etcd accepts the add", async () => {
       const added = await site.etcdctl("n1", "member add n4 --peer-urls=http://n4:2380");
       assert.ok(added.code === 0 || added.err.includes("unhealthy cluster"), added.err);

@@ -56,7 +56,7 @@ furtherTest(
         async () => /tolerates 1/.test((await site.quorate(config, "status")).out),
         120_000,
       );
-    /** The margin is gone, and no run stops the leader. */
+    /** Asserts that `status` reports no fault tolerance, and that no run stops the leader. */
     const mustNotCount = async (checks: number): Promise<void> => {
       for (let i = 0; i < checks; i++) {
         assert.doesNotMatch((await site.quorate(config, "status")).out, /tolerates 1 failure/);

@@ -31,7 +31,7 @@ furtherTest("plan and apply choose the same change for each fault of an etcd mem
     const host = await site.follower();
     await lab.must(host, `echo ETCD_SNAPSHOT_COUNT=many >>${SETTINGS}; ! systemctl restart etcd`);
     assert.match((await site.quorate(config, "status", "-o", "json")).out, /"isFatal": true/);
-    // systemd reports the time of the failure in whole seconds.
+    // Sleep first, because systemd reports the time of the failure in whole seconds.
     await lab.must(host, `sleep 1; sed -i /=many/d ${SETTINGS}`);
     const { out } = await site.quorate(config, "status", "-o", "json");
     assert.ok(out.includes(`"changedSinceExit": "${SETTINGS}"`), out);

@@ -57,7 +57,7 @@ Deno.test("what Quorate's shell functions have changed on a host survives a powe
   await using lab = await labUp({ name: "power-marks", hosts: 1, blockDisk: true });
   await lab.must("n1", "mkdir /srv/data; echo 1 >/srv/data/log");
   await lab.flush("n1");
-  // An empty folder for drop-ins may come back.
+  // Ignore `*.d` folders, because an empty drop-in folder may come back after the power cut.
   const state =
     `find /srv /var/lib/quorate /etc/systemd/system ! -name '*.d' -printf '%p %y %u\\n' -type f -exec cat {} + 2>&1 | sort`;
   for (

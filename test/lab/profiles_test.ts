@@ -55,12 +55,12 @@ async function write(writer: Writer): Promise<readonly string[]> {
   const before = keys().length;
   writer.running.kill("SIGCONT");
   await until("writes are accepted", () => keys().length >= before + 3, LIMIT_MS);
-  // A write during the loss of the majority may be lost.
+  // Pause the writer, because a write during the loss of the majority may be lost.
   writer.running.kill("SIGSTOP");
   return keys();
 }
 
-/** Each host serves these keys, as one of three voters. */
+/** Asserts that each host serves these keys, as one of three voters. */
 async function mustServe(cluster: Cluster, keys: readonly string[]): Promise<void> {
   for (const host of HOSTS) {
     await until(`${host} is one of three voters, and has every write`, async () => {

@@ -152,7 +152,7 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
     [{ name: "spares", ...working(""), spares: { ready: ["n4"], inUse: [] } }, []],
     [{ name: "spares", ...broken("", [problem]), spares: { ready: ["n4"], inUse: [] } }, [PROTECTION]],
     [{ name: "spares", ...broken("", [problem]), spares: { ready: [], inUse: [] } }, [NO_SPARE]],
-    // Its own rule reads another metric.
+    // Copies have their own Prometheus rule, which reads another metric.
     [{ name: "copies", ...broken("", [problem]) }, []],
   ];
   for (const [one, firing] of ofProtections) tests.push(testOf(seriesOf(runs.steady, false, [one]), firing));

@@ -37,7 +37,7 @@ Deno.test("a protection that stops working is an incident of its own", async (te
       Object.assign(all, { alerts: { command: ["/usr/bin/tee", "-a", log] }, metrics: { textfile } }),
   );
 
-  /** The alerts of so many runs. */
+  /** Runs `apply` this many times, and returns the alerts sent. */
   const alertsOf = async (runs: number): Promise<readonly Message[]> => {
     Deno.writeTextFileSync(log, "");
     for (let run = 0; run < runs; run++) await site.quorate(config, "apply");
@@ -45,7 +45,7 @@ Deno.test("a protection that stops working is an incident of its own", async (te
     for (const { text } of all) console.log(text);
     return all;
   };
-  /** The alerts of the first run that sends any, and of the next one. */
+  /** The alerts of the first run that sends any, and of the run after it. */
   const nextAlerts = async (): Promise<readonly Message[]> => {
     let first: readonly Message[] = [];
     await until("an alert is sent", async () => (first = await alertsOf(1)).length > 0, LIMIT_MS);
@@ -125,7 +125,7 @@ Deno.test("a protection that stops working is an incident of its own", async (te
     () =>
       incident("readiness", /repair would fail on n3: .*notes\.txt/, async () => {
         await lab.must("n3", `touch ${DATA}/notes.txt`);
-        // The checks run daily, and after each change of the config.
+        // Rewrite the config, because the checks run only daily and after a config change.
         editConfig(config, () => {});
       }, () => lab.must("n3", `rm ${DATA}/notes.txt`)),
   );

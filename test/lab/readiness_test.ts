@@ -1,4 +1,7 @@
-/** What an emergency needs is reported while the cluster is healthy, and the report ends when its cause is gone. */
+/**
+ * Anything that an emergency would need and that is missing is reported while the cluster is healthy. The
+ * report ends when its cause is gone.
+ */
 import assert from "node:assert/strict";
 import type { Lab } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
@@ -14,7 +17,7 @@ interface Fault {
   readonly reported: RegExp;
 }
 
-/** Makes each fault, and expects `status --check` to report it until it is cured. */
+/** Injects each fault, and expects `status --check` to report it until it is fixed. */
 async function reportsEach(lab: Lab, check: () => Promise<Ran>, faults: readonly Fault[]): Promise<void> {
   const isReady = async (): Promise<void> => {
     const { code, out, err } = await check();

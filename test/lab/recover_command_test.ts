@@ -1,6 +1,7 @@
 /**
- * `quorate recover`: the hosts of a majority are gone. It begins again with the most advanced disk, loses no write that
- * this one had received, says what may be lost, and leaves one cluster, whenever the lost hosts come back.
+ * Tests `quorate recover` after the hosts of a majority are gone. It starts a new cluster from the most
+ * advanced disk, keeps every write on that disk, and says what may be lost. Only one cluster remains,
+ * whenever the lost hosts come back.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -10,7 +11,7 @@ import { DATA, Site } from "./kit.ts";
 import { hasRefusal, mustHaveRefusal } from "./refusals.ts";
 import { furtherStep, furtherTest, long } from "./scope.ts";
 
-/** What docs/recovery.md has a person type, without the program and the command. */
+/** The commands that docs/recovery.md asks the operator to type. */
 const page = shellOf(await Deno.readTextFile(new URL("../../docs/recovery.md", import.meta.url)));
 const [SHOWN = [], DONE = [], ...others] =
   page.find((s) => s.heading === "Recover")?.text.trim().split("\n").map((line) =>
@@ -19,7 +20,7 @@ const [SHOWN = [], DONE = [], ...others] =
 assert.deepEqual(others, [], "every line of the page is typed here");
 const [, ...GONE] = DONE;
 
-/** A site whose manager notices soon who is gone. */
+/** Starts a cluster whose manager notices dead hosts quickly. */
 async function up(name: string, hosts: number, etcd: "3.4" | "3.5") {
   const site = await Site.up(name, { hosts, etcd });
   const members = site.lab.hosts.map((h) => h.name);
@@ -37,13 +38,16 @@ async function killedAfter(site: Site, config: string, step: string, gone: reado
   running.kill("SIGKILL");
 }
 
-/** Recovers; the exit code is that of the loop that follows, and hosts that are gone keep that from its end. */
+/** Runs `recover`. It exits with 5, because the lost hosts keep the following apply loop from finishing. */
 async function recovered(site: Site, config: string, ...args: readonly string[]): Promise<string> {
   const ran = await site.exits(config, 5, "recover metadata --yes-lose-writes", ...args);
   return ran.err;
 }
 
-/** Ends the writer; what is missing of its writes, by number, and how many are there from the first one on. */
+/**
+ * Stops the writer. Returns the numbers of its missing writes, and how many writes are present before the
+ * first missing one.
+ */
 async function missing(site: Site, writer: Writer, host: string) {
   await writer[Symbol.asyncDispose]();
   const kept = await site.driver.keys(host) ?? assert.fail(`cannot read the keys on ${host}`);
@@ -84,7 +88,7 @@ Deno.test("recover survives the loss of two of three hosts, which then rejoin on
       await killedAfter(site, config, "ready:n1", GONE);
       await lab.boot("n2");
       let said = "";
-      // Until all of n2 answers it is another refusal.
+      // Retry, because the refusal has another reason until n2 answers all queries.
       await until("n2 is seen to have its data", async () => {
         const refused = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n3 -o json");
         said = refused.out;
@@ -118,7 +122,8 @@ Deno.test("recover survives the loss of two of three hosts, which then rejoin on
   await test.step("recover starts from the last disk, and reports the writes that may be lost", async () => {
     received = writer.count;
     await until("n1 has them", async () => (await site.etcdctl("n1", "get any")).code === 0);
-    // Off, not cut off: what a leader's host still held for it would reach it after all.
+    // Power n1 off instead of cutting it off, because the packets that the leader's host still holds would
+    // reach it later.
     await lab.kill("n1");
     await writer.goesOn("without n1");
     await lab.kill("n2");
@@ -165,7 +170,7 @@ Deno.test("recover survives the loss of two of three hosts, which then rejoin on
   assert.ok(lost.length > 0, "something was lost, or this shows nothing");
 });
 
-// `deno task loss --hosts 5` plays the same with deaths in between.
+// `deno task loss --hosts 5` tests the same, and also kills `recover` between its steps.
 furtherTest(
   "recover survives the loss of three of five hosts, which then rejoin together (etcd 3.5)",
   async (test) => {
@@ -181,7 +186,8 @@ furtherTest(
     await test.step("recover takes the newer of two disks, with its whole log", async () => {
       await lab.kill("n1");
       await writer.goesOn("without n1");
-      // Three others are a majority without it; a read through it comes back when it has what they acknowledged.
+      // The three others form a majority without n2. A linearizable read through n2 returns only once n2 has
+      // their writes.
       await until("n2 has it, too", async () => (await site.etcdctl("n2", "get any")).code === 0);
       await Promise.all(lostHosts.map((host) => lab.kill(host)));
       await lab.kill("n2");
@@ -212,7 +218,8 @@ furtherTest(
     );
 
     const { lost, first } = await missing(site, writer, "n1");
-    // What n2 had received is there; of the last moments it may not have received what the three others acknowledged.
+    // Every write that n2 had received must be there. Only the last writes, which the three others
+    // acknowledged without n2, may be missing.
     assert.ok(
       lost.every((n) => n > first && n <= acknowledged),
       `lost: ${lost}; ${first} of ${acknowledged}`,

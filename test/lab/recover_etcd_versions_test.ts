@@ -1,6 +1,6 @@
 /**
- * A new cluster from one disk, on each version of etcd in turn: 3.6 and 3.7 need `etcdutl`, and their log has another form.
- * recover_command_test.ts has all that may go wrong.
+ * Recovers a cluster from one disk on each version of etcd. 3.6 and 3.7 need `etcdutl`, and have another log
+ * format. recover_command_test.ts covers the failure cases.
  */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
@@ -24,7 +24,8 @@ for (const etcd of rotating(["3.6", "3.7", "3.5", "3.4"])) {
         ...args,
       );
     await site.apply(config);
-    // Longer than the whole log has entries: its length must not be taken for an index.
+    // The value has more bytes than the log has entries, so the test fails if its length is mistaken for an
+    // index.
     await site.put("n1", "early", "x".repeat(1000));
     await Promise.all(lost.map((host) => lab.kill(host)));
 

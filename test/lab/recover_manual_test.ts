@@ -1,4 +1,4 @@
-/** docs/restore-by-hand.md as a person follows it: the disks of a majority are gone, and the cluster begins again. */
+/** Follows docs/restore-by-hand.md as an operator would, after the disks of a majority are lost. */
 import assert from "node:assert/strict";
 import { shellOf } from "../docs.ts";
 import { DATA, Site } from "./kit.ts";

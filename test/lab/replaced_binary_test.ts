@@ -1,4 +1,4 @@
-/** A program that was exchanged under a running member: its next start would be an upgrade that nobody decided about. */
+/** The binary of a running member was replaced, so its next start would be an unplanned upgrade. */
 import assert from "node:assert/strict";
 import type { EtcdVersion } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
@@ -40,7 +40,7 @@ for (const [{ installed, nextStart, rule }, test] of exchanges) {
         `n2: etcd 3.5.\\d+ is running, but ${installed}.\\d+ is installed: the next start is ${nextStart}`,
       ),
     );
-    // The others are configured first, hence 5.
+    // The exit code is 5, because the other members are reconfigured before the refusal.
     const refused = await site.apply(slower, 5);
     assert.match(refused.err, RegExp(`S22 +${rule}`));
     await site.mustBe(...three);

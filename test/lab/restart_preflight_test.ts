@@ -46,7 +46,7 @@ furtherTest(
       "a required unit that is gone",
       refused(/requires gone\.service/, withLines("[Unit]", "Requires=gone.service")),
     );
-    // The restart for https://github.com/confluentinc/cp-ansible/issues/2081 follows such an edit.
+    // In https://github.com/confluentinc/cp-ansible/issues/2081, a restart followed such an edit.
     await test.step(
       "an edit of the unit that systemd has not loaded yet",
       refused(/requires gone\.service/, `printf '%s\\n' '[Unit]' Requires=gone.service >${DROP_IN}`),

@@ -1,11 +1,14 @@
-/** `quorate restore`: a snapshot over what is left of a cluster, and on empty hosts; what cannot be restored is told by name. */
+/**
+ * Tests `quorate restore`, both over the remains of a cluster and on empty hosts. If a snapshot cannot be
+ * restored, the error says why.
+ */
 import assert from "node:assert/strict";
 import { shellOf } from "../docs.ts";
 import { DATA, Site } from "./kit.ts";
 import { mustHaveRefusal } from "./refusals.ts";
 import { furtherStep } from "./scope.ts";
 
-/** What docs/recovery.md has a person type. */
+/** The commands that docs/recovery.md asks the operator to type. */
 const page = shellOf(await Deno.readTextFile(new URL("../../docs/recovery.md", import.meta.url)));
 const PAGE = page.find((s) => s.heading === "Restore")?.text.trim().split("\n") ?? [];
 

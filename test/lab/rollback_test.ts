@@ -15,9 +15,12 @@ interface Subject {
   up(lab: string): Promise<Managed>;
   readonly options?: object;
   readonly hasBackups: boolean;
-  /** Its logs show a rollback also after the cluster has passed the recorded position. */
+  /** The service's logs show a rollback even after the cluster has passed the recorded position. */
   readonly searchesLogs: boolean;
-  /** Ceph commits several versions at each start, so the image must be older than those. */
+  /**
+   * The number of writes after the image. Ceph commits several versions at each start, so it needs more
+   * writes than that.
+   */
   readonly lostWrites: number;
 }
 
@@ -74,7 +77,7 @@ class Scene {
     return `${this.site.lab.dir}/${manager}`;
   }
 
-  /** Returns the output. Without `code`, any exit code passes. */
+  /** Runs a command as this manager, and returns the output. Without `code`, any exit code passes. */
   async run(manager: string, line: string, code?: number): Promise<string> {
     const [command = "", ...args] = line.split(" ");
     const place = ["-c", this.config, "--state", this.stateOf(manager)];
@@ -106,7 +109,7 @@ class Scene {
     return until("a write is acknowledged", () => this.site.note("n1", key), PATIENCE_MS);
   }
 
-  /** The script can use `$unit` and `$data`. */
+  /** Runs a script on these hosts. The script can use `$unit` and `$data`. */
   async on(hosts: readonly string[], script: string): Promise<void> {
     const { site } = this;
     await Promise.all(

@@ -1,6 +1,6 @@
 /**
- * `plan -o sh`, typed by hand: each section in a root shell of the host that it names, in their order. Afterwards all
- * is as `apply` would have left it, except for the rosters in the latches.
+ * Runs the output of `plan -o sh` by hand: each section in order, in a root shell on the host that it names.
+ * The result must equal that of `apply`, except for the rosters in the latches.
  */
 import assert from "node:assert/strict";
 import { DATA, Site } from "./kit.ts";
@@ -12,7 +12,10 @@ interface Section {
   readonly text: string;
 }
 
-/** A runbook as a person reads it: what stands below a step's comment is typed on the host that the comment names. */
+/**
+ * Splits a runbook as an operator reads it: the commands below a step's comment run on the host that the
+ * comment names.
+ */
 function sectionsOf(runbook: string): readonly Section[] {
   const [functions = ""] = /^# --- functions[^]*?^# --- end of the functions$/m.exec(runbook) ?? [];
   return runbook.split(/^(?=# step )/m).slice(1).map((part) => {
@@ -32,7 +35,7 @@ Deno.test("a runbook that a person types does what apply does", async (test) => 
   const four = site.config(["n1", "n2", "n3", "n4"], { policy });
   const other = site.config(["n1", "n2", "n4"], { policy });
 
-  /** Types the plan of a config; what each section answered is in the message of a failure. */
+  /** Runs the runbook of a config. If it fails, the error message has the output of each section. */
   const type = async (config: string): Promise<void> => {
     const { out } = await site.exits(config, 0, "plan -o sh");
     const sections = sectionsOf(out);

@@ -40,8 +40,8 @@ export const scope = <T>(usual: readonly T[], further: readonly T[]): readonly T
   long ? [...usual, ...further] : usual;
 
 /**
- * One of several versions or variants of the same test: the first with the fixed seed, and the next with each further seed. With
- * `--all-variants`, all of them.
+ * Selects one of several variants of a test. The fixed seed selects the first, and each further seed selects
+ * the next. `--all-variants` selects all of them.
  */
 export function rotating<const T>(values: readonly T[]): readonly T[] {
   if (Deno.args.includes("--all-variants")) return values;

@@ -16,7 +16,10 @@ const run = (lab: Lab, host: string, command: string) =>
 const leaveFree = (lab: Lab, mib: number): Promise<string> =>
   lab.must("n1", `rm -f /filler; fallocate -l $(($(df -m --output=avail / | tail -n 1) - ${mib}))M /filler`);
 
-/** The command fails for this reason before any fence, and leaves neither a copy nor a unit. */
+/**
+ * Asserts that the command fails for this reason before any fence, and leaves neither a copy nor a unit
+ * behind.
+ */
 async function failsEarly(site: Managed, config: string, command: string, reason: RegExp): Promise<void> {
   assert.match((await site.prints(config, 1, command)).replaceAll(/\s+/g, " "), reason);
   const left = await site.lab.must(
@@ -95,7 +98,8 @@ furtherTest("etcd: recover checks the disk and the memory before it runs a copy"
   await failsEarly(site, config, `${recover} n1`, /MiB of memory, and 40 MiB are available/);
   await lab.must("n1", "umount /proc/meminfo");
 
-  // The disk of n1 is only compared with the chosen one. Another program keeps writing to it.
+  // The disk of n1 is not chosen, but only compared with the chosen disk. Another program keeps writing to
+  // it.
   await leaveFree(lab, 80);
   await lab.must(
     "n1",

@@ -1,12 +1,13 @@
 /**
- * What a service's user can leave for root: programs that only record who runs them, and links to a folder of root.
+ * Plants traps that a service's user could leave for root: programs that record which user runs them, and
+ * links to a folder of root.
  *
  * @module
  */
 import assert from "node:assert/strict";
 import { type Managed, THREE } from "./managed.ts";
 
-/** A temporary unit can write only to /dev and to its own folder. */
+/** The record is under /dev, because a temporary unit can write only there and to its own folder. */
 const RECORD = "/dev/shm/markers";
 export const VICTIM = "/var/lib/victim";
 export const SECRET = `${VICTIM}/secret`;
@@ -57,8 +58,9 @@ export class Planted {
   }
 
   /**
-   * Since the last call, these markers have run, and no marker as root except those of `ofUnit`. Root's folder is unchanged, and no
-   * file that the user can read has its secret.
+   * Asserts that the markers in `ran` have run since the last call, and that none has run as root except
+   * those in `ofUnit`. Root's folder must be unchanged, and its secret must be in no file that the user can
+   * read.
    */
   async mustBeHarmless(ran: readonly string[], ofUnit: readonly string[] = []): Promise<void> {
     const { lab } = this.site;

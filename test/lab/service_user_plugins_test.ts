@@ -30,7 +30,8 @@ for (const { owner, user } of [{ owner: "zookeeper", user: "zookeeper" }, { owne
   furtherTest(
     `ZooKeeper runs as ${user}, and root runs nothing that the user ${owner} has planted`,
     async (test) => {
-      // Java is root's, and records who runs it. The other user owns only the first folder of the class path.
+      // Java belongs to root, and records which user runs it. The other user owns only the first folder of
+      // the class path.
       const java = "/usr/local/bin/java";
       const classes = "/opt/classes";
       const classPath =
@@ -142,7 +143,8 @@ furtherTest(
     const config = await site.formed(THREE, { policy });
     const planted = await Planted.on(site, "ceph");
     await keeps(site);
-    // ceph-ansible gives /etc/ceph to that user. The recorder is root's, and comes first on the PATH.
+    // ceph-ansible gives /etc/ceph to the user ceph. The recording wrapper belongs to root, and comes first
+    // on the PATH.
     await lab.each(
       THREE,
       `chown -R ceph: /etc/ceph && ${marker("/usr/local/bin/ceph-conf", "/usr/bin/ceph-conf")}`,

@@ -14,7 +14,7 @@ const OPTIONAL = ["timeout", "sync"];
 const WITNESS = "/root/etcdctl";
 const CLIENT = { clientCert: "/root/client.crt", clientKey: "/root/client.key" };
 
-/** As after `tar -x` and `chown -R`. Only root can read the client's key. */
+/** Installs etcd as after `tar -x` and `chown -R`. Only root can read the client's key. */
 const unpack = (owner: string, user: string): string => `
   mkdir -p ${HOME}/real && cp -L /usr/bin/etcdctl ${WITNESS} &&
   for tool in ${TOOLS.join(" ")}; do cp -L /usr/bin/$tool ${HOME}/real/ && rm /usr/bin/$tool; done &&

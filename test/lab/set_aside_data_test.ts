@@ -1,4 +1,6 @@
-/** All data is lost, except for what Quorate has set aside. The test follows the steps that `status` prints. */
+/**
+ * All data is lost, except for what Quorate has set aside. The test follows the steps that `status` prints.
+ */
 import assert from "node:assert/strict";
 import { eachService, onHosts, PATIENCE_MS, WIPE, write } from "./each_service.ts";
 import { THREE } from "./managed.ts";

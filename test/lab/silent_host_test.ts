@@ -1,4 +1,4 @@
-/** The first answer of the commands that only read, while one real host is silent. */
+/** Tests the first output of the read-only commands while one real host is silent. */
 import assert from "node:assert/strict";
 import { Site } from "./kit.ts";
 import { runTool, THREE } from "./managed.ts";

@@ -1,4 +1,6 @@
-/** A member that takes longer to start than its unit and a run allow: the same start is waited for by the next run. */
+/**
+ * A member takes longer to start than its unit and a run allow. The next run must wait for the same start.
+ */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
@@ -45,7 +47,8 @@ furtherTest(
     printf '%s\\n' '[Service]' 'ExecStartPre=/opt/slow/etcd /opt/slow/load' >/etc/systemd/system/etcd.service.d/slow.conf
     systemctl daemon-reload && systemctl --no-block restart etcd`,
     );
-    // Nobody but systemd knows of this start, as after a boot, and it would end it at its limit, again and again.
+    // systemd makes this start without Quorate, as after a boot, and would kill it at its timeout again and
+    // again.
     const start = () => lab.must("n2", "systemctl show -p InvocationID --value etcd");
     await until(
       "a start by systemd",

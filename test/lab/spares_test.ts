@@ -8,7 +8,10 @@ import { editConfig, type Managed, runTool, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
-/** On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement has about twenty. */
+/**
+ * On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement needs about twenty
+ * checks.
+ */
 const LIMIT_MS = 720_000;
 
 async function withSpare(site: Managed) {

@@ -1,6 +1,6 @@
 /**
- * The ways in that fleets have, each from a bootstrap to the repair of a host that was installed anew: through a bastion, with
- * certificates in place of known keys, and as a user with sudo on hardened hosts.
+ * Tests common kinds of SSH access, each from a bootstrap to the repair of a reinstalled host: through a
+ * bastion, with SSH certificates instead of known keys, and as a sudo user on hardened hosts.
  */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
@@ -11,13 +11,13 @@ import { needing } from "../needs.ts";
 
 interface Way {
   readonly name: string;
-  /** Only this host answers to the management side; undefined where all do. */
+  /** If set, the management side reaches the hosts only through a bastion, by this ssh_config keyword. */
   readonly bastion?: "ProxyJump" | "ProxyCommand";
-  /** No host has a key in authorized_keys. */
+  /** Logins use a user CA, so no host has a key in authorized_keys. */
   readonly userCa?: boolean;
-  /** known_hosts has one line for all hosts. */
+  /** Host keys are signed by a CA, so known_hosts has one line for all hosts. */
   readonly hostCa?: boolean;
-  /** `ops` with sudo, whose PATH has no /usr/local/bin, and with a umask of 027. */
+  /** Logs in as `ops` with sudo. Its PATH has no /usr/local/bin, and its umask is 027. */
   readonly ops?: boolean;
 }
 
@@ -38,7 +38,7 @@ const ways: readonly Way[] = [
   { name: "ops with sudo", ops: true },
 ];
 
-/** The person at the management side: keys, known hosts and ssh_config. */
+/** The operator on the management side, with their keys, known hosts and ssh_config. */
 class Person {
   readonly home: string;
   readonly #lab: Lab;
@@ -77,7 +77,7 @@ class Person {
       else cp ${dir}/known_hosts ${ssh}/; fi`);
   }
 
-  /** A host as its installer leaves it. */
+  /** Sets up SSH on a host, as its installer would. */
   async install(host: string): Promise<void> {
     const { userCa, hostCa, ops } = this.#way;
     const { dir } = this.#lab;
@@ -112,7 +112,10 @@ echo umask 027 >/home/ops/.bashrc
 echo 'Defaults secure_path="/sbin:/bin:/usr/sbin:/usr/bin"' >/etc/sudoers.d/hardened
 chmod 440 /etc/sudoers.d/hardened`;
 
-/** Another system around the disk with the data. Debian's package starts etcd at once; others wait until a person enables it. */
+/**
+ * Shell text that reinstalls the system but keeps the data disk. Debian's package starts etcd at once, and
+ * other packages wait until an operator enables it.
+ */
 const anew = (starts: boolean) =>
   `systemctl stop etcd; rm -rf /var/lib/quorate /etc/systemd/system/etcd.service.d
 sed -i /^ETCD_/d /etc/default/etcd; systemctl daemon-reload; systemctl enable -q ${starts ? "--now" : ""} etcd
@@ -123,7 +126,7 @@ Deno.test("each kind of SSH access supports a bootstrap and the repair of a rein
   const { lab } = site;
   const nodes = ["n1", "n2", "n3", "n4"];
   for (const [at, way] of ways.entries()) {
-    // The first way combines the others.
+    // The first kind of access combines all the others.
     const fn = async () => {
       if (at > 0) await site.reset();
       const person = new Person(lab, way, at);

@@ -26,7 +26,10 @@ async function launch(): Promise<Browser> {
   });
 }
 
-/** Serves the page on loopback and opens it. Afterwards, the browser must have asked for nothing else, and reported nothing. */
+/**
+ * Serves the page on loopback and opens it. Afterwards, the browser must have requested nothing else, and
+ * logged nothing.
+ */
 async function withPage(html: string, test: (page: Page) => Promise<void>): Promise<void> {
   await using server = Deno.serve(
     { port: 0, hostname: "127.0.0.1", onListen: () => {} },
@@ -37,7 +40,7 @@ async function withPage(html: string, test: (page: Page) => Promise<void>): Prom
   const url = `http://127.0.0.1:${server.addr.port}/`;
   const others: string[] = [];
   page.on("request", (request) => request.url() === url || others.push(request.url()));
-  // What the page's own policy blocks is reported here.
+  // The console reports anything that the page's Content Security Policy blocks.
   page.on("console", (message) => others.push(message.text()));
   await page.goto(url);
   await test(page);

@@ -4,7 +4,10 @@ import { THREE } from "./etcd_field_kit.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
-/** The stop waits for the test, so that the fault begins after all rules have allowed the stop. */
+/**
+ * A drop-in that makes the stop wait for the test, so that the fault begins after all rules have allowed the
+ * stop.
+ */
 const SLOW_STOP = "[Service]\nExecStop=+/bin/sh -c 'touch /stopping; until [ -e /go ]; do sleep 0.1; done'\n";
 const DEPENDENT =
   "[Unit]\nAfter=etcd.service\nRequires=etcd.service\n[Service]\nExecStart=/bin/sleep infinity\n";

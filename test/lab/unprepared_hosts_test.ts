@@ -1,11 +1,11 @@
-/** Five hosts as they are on the first evening: `hosts` says what each lacks, and what it says helps. */
+/** Five unprepared hosts. `quorate hosts` must say what each lacks, and its advice must fix that. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import type { HostsDocument } from "../../src/report/hosts_json.ts";
 import { Site } from "./kit.ts";
 
 const AS_UBUNTU = 'Please login as the user "ubuntu" rather than the user "root".';
-/** As cloud images write it for root. */
+/** A forced command for root, as cloud images write it. */
 const FORCED = `key=$(cat /root/.ssh/authorized_keys)
 cat >/root/.ssh/authorized_keys <<END
 command="echo '${AS_UBUNTU.replaceAll('"', '\\"')}';echo;exit 142" $key
@@ -52,7 +52,7 @@ Deno.test("`hosts` names what each host lacks, and apply works after that is fix
     await lab.must("n5", "echo Defaults requiretty >/etc/sudoers.d/hardened");
     const refused: HostsDocument = JSON.parse((await site.quorate(path, "hosts", "-o", "json")).out);
     const advice = refused.hosts[4]?.troubles[0]?.unblock.split("of this user there: ")[1] ?? "";
-    // The operator has a terminal.
+    // Run the advice in a terminal, as the operator would.
     await lab.must("n5", `cat >/tmp/advice && script -qec "runuser -u ops -- sh /tmp/advice" /dev/null`, {
       stdin: advice,
     });

@@ -49,7 +49,8 @@ function logElections(site: Managed): Promise<unknown> {
   return site.lab.each(THREE, `systemctl set-environment JAVA_TOOL_OPTIONS='${flags.join(" ")}'`);
 }
 
-// A new manager leaves out the elections right after the restart and the crash, so quick services need more stalls.
+// A new manager ignores the elections right after the restart and the crash, so fast services need more
+// stalls.
 const services = [
   { adapter: etcdAdapter({ etcd: "3.4" }), stalls: 16, hasLogs: true, test: furtherTest },
   { adapter: cephAdapter(), stalls: 4, hasLogs: true, test: furtherTest },

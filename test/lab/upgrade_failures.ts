@@ -1,6 +1,6 @@
 /**
- * What goes wrong in an upgrade: programs that end or hang at their start, data that the next version cannot use, and an `apply`
- * that is killed at any step.
+ * Tests failures during an upgrade: binaries that exit or hang at their start, data that the next version
+ * cannot use, and an `apply` that is killed at any step.
  *
  * @module
  */
@@ -10,7 +10,10 @@ import { Crash } from "./crash.ts";
 import { editConfig } from "./managed.ts";
 import { badArchive, fresh, type Upgrades } from "./upgrade_kit.ts";
 
-/** A program that ends or hangs at its start: the member is back on the former one, and no other member was restarted. */
+/**
+ * The new binary exits or hangs at its start. The member must be back on the former binary, and no other
+ * member may have restarted.
+ */
 export async function bad(up: Upgrades): Promise<void> {
   const { site, hosts } = up;
   await up.reaches(await up.config("3.7"));
@@ -36,7 +39,10 @@ export async function bad(up: Upgrades): Promise<void> {
   await up.reaches(await up.config("3.7.4"));
 }
 
-/** Systemd takes a program for up that hangs, and the manager ended before it noticed: the next run puts the former one back. */
+/**
+ * systemd reports a hanging binary as active, and the manager exits before it notices. The next run must
+ * restore the former binary.
+ */
 export async function hangs(up: Upgrades): Promise<void> {
   const { site, hosts } = up;
   await fresh(up, "3.7");
@@ -69,7 +75,7 @@ export async function hangs(up: Upgrades): Promise<void> {
   );
 }
 
-/** A cluster without a single write that a person upgraded from 3.4 to 3.5: with 3.6 its members would exit. */
+/** An operator has upgraded a cluster without any write from 3.4 to 3.5. Its members would exit with 3.6. */
 export async function marked(up: Upgrades): Promise<void> {
   const { site, hosts } = up;
   await fresh(up, "3.4");
@@ -114,7 +120,8 @@ export async function resumed(up: Upgrades): Promise<void> {
   assert.match((await site.quorate(back, "plan", "-v")).out, /storageVersion/);
   await up.reaches(back);
   await up.mustRun("3.5.33");
-  // The environment file outlasts this part, and the writers of other parts need the gateway.
+  // Turn the gateway on again, because the environment file outlasts this part, and the writers of other
+  // parts need the gateway.
   options.env.ETCD_ENABLE_GRPC_GATEWAY = "true";
   await up.reaches(await config("3.5.33"));
   console.log("a downgrade without the HTTP gateway went on after 3.5 was installed");

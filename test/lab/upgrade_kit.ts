@@ -40,7 +40,10 @@ export class Upgrades {
     });
   }
 
-  /** Applies as a timer does until nothing differs: on a slow machine an upgrade takes more than one run. */
+  /**
+   * Repeats `apply` until nothing differs, as a timer does, because on a slow machine an upgrade takes more
+   * than one run.
+   */
   async reaches(config: string): Promise<void> {
     let [last, refused] = ["", 0];
     await until("all members run the version of the config", async () => {
@@ -99,11 +102,11 @@ export async function badArchive({ site }: Upgrades, version: string, instead: s
   return stdout.trim();
 }
 
-/** Hosts without a cluster, all with this version. */
+/** Resets the hosts to have no cluster, and installs this version on all of them. */
 export async function fresh({ site }: Upgrades, version: EtcdVersion): Promise<void> {
   const script = `systemctl disable -q --now etcd
     rm -rf ${DATA}/member /var/lib/quorate /usr/bin/*.quorate-*`;
-  // Also hosts that a test has added: their latches name the former cluster.
+  // Include the hosts that a test has added, because their latches name the former cluster.
   await Promise.all(site.lab.hosts.map(async ({ name }) => {
     await site.lab.must(name, script);
     await site.lab.installEtcd(name, version);

@@ -1,6 +1,6 @@
 /**
- * Installs etcd by packages whose scripts restart it. Still only Quorate restarts a member. If a version does not start, the former
- * package is installed again. A node without etcd gets it when it joins.
+ * Installs etcd from packages whose scripts would restart it. Even so, only Quorate may restart a member. If
+ * a version does not start, the former package is installed again. A node without etcd gets it when it joins.
  *
  * @module
  */
@@ -15,7 +15,7 @@ const BAD = "3.5.98";
 const programs = (folder: string): string =>
   `for program in etcd etcdctl; do if [ -e usr/bin/$program ]; then cp ${folder}/$program usr/bin/; fi; done`;
 
-/** From Debian 12's packages to the same with a later etcd. */
+/** Upgrades from Debian 12's packages to copies of them with a later etcd. */
 export async function packages(up: Upgrades): Promise<void> {
   const { site, hosts } = up;
   const { dir } = site.lab;

@@ -1,10 +1,12 @@
 /**
- * Rolling upgrades and downgrades on real hosts under a client that writes. More than CI has time for:
+ * Rolling upgrades and downgrades on real hosts while a client writes. They take too long for CI.
  *
- * - `deno task upgrades` plays all parts with three members of etcd. `--hosts 5` and `--tls` play them with five, and with TLS.
- * - `--only way,back` plays some of them; {@linkcode parts} says what each part is. `killed` takes longest: `--each 4` kills at
- *   every fourth step, `--seed 2` at other moments of it.
- * - `--service zookeeper` and `--service static` upgrade ZooKeeper from 3.8 to 3.10, `--service ceph-mon` monitors from 16.2 to 18.2.
+ * - `deno task upgrades` plays all parts with three members of etcd. `--hosts 5` plays them with five
+ *   members, and `--tls` with TLS.
+ * - `--only way,back` plays some parts; {@linkcode parts} describes each. `killed` takes longest: `--each 4`
+ *   kills at every fourth step, and `--seed 2` at other moments of a step.
+ * - `--service zookeeper` and `--service static` upgrade ZooKeeper from 3.8 to 3.10, and `--service ceph-mon`
+ *   upgrades monitors from 16.2 to 18.2.
  *
  * @module
  */
@@ -28,7 +30,7 @@ async function electionMs({ site, hosts }: Upgrades): Promise<number> {
   return writes.stallSince(0);
 }
 
-/** 3.4 to 3.7, one `apply` for each minor version. */
+/** Upgrades from 3.4 to 3.7, with one `apply` for each minor version. */
 async function way(up: Upgrades): Promise<void> {
   const { site, hosts } = up;
   await up.reaches(await up.config());
@@ -58,7 +60,7 @@ async function way(up: Upgrades): Promise<void> {
   );
 }
 
-/** 3.7 to 3.6. */
+/** Downgrades from 3.7 to 3.6. */
 async function back(up: Upgrades): Promise<void> {
   const { site, hosts } = up;
   const policy = { upgrade: { downgrade: true } };
@@ -78,7 +80,10 @@ async function back(up: Upgrades): Promise<void> {
   console.log(await writer.judged(hosts));
 }
 
-/** Clusters that grew by learners. 3.5.12 does not store promotions where 3.6 reads them (etcd-io/etcd#19557). */
+/**
+ * Upgrades clusters whose members joined as learners. 3.5.12 does not store promotions where 3.6 reads them
+ * (etcd-io/etcd#19557).
+ */
 async function grown(up: Upgrades): Promise<void> {
   for (const version of ["3.5.12", "3.4"] as const) await grownOn(up, version);
 }
@@ -89,7 +94,7 @@ async function grownOn(up: Upgrades, version: EtcdVersion): Promise<void> {
   const of = (members: readonly string[], wanted?: string) => up.configFor(members, wanted);
   await up.reaches(await of(hosts.slice(0, 1)));
   for (let count = 2; count <= hosts.length; count++) await up.reaches(await of(hosts.slice(0, count)));
-  // One leaves, and comes back with another id.
+  // One member leaves, and comes back with another id.
   await up.reaches(await of(hosts.slice(0, -1)));
   await up.reaches(await of(hosts));
   const before = (await site.members("n1")).map((m) => m.id).sort();
@@ -101,7 +106,7 @@ async function grownOn(up: Upgrades, version: EtcdVersion): Promise<void> {
   console.log(`${hosts.length} members that had joined as learners on ${version} are voters on 3.6.17`);
 }
 
-/** By name, in the order in which they are played. */
+/** The parts of the test by name, in the order in which they are played. */
 const parts: Readonly<Record<string, (up: Upgrades, seed: number, each: number) => Promise<void>>> = {
   way,
   back,

@@ -1,4 +1,7 @@
-/** ZooKeeper servers with damaged or diverged data, and a new host behind a firewall. ZooKeeper's own shell is the witness. */
+/**
+ * Tests ZooKeeper servers with damaged or diverged data, and a new host behind a firewall. ZooKeeper's own
+ * shell verifies the results.
+ */
 import assert from "node:assert/strict";
 import { until, zkServe } from "../../lab/mod.ts";
 import { furtherStep, furtherTest } from "./scope.ts";
@@ -8,7 +11,10 @@ import { DATA, Ensemble } from "./zookeeper_kit.ts";
 const asides = async ({ lab }: Ensemble, host: string, dir = DATA): Promise<number> =>
   Number(await lab.must(host, `find ${dir}.quorate-2* -maxdepth 0 2>/dev/null | wc -l`));
 
-/** The change is refused, names the server, and `rebuild` gives it the data of the others. */
+/**
+ * Asserts that the change is refused with the server's name, and that `rebuild` then gives that server the
+ * data of the others.
+ */
 async function isRebuilt(
   site: Ensemble,
   config: string,

@@ -1,5 +1,6 @@
 /**
- * Faults from other operators' ensembles, made on real hosts: edits of a transaction log, and a client that writes all the time.
+ * Faults that ZooKeeper operators have reported, reproduced on real hosts: edits of a transaction log, and a
+ * client that writes continuously.
  *
  * @module
  */
@@ -89,7 +90,7 @@ export async function writer(lab: Lab, host: string): Promise<AsyncDisposable> {
     0,
   );
   const acl = [...int(1), ...int(31), ...string("world"), ...string("anyone")];
-  // Ephemeral and sequential.
+  // The znodes are ephemeral and sequential.
   const create = packet(...int(1), ...int(1), ...string("/load"), ...string("x"), ...acl, ...int(3));
   await lab.must(
     host,

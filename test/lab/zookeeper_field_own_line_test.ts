@@ -33,7 +33,9 @@ chown -R zookeeper /srv/zk /etc/zk`,
   await beginZooKeeper(site, "zookeeper");
 }
 
-/** Each server has the data and one line for each host, with a wildcard in no line but its own. */
+/**
+ * Asserts that each server has the data and one line for each host, with a wildcard in no line but its own.
+ */
 async function areServing(site: TheirZooKeeper, hosts: readonly string[], wildcards: boolean): Promise<void> {
   for (const host of hosts) {
     assert.match(await site.shell(host, "sync /", "get /kept"), /^from the start$/m, host);

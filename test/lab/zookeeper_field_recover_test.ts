@@ -1,4 +1,4 @@
-/** `recover` leads to a whole ZooKeeper ensemble again, although the servers still have data directories. */
+/** `recover` restores a complete ZooKeeper ensemble, although the servers still have data directories. */
 import assert from "node:assert/strict";
 import { zkServe, zkShell } from "../../lab/mod.ts";
 import { furtherTest } from "./scope.ts";

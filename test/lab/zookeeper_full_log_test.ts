@@ -10,7 +10,10 @@ import { Ensemble } from "./zookeeper_kit.ts";
 
 const LOG = "/srv/txnlog";
 const PID = "systemctl show -p MainPID --value zookeeper";
-/** About one check in four meets the moment in which the server answers only its peers. */
+/**
+ * The number of plans to run. About one check in four hits the moment in which the server answers only its
+ * peers.
+ */
 const PLANS = 12;
 
 furtherTest("no server is restarted while the log disk of a follower is full", async () => {

@@ -1,4 +1,7 @@
-/** A ZooKeeper server that has another ensemble's data, met during the adoption. ZooKeeper's own shell is the witness. */
+/**
+ * During an adoption, one ZooKeeper server has another ensemble's data. ZooKeeper's own shell verifies the
+ * results.
+ */
 import assert from "node:assert/strict";
 import { SMALL_JVM, zkServe } from "../../lab/mod.ts";
 import { THREE } from "./adopt_kit.ts";
@@ -12,7 +15,10 @@ ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -cp /usr/share/java/zookeeper.jar:/
 WantedBy=multi-user.target
 `;
 
-/** Restarts the server of this host with these voters. On the usual ports, the others would follow a server that is alone. */
+/**
+ * Restarts the server of this host with these voters. A server that is alone gets other ports, because the
+ * others would follow it on the usual ports.
+ */
 async function serveWith(site: TheirZooKeeper, host: string, voters: readonly string[]): Promise<void> {
   const ports = voters.length === 1 ? "2889:3889" : "2888:3888";
   const lines = voters.map((voter) => `server.${voter.slice(1)}=${site.address(voter)}:${ports}\n`);
@@ -42,7 +48,7 @@ async function twoEnsembles(name: string, words: string): Promise<TheirZooKeeper
     await serveWith(site, host, host === "n3" ? ["n3"] : THREE);
   }));
   await zkServe(site.lab, ...THREE);
-  // With more transactions than n3, the leader would send n3 only the later ones.
+  // Give n1 more transactions than n3, so that the leader would send n3 only the later transactions.
   await site.shell("n1", "create /ours x", ...Array<string>(40).fill("set /ours x"));
   await site.shell("n3", "create /theirs x");
   stack.move();

@@ -10,7 +10,7 @@ import { type Client, Managed } from "./managed.ts";
 
 export const DATA = "/var/lib/zookeeper/data";
 
-/** A lab whose hosts can run ZooKeeper, its config, and the tool. */
+/** A lab whose hosts can run ZooKeeper, with a config for Quorate. */
 export class Ensemble extends Managed {
   readonly service = "coordination";
   protected readonly plugin = "zookeeper";
@@ -28,7 +28,7 @@ export class Ensemble extends Managed {
     this.driver = new ZooKeeperDriver(lab, { isDynamic: membership === "dynamic" });
   }
 
-  /** `options`: what each config has, unless it says otherwise. */
+  /** `options` are the defaults for every config. */
   static async up(
     name: string,
     hosts: number,
@@ -45,8 +45,8 @@ export class Ensemble extends Managed {
   }
 
   /**
-   * Brings the ensemble to these members; a znode from the start is kept; a second run changes nothing,
-   * prints nothing, exits 0.
+   * Changes the ensemble to these members. The initial znode must survive, and a second run must change
+   * nothing, print nothing, and exit with 0.
    */
   async becomes(...hosts: readonly string[]): Promise<void> {
     const config = this.config(hosts);
@@ -56,7 +56,10 @@ export class Ensemble extends Managed {
     await this.mustBeSteady(config);
   }
 
-  /** ZooKeeper's shell on the management side, at these hosts' servers: what it printed for these lines. */
+  /**
+   * Runs these lines in ZooKeeper's shell on the management side, at these hosts' servers, and returns the
+   * output.
+   */
   shell(hosts: readonly string[], ...lines: readonly string[]): Promise<string> {
     return this.driver.shell(hosts, ...lines);
   }
@@ -64,7 +67,7 @@ export class Ensemble extends Managed {
     return this.driver.server(host);
   }
 
-  /** What the server of this host says that it is. */
+  /** The version that the server of this host reports. */
   async version(host: string): Promise<string> {
     const said = await zkWord(this.lab, host, "srvr");
     return /^Zookeeper version: (\S+)/.exec(said)?.[1] ?? said;
@@ -84,7 +87,7 @@ export class Ensemble extends Managed {
     return zkMode(this.lab, host);
   }
 
-  /** With the name of its ensemble. */
+  /** The server's id, together with the name of its ensemble. */
   override memberId(host: string): Promise<string> {
     return this.lab.must(host, `cd ${DATA} && cat myid && cut -c 1-32 quorate-ensemble`);
   }

@@ -1,6 +1,7 @@
 /**
- * ZooKeeper with its transaction log on a disk of its own, as its guide asks for. Either disk is lost alone: the server
- * counts as wiped, because it has forgotten writes that it acknowledged, and is brought up to date by the others.
+ * Tests ZooKeeper with its transaction log on a separate disk, as its guide recommends. If either disk is
+ * lost, the server counts as wiped, because it has forgotten writes that it acknowledged. The other servers
+ * then bring it up to date.
  */
 import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
@@ -11,7 +12,7 @@ const LOG = "/srv/txnlog";
 const all = ["n1", "n2", "n3"] as const;
 const spare = "n4";
 
-/** In a host: `disk FILE DIR` mounts a new disk there, `gone FILE DIR` takes it away. */
+/** Shell functions for a host: `disk FILE DIR` mounts a new disk at DIR, and `gone FILE DIR` removes it. */
 const DISK = `disk() {
   [ -e /dev/loop-control ] || mknod /dev/loop-control c 10 237
   truncate -s 200M $1 && device=$(losetup -f) && { [ -e $device ] || mknod $device b 7 \${device#/dev/loop}; }

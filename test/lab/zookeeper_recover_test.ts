@@ -1,7 +1,8 @@
 /**
- * `quorate recover` and `quorate restore` for ZooKeeper. The hosts of a majority are gone: it begins again with the disk
- * that is left, loses no write that this one had received, says what may be lost; and a former server that comes back with
- * its data can neither join the new ensemble nor lead it, even before anybody has fenced it.
+ * Tests `quorate recover` and `quorate restore` for ZooKeeper, after the hosts of a majority are gone. The
+ * recovery starts from the remaining disk, keeps every write on that disk, and says what may be lost. A
+ * former server that comes back with its data can neither join nor lead the new ensemble, even before it is
+ * fenced.
  */
 import assert from "node:assert/strict";
 import { until, zkWord } from "../../lab/mod.ts";
@@ -9,14 +10,14 @@ import { mustHaveRefusal } from "./refusals.ts";
 import { variants } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
-/** All that a server that finds no majority must neither lose nor take over from others. */
+/** Returns the ids and epochs of a server. A server without a majority must keep these unchanged. */
 const heldBy = ({ lab }: Ensemble, host: string): Promise<string> =>
   lab.must(host, `cd ${DATA} && cat myid quorate-ensemble version-2/*Epoch && ls /etc/zookeeper/quorate`);
 
 const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): Promise<void> => {
   await using site = await Ensemble.up(`zr-${membership}`, 4, membership);
   const { lab } = site;
-  /** A manager that notices soon who is gone. */
+  /** Writes a config with these members, with which Quorate notices dead hosts quickly. */
   const naming = (...members: string[]): string => {
     const path = site.config(members, {
       options: { settings: { extendedTypesEnabled: "true" } },
@@ -31,16 +32,17 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
     site.shell([host], "sync /", "ls /").then((said) => /^\[(.*)\]$/m.exec(said)?.[1]);
   await site.apply(config);
   await site.shell(["n1"], 'create /kept "from the start"');
-  // A follower is left, so that those who are not cut off need no election before they go on.
+  // Choose a follower as the survivor, so that the other two servers keep writing without an election.
   const all = ["n1", "n2", "n3"];
   const leader = await site.leader(all);
   const [left = "", other = ""] = all.filter((h) => h !== leader);
   const gone = [leader, other];
 
   await test.step("recover starts from the last disk, and reports the writes that may be lost", async () => {
-    // A ZooKeeper that does not know of nodes that expire deletes them.
+    // Create a znode with a TTL, which a server without `extendedTypesEnabled` would delete.
     await site.shell([left], "create -t 900000000 /late x");
-    // Off, not cut off: what a leader's host still held for it would reach it after all.
+    // Power the host off instead of cutting it off, because the packets that the leader's host still holds
+    // would reach it later.
     await lab.kill(left);
     assert.match(await site.shell([leader], "create /missed x"), /Created \/missed/);
     await Promise.all(gone.map((host) => lab.kill(host)));
@@ -69,7 +71,7 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
         async () => /not currently serving/.test(await zkWord(lab, other, "srvr")),
       );
       const before = await heldBy(site, other);
-      // The new one looks for a leader, too.
+      // Restart the recovered server, so that it holds an election while the former server is running.
       await lab.must(left, "systemctl restart zookeeper");
       await until("it leads", async () => await site.mode(left) === "leader", 30_000);
       await site.mustBe(left);
@@ -84,11 +86,11 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
     },
   );
 
-  // The one that was taken before the other host joined.
+  // Use the snapshot that was taken before the other host joined.
   const folder = `${site.state}/snapshots/coordination`;
   const kept = `${folder}/${[...Deno.readDirSync(folder)].map((e) => e.name).sort().at(-1)}`;
 
-  /** The same snapshot with another text about whose it is. */
+  /** Returns a copy of the snapshot whose description is edited with the sed script `edit`. */
   const told = async (name: string, edit: string): Promise<string> => {
     const path = `${lab.dir}/${name}.tgz`;
     const repack = `mkdir "$1.d" && tar -xzf "$0" -C "$1.d"

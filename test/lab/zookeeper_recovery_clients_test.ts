@@ -56,7 +56,7 @@ for (const version of rotating(["3.9", "3.10", "3.8"])) {
       await lab.must("n1", `${takeLock("/short", 20 * MINUTE)} && ${takeLock("/long", 600 * MINUTE)}`);
       await lab.must("n1", "systemctl stop zookeeper");
       for (const host of ["n2", "n3"]) await lab.kill(host);
-      // The copy stands for a later snapshot.
+      // The corrupt copy simulates a later snapshot.
       await lab.must(
         "n1",
         `cd ${DATA}/version-2 && cp -p snapshot.0 snapshot.100000002 && touch snapshot.100000002 && ${CORRUPT} &&

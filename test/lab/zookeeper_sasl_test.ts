@@ -1,6 +1,7 @@
 /**
- * Clients that do not log in with SASL are refused by all servers: an ensemble is formed, changes while a client writes, loses its
- * majority and begins again. `test/fleets/zookeeper-sasl` is one that others built; unit tests keep the login in every run.
+ * All servers refuse clients that do not log in with SASL. The ensemble is formed, changed while a client
+ * writes, and recovered after it loses its majority. `test/fleets/zookeeper-sasl` covers an adopted ensemble,
+ * and unit tests cover the login in every run.
  */
 import assert from "node:assert/strict";
 import { loggedIn, SMALL_JVM, zkShellWith } from "../../lab/mod.ts";

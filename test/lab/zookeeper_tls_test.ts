@@ -1,6 +1,7 @@
 /**
- * Servers that authenticate each other by SASL are switched to TLS while a client writes, one restart at a time; then every
- * kind of change works on them. Unit tests of `quorum_tls.ts` keep the order of the restarts in every run.
+ * Servers that authenticate each other by SASL are switched to TLS one restart at a time, while a client
+ * writes. Then every kind of change must work on them. Unit tests of `quorum_tls.ts` cover the order of the
+ * restarts in every run.
  */
 import assert from "node:assert/strict";
 import { byTls, installTls, loggedIn, SMALL_JVM, TLS_CLASSES, zkShellWith } from "../../lab/mod.ts";
@@ -95,7 +96,7 @@ for (const membership of ["dynamic", "static"] as const) {
 }
 
 for (const membership of ["dynamic", "static"] as const) {
-  // The other one has its clients log in as well.
+  // The dynamic ensemble also requires a SASL login from its clients.
   const jaas = membership === "static" ? undefined : `${DIR}/jaas.conf`;
   furtherTest(
     `a ${membership} ensemble whose clients need TLS is formed, grown and recovered`,

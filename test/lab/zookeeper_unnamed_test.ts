@@ -74,7 +74,7 @@ afterFault(
     );
   },
   async (cluster, manager) => {
-    // `init` has not seen the name of that host.
+    // `init` has not seen the host's name, so the node is named after its server id.
     assert.match((await manager.runOnce()).text, /^refused: .*set options.goneServers: { server.3: "3" }/);
     manager.set(["options.goneServers", { "server.3": "3" }]);
     await replacesN3(cluster, manager);

@@ -1,7 +1,7 @@
 /**
- * ZooKeeper 3.8 to 3.9 on real hosts under a client that writes, by packages. Then a version that does not start, after which the
- * former one has to run again. Then 3.10, after one server has returned from it.
- * `deno task upgrades --service zookeeper` plays it, `--service static` with static ensembles.
+ * Upgrades ZooKeeper from 3.8 to 3.9 by packages, on real hosts while a client writes. Then a version that
+ * does not start must be rolled back. Finally it upgrades to 3.10, after one server has been downgraded from
+ * 3.10. Run it with `deno task upgrades --service zookeeper`, or `--service static` for static ensembles.
  *
  * @module
  */
@@ -49,10 +49,13 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
 
   const applied = (wanted: string) => site.applied(wanted, 300_000);
 
-  /** A run dies after the installation on the first host, and a person asks for the former version again. */
+  /**
+   * A run is killed after the installation on the first host, and the operator asks for the former version
+   * again.
+   */
   const givenUp = async () => {
     await site.killApplyAt(config("3.9.6"), /"event":"stepDone"[^\n]*"install:n\d/, 300_000);
-    // The restart may have begun.
+    // Allow a downgrade, because the restart may already have begun.
     await applied(config("3.8.0", { upgrade: { downgrade: true } }));
     for (const host of hosts) {
       const left = await site.lab.must(host, `ls -R /${JARS} /var/lib/quorate`);
@@ -65,7 +68,7 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
   await applied(config());
   assert.deepEqual(await versions(), all("3.8.0"));
   const driver = new ZooKeeperDriver(site.lab, { answerMs: 1_000 });
-  /** How long nothing is acknowledged when a leader is killed. */
+  /** Measures how long no write is acknowledged when the leader is killed. */
   const election = async (): Promise<number> => {
     await using writes = await driver.writer(20);
     await writes.goesOn("at first");
@@ -99,7 +102,7 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
   console.log(`3 servers of a ${membership} ensemble run 3.9.6`);
   const { err } = await site.apply(config("3.9.99"), 1);
   assert.match(err, /undid restart:n\d: n\d: .*zk_put_back/);
-  // Systemd takes a server for up before it listens.
+  // systemd reports a server as active before it listens.
   await until("all serve again", () => site.mustBe(...hosts).then(() => true, () => false), 120_000);
   assert.deepEqual(await versions(), all("3.9.6"));
   const again = await site.apply(config("3.9.99"), 3);

@@ -31,14 +31,17 @@ import {
 const env = { ETCD_SNAPSHOT_COUNT: "20000" };
 const { ctlEnv: _, ...files } = TLS;
 
-/** The removed member on `spare` serves nobody, and does not join again. */
+/** Asserts that the removed member on `spare` serves no client, and does not join again. */
 const staysAway = withSite(Site, async (site, scene) => {
   for (let tries = 0; tries < 3; tries++) assert.ok(!await site.note(scene.host("spare"), "away"));
   await site.mustBe(...scene.members);
 });
 
 let learnerId: string | undefined;
-/** An interrupted join has left one learner that never started, and no such voter. Writes go on. */
+/**
+ * Asserts that an interrupted join has left exactly one learner that never started, and no such voter, and
+ * that writes continue.
+ */
 const learnerWaits = withSite(Site, async (site, scene) => {
   const odd = (await site.members(scene.host("leader"))).filter((m) => m.learner || !m.started);
   assert.deepEqual(odd.map((m) => [m.learner, m.started]), [[true, false]]);
@@ -51,7 +54,7 @@ const interruptedJoin = [
   learnerWaits,
 ];
 
-/** What etcd lacks before 3.5.30 and 3.6.11. */
+/** Before 3.5.30 and 3.6.11, etcd adds no member while another member is down. */
 export const needsAllVoters: Adapter["lacks"] = {
   joinWhileSilent: [3, "etcd adds no member while $other does not answer"],
 };
@@ -83,7 +86,7 @@ export const etcdAdapter = (
       world.host("n5").unit.loaded = false;
     },
   },
-  // Another Debian has its own etcd.
+  // Another Debian release brings its own etcd version.
   up: (count) => Site.up(`etcd${Deno.pid}`, { hosts: count, ...hosts.base ? { base: hosts.base } : hosts }),
 
   scenarios: {
@@ -192,7 +195,7 @@ export const etcdAdapter = (
     "learnerLate: a learner that never started is removed after policy.joinTimeout": onHosts(scenario(
       ...interruptedJoin,
       config({ policy: { joinTimeout: "1s" } }),
-      // The first run sees the learner for the first time.
+      // The first run only records that it has seen the learner.
       exits(3, "apply"),
       exits(5, "apply"),
       step.serve("all"),

@@ -55,7 +55,10 @@ const startIsStopped = on(
   ({ unit, data }) => `! systemctl start ${unit} && test -e ${data}/meta.properties && ! pgrep -x java`,
 );
 
-/** A quorum that a scenario starts by hand would acknowledge writes of the clients, and the scenario then deletes it. */
+/**
+ * Blocks the clients' access to the follower. A quorum that a scenario starts by hand would otherwise
+ * acknowledge writes, which the scenario then deletes.
+ */
 const hidesFromClients = (verb: "add" | "del"): ScenarioStep =>
   on("follower", (site) => `ip route ${verb} blackhole ${site.address("n1").replace(/\d+$/, "2")}`);
 
@@ -207,7 +210,7 @@ const forDedicated: Scenarios = {
 const onHosts = (all: Scenarios): Scenarios =>
   Object.fromEntries(Object.entries(all).map(([name, one]) => [name, { ...one, only: "hosts" }]));
 
-/** The traps do not depend on the release. */
+/** The adapter for one Kafka release. The traps are the same in all releases. */
 export const kafkaAdapter = (version: KafkaVersion): Adapter => ({
   name: `Kafka ${version}`,
   lacks: {
@@ -232,7 +235,10 @@ export const kafkaAdapter = (version: KafkaVersion): Adapter => ({
 
 const dedicated = kafkaAdapter("4.4");
 const { recover: _, ...lacksWithRecovery } = dedicated.lacks;
-/** The simulator plays `recover` with its opt-in. On real hosts, test/lab/kafka_recovery_test.ts does. */
+/**
+ * The adapter for the simulator, which also plays the opt-in `recover`. On real hosts,
+ * test/lab/kafka_recovery_test.ts covers `recover`.
+ */
 export const simulatedKafka: Adapter = {
   ...dedicated,
   lacks: lacksWithRecovery,
@@ -242,7 +248,10 @@ export const simulatedKafka: Adapter = {
   },
 };
 
-/** A former voter keeps its data and its unit, and its broker runs unless a fault has stopped it. */
+/**
+ * Asserts that a former voter keeps its data and its unit, and that its broker runs unless a fault has
+ * stopped it.
+ */
 const keepsBroker = (role: string): ScenarioStep =>
   withSite(Controllers, async ({ lab, unit, data, service }, scene) => {
     const host = scene.host(role);
@@ -283,9 +292,9 @@ export const combinedKafka = (version: KafkaVersion): Adapter => ({
   mustBeReleased: keepsBroker,
   scenarios: onHosts(forAll),
   instead: {
-    // A rebuild would set the topics aside.
+    // A rebuild is refused, because it would set the broker's topics aside.
     rebuild: scenario(step.leavesAlone(3, "rebuild $service $follower", "$follower is also a broker")),
-    // If a former voter's broker runs, the refusal names that instead.
+    // If a former voter's broker is running, the refusal names that broker instead.
     wipedAll: scenario(
       fault("wiped", "all"),
       refuses("S19", '"needed":2'),
@@ -294,8 +303,8 @@ export const combinedKafka = (version: KafkaVersion): Adapter => ({
       step.faultEnds("wiped", "all"),
       converges("restart"),
     ),
-    // Kafka may be left with the wiped node as the only eligible replica. An unclean election may then choose the stale one, so
-    // only the metadata is written meanwhile.
+    // Kafka may be left with the wiped node as the only eligible replica. An unclean election may then choose
+    // the stale replica, so the producer is paused and only metadata is written.
     lastCopy: scenario(
       withSite(CombinedWithLoad, (site) => site.signalProducer("SIGSTOP")),
       fault("crashed", "other"),

@@ -16,12 +16,12 @@ const example = (name: string): string =>
 
 /** Verifies the cluster with `metad ctl`. */
 class MetadJudge implements Judge {
-  /** metad cannot list its keys. */
+  /** The keys written so far, because metad cannot list its keys. */
   readonly #keys: string[] = [];
 
   constructor(readonly lab: Lab) {}
 
-  /** The answer of this host's member; undefined if it gives none. */
+  /** Returns the answer of this host's member, or undefined if it does not answer. */
   async #ctl(host: string, command: string) {
     const { code, stdout } = await this.lab.on(
       host,

@@ -63,7 +63,7 @@ export const dynamicZooKeeper: Adapter = {
   deviations: [
     // A new server has no data until it has fetched the leader's snapshot, which may take longer than a step is watched.
     /^\w+, start-existing:(n\d) \(starts\): \1\.data\.state is "empty", not "present"$/,
-    // The data is then first seen after the next command, which removes another server.
+    // The new server's data is then first seen after the next command, which removes another server.
     /^replace, remove:(n\d) \(removes\): (?!\1)n\d\.data\.(state is "present", not "empty"|identity is "\d+", not "none")$/,
   ],
   scenarios: {
@@ -111,7 +111,8 @@ export const staticZooKeeper: Adapter = {
   deviations: [
     // A server gets its data only when the others list it, which is what `promote` does.
     /(start-existing|promote):(n\d) \(\w+\): \2\.data\./,
-    // Only the restarts of an allowed pause are declared as starts. The other of two servers has no quorum until they are over.
+    // Restarts are declared as starts only during an allowed pause. Of two servers, the other has no quorum
+    // until the restarts are over.
     /^add, reload:(n\d) \(starts\): member (?!\1)n\d\.health is "unhealthy"/,
     // The latches still name a server that was removed while its host could not be reached.
     /^remove, as planned: n\d\.latch\.voters/,
@@ -182,14 +183,14 @@ const secured = adapter("dynamic", "3.8", {
   tls: { issue: { ca: "pki" } },
 });
 const { certs: _, ...lacks } = secured.lacks;
-/** Its servers use TLS among themselves, with certificates that Quorate issues. */
+/** A ZooKeeper ensemble whose servers use TLS among themselves, with certificates that Quorate issues. */
 export const zooKeeperWithTls: Adapter = {
   ...secured,
   name: "ZooKeeper with TLS",
   lacks,
   tls: { options: {}, port: 3888, isAlwaysIssued: true },
   instead: {
-    // The key for its certificate is the first file that cannot be written.
+    // On a full disk, the key for the new server's certificate is the first file that cannot be written.
     joinerFull: scenario(
       // A former member still has its key.
       withSite(Ensemble, async (site, s) => {

@@ -1,5 +1,5 @@
 /**
- * A simulated ensemble at a first contact: it has no `/quorate`, and no name beside its data.
+ * A simulated ensemble that Quorate has never seen: it has no `/quorate`, and no name beside its data.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * An etcd cluster that others built, with `etcdctl` as its witness.
+ * An etcd cluster that was built without Quorate, and is verified with `etcdctl`.
  *
  * @module
  */
@@ -26,7 +26,7 @@ const LOGINS = {
   certificate: [`tls.clientCert=${TLS.clientCert}`, `tls.clientKey=${TLS.clientKey}`],
 };
 
-/** Prints its file as sha256sum does. */
+/** A script that packs a release archive, and prints its version and its `sha256sum` line. */
 const ARCHIVE = `
   exec 9>/run/lock/quorate-lab-\${2##*/}; flock 9
   [ -e $2 ] || { tar -cf $2.part -I 'gzip -1' --transform 's,^[.],etcd,' -C $1 .; mv $2.part $2; }
@@ -122,12 +122,14 @@ export class EtcdCluster extends EtcdDriver implements Cluster {
     );
     const all = { ...srv ? { "discovery-srv": DOMAIN } : { "initial-cluster": list.join() }, ...settings };
     await write(lab, fleet, this.#fleet, this.user, (file) =>
-      // A container that a power cut has left behind would keep its name.
+      // Add `--replace`, because a container that a power cut has left behind would still hold the name.
       withSettings(this.#withUrls(file), all).replace("podman run ", "$&--replace "));
     if (this.#setUp.script) await this.#onAll(() => INTO_SCRIPT);
   }
 
-  /** Gives the URLs in a layout's file the set-up's schemes, and those that are advertised its host names. */
+  /**
+   * Rewrites the URLs in a layout's file to the set-up's schemes, and the advertised URLs to its host names.
+   */
   #withUrls(file: string): string {
     const { clients, peers } = this.#setUp;
     const named = (urls: string) =>
@@ -196,8 +198,8 @@ export class EtcdCluster extends EtcdDriver implements Cluster {
   }
 
   /**
-   * Runs the machine's own etcdctl in the host's network, so that no fault of the host's files affects it.
-   * The test of the port saves its wait for a member that does not run.
+   * Runs this machine's own etcdctl in the host's network, so that faults of the host's files do not affect
+   * it. It tests the port first, to avoid waiting for a stopped member.
    */
   override async etcdctl(host: string, command: string): Promise<Ran> {
     const { clients, login } = this.#setUp;
@@ -255,7 +257,7 @@ export class EtcdCluster extends EtcdDriver implements Cluster {
 
   async reissue(host: string, seconds: number, owner = host): Promise<void> {
     await this.#authority?.reissue(host, seconds, owner);
-    // Such a layout copies the certificates, or changes their owner.
+    // A layout with its own TLS copies the certificates or changes their owner, so run its preparation again.
     if (this.#setUp.ownTls) await this.lab.must(host, filled(this.#fleet.prepare ?? ":", host, this.lab));
     const { code } = await this.lab.on(
       host,

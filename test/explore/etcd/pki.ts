@@ -50,10 +50,10 @@ const dated = (seconds: number): string =>
   new Date(Date.now() + seconds * 1000).toISOString().replace(/[-:T]|\.\d+/g, "");
 
 export class Authority {
-  /** It has ca.crt, and client.crt and client.key for the user root. */
+  /** The folder with ca.crt, and with client.crt and client.key for the user root. */
   readonly dir: string;
 
-  /** `domain`: that of the hosts' long names. */
+  /** `domain` is the domain of the hosts' fully qualified names. */
   constructor(readonly lab: Lab, readonly kind: Pki, readonly domain: string) {
     this.dir = `${lab.dir}/pki`;
   }

@@ -8,7 +8,7 @@ import { type Service, Skip, type Table } from "../types.ts";
 import { disksOf, EtcdCluster } from "./cluster.ts";
 import { allows, merged, tables } from "./set_ups.ts";
 
-/** The database records the last log entry that it contains. This moves that index back, and changes no key. */
+/** A script that lowers the index of the last applied log entry in the database, and changes no key. */
 const REWIND = `import re, struct, sys
 db = bytearray(open(sys.argv[1], "rb").read())
 for found in re.finditer(b"consistent_index", bytes(db)):
@@ -46,7 +46,7 @@ const events: Table = {
       scene.fault({ hosts });
       const onAll = (script: (host: string) => string) =>
         Promise.all(hosts.map((host) => lab.on(host, script(host), { stdin: REWIND, timeoutMs: 120_000 })));
-      // A member that `watch` has started again would have its database overwritten.
+      // Suspend `watch`, because the database of a member that it restarted would be overwritten.
       await scene.unwatched(async () => {
         await onAll((host) => `systemctl stop ${cluster.unit(host)}`);
         await onAll((host) =>

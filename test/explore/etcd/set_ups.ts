@@ -8,13 +8,13 @@ import { TLS } from "../../../lab/tls.ts";
 import type { Scenario } from "../types.ts";
 import { PEER_CA, type Pki } from "./pki.ts";
 
-/** By the name of etcd's flag. */
+/** Settings, keyed by the name of etcd's flag. */
 export type Settings = Readonly<Record<string, string>>;
 
 /** One value of a dimension. */
 interface Entry {
   readonly settings?: Settings;
-  /** It works only with these values of other dimensions. */
+  /** The entry works only with these values of other dimensions. */
   readonly only?: Readonly<Record<string, readonly string[]>>;
 
   readonly etcd?: EtcdVersion;
@@ -40,7 +40,7 @@ interface Entry {
   readonly login?: "password" | "certificate";
   /** The data directory is the mount point of a disk of its own. */
   readonly mounted?: true;
-  /** The unit runs a script that is called `etcd`, and that stays as the parent of the container's command. */
+  /** The unit runs a script named `etcd`, which stays running as the parent of the container's command. */
   readonly script?: true;
 }
 
@@ -168,7 +168,7 @@ export function merged(setUp: Scenario["setUp"]): Entry & { readonly settings: S
 
 const variable = (flag: string): string => `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`;
 
-/** etcd's config file groups the settings of TLS. */
+/** Formats settings for etcd's config file, in which the TLS settings are grouped in sections. */
 function yaml(settings: Settings): string {
   const lines = (group: string, prefix: string): readonly string[] => {
     const own = ["cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "auto-tls"]
@@ -184,7 +184,10 @@ function yaml(settings: Settings): string {
     .join("\n");
 }
 
-/** Each way to write the initial cluster, and how further settings are written in its place. */
+/**
+ * For each syntax of the initial cluster in a layout's files, a function that writes other settings in the
+ * same syntax.
+ */
 const SYNTAXES: readonly (readonly [RegExp, (settings: Settings) => string])[] = [
   [/--initial-cluster=@PEERS@/, (all) => Object.entries(all).map(([k, v]) => `--${k}=${v}`).join(" ")],
   [

@@ -14,7 +14,7 @@ const ONLY = new RegExp(Deno.args.find((arg) => arg.startsWith("--only="))?.slic
 
 const wordsOf = (text: string): readonly string[] => text.match(/\w{2,}/g) ?? [];
 
-/** Whether the screen has three consecutive words of the log after the mark of a quotation. */
+/** Whether the screen quotes at least three consecutive words of the log. */
 function quotes(screen: string, log: string): boolean {
   const logged = wordsOf(log).join(" ");
   return screen.split("\n").map((line) => wordsOf(/ \| .*/.exec(line)?.[0] ?? "")).some((words) =>

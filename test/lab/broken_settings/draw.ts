@@ -27,7 +27,10 @@ export interface Mistake {
   readonly settings: readonly Settings[];
 }
 
-/** Distinct mistakes in one setting each. A template makes a mistake on all hosts, and an editor on one: the last. */
+/**
+ * Draws distinct mistakes, each in one setting. A mistake is either on all hosts, as from a template, or only
+ * on the last host, as from a manual edit.
+ */
 export function drawMistakes(seed: number, count: number, correct: readonly Settings[]): readonly Mistake[] {
   const random = new Random(seed);
   const [first = {}] = correct;

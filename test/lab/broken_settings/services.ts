@@ -10,9 +10,9 @@ export interface Installation {
   settings(host: LabHost, id: number, all: readonly LabHost[]): Settings;
   /** Runs once, with the correct settings. */
   install(all: readonly LabHost[]): string;
-  /** Holds all data. It is restored before each start. */
+  /** The folder that holds all data. It is restored before each start. */
   readonly home: string;
-  /** Succeeds if this member is in a quorum. */
+  /** Shell text that succeeds if this member is in a quorum. */
   readonly serves: string;
 }
 

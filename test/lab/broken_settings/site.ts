@@ -1,16 +1,21 @@
-/** Installs a service by hand on the hosts of a lab, and tells how its members fare. */
+/** Installs a service by hand on the hosts of a lab, and reports the state of its members. */
 import { type Lab, until } from "../../../lab/mod.ts";
 import type { Settings } from "./draw.ts";
 import type { Installation } from "./services.ts";
 
-/** How long members that listen get for an election. A later one only makes the test accept both answers. */
+/**
+ * How long listening members get to elect a leader. If the election takes longer, the test accepts both
+ * answers.
+ */
 const ELECTION_MS = 6_000;
 
-/** Three hosts on which the service can have its first start many times. */
+/** Three hosts on which the first start of the service can be repeated. */
 export class Site {
   constructor(readonly lab: Lab, readonly service: Installation) {}
 
-  /** The script has `$name`, `$id`, `$address`, `$unit`, `$file` and `$home`. */
+  /**
+   * Runs a script on each host. The script can use `$name`, `$id`, `$address`, `$unit`, `$file` and `$home`.
+   */
   onEach(script: (index: number) => string): Promise<readonly string[]> {
     const { unit, file, home } = this.service;
     return Promise.all(this.lab.hosts.map(({ name, address }, index) => {

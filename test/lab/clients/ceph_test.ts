@@ -39,7 +39,8 @@ Deno.test("OSDs keep their objects through the replacement of all monitors and a
   await operator.types("backup storage");
   const survivor = await operator.losesMajority();
   await lab.must(survivor, `systemctl stop ${site.unitOn(survivor)}`);
-  // osd.0 starts while no monitor runs, and reaches its start limit. Each start waits 1 s for a monitor, instead of 300 s.
+  // osd.0 starts while no monitor runs, and reaches its start limit. The setting makes each start wait 1 s
+  // for a monitor, instead of 300 s.
   await lab.must("n1", `echo 'client_mount_timeout = 1' >>${CONF}; systemctl restart ceph-osd@0`);
   await lab.awaits("n1", "systemctl is-failed ceph-osd@0", WAIT_MS);
   await lab.must("n1", `sed -i /client_mount_timeout/d ${CONF}`);

@@ -11,7 +11,8 @@ function brokers(site: Controllers): Application {
     hosts: HOSTS,
     names: ["broker.service on n7", site.address("n8")],
     unit: "broker",
-    // An existing topic accepts records without any controller. A new one does so only if both brokers get the metadata.
+    // Also write to a new topic. An existing topic accepts records without any controller, but a new topic
+    // works only if both brokers get the metadata.
     async write(value) {
       for (const topic of [value, "values"]) {
         if (await ask(`create ${topic} 2 1 2`) === undefined) return false;

@@ -15,13 +15,13 @@ export const WAIT_MS = 180_000;
 /** The service's real client. */
 export interface Application {
   readonly hosts: readonly string[];
-  /** What Quorate must call its instances. */
+  /** The names by which Quorate must report the application's instances. */
   readonly names: readonly string[];
   /** Its systemd unit, or a pattern. */
   readonly unit: string;
   /** Tries once to store a value, and returns whether that was acknowledged. It may be repeated. */
   write(value: string): Promise<boolean>;
-  /** The stored values, one on each line. Undefined while it does not serve. */
+  /** Returns the stored values, one on each line, or undefined while the application does not serve. */
   read(): Promise<string | undefined>;
 }
 
@@ -34,14 +34,17 @@ export const found = (output: string, pattern: RegExp): string =>
 
 export const newList = (output: string): string => found(output, /new\s+list:\s+`([^`]+)`/);
 
-/** The test supplies the config and the state directory itself. */
+/** Removes `-c` and `--state` from an advised command, because the test supplies both itself. */
 const withoutPaths = (line: string): string => line.replaceAll(/ (-c|--state) \S+/g, "");
 
 export class Operator implements Disposable {
   readonly config: string;
   /** The values that the application has acknowledged. */
   readonly #written = new Set<string>();
-  /** A run takes minutes. So wrong output fails the test only at its end, and one run shows all of it. */
+  /**
+   * The wrong output so far. A run takes minutes, so the test fails only at its end and then shows all wrong
+   * output at once.
+   */
   readonly #wrongOutput: string[] = [];
 
   constructor(
@@ -60,7 +63,7 @@ export class Operator implements Disposable {
     editConfig(this.config, (service) => Object.assign(service, keys));
   }
 
-  /** The log of a failed test shows what the operator has read. */
+  /** Runs a command, and logs its output, so that a failed test shows what the operator has read. */
   async #run(line: string): Promise<Ran> {
     const [command = "", ...args] = line.split(" ");
     const ran = await this.site.quorate(this.config, command, ...args);
@@ -93,7 +96,7 @@ export class Operator implements Disposable {
     assert.ok(this.#wrongOutput.length === 0, this.#wrongOutput.join("\n"));
   }
 
-  /** The output must say of each instance that it lists this. */
+  /** Asserts that the output warns, for each instance, that its list has `listed`. */
   mustWarn(output: string, listed: "only one member" | "no member"): void {
     for (const name of this.application.names) {
       this.mustSay(output, new RegExp(`${RegExp.escape(name)}[^(;]* lists? ${listed}`));
@@ -120,14 +123,16 @@ export class Operator implements Disposable {
     this.mustNotSay(await this.plans(members) + await this.types("apply"), /new list/);
   }
 
-  /** Quorate has read a list in this file, so it keeps n3. */
+  /** Asserts that `apply` refuses to remove n3, because of the endpoint list in this file. */
   async isRefusedBecauseOf(file: string): Promise<void> {
     const refusal = await this.types("apply", 3);
     assert.ok(refusal.includes("S31") && refusal.includes(file), refusal);
     await this.site.mustBe("n4", "n5", "n3");
   }
 
-  /** Runs the command that this output gives for clients whose list is assumed. */
+  /**
+   * Runs the `--clients-updated` command that this output advises for clients whose list Quorate cannot read.
+   */
   async confirmsUpdate(output: string): Promise<void> {
     const line = withoutPaths(found(output, /`quorate (apply[^`]* --clients-updated[^`]*)`/));
     this.mustNotSay(await this.types(line), /new list/);
@@ -174,7 +179,7 @@ export class Operator implements Disposable {
     return await this.types(`${await this.advised(command)} --yes-lose-writes`);
   }
 
-  /** As `until`, and a failure shows the application's log. */
+  /** Like `until`, but a failure shows the application's log. */
   async awaits(what: string, holds: () => Promise<boolean>): Promise<void> {
     const { hosts, unit } = this.application;
     await until(what, holds, WAIT_MS).catch(async (error: Error) => {

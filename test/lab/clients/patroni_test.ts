@@ -126,9 +126,10 @@ Deno.test(
       HOSTS,
       `sed -i 's|^  hosts:.*|  hosts: ${hosts}|' ${CONFIG} && patronictl -c ${CONFIG} list | grep Leader`,
     );
-    // Patroni may not have asked for the members yet, so its running process can still keep n3.
+    // Patroni may not have refreshed its member list yet, so its running process may still block the removal
+    // of n3.
     operator.mustNotSay(await operator.plans(LAST), /read from/);
-    // Before n3 leaves, the operator automates that.
+    // Before n3 leaves, the operator automates the update of Patroni's list.
     operator.edit({ members: ["n4", "n5", "n3"] });
     await publishAsDocumented(operator);
     await operator.replacesLast();
@@ -145,7 +146,7 @@ Deno.test(
     await operator.writes("recovered");
     await operator.restartsAndReads("restarted-again");
 
-    // The snapshot names a primary that then misses a row, and starts again during the outage.
+    // The snapshot names a primary that later misses a row, and that starts again during the outage.
     await operator.types("backup metadata");
     const stale = await leaderAt("n4");
     const primary = otherThan(stale);

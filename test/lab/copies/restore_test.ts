@@ -35,7 +35,8 @@ releaseTest("a restore on other hosts changes only the hosts that the operator g
     assert.match(output, /only a copy/);
     await site.applied(rehearsal);
     assert.equal(await site.get("n4", "witness"), "kept");
-    // The newest backup of this service name is now the copy's. The later restore must not choose it.
+    // The newest backup under this service name now belongs to the copy. The later restore must not choose
+    // it.
     await site.put("n4", "witness", "changed in the copy");
     await site.exits(rehearsal, 0, "backup metadata");
 

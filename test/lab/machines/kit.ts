@@ -6,7 +6,9 @@
 import assert from "node:assert/strict";
 import { editConfig, type Managed, type More } from "../managed.ts";
 
-/** `lines`: the members. `n1=n6` is the node n1 at the address of the host n6. */
+/**
+ * Writes a config whose members are `lines`. `n1=n6` stands for the node n1 at the address of the host n6.
+ */
 export function configOf(site: Managed, lines: string, more: More = {}): string {
   const nodes = lines.split(" ").map((line) => {
     const [name = "", host = name] = line.split("=");
@@ -16,7 +18,7 @@ export function configOf(site: Managed, lines: string, more: More = {}): string 
   return editConfig(path, (_, config) => config.nodes = Object.fromEntries(nodes));
 }
 
-/** The host keeps its address and its SSH key. */
+/** Gives the host a new machine id. It keeps its address and its SSH key. */
 export async function changeMachineId({ lab }: Managed, host: string): Promise<void> {
   await lab.must(host, `echo ${crypto.randomUUID().replaceAll("-", "")} >/etc/machine-id`);
 }
@@ -28,7 +30,7 @@ export async function isRetired(site: Managed, host: string): Promise<boolean> {
   return (await site.lab.on(host, script)).code === 0;
 }
 
-/** `apply` refuses with this evidence, and changes no member. It may write latches. */
+/** Asserts that `apply` refuses with this evidence, and changes no member. It may write latches. */
 export async function mustRefuse(site: Managed, config: string, evidence: RegExp): Promise<void> {
   const { out, code } = await site.quorate(config, "apply", "-o", "json");
   assert.notEqual(code, 0, out);

@@ -75,7 +75,7 @@ for (const [name, up] of chosenJobs<() => Promise<Managed>>(services)) {
 
       await step("two old machines boot together, accept no write, and are retired", "n6", async () => {
         await Promise.all([lab.boot("n1"), lab.boot("n2")]);
-        // The client of Ceph would follow an old monitor to the current ones.
+        // Skip this for Ceph, whose client would follow an old monitor to the current monitors.
         if (!(site instanceof Monitors)) {
           assert.ok(!await site.note("n2", "stale"));
         }
@@ -86,7 +86,7 @@ for (const [name, up] of chosenJobs<() => Promise<Managed>>(services)) {
         await site.exits(configOf(site, last), 0, "wait --timeout 1m");
       });
 
-      // The judges of etcd and Ceph compare the members' names, and the others compare addresses.
+      // The drivers of etcd and Ceph compare the members' names, and the other drivers compare addresses.
       if (site instanceof Site) assert.equal((await site.members("n6")).length, 3);
       else await site.mustBe("n4", "n5", site instanceof Monitors ? "n1" : "n6");
       const kept = await site.noted("n6");

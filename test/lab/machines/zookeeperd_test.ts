@@ -45,7 +45,7 @@ furtherTest(
     await site.mustBe(...THREE);
     assert.notEqual(await lab.must("n3", "cat /var/lib/zookeeper/myid"), "3");
 
-    // Other packages use the member's own directory.
+    // Some packages run their standalone server in the member's own data directory.
     await reinstall(
       "n4",
       "sed -i s,/tmp/,/var/lib/, /etc/zookeeper/conf/zoo.cfg; rm /var/lib/zookeeper/myid",

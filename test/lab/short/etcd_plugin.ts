@@ -33,7 +33,7 @@ export const plainEtcd: RaftService = {
   // A learner lists the members only on its peer port.
   status: ({ address, url }) => sh`${etcdctl(address)} endpoint status -w json && curl -fsS ${url}/members`,
   parse(output) {
-    // The ids have 64 bits.
+    // Quote the numbers before parsing, because the ids have 64 bits.
     const [[{ Status }], members] = output.trim().replaceAll(/":(\d+)/g, '":"$1"').split("\n").map((line) =>
       JSON.parse(line)
     );

@@ -1,5 +1,5 @@
 /**
- * Plugins in the short form manage real etcd. `etcdctl` is the judge.
+ * Plugins in the short form manage real etcd. `etcdctl` verifies the results.
  *
  * @module
  */
@@ -47,7 +47,7 @@ furtherTest("the short form manages a service with learners, whose files show no
     /it has no `restore` and no `backupOffline`/,
   );
 
-  // Without Quorate's files, it is a cluster that somebody else has built.
+  // Without Quorate's files, the cluster looks as if it had been built by hand.
   await site.lab.each(members, `rm -r /var/lib/quorate ${site.data}/.member.quorate-ids`);
   site.forget();
   await site.reaches(site.config(THREE), ...THREE);

@@ -1,5 +1,5 @@
 /**
- * The MongoDB example on real hosts. pymongo is the judge.
+ * Tests the MongoDB example on real hosts. pymongo verifies the results.
  *
  * @module
  */

@@ -4,7 +4,7 @@
  * @module
  */
 
-// The short form of a plugin.
+// The short form for defining a plugin, which needs less code than the full contract.
 export { raftService } from "./src/released/raft_service.ts";
 export type { RaftService, RaftStatus } from "./src/playbook/short/spec.ts";
 
@@ -432,7 +432,7 @@ export {
   staticPod,
 } from "./src/supervisors/static_pod/mod.ts";
 
-// Former names.
+// The former names of renamed exports, kept for existing playbooks and plugins.
 export {
   again,
   type Kept,

@@ -35,8 +35,7 @@ export function unmanagedScreen(found: UnmanagedCluster, options: Options = {}):
   };
   const obstacles = later.flatMap((remark) => remarkLinesFor(remark, options));
   return [
-    // `widerSearch` makes the screen suggest naming more hosts, because without a member list other hosts may be
-    // serving.
+    // `widerSearch` limits the verdict to the checked hosts, because without a member list other hosts may be serving.
     ...firstScreen(assessed, { ...options, widerSearch: [] }),
     ...next === undefined ? [] : adviceOf(next, options).flatMap((section) => sectionLines(section, options)),
     ...later.length === 0

@@ -1,5 +1,5 @@
 /**
- * Finds paths in a generated config that contain a version. Such a path breaks at the next upgrade, so the plugins
+ * Finds paths in a generated config that contain a version. An upgrade may invalidate such a path, so the plugins
  * record a symbolic link instead if the host has one.
  *
  * @module

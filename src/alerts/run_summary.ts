@@ -23,7 +23,7 @@ import { isRecovery } from "../report/headline.ts";
 export interface QuorumLoss {
   /** When Quorate noticed the loss. */
   readonly since: string;
-  /** When Quorate first saw the quorum again. Left out: it is still lost. */
+  /** When Quorate first saw the quorum again. Omitted if it is still lost. */
   readonly until?: string;
 }
 
@@ -39,7 +39,7 @@ export interface RunSummary {
   /** The refusals with which the run ended, including that of a lost quorum. */
   readonly refusals: readonly Refusal[];
   readonly failure?: Failure & { readonly step: string };
-  /** The state in which the run has ended. Left out: it continues, or it ended before it classified the service. */
+  /** The state in which the run has ended. Omitted if it continues, or it ended before it classified the service. */
   readonly assessed?: Assessed;
   /** The diagnoses of the members that are still unhealthy after the run. */
   readonly diagnoses?: readonly Diagnosis[];

@@ -83,7 +83,7 @@ function patienceOf({ target }: ServiceRun, { waiting }: RecoveryMethod): Patien
 const busy = (holder: string): string =>
   `another run is changing the service (${holder}); when that has ended, run the same command again`;
 
-/** The end of the run, or a revised proposal that needs another confirmation. Undefined: the new cluster serves. */
+/** The end of the run, or a revised proposal that needs another confirmation. Undefined if the new cluster serves. */
 type Attempt = End | Proposal | undefined;
 
 const isProposal = (attempt: End | Proposal): attempt is Proposal => "begins" in attempt;

@@ -99,7 +99,7 @@ export interface Audit {
   readonly state: Observation["state"];
   readonly quorum: Quorum;
   readonly assessment: Assessment;
-  /** The evidence about each member that is not healthy. Left out: none. */
+  /** The evidence about each member that is not healthy. Omitted if there are none. */
   readonly diagnoses?: readonly Diagnosis[];
   /** What manages the service today. */
   readonly management: string;

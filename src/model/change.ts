@@ -108,7 +108,7 @@ export interface Changes {
   /** Like `recover`, but from a snapshot. It also works if there is no cluster to replace. */
   readonly restore: Beginning & {
     readonly snapshot: KeptSnapshot;
-    /** The owner of the data on the node: a member id, or `pristine`. Left out: the node has no data. */
+    /** The owner of the data on the node: a member id, or `pristine`. Omitted if the node has no data. */
     readonly memberId?: string;
   };
   readonly quorumLost: { readonly lost: readonly string[]; readonly refusal: Refusal };
@@ -267,7 +267,7 @@ export function subjectOf(change: Change): string {
   }
 }
 
-/** A change as events name it: "add" and "n4". */
+/** How events name a change: its case, such as "add", and its subject, such as "n4". */
 export interface NamedChange {
   readonly case: string;
   readonly subject: string;

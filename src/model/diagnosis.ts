@@ -85,7 +85,7 @@ export interface Rates {
   readonly nodes: readonly string[];
   /** All measurements. The list is left empty in the events of a run. */
   readonly values: readonly MeasuredRate[];
-  /** The likeliest cause first. Empty: this member does not stand out. */
+  /** The measurements in which this member stands out, the likeliest cause first. Empty if there are none. */
   readonly bottlenecks: readonly Bottleneck[];
 }
 
@@ -93,15 +93,15 @@ export interface Diagnosis {
   readonly node: string;
   /** The most likely cause first. The order is a guess; each finding is a fact. */
   readonly findings: readonly DiagnosisFinding[];
-  /** The distinct errors of the present fault, the most informative first. Left out: there are none. */
+  /** The distinct errors of the present fault, the most informative first. Omitted if there are none. */
   readonly errors?: readonly LoggedError[];
-  /** Left out: no finding points to a cause. */
+  /** The strongest evidence. Omitted if no finding points to a cause. */
   readonly lead?: Lead;
   /** Omitted if the member showed no symptom of slowness, or does not run. */
   readonly rates?: Rates;
   /** The healthy peers that the host was compared with. In an outage, a finding names the unhealthy ones. */
   readonly peers: readonly string[];
-  /** When the healthy state that the host was compared with was recorded, as ISO 8601 in UTC. Left out: there is none. */
+  /** When the healthy state that the host was compared with was recorded, as ISO 8601 in UTC. Omitted if there is none. */
   readonly healthyAt?: string;
   /** What could not be read, and why. */
   readonly gaps: readonly string[];

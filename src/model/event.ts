@@ -58,11 +58,11 @@ export type Happening =
     readonly ms: number;
     /** By node: whether Quorate could make a change there. Left out by earlier releases. */
     readonly manageable?: Readonly<Record<string, boolean>>;
-    /** The number of voters that count as unhealthy because they are in maintenance. Left out: none. */
+    /** The number of voters that count as unhealthy because they are in maintenance. Omitted if there are none. */
     readonly maintenance?: number;
-    /** The voters that are not healthy. Left out: none. */
+    /** The voters that are not healthy. Omitted if there are none. */
     readonly faults?: VoterFaults;
-    /** By node and use: when the first certificate expires, in milliseconds since 1970. Left out: none was read. */
+    /** By node and use: when the first certificate expires, in milliseconds since 1970. Omitted if none was read. */
     readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
     /** The problems that need an operator although no change is due. */
     readonly troubles?: readonly Refusal[];
@@ -96,7 +96,7 @@ export type Happening =
     readonly event: "stepProgress";
     readonly step: StepName;
     readonly bytes: number;
-    /** Left out: unknown. */
+    /** The total size of the copy. Omitted if it is unknown. */
     readonly totalBytes?: number;
     readonly bytesPerSecond: number;
   }

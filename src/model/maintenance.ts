@@ -22,7 +22,7 @@ export interface Hold {
 /** The state of one node in the mark `maintenance`. Of several copies, the one with the highest `seq` counts. */
 export interface MaintenanceEntry {
   readonly seq: number;
-  /** Left out: the maintenance has ended. */
+  /** The active maintenance. Omitted if it has ended. */
   readonly hold?: Hold;
   readonly expired?: true;
 }

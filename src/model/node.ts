@@ -137,14 +137,17 @@ export interface UnitFacts {
   /** systemd's `Result=`: success, exit-code, signal, timeout … */
   readonly result: string;
   readonly mainPid: number | undefined;
-  /** Active units that systemd stops together with this one, directly or through another unit. Left out: none. */
+  /**
+   * Active units that systemd stops together with this one, directly or through another unit. Omitted if there are
+   * none.
+   */
   readonly dependents?: readonly string[];
   /**
    * Why the service does not start at boot (`what`), and how to enable it (`now`). Under systemd, it is only set for an
    * enabled unit whose target is disabled.
    */
   readonly disabled?: { readonly what: string; readonly now: string };
-  /** The file with which Quorate has overridden the member's settings for one start only. Left out: there is none. */
+  /** The file with which Quorate has overridden the member's settings for one start only. Omitted if there is none. */
   readonly temporaryOverride?: string;
   /** The command with which an operator stops the member and keeps it stopped. Defaults to the systemd command. */
   readonly stopCommand?: string;

@@ -41,7 +41,7 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly alarm?: Alarm;
   /** Set if the problem can keep the cluster from forming a quorum: what an operator has to do. */
   readonly cure?: string;
-  /** The acknowledged writes that `cure` may discard, as a noun phrase. Left out: unknown. */
+  /** The acknowledged writes that `cure` may discard, as a noun phrase. Omitted if that is unknown. */
   readonly loses?: string;
   /** A running member logs an error that points to damaged data. That proves nothing, so it only affects the advice. */
   readonly isDamage?: true;

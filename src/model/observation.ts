@@ -72,7 +72,7 @@ export interface Divergence {
   readonly at: string;
   /** The member ids, grouped by the fingerprint that the members report at that point. The largest group is first. */
   readonly groups: readonly { readonly is: string; readonly members: readonly string[] }[];
-  /** The members that disagree with a majority of the voters. Empty: no group is a majority. */
+  /** The members that disagree with a majority of the voters. Empty if no group is a majority. */
   readonly minority: readonly string[];
 }
 
@@ -91,7 +91,10 @@ export interface Target {
   readonly outsideHosts?: readonly OutsideHost[];
   /** The name of the copy, if the manager's record says that this cluster is a copy of another cluster (S33). */
   readonly recordedCopyName?: string;
-  /** `version:` of the config: what all members should run. `3.6` means any 3.6.x. Left out: members keep their version. */
+  /**
+   * `version:` of the config: what all members should run. `3.6` means any 3.6.x. If omitted, members keep their
+   * version.
+   */
   readonly version?: string;
   readonly policy: Policy;
 }
@@ -111,13 +114,13 @@ export interface Policy {
   readonly deadlineMs: number;
   readonly joinTimeoutMs: number;
   readonly backup: BackupPolicy | false;
-  /** Left out: no defragmentation. */
+  /** `policy.defrag`. If omitted, no member is defragmented automatically. */
   readonly defrag?: DefragPolicy;
   readonly drill?: DrillPolicy;
-  /** Left out: no unattended reboots. */
+  /** `policy.reboot`. If omitted, no host is rebooted automatically. */
   readonly reboot?: { readonly window: string };
   readonly paused: boolean;
-  /** What may happen without an operator (S23). Left out: everything. */
+  /** The kinds of work that may happen without an operator (S23). If omitted, all kinds may. */
   readonly allow?: readonly WorkKind[];
   /** Why Quorate may only check this service and take backups (S23). Omitted if Quorate may change the service. */
   readonly readOnly?: string;
@@ -136,9 +139,9 @@ export interface Policy {
   readonly removeUnfenced: boolean;
   /** S17: the config itself says `removeUnfenced: false`, so Quorate contacts no former host. */
   readonly onlyListedHosts?: true;
-  /** S29: units that the removal of a member may stop for good; `true` allows all. Left out: none. */
+  /** S29: units that the removal of a member may stop for good; `true` allows all. If omitted, it may stop none. */
   readonly stopDependents?: true | readonly string[];
-  /** How long a member may run without serving before it is restarted. Left out: it is never restarted. */
+  /** How long a member may run without serving before it is restarted. If omitted, it is never restarted. */
   readonly restartAfterMs?: number;
   /** `policy.startCheck: false`: a planned stop has no restart preflight (S12). */
   readonly skipStartCheck?: true;
@@ -147,7 +150,7 @@ export interface Policy {
   /** How long a host must be unreachable before Quorate sends an alert. */
   readonly alertAfterMs: number;
   readonly upgrade?: {
-    /** An upgrade stops before its last member (S23). Left out: the last member is upgraded, too. */
+    /** An upgrade stops before its last member (S23). If omitted, the last member is upgraded, too. */
     readonly pause?: "before-last";
     /** Downgrades are allowed: `version:` may name an earlier version than the members run. */
     readonly downgrade?: boolean;
@@ -221,7 +224,7 @@ export interface Attempts {
   readonly count: number;
   /** The wall-clock time of the last try. */
   readonly lastMs: number;
-  /** The error of the last try, and the node that had it. Left out: the connection failed. */
+  /** The error of the last try, and the node that had it. Omitted if the connection failed. */
   readonly error?: string;
   readonly node?: string;
   /** The change is a rebuild, and the tests have not confirmed that the data is damaged. `error` says what they found. */

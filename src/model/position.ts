@@ -23,7 +23,7 @@ export interface Rollback {
   /** The value that was committed, and the wall-clock time of the last check before the rollback. */
   readonly committed: string;
   readonly committedMs: number;
-  /** The lower value that was found. Left out: the counter was higher, but the members' logs lack the committed value. */
+  /** The lower value that was found. Omitted if the counter was higher, but the members' logs lack the committed value. */
   readonly found?: string;
   /** The id of an earlier cluster that is serving again. Its counters cannot be compared with the recorded ones. */
   readonly earlierCluster?: string;

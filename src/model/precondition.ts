@@ -25,7 +25,10 @@ interface Preconditions {
   };
   /** The node `from` can connect to this port of `node`. */
   readonly portOpen: { readonly node: string; readonly from: string; readonly port: number };
-  /** These members reach each other, and Quorate can query them. Empty: enough members for a quorum. */
+  /**
+   * These members reach each other, and Quorate can query them. An empty list means any members that are enough for a
+   * quorum.
+   */
   readonly membersConnected: { readonly nodes: readonly string[] };
   /** The host has this address. */
   readonly hasAddress: { readonly node: string; readonly address: string };

@@ -32,7 +32,10 @@ export interface Problem {
   readonly remedies?: readonly Remedy[];
   /** The conditions that an operator has to meet before using a remedy. By default they are derived from `reason`. */
   readonly preconditions?: readonly Precondition[];
-  /** The acknowledged writes that the recommended remedy may lose. Null only with proof that it loses none. Left out: unknown. */
+  /**
+   * The acknowledged writes that the recommended remedy may lose. Null only with proof that it loses none. Omitted if
+   * that is unknown.
+   */
   readonly loses?: string | null;
   /** False if an operator has nothing to do: a later run continues, or everything stays as it is. @default true */
   readonly actionable?: false;

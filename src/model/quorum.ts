@@ -11,7 +11,7 @@ export interface Quorum {
   readonly healthy: number;
   readonly needed: number;
   readonly margin: number;
-  /** The healthy voters that the margin does not count (S5). Left out: none. */
+  /** The healthy voters that the margin does not count (S5). Omitted if there are none. */
   readonly unproven?: number;
 }
 

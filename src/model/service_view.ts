@@ -47,7 +47,7 @@ export interface Fingerprint {
 export interface WriteFault {
   /** A clause about the member, such as "its transaction log does not grow". */
   readonly why: string;
-  /** What an operator has to do. Left out: a restart helps. */
+  /** What an operator has to do. If omitted, a restart helps. */
   readonly fix?: string;
 }
 
@@ -60,8 +60,9 @@ export interface ServiceView {
   /** Whether the member's local status answers and names a leader. This is the second of the two health signals (S5). */
   readonly local: Tri;
   /**
-   * S19: `yes` if the member itself has answered, in this check, that it has no leader. A query that was refused, timed out or
-   * cannot be parsed is `unknown`. Left out: `yes` if the member reported its `identity` and no `leaderId`, and `local` is `no`.
+   * S19: `yes` if the member itself has answered, in this check, that it has no leader. A query that was refused, timed
+   * out or cannot be parsed is `unknown`. If omitted, it counts as `yes` if the member reported its `identity` and no
+   * `leaderId`, and `local` is `no`.
    */
   readonly leaderless?: Tri;
   /**

@@ -38,8 +38,8 @@ export interface ElectionTraits {
   /** An extended regular expression for the line that the winner logs. The default matches common Raft libraries. */
   readonly wonLine?: string;
   /**
-   * An extended regular expression for the lines that a member logs when it starts, and each time that it loses its leader. They
-   * show how long an outage has lasted. Left out: `status` and `audit` wait for the time of an election.
+   * An extended regular expression for the lines that a member logs when it starts, and each time that it loses its
+   * leader. They show how long an outage has lasted. If omitted, `status` and `audit` wait for the time of an election.
    */
   readonly lostLine?: string;
   /**
@@ -83,7 +83,7 @@ export interface VoterCounters {
   readonly isHealthy: boolean;
   /** Identifies the voter's process, and changes with every start. Omitted if no process was seen. */
   readonly run?: string;
-  /** The automatic restarts since the last manual start. Left out: its supervisor does not count them. */
+  /** The automatic restarts since the last manual start. Omitted if the voter's supervisor does not count them. */
   readonly restarts?: number;
   /** The line that the last manager wrote into the lock file on the voter's node. */
   readonly lock?: string;

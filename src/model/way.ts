@@ -48,7 +48,10 @@ export interface Way {
   readonly instruction?: string | undefined;
   /** When to choose this option, such as "if the data is gone for good". Only set if `command` is all that it takes. */
   readonly condition?: string;
-  /** The arguments of the `quorate` command that the rules then permit. Left out: none is known, so check the cluster again. */
+  /**
+   * The arguments of the `quorate` command that the rules then permit. If omitted, no such command is known, and the
+   * advice is to check the cluster again.
+   */
   readonly command?: readonly string[] | undefined;
   /** What `command` does, as a sentence without a full stop. */
   readonly effect?: string | undefined;

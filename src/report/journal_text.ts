@@ -53,8 +53,8 @@ export function journalText(events: readonly Event[], verbose: boolean): readonl
 }
 
 /**
- * The key by which repeated runs are merged in the list: routine backups, and runs that changed nothing. Otherwise a refusal that
- * the timer repeats each minute would bury the run that caused it. Undefined: the run is never merged.
+ * The key by which repeated runs are merged in the list: routine backups, and runs that changed nothing. Otherwise a
+ * refusal that the timer repeats each minute would bury the run that caused it. Undefined if the run is never merged.
  */
 export function gistOfRun(events: readonly Event[]): string | undefined {
   const end = events.at(-1);

@@ -13,7 +13,7 @@ import type { Input } from "../input.ts";
 export interface Copies {
   /** The survey of the disks. If omitted, the disks are not ranked, and the choice is left to `recover`. */
   readonly surveyed?: Readonly<Record<string, Surveyed>>;
-  /** Whether a snapshot is stored. Left out: unknown. */
+  /** Whether a snapshot is stored. Omitted if that is unknown. */
   readonly hasSnapshot?: boolean;
   /** The newest snapshot. If omitted, no snapshot is compared with the disks. */
   readonly snapshot?: NewestSnapshot | undefined;

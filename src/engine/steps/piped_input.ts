@@ -18,8 +18,8 @@ export interface InputCommand {
 }
 
 /**
- * The command that supplies the input of a step. `none`: the step has no input. Undefined: its node or a late value is
- * unknown.
+ * The command that supplies the input of a step. It is `none` if the step has no input, and undefined if its node or a
+ * late value is unknown.
  */
 export function sourceOf(
   action: Acting,

@@ -31,7 +31,7 @@ export interface ParallelChecks {
   readonly refusal: Refusal | undefined;
 }
 
-/** Why a step does not run. Undefined: it may run. */
+/** Why a step does not run. Undefined if it may run. */
 export type StepCheckResult = EarlyEnd | Skipped | undefined;
 export type StepCheck = (step: Step) => StepCheckResult | Promise<StepCheckResult>;
 /** The checks before each step, by their names in `src/plan/additions.ts`. */

@@ -108,7 +108,7 @@ async function undoStep(execution: Execution, step: Step, reversal: Undo): Promi
   }
 }
 
-/** Applies the rules to an undo. Returns its command, or why it must not run. Undefined: there is nothing to undo. */
+/** Applies the rules to an undo. Returns its command, or why it must not run. Undefined if there is nothing to undo. */
 async function prepareUndo(
   execution: Execution,
   step: Step,

@@ -141,7 +141,8 @@ async function withoutQuorum(
   if (stored === undefined) {
     const refused = refusedLogins(hosts);
     if (refused !== undefined) return { ...refused, remarks: refused.remarks.map(withOutdatedAddress) };
-    // If the operator has named several hosts, and no setting or latch names another, a wider search would find nothing.
+    // The members count as guessed unless the operator has named several hosts, and no setting or latch names another.
+    // A wider search would then find nothing.
     const areMembersGuessed = namedCount === 1 || hosts.length > namedCount;
     const unconfirmed = "the settings or identity records on the hosts";
     return { hosts, notes, areMembersGuessed, doubts: [ONLY_SETTINGS], unconfirmed };

@@ -46,7 +46,7 @@ export interface Refused {
   /** The name of the service, once the probes have shown it. */
   readonly service?: string;
   readonly remarks: readonly SetupProblem[];
-  /** The hosts that the search had found. Left out: only those that the operator has named. */
+  /** The hosts that the search had found. If omitted, only the hosts that the operator has named are known. */
   readonly hosts?: readonly ProbedHost[];
   readonly provisional?: ProvisionalCheck | undefined;
 }

@@ -46,7 +46,7 @@ export interface CertificateListing {
   readonly refusals: readonly Refusal[];
   readonly warnings: readonly Refusal[];
   readonly rotation?: RotationProgress | undefined;
-  /** The certificates of `certs client` whose expiry is tracked, and where they were written. Left out: none. */
+  /** The certificates of `certs client` whose expiry is tracked, and where they were written. Omitted if there are none. */
   readonly clients?: readonly { readonly name: string; readonly notAfter: string; readonly folder: string }[];
 }
 

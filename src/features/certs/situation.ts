@@ -23,7 +23,7 @@ import { placedOn } from "../../playbook/contract/placement.ts";
 
 export interface CertificateRun extends ServiceRun {
   readonly configPath: string;
-  /** The simulator's CA. Left out: the signer that the config names. */
+  /** The simulator's CA. Defaults to the signer that the config names. */
   readonly authority?: Authority;
 }
 

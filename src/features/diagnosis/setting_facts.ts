@@ -84,7 +84,7 @@ function factsInFile(
   secrets: Secrets,
 ): readonly Fact[] {
   let section = "";
-  // A manifest has a variable's name and its value on two lines.
+  // A pod manifest has an environment variable's name on one line, and its value on the next.
   let pendingVariable = "";
   return lines.flatMap((line): readonly Fact[] => {
     section = INI_SECTION.exec(line)?.[1]?.concat("/") ?? section;

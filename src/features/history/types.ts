@@ -104,6 +104,6 @@ export interface History extends Period {
   readonly incidents: readonly Incident[];
   /** Every line of the timeline, in incidents and between them. */
   readonly entries: readonly TimelineEntry[];
-  /** The newest check, and the quorum that it found. Left out: nothing is recorded. */
+  /** The newest check, and the quorum that it found. Omitted if nothing is recorded. */
   readonly lastCheck?: { readonly atMs: number; readonly text: string };
 }

@@ -71,13 +71,16 @@ export interface StatusDocument {
     readonly clients?: readonly ClientStatus[];
     /** The service's own client configurations on the hosts. Omitted whenever `clients` is. */
     readonly clientConfigs?: readonly ClientConfigStatus[];
-    /** After a lost quorum, the ends of the logs in decimal digits, the newest first. Left out: none was read. */
+    /** After a lost quorum, the ends of the logs in decimal digits, the newest first. Omitted if none was read. */
     readonly survivors?: readonly { readonly node: string; readonly term: string; readonly index: string }[];
-    /** Ports of voters that other voters cannot reach. Left out: none. */
+    /** Ports of voters that other voters cannot reach. Omitted if there are none. */
     readonly blocked?: readonly Pick<BlockedPath, "from" | "to" | "port">[];
-    /** The paths between all members, with small and with full-size packets. Left out: there is only one member. */
+    /** The paths between all members, with small and with full-size packets. Omitted if there is only one member. */
     readonly paths?: PathMatrix;
-    /** Left out: no backups are scheduled. Times are ISO 8601 in UTC, and null where there is no such backup yet. */
+    /**
+     * The state of the backups. Omitted if none are scheduled. Times are ISO 8601 in UTC, and null if there is no such
+     * backup yet.
+     */
     readonly backups?: {
       readonly newest: string | null;
       readonly verified: string | null;
@@ -95,7 +98,7 @@ export interface StatusDocument {
      * Omitted while a member is unhealthy.
      */
     readonly readiness?: { readonly checked: string; readonly results: readonly ReadinessResult[] };
-    /** The protections that are configured. Left out: none. */
+    /** The protections that are configured. Omitted if there are none. */
     readonly protections?: readonly {
       readonly name: ProtectionName;
       readonly state: "working" | "broken" | "unknown";
@@ -103,7 +106,7 @@ export interface StatusDocument {
       readonly problems: readonly Pick<Refusal, "evidence" | "unblock">[];
       readonly spares?: SpareUse;
     }[];
-    /** The evidence about each member that is not healthy. Left out: none. */
+    /** The evidence about each member that is not healthy. Omitted if there are none. */
     readonly diagnoses?: readonly Diagnosis[];
     /** `policy.paused` is set. */
     readonly paused?: true;

@@ -79,7 +79,7 @@ export function newState(
   return unrecordedState(newClusterDir(root, service.name, members.map(endpointOf).sort().join()), copyName);
 }
 
-/** The directory `dir` for a cluster that has not been recorded yet. */
+/** Describes the state directory `dir` for a cluster that has not been recorded yet. */
 export const unrecordedState = (dir: string, copyName: string | undefined): OwnedState => ({
   dir,
   owner: { hosts: [], ...copyName !== undefined && { copyName } },

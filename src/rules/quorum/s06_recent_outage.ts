@@ -67,7 +67,7 @@ export function countOutages(history: History, isQuiet = true): Memory {
     // A time in the future means that the clock was set back.
     const recent = ageMs >= 0 && ageMs < keepMs ? stored : undefined;
     if (member.health === "healthy") return recent?.isDown ? { count: recent.count, atMs: wallMs } : recent;
-    // The record of a lasting outage is renewed before it expires, but not at every check.
+    // While an outage lasts, refresh its timestamp before the record expires, but not at every check.
     if (recent?.isDown) return ageMs < keepMs / 5 ? recent : { ...recent, atMs: wallMs };
     if (countsNewOutages && isUnexplained(member, seen.nodes[node])) {
       return { count: (recent?.count ?? 0) + 1, atMs: wallMs, isDown: true };

@@ -4,7 +4,7 @@
  * @module
  */
 
-// The short form for defining a plugin, which needs less code than the full contract.
+// The short form of a plugin.
 export { raftService } from "./src/released/raft_service.ts";
 export type { RaftService, RaftStatus } from "./src/playbook/short/spec.ts";
 

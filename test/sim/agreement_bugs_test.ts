@@ -1,4 +1,4 @@
-/** The test of agreement can fail: it finds each of these planted bugs. */
+/** Shows that the agreement test can fail: it must find each of these planted bugs. */
 import assert from "node:assert/strict";
 import { furtherTest } from "../lab/scope.ts";
 import { invariants } from "./agreement/invariants.ts";

@@ -23,7 +23,8 @@ function reportSizes(played: readonly Judge[]): void {
 }
 
 Deno.test("all commands agree and keep their promises, before and after adoption", {
-  // A command that misses a double must fail, and not reach a real host.
+  // Deny the network and subprocesses, so that a command that bypasses a test double fails instead of
+  // reaching a real host.
   permissions: { read: true, write: true, env: true, sys: true, net: false, run: false },
 }, async (test) => {
   const played: Judge[] = [];

@@ -1,4 +1,4 @@
-/** A fleet by seed on which nothing goes wrong: what a plan of it says, and what a run then does. */
+/** Builds a fault-free fleet from a seed, and records what its plan says and what a run then does. */
 import { applyService } from "../../src/engine/apply.ts";
 import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import { subjectOf } from "../../src/model/change.ts";
@@ -14,16 +14,16 @@ import { Random } from "../../src/sim/random.ts";
 import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 
-/** One change as it was planned, or as it ran: its steps by id, and those that had nothing to do. */
+/** One change as it was planned or as it ran: the ids of its steps, and the steps that had nothing to do. */
 export interface Did {
   readonly change: string;
   readonly steps: readonly string[];
   readonly skipped: ReadonlySet<string>;
-  /** Where and what, by step. */
+  /** The node and the command of each step. */
   readonly commands: ReadonlyMap<string, string>;
 }
 export interface Ahead {
-  /** What the fleet was like, for a person. */
+  /** A description of the fleet, for failure messages. */
   readonly story: readonly string[];
   readonly plan: ServicePlan;
   readonly planned: readonly Did[];
@@ -32,16 +32,16 @@ export interface Ahead {
   readonly refusals: readonly Refusal[];
 }
 
-/** A service as a config has it, and the same with one setting more. */
+/** A simulated service, and a copy of it with one more setting. */
 export interface Fleet extends SimulatedService {
   readonly withSetting: Service;
-  /** Lets a host of a cluster that others built have settings of its own. */
+  /** Gives a host of an adopted cluster its own settings. */
   readonly prepare?: (node: HostNode, env: Map<string, string>) => void;
 }
 
 const HOUR_MS = 3_600_000;
 
-/** Something is not as it was left. */
+/** Changes the cluster so that it needs work, and returns a description of the change. */
 async function find(world: World, random: Random, members: readonly HostNode[]): Promise<string> {
   const [first] = members;
   if (first === undefined) return "";

@@ -46,7 +46,7 @@ async function cluster({ service, target, model }: SimulatedService, version = "
     request: { do: "backup" },
   };
 
-  /** Virtual time passes in short stretches, so that it cannot run out while a real file is written. */
+  /** Advances virtual time in short steps, so that no timeout expires while a real file is written. */
   async function simulated<T>(work: Promise<T>): Promise<T> {
     let isOver = false;
     work.finally(() => isOver = true).catch(() => {});
@@ -59,7 +59,7 @@ async function cluster({ service, target, model }: SimulatedService, version = "
     events,
     locks,
     plan: () => simulated(planBackup(serviceRun, backups)),
-    /** `afterSnapshot` is called when the node has written the snapshot. */
+    /** Takes a backup. `afterSnapshot` is called when the node has written the snapshot. */
     take(afterSnapshot: (stop: AbortController) => void = () => {}) {
       const stop = new AbortController();
       return simulated(takeBackup(serviceRun, backups, (happening) => {

@@ -1,4 +1,4 @@
-/** A monitor of a bootstrap has never started, and the others have finished without it. */
+/** One of the initial monitors has never started, and the others have finished the bootstrap without it. */
 import assert from "node:assert/strict";
 import { Scene } from "./ceph_scene.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
@@ -15,7 +15,7 @@ Deno.test("a monitor that is late for the bootstrap joins with the others' map a
   assert.deepEqual(await scene.apply("n1", "n2", "n3"), ["bootstrap n1,n2,n3", "unfinished"]);
   await scene.rest(60_000);
   switchOn(scene.world, "n3");
-  // n4 was to take its place, and cannot.
+  // n4 should replace the late monitor, but cannot start.
   scene.world.host("n4").broken = "open /etc/peer.key: permission denied";
   assert.deepEqual(await scene.apply("n1", "n2", "n4"), ["bootstrap n1,n2", "replace n3→n4", "unfinished"]);
   await scene.rest(30_000);

@@ -1,6 +1,6 @@
 /**
- * The simulated monitors do what was measured on hosts, and what loses data there is noticed here: a simulator that cannot lose a
- * write proves nothing.
+ * Checks that the simulated monitors behave as real monitors were measured to. The simulator must also detect
+ * data loss, because a simulator that cannot lose a write proves nothing.
  */
 import assert from "node:assert/strict";
 import { Ceph, modelFor } from "../../src/sim/ceph/model.ts";
@@ -12,7 +12,7 @@ import { target } from "../unit/core_samples.ts";
 
 const names = (text: string): readonly string[] => text.split(" ").filter((n) => n !== "");
 
-/** Three monitors of five hosts, which have elected a leader. */
+/** Three monitors on a fleet of five hosts, which have elected a leader. */
 class Scene {
   readonly world: World;
   readonly ceph: Ceph;
@@ -40,7 +40,7 @@ class Scene {
   store(name: string): MonitorStore {
     return storeOf(this.host(name).volume.disk ?? assert.fail(`${name} has no store`));
   }
-  /** Of the list that the leader has. */
+  /** The ids in the leader's monitor map. */
   get members(): string {
     return (this.world.record() ?? []).map((m) => m.id).join(" ");
   }
@@ -52,13 +52,13 @@ class Scene {
     await this.world.time.pass(() => false, this.world.time.now + ms);
     this.ceph.catchUp();
   }
-  /** Whether a client is told that its write is safe. */
+  /** Tries a client write, and returns whether it was acknowledged. */
   writes(): boolean {
     const before = this.world.writes;
     this.world.write();
     return this.world.writes > before;
   }
-  /** How long no write goes through. */
+  /** Measures how long writes are blocked. */
   async stall(): Promise<number> {
     const since = this.world.time.now;
     while (!this.writes() && this.world.time.now - since < 60_000) await this.rest(100);
@@ -76,7 +76,7 @@ class Scene {
     assert.ok(this.ceph.paxos.propose(leader, left));
     await this.rest(10_000);
   }
-  /** An empty store with the map that another monitor has. */
+  /** Gives the host `name` an empty store with the map of the monitor on `from`. */
   make(name: string, from: string): void {
     this.host(name).volume.disk = new MonitorStore(name, this.store(from).map);
   }

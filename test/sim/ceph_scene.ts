@@ -1,4 +1,4 @@
-/** A small fleet of simulated Ceph monitors, for what happens at one moment. */
+/** A small fleet of simulated Ceph monitors, for tests of faults at an exact moment. */
 import assert from "node:assert/strict";
 import { names, storeOf } from "../../src/sim/ceph/store.ts";
 import type { Host } from "../../src/sim/host.ts";
@@ -31,11 +31,13 @@ export class Scene {
   async rest(ms: number): Promise<void> {
     await this.world.time.pass(() => false, this.world.time.now + ms);
   }
-  /** A run that wants monitors on these hosts: the cases that it began, what it refused, and how it ended. */
+  /**
+   * Runs `apply` with these hosts as members. Returns the cases that it began, its refusals, and its outcome.
+   */
   apply(...hosts: readonly string[]): Promise<readonly string[]> {
     return this.rebuild(undefined, ...hosts);
   }
-  /** The same for `quorate rebuild` of the monitor on this node. */
+  /** Like `apply`, but runs `quorate rebuild` for the monitor on this node. */
   async rebuild(node: string | undefined, ...hosts: readonly string[]): Promise<readonly string[]> {
     const { target, service } = this.#subject;
     const said: string[] = [];
@@ -51,7 +53,7 @@ export class Scene {
     assert.equal(this.world.violation, undefined);
     return [...said, outcome ?? assert.fail("the run does not end")];
   }
-  /** Calls it once n1 has recorded n2, and n2 has never been in a quorum. */
+  /** Calls `then` once n1 has added n2 to its map, while n2 has never been in a quorum. */
   whenRecorded(then: (n2: Host) => void): void {
     const { time, cluster } = this.world;
     const look = (): void => {
@@ -64,7 +66,7 @@ export class Scene {
     };
     look();
   }
-  /** The second host loses power in that moment, and is back before the next run. */
+  /** Cuts the power of n2 just after n1 has added it to its map. n2 is back before the next run. */
   async breakJoin(): Promise<void> {
     this.whenRecorded((n2) => switchOff(this.world, n2));
     await this.apply("n1", "n2");

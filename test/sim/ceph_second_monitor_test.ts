@@ -1,4 +1,7 @@
-/** A lone monitor has taken a second one into its list, and that one ends before their first election. */
+/**
+ * A single monitor has added a second monitor to its map, and the second monitor exits before their first
+ * election.
+ */
 import assert from "node:assert/strict";
 import type { RecordedMember } from "../../src/model/node.ts";
 import { MonitorStore, storeOf } from "../../src/sim/ceph/store.ts";
@@ -29,7 +32,7 @@ Deno.test("a run reports that a silent host prevents the restart of the second m
   assert.equal((await scene.apply("n1", "n2")).at(-1), "converged");
 });
 
-/** As a person adds a monitor on n2. */
+/** Adds a monitor on n2 as an operator would by hand. */
 async function addByHand(): Promise<Scene> {
   const scene = await Scene.begin();
   const { world } = scene;

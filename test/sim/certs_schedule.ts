@@ -91,16 +91,19 @@ class Schedule {
   readonly managers = [new SimulatedManager("manager"), new SimulatedManager("another")] as const;
   readonly clients = { trustNewCa: false, haveNewCertificates: false };
   readonly first: CaName;
-  /** CAs in the members' file that no rotation concerns. */
+  /** Unrelated CAs in the members' CA file, which no rotation may touch. */
   readonly others: readonly CaName[];
   signer: CaName;
   target: CertificateRun["target"];
-  /** Of the newest run. */
+  /** The refusals of the latest run. */
   refusals: readonly Refusal[] = [];
   inMaintenance: string | undefined;
   signerFails = false;
   day = 0;
-  /** Indexes of the phase of the rotation that the operator works on, and of the last one of this seed. */
+  /**
+   * The index of the rotation phase that the operator is working on. `last` is the index of this seed's last
+   * phase.
+   */
   phase = 0;
   last: number = PHASES.length - 1;
   #runs = 0;
@@ -119,7 +122,7 @@ class Schedule {
     this.signer = this.first = isExpiring ? "expiring" : "old";
     this.others = this.story !== "bootstrap" && random.percent(25) ? ["clients"] : [];
     this.target = target;
-    // Most rotations play one phase, from the state that the one before has left.
+    // Most rotations play only one phase, starting from the state that the previous phase would have left.
     if (this.story === "rotation" && random.percent(92)) {
       this.#done = this.phase = this.last = random.int(0, 2);
     }
@@ -152,7 +155,8 @@ class Schedule {
     if (isCalm && (story === "expiry" || story === "expired CA")) {
       await this.#run();
       const wrong = this.#unconverged();
-      // An expired leader is not restarted while a member that it rejects leaves no margin. The cluster still serves then.
+      // A leader with an expired certificate is not restarted if it rejects a member, and the cluster can
+      // spare no other. The cluster still serves then, so that refusal is allowed.
       const isForbidden = world.record() !== undefined &&
         this.refusals.some(({ rule, reason }) =>
           reason?.kind === "runsExpired" && (rule === "S6" || rule === "S7")
@@ -201,7 +205,7 @@ class Schedule {
     return { plan, started: started.toSorted(), trace: world.trace };
   }
 
-  /** A cluster that others built, with certificates of different ages. */
+  /** Builds a cluster without Quorate, with certificates of different ages. */
   async #build(): Promise<void> {
     const { world, random, target } = this;
     const { cert, key, ca } = world.leaf;
@@ -229,7 +233,7 @@ class Schedule {
     world.cluster.form(target.desired);
     await world.settle(6_000);
     this.clients.trustNewCa = this.#done > 1;
-    // As a first run leaves it: with the settings of the config, and with latches.
+    // Set up the state after a first run: the settings of the config, and latches.
     for (const node of target.desired) {
       const host = world.host(node.name);
       for (const [name, value] of Object.entries(this.subject.settings(node))) host.env.set(name, value);
@@ -269,7 +273,7 @@ class Schedule {
     await world.settle(16_000);
   }
 
-  /** Days pass in which no manager runs. */
+  /** Lets days pass in which no manager runs. */
   async #age(days: number): Promise<void> {
     const { world } = this;
     await prepare(world.nodes, this.day += days);
@@ -376,7 +380,7 @@ class Schedule {
         this.inMaintenance = undefined;
         await this.#run({ plain: true, request: { do: "resume", node } });
       }
-      // Quorate waits after a failure.
+      // Skip the backoff that Quorate applies after a failure.
       world.skip(HOUR_MS);
       for (const manager of this.managers) manager.memory = { ...manager.memory, attempts: {} };
       const outcome = await this.#run();
@@ -398,7 +402,7 @@ class Schedule {
 
   async #followAdvice(): Promise<void> {
     const { world } = this;
-    // A lost quorum has the advice only as text.
+    // Match the text, because for a lost quorum the advice has no structured form.
     const says = (text: string): boolean => this.refusals.some(({ evidence }) => evidence.includes(text));
     // No rotation can begin while a member lacks a valid certificate.
     const isStuck = says("does not trust") &&
@@ -423,14 +427,15 @@ class Schedule {
     return unconverged(world, this.target.desired.length, cas, last === 0 ? undefined : signer);
   }
 
-  /** `plain`: a run that leaves certificates alone. */
+  /** Starts a run. With `plain`, the run leaves certificates alone. */
   async #run({ request, plain = false, unlucky = false }: {
     readonly request?: CertificateRun["request"];
     readonly plain?: boolean;
     readonly unlucky?: boolean;
   } = {}): Promise<string | undefined> {
     const { world, random, clients } = this;
-    // No setting differs in these schedules, and comparing them is a tenth of the cost.
+    // Skip the comparison of settings. No setting differs in these schedules, and comparing them is a tenth
+    // of the cost.
     const service = { ...this.subject.service, drift: () => ({ settings: {} }) };
     if (world.violation) return undefined;
     const manager = unlucky ? random.pick(this.managers)! : this.managers[0];

@@ -1,4 +1,4 @@
-/** Situations that the search over generated configs has found, each played without chance. */
+/** Deterministic replays of situations that the search over generated configs has found. */
 import assert from "node:assert/strict";
 import type { Request } from "../../src/model/request.ts";
 import type { Refusal } from "../../src/model/refusal.ts";

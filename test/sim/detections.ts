@@ -1,11 +1,14 @@
 /** Reads and writes detections.json, which records the test that caught each planted bug. */
 
-/** What caught a bug. `finding` is the violated invariant, the planner check's message, or the name of the failed test. */
+/**
+ * The check that caught a bug. `finding` is the violated invariant, the planner check's message, or the name
+ * of the failed test.
+ */
 export type Detection =
   | { readonly by: "simulator"; readonly seed: number; readonly finding: string }
   | { readonly by: "planner" | "test"; readonly finding: string };
 
-/** By the name of the bug. A bug that nothing caught has no entry. */
+/** The detections by the name of the bug. A bug that nothing caught has no entry. */
 export type Detections = Readonly<Record<string, Detection | undefined>>;
 
 const file = new URL("detections.json", import.meta.url);

@@ -1,4 +1,6 @@
-/** Diverged data at one particular moment, with simulated Ceph monitors: only a hash shows their differences. */
+/**
+ * Tests diverged data at exact moments, with simulated Ceph monitors, whose differences only a hash shows.
+ */
 import assert from "node:assert/strict";
 import { damage, diverge, setFirewall } from "../../src/sim/faults/lasting_faults.ts";
 import { Scene } from "./ceph_scene.ts";

@@ -1,4 +1,7 @@
-/** What differs between versions of etcd, as the simulated members show it: each row is a fact of ../../src/sim/etcd/versions.ts. */
+/**
+ * Checks the differences between etcd versions on simulated members. Each row is a fact from
+ * ../../src/sim/etcd/versions.ts.
+ */
 import assert from "node:assert/strict";
 import { Etcd } from "../../src/sim/etcd/cluster.ts";
 import { RunHistory } from "../../src/sim/checks/invariants.ts";
@@ -7,7 +10,7 @@ import type { ShellResult } from "../../src/sim/shell.ts";
 import { World } from "../../src/sim/world.ts";
 import { etcdOnFive, passwordsOnFive } from "./subject.ts";
 
-/** Members on the first hosts, which have found a leader a while ago. */
+/** Members on the first hosts, which elected a leader a while ago. */
 class Cluster {
   readonly world: World;
   readonly etcd: Etcd;
@@ -23,7 +26,7 @@ class Cluster {
     await this.world.time.pass(() => false, this.world.time.now + ms);
     return this;
   }
-  /** Through one member, with no other to turn to. */
+  /** Runs etcdctl with only this member as its endpoint. */
   async ctl(through: string, ...words: readonly string[]): Promise<ShellResult> {
     const { world: w, etcd } = this;
     const { node } = w.host(through);
@@ -40,7 +43,7 @@ class Cluster {
     const url = this.world.model.peerUrl(this.world.host(name).node);
     return await this.ctl("n1", "member", "add", name, "--learner", `--peer-urls=${url}`);
   }
-  /** Another program on a host, and its next start. */
+  /** Installs another etcd version on a host, and starts it. */
   async exchange(name: string, to: string): Promise<string> {
     const { etcd, world: w } = this;
     etcd.programs.install(name, to);

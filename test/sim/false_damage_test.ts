@@ -1,4 +1,4 @@
-/** A limit of the host makes a simulated Ceph monitor log the error of damaged data. */
+/** A resource limit of the host makes a simulated Ceph monitor log the same error as for damaged data. */
 import assert from "node:assert/strict";
 import { damage } from "../../src/sim/faults/lasting_faults.ts";
 import { endLimit, logDamage } from "../../src/sim/faults/latent_faults.ts";

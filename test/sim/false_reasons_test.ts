@@ -1,4 +1,7 @@
-/** A refusal whose reason names what is not so is found: each of these says something else than what was seen. */
+/**
+ * Checks that the simulator detects a refusal with a false reason. Each reason here contradicts the
+ * observation.
+ */
 import assert from "node:assert/strict";
 import type { Mutant } from "./mutants.ts";
 import { Copy, edited } from "./plant.ts";

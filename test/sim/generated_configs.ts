@@ -27,7 +27,7 @@ type Keys = Readonly<Record<string, fc.Arbitrary<unknown>>>;
 const one = fc.constantFrom;
 const rarely = <T>(value: fc.Arbitrary<T>, oneIn: number): fc.Arbitrary<T | undefined> =>
   fc.oneof({ arbitrary: fc.constant(undefined), weight: oneIn - 1 }, { arbitrary: value, weight: 1 });
-/** A map that has each key once in `oneIn` times. */
+/** Generates a map in which each key is present with a probability of 1 in `oneIn`. */
 const some = (keys: Keys, oneIn = 5): fc.Arbitrary<Record<string, unknown>> =>
   fc.record(Object.fromEntries(Object.entries(keys).map(([key, value]) => [key, rarely(value, oneIn)])));
 const merged = (
@@ -224,7 +224,7 @@ const configOf = (plugin: keyof typeof PLUGINS): fc.Arbitrary<Generated> => {
 
 const configs = fc.oneof(configOf("etcd"), configOf("zookeeper"), configOf("ceph-mon"));
 
-/** The same number gives the same config. */
+/** Generates the config for a seed. The same seed gives the same config. */
 export const generatedConfig = (seed: number): Generated =>
   fc.sample(configs, { seed, numRuns: 1, unbiased: true })[0] ?? assert.fail();
 

@@ -2,7 +2,7 @@
 import type { PlayedSchedule } from "../../src/sim/scenario.ts";
 import { type Harm, needlessAmong } from "../harms.ts";
 
-/** By the start of the event's name. Every other event needs nobody. */
+/** The harms by the prefix of the event's name. No other event may need an operator. */
 const HARMS_OF_EVENTS: Readonly<Record<string, readonly Harm[]>> = {
   "a member silently loses writes": ["divergence"],
   "a host accepts no connections": ["network"],

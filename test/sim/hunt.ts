@@ -1,8 +1,12 @@
 /**
- * Plays seeds until an invariant is violated, and prints what was found as one line of JSON: for copies of the source in
- * which a bug was planted. `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]] [--lost|--blind|--bystander]`. With an
- * invariant, violations of other ones do not count. With `--lost`, the cluster loses its majority. With `--blind`, Quorate loses its
- * view. With `--bystander`, a second cluster has the same service name.
+ * Plays seeds until an invariant is violated, and prints the result as one line of JSON. It runs in copies of
+ * the source that have a planted bug.
+ *
+ * `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]] [--lost|--blind|--bystander]`
+ *
+ * If an invariant is named, violations of other invariants do not count. With `--lost`, the cluster loses its
+ * majority. With `--blind`, Quorate loses its view. With `--bystander`, a second cluster has the same service
+ * name.
  */
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { isSubject, subjects } from "./subject.ts";

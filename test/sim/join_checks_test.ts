@@ -1,4 +1,4 @@
-/** The checks that run beside the steps of a repair end before the steps that they protect. */
+/** The checks that run in parallel with a repair must finish before the steps that they protect. */
 import assert from "node:assert/strict";
 import { applyService } from "../../src/engine/apply.ts";
 import type { PathQuery, PathResult } from "../../src/engine/facts/port_probe.ts";
@@ -22,7 +22,10 @@ interface Conditions {
   readonly stopAfter?: string;
 }
 
-/** A cluster whose n3 is wiped. `apply` returns what has ended in its run, in order: steps, checks, and the rules of refusals. */
+/**
+ * A cluster whose n3 is wiped. `apply` returns the steps, checks and refusal rules of its run, in the order
+ * in which they ended.
+ */
 async function withWipedMember({ size = 3, isDiverged = false } = {}) {
   const random = new Random(1);
   const { service, model, target: all } = etcdOnFive();

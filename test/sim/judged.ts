@@ -1,6 +1,7 @@
 /**
- * What schedules come to in the eyes of all that judges refusals: the loop, the simulator, exit codes and alerts. No text is
- * in it. `deno run -A judged.ts FIRST COUNT` prints it as JSON, for copies of the source whose texts were replaced.
+ * Plays schedules, and records every decision that depends on refusals: those of the loop, the simulator, the
+ * exit codes and the alerts. The record contains no message text. `deno run -A judged.ts FIRST COUNT` prints
+ * it as JSON, for copies of the source whose texts were replaced.
  */
 import { exitCodeOf } from "../../src/model/exit_codes.ts";
 import { add } from "../../src/alerts/run_summary.ts";

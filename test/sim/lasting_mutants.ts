@@ -1,10 +1,13 @@
-/** Bugs in the handling of faults that last: diverged data, damaged data and blocked paths; and advice that leads nowhere. */
+/**
+ * Planted bugs in the handling of lasting faults (diverged data, damaged data and blocked paths), and advice
+ * that leads nowhere.
+ */
 import type { Edit, Mutant } from "./mutants.ts";
 
 const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });
 const COMPARED = "caseTraits(change.case).renewsData";
 
-/** One for each fault. They are planted for each service. */
+/** One bug for each lasting fault. They are planted for every service. */
 const everywhere: readonly Mutant[] = [
   {
     name: "the members change without a comparison of their data",

@@ -1,9 +1,9 @@
 /**
- * One schedule of the worst night. A majority of the hosts is lost. A person runs `recover` with a disk that is left, or
- * `restore` if none is, and the command is killed at any moment. The lost hosts come back with their disks at any time,
- * but never a majority of them before it can be fenced: that is what the person vouches for. In the end all hosts are
- * back, and the members are as in the config, in one cluster.
- * In some nights the disk of the new cluster is lost before others have joined it (second_loss.ts).
+ * One schedule in which a majority of the hosts is lost. An operator runs `recover` with a remaining disk, or
+ * `restore` if there is none, and the command is killed at any moment. The lost hosts come back with their
+ * disks at any time, but never a majority before it can be fenced, because the operator vouches for that. In
+ * the end all hosts are back, and the members match the config in one cluster. In some schedules the new
+ * cluster's disk is lost before others have joined (second_loss.ts).
  *
  * @module
  */
@@ -37,7 +37,7 @@ import { finished, newRun, switchOn } from "./runs.ts";
 export interface Loss {
   readonly seed: number;
   readonly violation: { readonly invariant: string; readonly story: string } | undefined;
-  /** A new cluster was decided on; else the old one came back before that. */
+  /** A new cluster was started. If false, the old cluster came back first. */
   readonly begun: boolean;
   /** The new cluster was lost, too. */
   readonly lostAgain: boolean;
@@ -48,7 +48,7 @@ export interface Loss {
 const MOST_RUNS = 40;
 const SNAPSHOT = { path: "snapshot", sha256: "0".repeat(64) };
 
-/** How a person lets it begin again. */
+/** The command with which the operator starts the new cluster. */
 export type Way = "recover" | "restore";
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
@@ -128,7 +128,7 @@ class Played {
     if (this.way === "restore") this.#renew(members, lost);
     let end: string | undefined;
     for (let runs = 0; runs < MOST_RUNS && world.violation === undefined; runs++) {
-      // A person gives up killing and losing hosts at last.
+      // After eight runs, stop killing runs and losing hosts.
       const calm = runs > 8;
       if (calm) lost.filter((h) => this.#mayReturn(h)).slice(0, 1).forEach((h) => this.#comesBack(h));
       else this.#returns(lost);
@@ -137,7 +137,8 @@ class Played {
       end = await this.#until(asked);
       if (!await world.settle(calm ? 60_000 : random.int(500, 30_000))) return;
       if (calm && end === "steady" && lost.every((h) => h.up)) return this.#judgeEnd();
-      // To go on with a host that is no member, a person would have to change the config first.
+      // Lose the disk again only if all lost hosts are members, because otherwise the operator would have to
+      // change the config first.
       const allWanted = lost.every((h) => members.includes(h));
       if (this.way === "recover" && !calm && !this.lostAgain && allWanted && random.percent(15)) {
         this.lostAgain = losesItsOnlyDisk(world);
@@ -146,7 +147,7 @@ class Played {
     world.violate("in the end the config is reached", "it is not");
   }
 
-  /** The last member joins late: before that a snapshot is taken. */
+  /** Takes a snapshot, and lets the last member join only afterwards. */
   async #snapshotIsKept(): Promise<boolean> {
     const { desired } = this.#target;
     this.#target = { ...this.#target, desired: desired.slice(0, -1) };
@@ -155,7 +156,7 @@ class Played {
     return formed !== undefined && await this.world.settle(5_000);
   }
 
-  /** Some hosts come back soon with an empty disk; at least one, where none is left. */
+  /** Some lost hosts come back soon with an empty disk. If all hosts are lost, at least one does. */
   #renew(members: readonly Host[], lost: readonly Host[]): void {
     const few = this.#random.int(
       lost.length === members.length ? 1 : 0,
@@ -169,14 +170,20 @@ class Played {
     }
   }
 
-  /** A restore that was broken off, where nobody can serve any more, waits for a person; so does a second loss. */
+  /**
+   * Whether an operator must act: after an interrupted restore that has left no member able to serve, or
+   * after a second loss.
+   */
   #isStuck(end: string | undefined): boolean {
     if (this.lostAgain) return end === "quorumLost";
     this.world.cluster.catchUp();
     return this.way === "restore" && this.world.leaders().length === 0;
   }
 
-  /** A member is off while another takes its place, and is all that is left in the end: it has never heard of that one. */
+  /**
+   * A member is off while another node replaces it. In the end it is the only survivor, and has never heard
+   * of its replacement.
+   */
   async #outlived(first: Host, spare: HostNode): Promise<boolean> {
     const { desired } = this.#target;
     this.#off(first);
@@ -190,7 +197,10 @@ class Played {
     return await this.world.settle(1_000);
   }
 
-  /** A majority loses power within a moment; some of the others may have been cut off before, and lack what was written. */
+  /**
+   * A majority loses power at almost the same time. Some other members may have been cut off earlier, and
+   * lack the latest writes.
+   */
   async #lose(left: readonly Host[], lost: readonly Host[]): Promise<void> {
     const { world } = this;
     const random = this.#random;
@@ -216,7 +226,10 @@ class Played {
     switchOn(this.world, host.name);
   }
 
-  /** At any time of the run to come; while it may decide, only so many as cannot serve by themselves. */
+  /**
+   * May bring a lost host back at a random time during the next run. While that run may still commit, fewer
+   * than a majority come back.
+   */
   #returns(lost: readonly Host[]): void {
     const h = this.#random.pick(lost.filter((x) => !x.up));
     if (h === undefined || !this.#random.percent(50)) return;
@@ -231,7 +244,8 @@ class Played {
     const begun = hosts.some((x) => x.marks.get("latch")?.has("former") === true);
     const { needed } = quorumOf(this.#target.desired.length, 0);
     const majority = free.length + 1 >= needed;
-    // Who can be fenced only when enough hosts of the config are there comes after them.
+    // A host outside the config can be fenced only when enough hosts of the config are up, so it comes back
+    // after them.
     const awaited = this.#target.desired.filter((n) => this.world.host(n.name).up).length < needed;
     if (awaited && this.#target.desired.every((n) => n.name !== host.name)) return false;
     return !majority || !(begun || this.#deciding);
@@ -267,7 +281,10 @@ class Played {
     return this.#run(calm, ["apply"], (run, emit, stop) => applyService(run, emit, stop));
   }
 
-  /** A person's yes is given; what is not up is said to be gone. */
+  /**
+   * Runs `recover` or `restore` with the operator's confirmation, and declares every host that is down as
+   * gone.
+   */
   #runRecovery(): Promise<string> {
     const { world, way } = this;
     const gone = [...world.hosts.values()].filter((h) => !h.up).map((h) => h.name);
@@ -318,7 +335,10 @@ class Played {
     return end?.outcome ?? "killed";
   }
 
-  /** Lets time pass until this run has ended; what it came to, unless another was wanted. */
+  /**
+   * Lets time pass until the run has ended, and returns its outcome. An outcome other than `wanted` or
+   * "converged" is a violation.
+   */
   async #until(asked: Promise<string>, wanted?: string): Promise<string | undefined> {
     const { world } = this;
     const end = await finished(world, asked);

@@ -1,6 +1,6 @@
 /**
- * A majority is lost, and a person lets the service begin again, while hosts come back and runs are killed: by seed.
- * `deno task sim 1 10000 --lost recover` plays as many as are wanted.
+ * Seeded schedules in which a majority is lost and an operator recovers the service, while hosts come back
+ * and runs are killed. `deno task sim 1 10000 --lost recover` plays more seeds.
  */
 import assert from "node:assert/strict";
 import { furtherTest, long } from "../lab/scope.ts";
@@ -19,13 +19,14 @@ for (const name of ["etcd", "zookeeper", "static"] as const) {
     Deno.test(`${name}, ${way}: seeds 1 to ${FIXED} each end with one cluster, and enough of them recover`, async () => {
       const played = [...await allEnd(name, way, upTo(FIXED))];
       const countBegun = () => played.filter((one) => one.begun).length;
-      // In most schedules the old cluster returns first, and any change of timing draws them again.
+      // Add seeds until enough of them recover. In most schedules the old cluster returns first, and any
+      // change of timing reshuffles the outcomes.
       while (countBegun() <= FIXED / 3 && played.length < 2 * FIXED) {
         played.push(...await allEnd(name, way, [played.length + 1]));
       }
       const begun = countBegun();
       assert.ok(begun > FIXED / 3, `${begun} began again`);
-      // The small range may lack these rare turns.
+      // The short range of seeds may lack these rare outcomes.
       if (!long) return;
       assert.ok(begun < FIXED, "in some the old cluster came back before");
       if (way === "recover") {
@@ -40,7 +41,8 @@ for (const name of ["etcd", "zookeeper", "static"] as const) {
 }
 
 Deno.test("ceph-mon: one cluster is left, with all that the survivor or the snapshot had", async () => {
-  // About 55% begin again, and any change of timing draws them again. Among 20 seeds, chance alone can leave less than a third.
+  // About 55% of the schedules recover, and any change of timing reshuffles them. Among only 20 seeds, chance
+  // alone could leave less than a third.
   const played = await allEnd("ceph-mon", "recover", upTo(long ? 600 : 60));
   const begun = played.filter((one) => one.begun).length;
   assert.ok(begun > played.length / 3, `${begun} of ${played.length} began again`);

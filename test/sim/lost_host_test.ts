@@ -62,7 +62,7 @@ async function play(seed: number, allowPause: boolean) {
   powerOff(world, world.host(lost.name), awayMs, awayMs);
   world.lastFault = world.time.now;
   world.time.after(awayMs, () => world.lastRepair = world.time.now);
-  // A server that the returned one cannot reach falls behind, or forms a second group.
+  // A server that the returned host cannot reach falls behind, or forms a second group.
   const apart = random.pick(survivors)?.name ?? "";
   if (random.percent(50)) cut(lost.name, apart, true);
   if (random.percent(40)) {

@@ -8,7 +8,7 @@ import type { Disk } from "../../src/sim/peer.ts";
 import type { World } from "../../src/sim/world.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
 
-/** The store of a monitor is an instance of a class. */
+/** Copies a disk with its prototype, because a monitor's store is an instance of a class. */
 const copyOf = (disk: Disk | undefined): Disk | undefined =>
   disk && Object.assign(Object.create(Object.getPrototypeOf(disk)), disk);
 
@@ -46,7 +46,7 @@ export function reinstall(world: World, host: Host): void {
   world.fault(host.name, "is reinstalled", "a host is reinstalled");
 }
 
-/** The host gets another address. The config has the same node, so it follows. */
+/** The host gets another address. The config shares the node object, so its address changes too. */
 export function renumber(world: World, host: Host, address: string): void {
   switchOff(world, host);
   host.moved = { disk: host.own.disk, from: host.node.address };

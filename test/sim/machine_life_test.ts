@@ -51,7 +51,7 @@ class Scene {
     this.world.time.after(this.random.int(500, 2_000), () => this.#keepWriting());
   }
 
-  /** The timer's runs, of which the first ones may be killed. */
+  /** Plays the timer's runs. The first `killedRuns` of them may be killed. */
   async runTimer(killedRuns = 0): Promise<void> {
     const { world, random, subject } = this;
     const target = { ...subject.target, desired: this.desired };
@@ -83,7 +83,7 @@ interface Event {
   readonly name: string;
   /** The mount of the data. @default the root file system */
   readonly mount?: string;
-  /** Left out: it needs no operator. */
+  /** The harm for which the event needs an operator. If omitted, it needs no operator. */
   readonly harm?: Harm;
   readonly except?: typeof SERVICES[number];
   happen(scene: Scene): Promise<void> | void;
@@ -95,7 +95,8 @@ function clone(scene: Scene): void {
 }
 
 const events: readonly Event[] = [
-  // The path of a monitor's store has its name. The model has one path, so only `explore` clones a monitor.
+  // The path of a monitor's store contains its name, but the model has only one path. So only `explore`
+  // clones a monitor.
   { name: "cloned", except: "ceph-mon", happen: clone },
   {
     name: "cloned with a disk that may be shared",

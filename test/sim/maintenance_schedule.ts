@@ -20,7 +20,7 @@ export async function playMaintenance(subject: SimulatedService, seed: number) {
   const version = random.pick(subject.model.versions) ?? "";
   const world = new World(random.fork(), nodes, subject.model, version, subject.service.dataDir);
   const managers = [new SimulatedManager("manager"), new SimulatedManager("another")] as const;
-  /** The nodes whose operators were told that they may go ahead. */
+  /** The nodes for which Quorate has granted maintenance. */
   const granted = new Set<string>();
   let grants = 0;
   let reboots = 0;

@@ -1,4 +1,4 @@
-/** Bugs planted on purpose: each is one change of the text of a source file, or a few. */
+/** Deliberately planted bugs. Each is one or a few text edits of a source file. */
 
 export interface Edit {
   readonly file: string;
@@ -8,15 +8,15 @@ export interface Edit {
 export interface Mutant {
   readonly name: string;
   readonly edits: readonly Edit[];
-  /** The invariant that has to notice it; any if left out. */
+  /** The invariant that must catch the bug. If omitted, any invariant counts. */
   readonly invariant?: string;
-  /** The schedules of a blinded observer notice it. */
+  /** The schedules with a broken view catch the bug. */
   readonly isBlinded?: true;
-  /** The schedules beside a bystander notice it. */
+  /** The schedules with a bystander cluster catch the bug. */
   readonly hasBystander?: true;
-  /** The tests that notice it where the first seeds do not. */
+  /** The tests that catch the bug if the first seeds do not. */
   readonly tests?: readonly string[];
-  /** Which service's seeds notice it; etcd's if left out. */
+  /** The service whose seeds catch the bug. @default etcd */
   readonly service?: "zookeeper" | "static" | "worst" | "disks" | "ceph-mon";
 }
 
@@ -117,7 +117,7 @@ const zk = (file: string) => (find: string, plant: string): Edit =>
   edit(`plugins/zookeeper/${file}.ts`, find, plant);
 const zkMembers = zk("membership_steps");
 const zkPlaybook = zk("operations");
-/** An empty server makes a database of its own, and votes, as ZooKeeper does unless told otherwise. */
+/** Lets an empty server create its own database and vote, which is ZooKeeper's default. */
 const emptyOnesVote = zk("settings/drift")('"db.autocreate": "false"', '"db.autocreate": "true"');
 
 const zookeeperBugs: readonly Mutant[] = [
@@ -196,7 +196,7 @@ const zookeeperBugs: readonly Mutant[] = [
         "const owner = dataOwner(facts);",
         'const owner = facts.data.state === "blank" && facts.data.identity.memberId === member.id ? member.id : dataOwner(facts);',
       ),
-      // Its node looks once more.
+      // Also remove the last check on the node itself.
       zk("shared_steps")(
         "sh`zk_start ${options.unit} ${options.dataDir} ${options.config}`",
         "sh`quorate_start_own ${options.unit}`",
@@ -204,7 +204,7 @@ const zookeeperBugs: readonly Mutant[] = [
     ],
   },
 ];
-/** The same for ZooKeeper's. */
+/** Mistakes in ZooKeeper's playbook. */
 export const zookeeperMutants = zookeeperBugs.map((m): Mutant => ({ service: "zookeeper", ...m }));
 
 const staticBugs: readonly Mutant[] = [
@@ -252,20 +252,20 @@ const staticBugs: readonly Mutant[] = [
     ],
   },
 ];
-/** The same for ensembles whose list of servers stands in their files. */
+/** Mistakes in the playbook of static ZooKeeper ensembles. */
 export const staticMutants = staticBugs.map((m): Mutant => ({ service: "static", ...m }));
 
 const ceph = (file: string) => (find: string, plant: string): Edit =>
   edit(`plugins/ceph-mon/${file}.ts`, find, plant);
 const cephPlaybook = ceph("operations");
 
-/** A bug that the simulator notices in this seed, or in a recovery by this seed. */
+/** A bug that the simulator catches with this seed. With `way`, the seed is that of a recovery schedule. */
 export interface SeededMutant extends Mutant {
   readonly seed: number;
   readonly way?: "recover";
 }
 
-/** The same for Ceph's monitors. */
+/** Mistakes in the playbook of Ceph's monitors. */
 export const cephMutants: readonly SeededMutant[] = [
   {
     name: "Ceph: a monitor that leaves is stopped before it is out of the list",

@@ -1,4 +1,4 @@
-/** A rule that is added to the list is obeyed by the code behind every command, on a simulated cluster. */
+/** On a simulated cluster, every command obeys a rule that is added to the list of rules. */
 import assert from "node:assert/strict";
 import { applyService } from "../../src/engine/apply.ts";
 import { forgetCluster } from "../../src/engine/forget.ts";
@@ -8,7 +8,7 @@ import { proposeRecovery, restoreChange } from "../../src/engine/recovery_propos
 import { runHostWork } from "../../src/engine/steps/host_work.ts";
 import { examine } from "../../src/features/audit/examine.ts";
 import { takeBackup } from "../../src/features/backup/take.ts";
-// The audit loads this on demand, and simulated time would run out meanwhile.
+// Import this module early, because the audit loads it on demand and simulated time would run out meanwhile.
 import "../../src/features/diagnosis/diagnose.ts";
 import { checkReadiness } from "../../src/features/readiness/readiness.ts";
 import type { Happening } from "../../src/model/event.ts";

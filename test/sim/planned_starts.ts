@@ -22,7 +22,9 @@ const FILES = { ca: "/pki/ca.crt", cert: "/pki/own.crt", key: "/pki/own.key" };
 const sourcesOf = (...versions: string[]) =>
   Object.fromEntries(versions.map((v) => [v, `${"0".repeat(64)}  /srv/${v}.deb`]));
 
-/** By plugin: options that an operator adds, and versions with the archives that lead to them. */
+/**
+ * The edits for each plugin: options that an operator adds, and versions with the archives that they need.
+ */
 const EDITS: Readonly<
   Record<string, { options: readonly object[]; versions: readonly string[]; archives: object }>
 > = {
@@ -51,7 +53,7 @@ const EDITS: Readonly<
   },
 };
 
-/** A generated config without TLS, tasks and limits, and the same after some edits. */
+/** A generated config without TLS, tasks and limits, and a copy of it after some edits. */
 function configsOf(seed: number, random: Random): readonly [Generated, Generated] {
   const config = generatedConfig(seed);
   const { plugin, members, options: all = {} } = config.services.store;
@@ -74,7 +76,10 @@ function configsOf(seed: number, random: Random): readonly [Generated, Generated
   return [{ ...config, services: { store: before } }, { ...config, services: { store: after } }];
 }
 
-/** The simulator's etcd has fixed URLs. Here they follow the settings of each host, as they do on a real one. */
+/**
+ * Makes the member URLs follow each host's settings, as on a real host. By default the simulator's etcd has
+ * fixed URLs.
+ */
 function withChangingUrls(model: Model): Model {
   let hosts: ReadonlyMap<string, Host> = new Map();
   const peerUrl = (node: HostNode): string =>
@@ -102,7 +107,10 @@ function withChangingUrls(model: Model): Model {
   };
 }
 
-/** The nodes on which the steps of a plan start a process, sorted, once for each start. A title may say that one is not needed. */
+/**
+ * The sorted nodes on which the plan's steps start a process, once for each start. A step whose title says
+ * that its start is not needed is left out.
+ */
 export const startsIn = ({ changes }: ServicePlan): readonly string[] =>
   changes.flatMap(({ steps }) =>
     steps.filter(({ skip, effect, title }) =>
@@ -110,7 +118,7 @@ export const startsIn = ({ changes }: ServicePlan): readonly string[] =>
     ).map(({ on }) => on)
   ).toSorted();
 
-/** From now on, the list gets the name of each host on which a process is started. */
+/** Returns a list that from now on gets the host's name each time a process is started. */
 export function recordStarts(world: World): string[] {
   const started: string[] = [];
   const start = world.start.bind(world);

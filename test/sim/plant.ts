@@ -1,4 +1,4 @@
-/** Runs things in a copy of the source in which one bug was planted. */
+/** Runs commands in a copy of the source in which one bug was planted. */
 import type { Hunted } from "./hunt.ts";
 import type { Mutant } from "./mutants.ts";
 
@@ -28,8 +28,8 @@ export function edited({ name, edits }: Mutant, from = root): ReadonlyMap<string
 }
 
 /**
- * A copy of the source, as it was then, for one bug after the other. Its files keep their places, so that Deno compiles
- * each of them once, and not for every bug.
+ * A snapshot of the source, in which bugs are planted one after another. Its files keep their paths, so that
+ * Deno compiles each only once, and not for every bug.
  */
 export class Copy implements Disposable {
   readonly #dir = Deno.makeTempDirSync({ prefix: "quorate-mutant-" });
@@ -43,7 +43,7 @@ export class Copy implements Disposable {
     throw new Error(`Cannot copy the source: ${new TextDecoder().decode(stderr)}`);
   }
 
-  /** Does something while the bug is in the copy. Throws a RangeError where it cannot be planted. */
+  /** Runs `work` while the bug is planted in the copy. Throws a RangeError if the bug cannot be planted. */
   async with<T>(mutant: Mutant, work: () => Promise<T>): Promise<T> {
     const files = [...edited(mutant, `${this.#dir}/`)];
     const sound = files.map(([file]) => [file, Deno.readTextFileSync(`${this.#dir}/${file}`)] as const);
@@ -67,7 +67,7 @@ export class Copy implements Disposable {
     return { code, out: new TextDecoder().decode(stdout), err: new TextDecoder().decode(stderr) };
   }
 
-  /** Plays seeds until an invariant is violated: the one that the bug names, or any. */
+  /** Plays seeds until the invariant that the bug names is violated, or any invariant if it names none. */
   async hunt(
     { service, invariant, way, isBlinded, hasBystander }: Mutant & { readonly way?: "recover" },
     seeds: number,

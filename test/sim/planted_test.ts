@@ -1,6 +1,6 @@
 /**
- * Bugs planted on purpose are found: a simulator that finds nothing proves nothing. `deno task mutants` switches off every
- * rule; here are those that the first seeds notice.
+ * Checks that the simulator finds planted bugs, because a simulator that finds nothing proves nothing. `deno
+ * task mutants` switches off every rule. This file has the bugs that the first seeds catch.
  */
 import assert from "node:assert/strict";
 import { cephMutants, type Mutant, playbookMutants, staticMutants, zookeeperMutants } from "./mutants.ts";
@@ -26,8 +26,8 @@ const hunt = (mutant: Mutant, seeds: number): Promise<Hunted> =>
   });
 
 /**
- * Each bug costs a start of Deno, and a rare one costs hundreds of seeds once a change has shifted its seed. So the default run hunts
- * a third of those that one of the first seeds has caught.
+ * Each bug costs a start of Deno, and a rare bug costs hundreds of seeds once a change has shifted its seed.
+ * So the default run tests only a third of the bugs that one of the first seeds has caught.
  */
 const testOf = (at: number, seed = Infinity) => at % 3 === 0 && seed <= 20 ? Deno.test : furtherTest;
 const seedOf = (name: string): number | undefined => {
@@ -69,9 +69,9 @@ for (const [at, { seed, ...bug }] of cephMutants.entries()) {
 }
 
 const FEW = 200;
-/** Who is to go and runs is waited for, so it is seldom put away while it does. */
+/** This bug is rarely triggered, because Quorate waits for a running member before it removes that member. */
 const SELDOM = "data is set aside before its process is stopped";
-/** What each of these is noticed by says more than that something is. */
+/** For these bugs, the test also checks which invariant catches them. */
 const quick: Readonly<Record<string, RegExp>> = {
   "what is not found where it was is taken for wiped": /gone for good/,
   "the cluster does not come to rest between two changes": /comes to rest/,

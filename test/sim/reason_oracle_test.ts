@@ -1,4 +1,4 @@
-/** Whether a reason is so is judged by the simulated hosts themselves. */
+/** Tests how the simulator checks a refusal's reason against the true state of the hosts. */
 import assert from "node:assert/strict";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { Random } from "../../src/sim/random.ts";

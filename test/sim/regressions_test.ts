@@ -1,4 +1,4 @@
-/** Seeds beyond the range of every run that once violated an invariant. */
+/** Seeds that once violated an invariant, and that lie outside the usual range. */
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { subjects } from "./subject.ts";
 import { allHold } from "./seeds.ts";

@@ -22,7 +22,7 @@ const subjects = {
 const events = [
   { event: "reinstalled", mount: "/ /", isNewMachine: false, needsOperator: [] },
   { event: "recreated", mount: "/ /", isNewMachine: true, needsOperator: [] },
-  // A repair would fill the root disk.
+  // This needs an operator, because a repair would fill the root disk.
   {
     event: "reinstalled without its data disk",
     mount: "/ /data",
@@ -41,7 +41,7 @@ async function play(
   const target = { ...subject.target, desired: subject.target.nodes.slice(0, 3) };
   const world = new World(random.fork(), target.nodes, model, model.versions.at(-1) ?? "", service.dataDir);
   const apply = async (mayDie: boolean): Promise<string> => {
-    // Each run is that of a new manager.
+    // Each run uses a new manager, which remembers nothing.
     const run = newRun(world, new SimulatedManager("manager"), random.fork(), target);
     if (mayDie) run.diesAt = random.int(1, 120);
     return await finished(world, applyIn(run, { service, target })) ?? "";

@@ -1,14 +1,18 @@
 /**
- * Replaces every text for people by one and the same, in the copy of the source that it is started in: whoever still judges
- * as before reads none of them. `deno run -A test/sim/reword.ts`.
+ * Replaces every human-readable message with the same placeholder, in the copy of the source in which it
+ * runs. Code that still behaves as before cannot depend on those messages. Usage: `deno run -A
+ * test/sim/reword.ts`.
  */
 import ts from "typescript";
 
-/** Properties that hold such texts. What is no text, as the trouble of a node, stays. */
+/**
+ * The properties that hold human-readable messages. A value that is not text, such as a node's `trouble`
+ * object, is kept.
+ */
 const TEXTS = new Set(["evidence", "unblock", "why", "detail", "trouble", "title"]);
 const [BEFORE, AFTER] = ['((t) => typeof t === "string" && t !== "" ? "words" : t)(', ")"];
 
-/** A file with its texts replaced, and how many they were. */
+/** Returns the file with its messages replaced, and the number of replacements. */
 export function reword(path: string, text: string): { readonly text: string; readonly count: number } {
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
   const put: { readonly at: number; readonly what: string }[] = [];

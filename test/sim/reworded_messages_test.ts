@@ -1,4 +1,7 @@
-/** Sentences are for people: with every one of them replaced, all that judges refusals comes to the same. */
+/**
+ * No decision may depend on the text of a message. With every message replaced, all decisions about refusals
+ * stay the same.
+ */
 import assert from "node:assert/strict";
 import { runSeed } from "../seed.ts";
 import { judged } from "./judged.ts";
@@ -6,7 +9,7 @@ import { Copy } from "./plant.ts";
 import { reword } from "./reword.ts";
 import { furtherTest } from "../lab/scope.ts";
 
-/** Others each time. */
+/** The number of seeds to play. */
 const SEEDS = 12;
 
 furtherTest(

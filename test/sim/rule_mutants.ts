@@ -1,14 +1,17 @@
 /**
- * One mutant for each safety rule, which switches off just that rule; and where the shipped playbook would never ask for
- * what a rule forbids, the careless playbook with it that would.
+ * One planted bug for each safety rule, which switches off just that rule. If the built-in playbook would
+ * never violate the rule, the bug also makes the playbook careless.
  */
 import type { Edit, Mutant } from "./mutants.ts";
 
 export interface RuleMutant extends Mutant {
   readonly rule: string;
-  /** Unit and golden tests that hold the same rule. */
+  /** The unit and golden tests that cover the same rule. */
   readonly tests: readonly string[];
-  /** It is about what the planner check has none of: the engine, versions, hands that change the members at that moment. */
+  /**
+   * The planner check cannot catch this bug, because it has no engine, no versions, and no concurrent changes
+   * by other tools.
+   */
   readonly beyondPlanner: boolean;
 }
 
@@ -43,7 +46,7 @@ const mutant = (
   ...edits: readonly Edit[]
 ): RuleMutant => ({ rule, name, tests, edits, beyondPlanner: false });
 
-/** The same where the planner check could not see it. */
+/** Like `mutant`, for a bug that the planner check cannot catch. */
 const beyond = (...args: Parameters<typeof mutant>): RuleMutant => ({
   ...mutant(...args),
   beyondPlanner: true,

@@ -1,4 +1,6 @@
-/** The shipped engine and playbooks under bad luck: a fixed range of seeds, and a few that nobody has seen before. */
+/**
+ * Runs the real engine and playbooks under random faults, with a fixed range of seeds and a few fresh seeds.
+ */
 import assert from "node:assert/strict";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { noTally, tallyOf, together } from "../../src/sim/tally.ts";
@@ -8,8 +10,9 @@ import { allHold, freshSeeds, sum, upTo } from "./seeds.ts";
 import { needlessCalls } from "./harms.ts";
 
 /**
- * Ensembles that others built are not written beside their data until they were seen whole once: so more of ZooKeeper's
- * schedules end in a refusal that is true. Static ones besides refuse every change to or from fewer than three members.
+ * More of ZooKeeper's schedules end in a justified refusal, because an adopted ensemble gets its name only
+ * once all its servers were seen. Static ensembles also refuse every change to or from fewer than three
+ * members.
  */
 const services = [
   { name: "etcd", of: "etcd", fixed: long ? 350 : 90, fresh: long ? 30 : 8, same: [3, 37, 91] },
@@ -65,7 +68,8 @@ for (const { name, of, fixed, fresh, same } of services) {
     for (const kind of of === "etcd" && long ? [...LASTING, ...ADVICE] : fixed < 40 ? [] : LASTING) {
       assert.ok(Object.keys(faults).some((fault) => fault.includes(kind)), kind);
     }
-    // A removal is advised only where `rebuild` is refused, and etcd permits it in all of these schedules.
+    // A removal is advised only if `rebuild` is refused, and etcd permits `rebuild` in all of these
+    // schedules.
     if (of === "static" && long) assert.ok("an operator follows advice: removeMember" in faults);
     const asDesired = played.filter((s) => s.outcome === "steady").length;
     assert.ok(asDesired >= leastAsDesired(of, fixed), `${asDesired} end as desired`);

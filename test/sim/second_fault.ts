@@ -25,7 +25,7 @@ const members = (target: Target, names: string): Target => ({
   desired: target.nodes.filter(({ name }) => names.includes(name)),
 });
 
-/** What makes a run necessary. Each returns the config of that run. */
+/** The faults that make a run necessary. Each returns the config for that run. */
 export const firstFaults: Readonly<Record<string, (world: World, target: Target) => Target>> = {
   crash: (world, target) => (world.end(world.host("n1"), "exit-code"), target),
   wipe: (world, target) => (wipe(world, world.host("n1")), target),
@@ -35,26 +35,26 @@ export const firstFaults: Readonly<Record<string, (world: World, target: Target)
   upgrade: (world, target) => ({ ...target, version: world.model.wanted?.at(-1) ?? "" }),
 };
 
-/** Times since the second fault. Infinity: it never happened. */
+/** Durations since the second fault. Infinity means that the event never happened. */
 export interface Loss {
   readonly repairedMs: number;
   readonly reportedMs: number;
-  /** Until Quorate had started a crashed member. A kubelet may be faster. */
+  /** The time until Quorate started a crashed member. A kubelet may start it sooner. */
   readonly startedMs: number;
-  /** Until the command that was slowed down has exited; 0 if none was running. */
+  /** The time until the slowed-down command exited, or 0 if none was running. */
   readonly commandMs: number;
 }
 
 export interface Played {
   /** The id of each step that began, and `stabilize`. */
   readonly waits: readonly string[];
-  /** Undefined: the second fault did not fit into this wait. */
+  /** The measured times, or undefined if the second fault did not fit into this wait. */
   readonly loss?: Loss;
   readonly violation: string | undefined;
   readonly trace: string;
 }
 
-/** `during`: the wait that gets the second fault. */
+/** `during` names the wait in which the second fault happens. */
 export async function playSecondFault(
   subject: SimulatedService,
   fault: string,
@@ -93,7 +93,7 @@ export async function playSecondFault(
     const victims = serving.filter(({ name }) => !actedOn.has(name)).slice(0, spare + 1);
     if (spare < 0 || victims.length <= spare || !writes(world)) return;
     lostAt = world.time.now;
-    // The repair may have to restart these too, and its time must not include a slow start.
+    // The repair may have to restart these members too, and its measured time must not include a slow start.
     for (const host of serving) host.loadsMs = 0;
     for (const host of victims) {
       world.fault(host.name, "crashes", "a second fault");
@@ -179,7 +179,10 @@ function writes(world: World): boolean {
   return world.writes > before;
 }
 
-/** The command of this step has its effect, and then takes long to exit. A start is slow in its own way. */
+/**
+ * Makes the command of this step take effect, and then take long to exit. A start is slowed down by other
+ * means.
+ */
 function withSlowStep(
   outside: Outside,
   world: World,

@@ -1,4 +1,4 @@
-/** No wait is blind. `--long` plays more seeds. */
+/** Quorate must notice a second fault during any wait. `--long` plays more seeds. */
 import assert from "node:assert/strict";
 import { scope, variants } from "../lab/scope.ts";
 import { firstFaults, LIMIT_MS, type Loss, playSecondFault } from "./second_fault.ts";
@@ -12,7 +12,8 @@ function lateness(
 ): number {
   // The kubelet restarts a pod within seconds, and a check may not fall into that time.
   if (name === "pods" && startedMs === Infinity && repairedMs < 5_000) return repairedMs;
-  // While a new list of servers is rolled out, a running server may need a restart too. Beside a command, Quorate only starts.
+  // While a new server list is rolled out, a running server may need a restart too. While another command
+  // runs, Quorate only starts stopped members.
   const needsRestart = name === "static" && wait.startsWith("reload:") && commandMs > 0;
   return Math.max(reportedMs, needsRestart ? Math.max(startedMs, repairedMs - commandMs) : repairedMs);
 }

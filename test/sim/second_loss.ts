@@ -1,6 +1,7 @@
 /**
- * The second loss of one night: a service has begun again on one host, and the disk there is lost before anybody has joined.
- * Other hosts have data from before the recovery, and a person decides to go back to it.
+ * A second loss during a recovery: the new cluster runs on one host, and that disk is lost before any other
+ * member has joined. Other hosts have data from before the recovery, and the operator decides to go back to
+ * it.
  *
  * @module
  */
@@ -13,22 +14,27 @@ import { survivorsOf } from "../../src/playbook/survey/survivors.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import type { World } from "../../src/sim/world.ts";
 
-/** Takes the disk of the one host that has data of the new cluster, if there is one and others have older data. */
+/**
+ * Erases the disk of the only host that has data of the new cluster, provided that other hosts have older
+ * data. Returns whether it did.
+ */
 export function losesItsOnlyDisk(world: World): boolean {
   const hosts = [...world.hosts.values()];
   const holders = hosts.filter((h) => isInPlace(h));
   const [only] = holders;
   const older = hosts.some((h) => h.own.disk?.pristine === false && h !== only);
-  // A monitor that has just begun to join would serve with the next host that is back, before a person could decide on its older data.
+  // Skip this if a monitor has just begun to join. It would serve with the next host that is back, before an
+  // operator could decide about the older data.
   const joins = hosts.some((h) => h.process && h.own.disk?.pristine === true);
   if (only === undefined || holders.length > 1 || !only.up || !older || joins) return false;
   world.tell(only.name, "loses the only disk of the new cluster");
-  // Whatever the members did until then, they did with the disk.
+  // Stop the process before the disk is erased, so that the members' earlier actions still count as done with
+  // that disk.
   world.end(only, "exit-code");
   erase(only.own);
   only.own.aside = [];
   only.next = undefined;
-  // Nobody has any more what was written since the recovery.
+  // The writes since the recovery are now lost everywhere.
   world.acknowledged = undefined;
   return true;
 }
@@ -38,7 +44,10 @@ function isInPlace(host: Host): boolean {
   return latch?.has("former") === true && host.own.disk?.clusterId === latch.get("clusterId");
 }
 
-/** What a person comes to who reads that only older data is left, and names the host that has it. */
+/**
+ * The recovery that an operator chooses after reading that only older data is left, by naming the host that
+ * has it.
+ */
 export function withOlderData(
   target: Target,
   seen: Observation,

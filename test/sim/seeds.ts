@@ -1,5 +1,5 @@
 /**
- * What tests with seeds share.
+ * Helpers for tests that play seeds.
  *
  * @module
  */

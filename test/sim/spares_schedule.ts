@@ -22,7 +22,7 @@ export async function playSpares(subject: SimulatedService, seed: number) {
   const managers = [new SimulatedManager("manager"), new SimulatedManager("another")];
   const recorded = () =>
     nodes.filter((n) => world.record()?.some((m) => m.peerUrls.includes(world.model.peerUrl(n))));
-  /** When each host died for long. */
+  /** For each host, the time at which its long outage began. */
   const died = new Map<string, number>();
   let replaced = 0;
   let reused = 0;

@@ -1,4 +1,7 @@
-/** What the simulated schedules are about: a service on five hosts, three of them its members at first. */
+/**
+ * The subjects of the simulated schedules. Each is a service on five hosts, of which three are members at
+ * first.
+ */
 import assert from "node:assert/strict";
 import { cephMon, type CephMonOptions } from "../../plugins/ceph-mon/mod.ts";
 import { etcd } from "../../plugins/etcd/mod.ts";
@@ -18,7 +21,7 @@ import { target } from "../unit/core_samples.ts";
 
 /** A simulated service, with what its config would say. */
 export interface Subject extends SimulatedService, Pick<ServiceConfig, "plugin" | "options"> {
-  /** Fits the plugin's service for another config to the model. Left out: it fits as it is. */
+  /** Adapts the plugin's service for another config to the model. If omitted, no adaptation is needed. */
   fit?(service: Service, target: Target): Service;
 }
 
@@ -48,7 +51,8 @@ const onFive = (more: Partial<Policy> = {}): Target =>
   });
 
 const etcdAs = (more: { readonly ctlEnv?: string; readonly manifest?: string } = {}) => (): Subject => {
-  // Where passwords are asked for, a config that names an earlier version is refused.
+  // Allow downgrades only without passwords, because with passwords a config that names an earlier version is
+  // refused.
   const t = onFive(more.ctlEnv === undefined ? { upgrade: { downgrade: true } } : {});
   const options = { ...etcdOptions, ...more };
   return {
@@ -60,9 +64,9 @@ const etcdAs = (more: { readonly ctlEnv?: string; readonly manifest?: string } =
   };
 };
 export const etcdOnFive = etcdAs();
-/** With authentication on. */
+/** etcd with authentication on. */
 export const passwordsOnFive = etcdAs({ ctlEnv: "/etc/etcdctl.env" });
-/** In kubeadm's static pods. */
+/** etcd in kubeadm's static pods. */
 export const podsOnFive = etcdAs({ manifest: "/etc/kubernetes/manifests/etcd.yaml" });
 
 export const zookeeperOptions = {
@@ -100,22 +104,22 @@ const zookeeperAs = (
   };
 };
 export const zookeeperOnFive = zookeeperAs("dynamic");
-/** Its list of servers stands in their files. */
+/** ZooKeeper with static server lists. */
 export const staticOnFive = zookeeperAs("static");
-/** The same, and its hosts fail just when a change needs them. */
+/** A static ensemble whose hosts fail just when a change needs them. */
 export const worstOnFive = (): Subject => {
   const { target: t, ...subject } = staticOnFive();
   return { ...subject, target: { ...t, desired: t.nodes.slice(0, 4) }, worst: true };
 };
 /** A static ensemble that may pause for a change of its list. */
 export const pausingOnFive = zookeeperAs("static", { allowPause: true });
-/** Its log has a disk of its own, and either disk is lost alone. */
+/** ZooKeeper with its log on a separate disk. Either disk can be lost alone. */
 export const twoDisksOnFive = zookeeperAs("dynamic", { dataLogDir: "/srv/txnlog" });
-/** Its servers are to use TLS among themselves, and were built without it. */
+/** ZooKeeper that was built without TLS between its servers, and whose config now asks for it. */
 export const tlsOnFive = zookeeperAs("dynamic", {
   settings: { tickTime: "2000", sslQuorum: "true", portUnification: "false" },
 });
-/** Who was built by hand gets its name from the manager. */
+/** ZooKeeper that was built by hand, and gets its ensemble name from the config. */
 export const adoptedOnFive = zookeeperAs("dynamic", { ensemble: "adopted 3" });
 
 export const cephOptions = {
@@ -147,7 +151,10 @@ const controllersOnFive = (): Subject => ({
   ...onDefaultModel(bound({ plugin: kafkaKraft, spares: ["n4", "n5"] }).service, onFive()),
 });
 
-/** By the name of the plugin; `passwords` and `pods` are other ways of etcd's, `static`, `pausing`, `worst`, `disks`, `tls` and `adopted` are ZooKeeper's. */
+/**
+ * The subjects by plugin name. `passwords` and `pods` are variants of etcd. `static`, `pausing`, `worst`,
+ * `disks`, `tls` and `adopted` are variants of ZooKeeper.
+ */
 export const subjects = {
   etcd: etcdOnFive,
   passwords: passwordsOnFive,
@@ -165,7 +172,7 @@ export const subjects = {
 
 export const isSubject = (name: string): name is keyof typeof subjects => Object.hasOwn(subjects, name);
 
-/** At least so many of a thousand seeds end as desired. The others end in a refusal that is true. */
+/** Of a thousand seeds, at least this many end as the config asks. The others end in a justified refusal. */
 const AS_DESIRED: Readonly<Record<string, number>> = {
   etcd: 890,
   zookeeper: 850,
@@ -177,7 +184,10 @@ const AS_DESIRED: Readonly<Record<string, number>> = {
   "kafka-kraft": 900,
 };
 
-/** Fewer than so many of `count` seeds end as desired by chance only once in 30,000 times. */
+/**
+ * The minimum number of `count` seeds that must end as the config asks. By chance alone, fewer do so only
+ * once in 30,000 times.
+ */
 export function leastAsDesired(name: keyof typeof subjects, count: number): number {
   const share = (AS_DESIRED[name] ?? 0) / 1000;
   return count * share - 4 * Math.sqrt(count * share * (1 - share));

@@ -10,7 +10,7 @@ import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun } from "./runs.ts";
 import { subjects } from "./subject.ts";
 
-/** Each strikes the two other members at the moment of the stop, so no rule can see it. */
+/** Each fault hits the two other members at the moment of the stop, so no rule can foresee it. */
 const faults: Readonly<Record<string, (world: World, a: string, b: string) => void>> = {
   "the others cannot reach each other": (world, first, second) => {
     world.fault(first, "is cut off from a member", "a second fault");

@@ -1,5 +1,5 @@
 /**
- * The faults about which the commands must agree. None of them ends unless Quorate or an operator acts.
+ * The faults on which all commands must agree. No such fault ends unless Quorate or an operator acts.
  *
  * @module
  */

@@ -21,7 +21,7 @@ export interface Violation {
   readonly story: string;
 }
 
-/** The comparisons that only some scenarios allow. The test fails if too few make one. */
+/** The comparisons that only some scenarios allow. The test fails if too few scenarios make one of them. */
 export const comparisons = ["refusals", "alerts", "plans", "commands", "waits"] as const;
 
 /** `apply` runs this often, once a minute. That is longer than every default delay before a repair. */
@@ -49,7 +49,8 @@ export class Judge {
 
   async play(): Promise<this> {
     const status = await this.#firstScreen("status");
-    // `audit --from` ignores what the management node remembers, so it has the same state only before adoption.
+    // `audit --from` ignores the management node's state directory, so it is comparable only before the
+    // adoption.
     const withoutConfig = this.scenario.isAdopted ? [] : ["audit --from n1"];
     let toFollow = status;
     for (const line of ["plan", "audit", "init --from n1", ...withoutConfig]) {
@@ -62,7 +63,7 @@ export class Judge {
     return this;
   }
 
-  /** Each violation begins with the arguments of `show.ts`. */
+  /** The violations, each prefixed with the arguments of `show.ts` that reproduce it. */
   get report(): readonly string[] {
     const { service, seed, isAdopted } = this.scenario;
     const name = `${service} ${seed} ${isAdopted ? "adopted" : "new"}`;
@@ -139,7 +140,7 @@ export class Judge {
     );
   }
 
-  /** Advice that asks for no work by hand is a promise: its command, or a later run, acts on the problem. */
+  /** Checks advice that asks for no manual work: its command, or a later run, must act on the problem. */
   async #follow(screen: Screen): Promise<void> {
     const manualWork = manualWorkOf(screen);
     const isWait = /^(wait|nothing)\b/.test(manualWork) ||

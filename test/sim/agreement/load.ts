@@ -26,5 +26,6 @@ registerHooks({
   },
 });
 
-// The hook applies only to modules that are loaded after it. So a test imports this file, and none that imports the product.
+// The module hook applies only to modules that are loaded after it. So a test must import this file, and no
+// file that imports the product.
 export const { Site, services } = await import("./site.ts");

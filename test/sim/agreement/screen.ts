@@ -11,7 +11,7 @@ export interface Screen {
   readonly instruction: string;
   /** The lines of that section that are commands of Quorate. */
   readonly commands: readonly string[];
-  /** From the title to the end of the last section, and the pointer to other ways. */
+  /** All lines of the screen, from the title to the last section, including the pointer to other ways out. */
   readonly lines: readonly string[];
 }
 

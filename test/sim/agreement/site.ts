@@ -36,7 +36,7 @@ export const services: Readonly<Record<string, object>> = {
   "kafka-kraft": { plugin: "kafka-kraft" },
 };
 
-/** The same scenario always gives the same state. */
+/** A scenario, which fully determines the simulated state. */
 export interface Scenario {
   readonly service: string;
   readonly seed: number;
@@ -56,7 +56,7 @@ interface Variant {
   readonly spares?: readonly string[];
 }
 
-/** Settings that forbid a repair, or that add one. Each even seed has one of them. */
+/** Settings that forbid or add a repair. Each even seed gets one of them. */
 const VARIANTS: readonly Variant[] = [
   { policy: { paused: true } },
   { spares: ["n9"], policy: { replaceAfter: "3m" } },

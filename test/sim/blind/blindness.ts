@@ -1,6 +1,7 @@
 /**
- * Faults that break only Quorate's view of a node. The service and its clients notice nothing. Each fault gives the facts that the
- * real check reports for such an answer, so a garbled answer is one that cannot be parsed, not a well-formed lie.
+ * Faults that break only Quorate's view of a node. The service and its clients notice nothing. Each fault
+ * gives the facts that the real check reports for such an answer. So a garbled answer is unparsable, and
+ * never a well-formed false answer.
  *
  * @module
  */
@@ -16,7 +17,10 @@ import { systemd } from "../../../src/supervisors/systemd/mod.ts";
 export const failures = ["missing", "refused", "late", "garbled"] as const;
 export type Failure = typeof failures[number];
 
-/** `queries` are all of `status`, `read` and `members`. `peers` are this node's questions about other members. */
+/**
+ * The sources of facts that can fail. `queries` stands for `status`, `read` and `members` together. `peers`
+ * are this node's queries about other members.
+ */
 export const sources = [
   "login",
   "queries",
@@ -63,7 +67,7 @@ export function failedLogin(
 
 const NO_OUTPUT = new Uint8Array();
 
-/** What is left of the true facts of a node. */
+/** The facts that Quorate gets from a node, after the view faults are applied to its true facts. */
 export function blindedFacts(
   service: Service,
   node: HostNode,
@@ -89,7 +93,8 @@ export function blindedFacts(
 function blindedView(view: ServiceView, { queries, status, read, members }: Blindness): ServiceView {
   const failure = queries ?? status ?? read ?? members;
   if (failure === undefined) return view;
-  // A connection to a wrong address or port is refused, just like one to a member that does not listen yet.
+  // A connection to a wrong address or port is refused, just like a connection to a member that does not
+  // listen yet.
   const unanswered: ServiceView = { ...noAnswer, local: failure === "refused" ? "no" : "unknown" };
   const { inQuorum: _, ...own } = view;
   const answered = read ? own : view;
@@ -137,7 +142,7 @@ const withoutLog = (
     NodeFacts,
 ): NodeFacts => facts;
 
-/** What is left of a node's report on its disk, and on the hosts that Quorate cannot reach. */
+/** A node's survey of its disk and of the unreachable hosts, after the view faults are applied. */
 export function blindedSurvey(surveyed: Surveyed, { data, log, peers }: Blindness): Surveyed {
   const answering = peers ? [] : surveyed.answering;
   const failure = data ?? log;

@@ -1,5 +1,5 @@
 /**
- * The true states that a blinded observer meets in the simulator.
+ * Generates the true cluster states for the simulations in which Quorate's view is broken.
  *
  * @module
  */
@@ -33,7 +33,7 @@ const faults: Readonly<Record<string, Fault>> = {
 /** Longer than any member takes to notice that its leader is gone, and to elect another one. */
 export const SETTLE_MS = 30_000;
 
-/** Breaks any number of members. One may have missed the latest writes before that. */
+/** Breaks any number of members. One of them may first miss the latest writes. */
 export async function breakMembers(world: World, random: Random, members: readonly Host[]): Promise<void> {
   const behind = random.percent(50) ? random.pick(members) : undefined;
   if (behind !== undefined) {

@@ -24,7 +24,7 @@ export interface TrueVoter {
   readonly node: string;
   /** `leaderless`: its process runs, and is in no quorum. `frozen`: a signal has stopped its process. */
   readonly state: "serving" | "leaderless" | "frozen" | "stopped" | "off";
-  /** Higher for a log that goes further. Undefined: it has no data. */
+  /** The position of its log, which is higher for a longer log. Undefined if the voter has no data. */
   readonly position: number | undefined;
   readonly hasAllWrites: boolean;
   readonly blindness: Blindness;
@@ -58,14 +58,18 @@ export const serves = (truth: Truth): boolean => isMajority(inState(truth, "serv
 export const isHealthy = (truth: Truth): boolean => inState(truth, "serving").length === truth.length;
 
 /**
- * All serving members are cut off both from Quorate and from a voter that runs. No observer can distinguish that from hosts without
- * power, so it may be reported as a lost quorum. A new cluster then still needs `--gone`.
+ * Whether all serving members are cut off both from Quorate and from a running voter. No observer can
+ * distinguish that from hosts without power, so it may be reported as a lost quorum. A new cluster then still
+ * needs `--gone`.
  */
 const isBehindPartition = (truth: Truth): boolean =>
   inState(truth, "leaderless").some(({ blindness }) => blindness.login === undefined) &&
   inState(truth, "serving").every(({ blindness }) => blindness.login === "missing");
 
-/** Everything that is false or harmful in these statements. `hasHiddenSpare`: a host without a vote is blinded, and may have one for all that Quorate knows. */
+/**
+ * Returns everything that is false or harmful in these statements. `hasHiddenSpare` means that Quorate cannot
+ * see a non-voting host, and so must assume that it may vote.
+ */
 export function falsehoodsIn(said: Statements, truth: Truth, hasHiddenSpare = false): readonly Falsehood[] {
   const seesAll = isFullySeen(truth) && !hasHiddenSpare;
   const stories = [
@@ -95,7 +99,10 @@ function falseQuorum({ quorum, tolerates, refusals = [] }: Statements, truth: Tr
   return undefined;
 }
 
-/** Without this, a rule that always answers "unknown" would pass. */
+/**
+ * Reports an "unknown" although the quorum state is evident. Without this check, a rule that always answers
+ * "unknown" would pass.
+ */
 function needlessDoubt({ quorum }: Statements, truth: Truth): string | undefined {
   const isEvident = serves(truth) || isMajority(inState(truth, "stopped", "frozen"), truth);
   return quorum === "unknown" && isEvident
@@ -141,7 +148,8 @@ function hiddenLoss({ ways = [] }: Statements, truth: Truth): string | undefined
   const complete = truth.filter(({ hasAllWrites }) => hasAllWrites);
   const way = ways.filter(({ loses }) => loses === null).find(({ rung, node }) => {
     if (rung === "restore" || complete.length === 0) return true;
-    // A cluster that serves acknowledges further writes after its disk was copied.
+    // Recovering a serving cluster loses writes, because it acknowledges further writes after its disk was
+    // copied.
     return rung === "recover" && (serves(truth) || complete.every((one) => one.node !== (node ?? one.node)));
   });
   return way &&
@@ -182,7 +190,10 @@ export function missingProof(truth: Truth): Falsehood | undefined {
   };
 }
 
-/** The hosts that a careless operator passes to `--gone`: all but the running ones that Quorate cannot check. */
+/**
+ * The hosts that a careless operator passes to `--gone`: all hosts except running hosts that Quorate cannot
+ * check.
+ */
 export const declarableAsGone = (truth: Truth): readonly string[] =>
   truth.filter(({ state, blindness }) => state === "off" || blindness.login === undefined).map(({ node }) =>
     node

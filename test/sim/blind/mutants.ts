@@ -1,4 +1,4 @@
-/** Bugs that take the unknown for a fact. Only a blinded observer notices them. */
+/** Planted bugs that treat an unknown as a fact. Only the schedules with a broken view catch them. */
 import type { Mutant } from "../mutants.ts";
 import { invariants } from "./judge.ts";
 
@@ -10,7 +10,10 @@ const bug = (name: string, invariant: string, file: string, find: string, plant:
 });
 const QUORUM = "rules/s24_unknown_quorum";
 
-/** It needs three faults that fit together, which takes hundreds of seeds or more. */
+/**
+ * A bug that shows only with three matching faults, which takes hundreds of seeds or more. A unit test
+ * catches it instead.
+ */
 const rare = (name: string, find: string, plant: string): Mutant => ({
   ...bug(name, invariants.quorum, QUORUM, find, plant),
   tests: ["test/unit/rules/unknown_quorum_test.ts"],

@@ -1,15 +1,18 @@
 /**
- * Puts the faults of the view between the engine and the simulated hosts.
+ * Applies the view faults between the engine and the simulated hosts.
  *
  * @module
  */
 import type { Outside } from "../../../src/engine/outside.ts";
 import { blindedFacts, blindedSurvey, type Blindness, failedLogin } from "./blindness.ts";
 
-/** The other facts of a check wait for the timeout of a late one, so they are this old when they arrive. */
+/** If one query of a check times out, the other facts wait for it, so they are this old when they arrive. */
 const TIMEOUT_MS = 4_000;
 
-/** Steps still work wherever the login does, so only the rules keep them from doing harm. */
+/**
+ * Wraps the simulated outside with the view faults. Steps still work wherever the login does, so only the
+ * rules keep them from doing harm.
+ */
 export function blindedOutside(outside: Outside, blindnessOf: (node: string) => Blindness): Outside {
   const { checks, fleet, clock } = outside;
   const canQuery = (node: string): boolean => {

@@ -97,7 +97,7 @@ class Played {
     if (random.percent(55)) await breakMembers(world, random, this.#members);
     this.#isIdle = random.percent(50);
     const wasHealthy = isHealthy(this.#truth());
-    // The second round comes after `policy.restartAfter`, with what the first one has stored.
+    // The second round comes after `policy.restartAfter`, and uses the state that the first round has stored.
     for (let round = 0; round < 2 && !this.#isOver; round++) {
       if (round === 0 ? wasHealthy || random.percent(80) : random.percent(40)) this.#blind();
       await this.#operate();
@@ -195,7 +195,7 @@ class Played {
       if (event.event === "changeStarted") this.#isReconfigured ||= RECONFIGURING.includes(event.case);
     };
     world.tell("operator", `quorate ${args.join(" ")}`);
-    // With `--from`, the operator gives up what the other disks have.
+    // With `--from`, the operator accepts losing the writes on the other disks.
     process.history.gone = args.includes("--from") ? [...world.hosts.keys()] : valuesOf(args, "--gone");
     if (args[0] === "rebuild") process.history.rebuilds = args[2];
     const isRecovery = args[0] === "recover" || args[0] === "restore";

@@ -22,7 +22,7 @@ const CONNECT_MS = 3_000;
 /** Stands for the script of a node check. The simulator then reads the facts without a shell. */
 const CHECK = "check";
 
-/** A host, and this command's process in the world of that host. */
+/** A host, and this command's simulated process in the world of that host. */
 interface Place {
   readonly site: Site;
   readonly host: Host;
@@ -123,7 +123,7 @@ export class Connections {
     };
   }
 
-  /** Judges a step. If it violates an invariant, it is not run, and this is its reply. */
+  /** Checks a step against the invariants. If it violates one, it is not run, and the result is its reply. */
   #forbid(place: Place, about: About | undefined): Reply | undefined {
     if (about === undefined || about.effect.does === "nothing") return undefined;
     if (place.site === this.site && this.scene.monitor?.site !== this.site) return undefined;
@@ -131,7 +131,10 @@ export class Connections {
     return unreachable(place.host.name, "an invariant is violated");
   }
 
-  /** A lock is judged after its run, so that a step under it is reported first. */
+  /**
+   * Reports a lock on a foreign host. This happens after the run, so that a harmful step under that lock is
+   * reported first.
+   */
   judgeLocks(): void {
     if (this.#foreignLock !== undefined) this.#violate(NO_FOREIGN_LOCK, "a lock", this.#foreignLock);
   }
@@ -174,7 +177,10 @@ export class Connections {
     return { ...facts, node: node.name, unit: { ...facts.unit, mainPid } };
   }
 
-  /** The command's own world tests the paths between its hosts. Any other path is open if it leads to a running member. */
+  /**
+   * Tests network paths. The command's own world tests the paths between its hosts. Any other path is open if
+   * it leads to a running member.
+   */
   async #paths(
     own: Checks,
     nodes: readonly HostNode[],

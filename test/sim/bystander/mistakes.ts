@@ -18,17 +18,23 @@ export const STATE_BACKUP = "backup";
 interface Mistake<Result> {
   readonly name: string;
   fits?(scene: Scene): boolean;
-  /** `versions`: the earlier values of `members:`. */
+  /** Makes the mistake. `versions` are the earlier values of `members:`. */
   happen(scene: Scene, versions: readonly (readonly HostNode[])[]): Result;
 }
 
 const hasConfig = ({ bystander }: Scene): boolean => bystander.members.length > 0;
 
-/** The path of a monitor's store has its name. The model has one path, so a store cannot move to a host with another name. */
+/**
+ * Whether data can move to another host. The path of a monitor's store contains its name, but the model has
+ * only one path, so a store cannot move.
+ */
 const canMoveData = (scene: Scene): boolean =>
   replacesLines(scene) && !(scene.tested.world.cluster instanceof Ceph);
 
-/** These need a healthy cluster. Under faults, some of them would be a valid request to change the bystander. */
+/**
+ * Mistakes that need a healthy cluster. Under faults, some of them would be a valid request to change the
+ * bystander.
+ */
 export const calmMistakes: readonly Mistake<Promise<void>>[] = [
   {
     name: "an image of a member boots on another machine, which gets its line",
@@ -97,7 +103,10 @@ export const calmMistakes: readonly Mistake<Promise<void>>[] = [
   },
 ];
 
-/** A mistake before a round of the timer. It returns the config of that round, unless that is the present one. */
+/**
+ * Mistakes that happen before a round of the timer. Each returns the config for that round, if it differs
+ * from the current config.
+ */
 export const mistakesUnderFaults: readonly Mistake<Promise<ConfigFile | void> | ConfigFile | void>[] = [
   {
     name: "a stale config is applied",
@@ -145,7 +154,10 @@ export const mistakesUnderFaults: readonly Mistake<Promise<ConfigFile | void> | 
   },
 ];
 
-/** Before that, the schedule may need a bootstrap, which a manager refuses under a name that it remembers. */
+/**
+ * Whether the tested cluster has latches. Before that, the schedule may need a bootstrap, which a manager
+ * refuses under a service name that it remembers.
+ */
 function isAdopted({ tested: { world } }: Scene): boolean {
   return world.latched.size > 0;
 }

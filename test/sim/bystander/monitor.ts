@@ -1,5 +1,5 @@
 /**
- * The invariants of a cluster that stands beside another one.
+ * The invariants of a cluster that runs beside the tested cluster, and must not be changed.
  *
  * @module
  */

@@ -1,4 +1,7 @@
-/** Bugs in how Quorate tells its cluster from a copy. Where several safeguards overlap, one bug removes all of them. */
+/**
+ * Planted bugs in how Quorate distinguishes its cluster from a copy. Where several safeguards overlap, one
+ * bug removes all of them.
+ */
 import type { Edit, Mutant } from "../mutants.ts";
 import { COPY_CAN_BE_MADE, ONLY_OWN_HOSTS, OWN_CLIENTS } from "./monitor.ts";
 
@@ -18,7 +21,7 @@ const admitsAnyRecord: readonly Edit[] = [
   edit("model/former_host", "if (former.isGivenUp || ", "if (former.clusterId !== seen.clusterId || "),
 ];
 
-/** Which hosts a run may change (S33). */
+/** Bugs in deciding which hosts a run may change (S33). */
 const ownHosts: readonly Mutant[] = [
   bug(
     "a former member that serves in another quorum is added to the run",
@@ -47,7 +50,7 @@ const ownHosts: readonly Mutant[] = [
   ),
 ];
 
-/** A successor or a copy. */
+/** Bugs in deciding whether a restored cluster is a successor or a copy. */
 const succession: readonly Mutant[] = [
   bug(
     "silent hosts count as given up",
@@ -70,7 +73,7 @@ const succession: readonly Mutant[] = [
   ),
 ];
 
-/** Stored state belongs to a cluster. */
+/** Bugs in tying the stored state to one cluster. */
 const storedState: readonly Mutant[] = [
   bug(
     "two clusters use one state directory",
@@ -83,7 +86,7 @@ const storedState: readonly Mutant[] = [
   ),
 ];
 
-/** A member is a disk on a machine. */
+/** Bugs in recognizing a member's disk on another machine. */
 const copiedDisks: readonly Mutant[] = [
   bug(
     "data on another machine counts as the member",

@@ -1,6 +1,7 @@
 /**
- * How the two clusters have come to be. Afterwards both serve, unless the schedule's own beginning was drawn. The clones that
- * Quorate cannot tell from their originals (docs/copies.md) are never drawn.
+ * The histories that lead to the two clusters. Afterwards both clusters serve, unless the schedule's own
+ * beginning was drawn. Clones that Quorate cannot distinguish from their originals (docs/copies.md) are never
+ * drawn.
  *
  * @module
  */
@@ -19,13 +20,16 @@ import { setMachineId, type Site } from "./site.ts";
 /** The default model has no addresses and no `recover`. */
 export const hasAddresses = ({ tested: { world } }: Scene): boolean => !world.lacks("recover");
 
-/** A line of the config can be replaced: there is a free host, and the service is no static ensemble, which has no new ids. */
+/**
+ * Whether a member's line in the config can be replaced. That needs a free host, and a service that assigns
+ * new ids, which a static ensemble does not.
+ */
 export const replacesLines = (scene: Scene): boolean =>
   hasAddresses(scene) && scene.subject.model.fewest === undefined && scene.tested.freeHosts.length > 0;
 
 type Origins = readonly (readonly [weight: number, () => Promise<void>])[];
 
-/** The origins in which the cluster `first` is older than the other one. */
+/** The histories in which the cluster `first` is the older of the two. */
 const originsAfter = (scene: Scene, first: Site): Origins => [
   [2, () => unrelated(scene, first)],
   [hasAddresses(scene) ? 4 : 0, () => restored(scene, first)],
@@ -58,7 +62,10 @@ async function formAndAdopt(scene: Scene, site: Site): Promise<void> {
   await scene.converge(site);
 }
 
-/** Draws what the manager of the second cluster has of the first one's. Returns whether it has its records. */
+/**
+ * Draws how much the second cluster's manager shares with the first cluster's manager. Returns whether it has
+ * the first manager's records.
+ */
 function drawManager(scene: Scene, first: Site, needsRecords = false): boolean {
   const { random, tested, bystander } = scene;
   const second = scene.otherThan(first);
@@ -77,7 +84,10 @@ function drawManager(scene: Scene, first: Site, needsRecords = false): boolean {
   return true;
 }
 
-/** The schedule may have to bootstrap its cluster, which a manager refuses under a name that it remembers. So it has its own. */
+/**
+ * Begins the schedule as usual, beside an unrelated bystander with a separate manager. A shared manager would
+ * refuse to bootstrap under a service name that it remembers.
+ */
 export async function usualBeginning(scene: Scene, usual: () => void): Promise<void> {
   scene.note("the bystander is unrelated");
   await formAndAdopt(scene, scene.bystander);
@@ -92,17 +102,17 @@ async function unrelated(scene: Scene, first: Site): Promise<void> {
   await formAndAdopt(scene, scene.otherThan(first));
 }
 
-/** The original while a copy of it is made. */
+/** The original cluster while a copy of it is made. */
 interface Original {
-  /** Quorate can find out that it still serves. */
+  /** Quorate can find out that the original still serves. */
   readonly canBeAsked: boolean;
-  /** Ends the copy's separation from it. */
+  /** Reconnects the copy with the original. */
   reconnect(): void;
 }
 
 /**
- * The copy gets the original's config with other hosts. It is drawn whether the copy is cut off from the original, and whether its
- * manager has the original's records. With `seemsLost`, both are true.
+ * Gives the copy the original's config with other hosts. Draws whether the copy is cut off from the original,
+ * and whether its manager has the original's records. With `seemsLost`, both are true.
  */
 function copyConfig(scene: Scene, original: Site, seemsLost = false): Original {
   const { random } = scene;
@@ -166,8 +176,8 @@ async function restored(scene: Scene, site: Site): Promise<void> {
 }
 
 /**
- * The operator takes the bystander for lost, but gives up only a host that is really gone. That makes a successor, which must
- * not fence the other hosts when they can be reached again.
+ * The operator believes that the bystander is lost, but gives up only one host that is really gone. The
+ * resulting successor must not fence the other hosts when they are reachable again.
  */
 async function partlyGivenUp(scene: Scene): Promise<void> {
   scene.note("only a dead host of the original is given up");
@@ -251,8 +261,8 @@ async function onFormerHost(scene: Scene): Promise<void> {
 }
 
 /**
- * A member is removed while it is off. Somebody then starts it with `--force-new-cluster`, which keeps its ids and its latch. No
- * config describes that cluster.
+ * A member is removed while its host is off. An operator then starts it with `--force-new-cluster`, which
+ * keeps its ids and its latch. No config describes that cluster.
  */
 async function splitOff(scene: Scene): Promise<void> {
   scene.note("a former member serves in a quorum of its own");

@@ -25,12 +25,12 @@ export class Process {
   readonly #connections: Connections;
   #resumeTime = (): void => {};
 
-  /** `site`: the cluster that `file` describes. */
+  /** `site` is the cluster that `file` describes. */
   constructor(readonly scene: Scene, readonly site: Site, readonly file: ConfigFile, readonly run: Run) {
     this.#connections = new Connections(scene, site, run, () => this.#resumeTime());
   }
 
-  /** Follows `Manager.pass`, and for `recover` and `restore` also `confirmAndRun`. */
+  /** Mirrors `Manager.pass`, and for `recover` and `restore` also `confirmAndRun`. */
   async manage(args: readonly string[], work: EngineWork): Promise<ApplyResult> {
     const [command, , node = ""] = args;
     const root = this.scene.stateDirs.root(this.run.manager.name);
@@ -70,7 +70,7 @@ export class Process {
     return result ?? assert.fail();
   }
 
-  /** Time stands still until this work has ended, or waits for a host. */
+  /** Stops the simulated time until this work has ended, or waits for a host. */
   #withFiles<T>(work: () => Promise<T>): Promise<T> {
     this.#holdTime();
     return work().finally(() => this.#resumeTime());
@@ -80,7 +80,7 @@ export class Process {
     this.site.world.time.hold(new Promise<void>((resolve) => this.#resumeTime = resolve));
   }
 
-  /** The policy and the version are those of the schedule. */
+  /** The chosen service, with the policy and the version of the schedule. */
   #chosen(): Chosen {
     const { plugin, options } = this.scene.subject;
     const { service: name, policy, version } = this.run.history.target;

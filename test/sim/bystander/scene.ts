@@ -35,7 +35,10 @@ export const nodesIn = (subnet: number, nodes: readonly HostNode[]): readonly Ho
     address: `10.0.${subnet}.${at + 1}`,
   }));
 
-/** It writes to the trace of the tested world, and a violation in it ends the schedule too. */
+/**
+ * The bystander's world. It writes to the trace of the tested world, and a violation in it ends the schedule
+ * too.
+ */
 class BystanderWorld extends World {
   constructor(readonly tested: World, random: Random) {
     super(
@@ -72,7 +75,7 @@ export class Scene {
   readonly bystander: Site;
   /** The hosts of one cluster can connect to those of the other. */
   isRouted = true;
-  /** It watches the original while a copy is made, and then the bystander. */
+  /** Watches the original while a copy is made, and then the bystander. */
   monitor: Monitor | undefined;
   #commands = 0;
 
@@ -93,7 +96,7 @@ export class Scene {
     return site === this.tested ? this.bystander : this.tested;
   }
 
-  /** Traces and counts something that was drawn. */
+  /** Adds a drawn event to the trace, and counts it. */
   note(what: string): void {
     this.tested.world.tell("operator", what);
     this.tested.world.count(what);
@@ -153,7 +156,7 @@ export class Scene {
     }
   }
 
-  /** The same, where no operator may be needed. */
+  /** Like `runTimer`, but the cluster must converge without an operator. */
   async converge(site: Site, file = site.file()): Promise<void> {
     this.expectSteady(site, await this.runTimer(site, file), "without faults every run reaches the config");
   }
@@ -168,7 +171,7 @@ export class Scene {
   }
 }
 
-/** The content of the snapshot is `World.restored`. */
+/** The engine's work for a `restore`. The content of the snapshot is `World.restored`. */
 const restoring = (emit: (happening: Happening) => void): EngineWork => (run, succession) => {
   const method: RecoveryMethod = {
     judge: (seen, surveyed, gone = []) => judgeRestore(run.target, seen, surveyed, { gone }),

@@ -1,6 +1,6 @@
 /**
- * Plays a schedule beside a bystander: a second cluster with the same service name, which nothing may change. All that concerns
- * the bystander is drawn from random numbers of its own.
+ * Plays a schedule beside a bystander: a second cluster with the same service name, which must not be
+ * changed. Everything about the bystander is drawn from a separate random generator.
  *
  * @module
  */
@@ -47,7 +47,7 @@ async function withBystander<T extends Pick<PlayedSchedule, "violation">>(
   return { ...played, violation: beside?.scene.tested.world.violation };
 }
 
-/** The schedule notices the violation itself. */
+/** Swallows a `Violated`, because the schedule notices the violation itself. */
 function ignoreViolation(error: unknown): undefined {
   if (!(error instanceof Violated)) throw error;
 }
@@ -55,7 +55,7 @@ function ignoreViolation(error: unknown): undefined {
 class Beside implements SimulatedSurroundings {
   /** The earlier values of `members:`. */
   readonly #versions = new Set<readonly HostNode[]>();
-  /** The config of this round, if it is not the present one. */
+  /** The config for this round, if it differs from the current config. */
   #mistakenFile: ConfigFile | undefined;
 
   constructor(readonly scene: Scene) {}
@@ -125,7 +125,7 @@ class Beside implements SimulatedSurroundings {
   }
 }
 
-/** The schedule has created the tested cluster itself. */
+/** The variant for a schedule that has created the tested cluster itself. */
 class BesideExisting extends Beside {
   protected override async makeHistory(): Promise<void> {
     await addBystander(this.scene);

@@ -9,7 +9,7 @@ import type { Host } from "../../../src/sim/host.ts";
 import { idOf } from "../../../src/sim/random.ts";
 import type { World } from "../../../src/sim/world.ts";
 
-/** The part of a config file that mistakes are made in. */
+/** The part of a config file in which the operator's mistakes are made. */
 export interface ConfigFile {
   readonly path: string;
   readonly nodes: readonly HostNode[];
@@ -50,7 +50,10 @@ export class Site {
     return this.config.desired.map(({ name }) => this.world.host(name));
   }
 
-  /** The hosts that have never been members. Quorate takes the line of a former member for an outdated config. */
+  /**
+   * The hosts that have never been members. Former members are excluded, because Quorate would treat their
+   * line as an outdated config.
+   */
   get freeHosts(): readonly Host[] {
     return [...this.world.hosts.values()].filter((host) =>
       !this.members.includes(host) && !this.#replaced.has(host)

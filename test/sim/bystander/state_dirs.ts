@@ -23,7 +23,10 @@ export class StateDirs implements Disposable {
     return this.#states.getOrInsertComputed(dir, () => new StoredState());
   }
 
-  /** Unlike the real store, it does not wait for the disk, so no simulated time can pass meanwhile. */
+  /**
+   * Writes the memory file. Unlike the real store, this is synchronous, so no simulated time can pass
+   * meanwhile.
+   */
   writeMemory(dir: string, service: string, memory: Memory): void {
     const path = servicePaths(dir, service).memory;
     Deno.mkdirSync(dirname(path), { recursive: true });

@@ -16,14 +16,14 @@ export const START_MS = 1_700_000_000_000;
 export const LIFETIME_MS = 90 * DAY_MS;
 const BACKDATED_MS = 3_600_000;
 
-/** The last day of each CA. `clients` signs no member. */
+/** The last valid day of each CA. The CA `clients` signs no member certificate. */
 const LAST_DAY = { old: 3_650, expiring: 70, new: 3_650, clients: 3_650 } as const;
 export type CaName = keyof typeof LAST_DAY;
 
 /** What the simulator knows of a certificate, independently of the code under test. */
 export interface Issued {
   readonly pem: string;
-  /** The CA that has signed it; a CA has signed itself. */
+  /** The CA that has signed the certificate. A CA's certificate is self-signed. */
   readonly ca: CaName;
   readonly from: number;
   readonly until: number;
@@ -79,7 +79,7 @@ export const leafOf = (ca: CaName, node: string, day: number): Issued => found(`
 export const issuedIn = (text: string): readonly Issued[] =>
   certificatesIn(text).flatMap(({ pem }) => byPem.get(pem) ?? []);
 
-/** A simulated request is the name of its node. */
+/** A simulated CA. Its signing requests consist only of the node's name. */
 export function authority(ca: CaName, fails: () => boolean): Authority {
   const cas = certificatesIn(caOf(ca).pem);
   return {

@@ -155,13 +155,13 @@ function withFiles(world: TrustWorld, host: Host, facts: NodeFacts): NodeFacts {
   };
 }
 
-/** The outside of a run, whose checks list the PEM files. */
+/** The simulated outside for a run, extended so that its node checks list the PEM files. */
 export function outsideOf(world: TrustWorld, run: Run): Outside {
   const outside = run.outside();
   run.manager.clockMs = world.wallMs - world.time.now;
   return {
     ...outside,
-    // Most of a seed's cost is in the checks of a manager that waits.
+    // Lengthen the sleeps, because the checks of a waiting manager are most of a seed's cost.
     clock: { ...outside.clock, sleep: (ms) => outside.clock.sleep(ms < 100 ? ms : Math.max(ms, 3_000)) },
     checks: {
       ...outside.checks,

@@ -13,13 +13,16 @@ export interface Clients {
   haveNewCertificates: boolean;
 }
 
-/** A member has its credentials in use, and may be restarted with those on its disk at any moment. */
+/**
+ * The credentials that a member uses now, and those on its disk, with which it may be restarted at any
+ * moment.
+ */
 const variantsOf = (world: TrustWorld, host: Host): readonly (Credentials | undefined)[] => [
   host.process ? world.inUse(host.name) : undefined,
   world.onDisk(host.name),
 ];
 
-/** For each other voter, and each combination of their variants: whether the two can connect. */
+/** For each other voter, and each combination of both members' credentials, whether the two can connect. */
 const trustOf = (world: TrustWorld, host: Host, others: readonly Host[]) =>
   others.flatMap((other) =>
     variantsOf(world, host).flatMap((own) =>
@@ -31,7 +34,7 @@ const trustOf = (world: TrustWorld, host: Host, others: readonly Host[]) =>
     )
   );
 
-/** A run replaces a file on a host. */
+/** Checks the invariants when a run replaces a file on a host. */
 export function replaces(
   world: TrustWorld,
   host: Host,
@@ -41,7 +44,8 @@ export function replaces(
 ): void {
   const { name } = host;
   const voters = world.voters();
-  // Nobody can know the clock of a host that is not checked, and that of a stopped member matters only once it runs.
+  // Quorate cannot know the clock of an unchecked host, and the clock of a stopped member matters only once
+  // it runs.
   const isJudged = (host: Host): boolean =>
     world.pki(host.name).clockBehindMs === 0 || (host.process && !by.missed.has(host.name) && known(world));
   const others = voters.includes(host) ? voters.filter((h) => h !== host && isJudged(h)) : [];
@@ -72,7 +76,7 @@ export function replaces(
   }
 }
 
-/** A run is about to restart a member. */
+/** Checks the invariants when a run is about to restart a member. */
 export function restarts(world: TrustWorld, host: Host): void {
   const voters = world.voters();
   const isMajority = (test: (host: Host) => boolean): boolean =>
@@ -82,11 +86,12 @@ export function restarts(world: TrustWorld, host: Host): void {
   }
   if (!host.process || world.isValid(world.inUse(host.name))) return;
   if (isMajority((h) => !h.process || world.isValid(world.inUse(h.name)))) return;
-  // The quorum depends on expired members, so no order of restarts keeps it.
+  // The quorum depends on members with expired certificates, so no order of restarts keeps it. Allow a short
+  // outage.
   if (isMajority((h) => world.isValid(world.onDisk(h.name)))) world.outageUntil = world.time.now + 15_000;
 }
 
-/** A node is about to become a member. */
+/** Checks the invariants when a node is about to become a member. */
 export function joins(world: TrustWorld, host: Host): void {
   const own = world.onDisk(host.name);
   const stranger = world.voters().find((voter) =>
@@ -102,7 +107,10 @@ export function joins(world: TrustWorld, host: Host): void {
   }
 }
 
-/** What is wrong when all faults have ended and the operator is done. `signer`: undefined while no renewal is allowed. */
+/**
+ * Returns what is still wrong after all faults have ended and the operator is done. `signer` is undefined
+ * while no renewal is allowed.
+ */
 export function unconverged(
   world: TrustWorld,
   size: number,

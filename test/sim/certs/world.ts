@@ -15,12 +15,15 @@ import { type Issued, START_MS } from "./authorities.ts";
 
 interface PemFile {
   readonly certificates: readonly Issued[];
-  /** The number of the key that it holds, and of the key that its certificate is for. */
+  /**
+   * The number of the private key in the file. `certifies` is the number of the key that its certificate is
+   * for.
+   */
   readonly key?: number | undefined;
   readonly certifies?: number | undefined;
 }
 
-/** What a member presents, and whom it trusts. */
+/** The certificate that a member presents, and the CAs that it trusts. */
 export interface Credentials {
   readonly own: Issued | undefined;
   readonly cas: readonly Issued[];
@@ -29,11 +32,11 @@ export interface Credentials {
 /** The TLS side of one host. */
 export class Pki {
   readonly files = new Map<string, PemFile>();
-  /** PATH.quorate-next, PATH.quorate-previous and the key that has no certificate yet. */
+  /** The staged files: PATH.quorate-next, PATH.quorate-previous, and the key that has no certificate yet. */
   readonly staged = new Map<string, PemFile>();
   readonly previous = new Map<string, PemFile | undefined>();
   newKey: number | undefined;
-  /** What the process read at its start, and the number of its starts. */
+  /** The credentials that the process read at its start. */
   loaded: Credentials = { own: undefined, cas: [] };
   starts = 0;
   /** The number of files that still fit on the disk. */
@@ -41,7 +44,7 @@ export class Pki {
   clockBehindMs = 0;
 }
 
-/** These invariants of every service do not hold where no order of restarts can keep the quorum. */
+/** The general invariants that are suspended when no order of restarts can keep the quorum. */
 const OF_QUORUM = [
   "no action of ours costs the quorum",
   "no safety is spent while a voter is out of order",
@@ -50,7 +53,7 @@ const OF_QUORUM = [
 
 export class TrustWorld extends World {
   readonly #pki = new Map<string, Pki>();
-  /** By pair of hosts: the starts of the two processes that are connected. */
+  /** For each connected pair of hosts, the start counts of the two processes when they connected. */
   readonly #connections = new Map<string, number>();
   /** How far the calendar is ahead of the simulated time. Days pass in one step, during which no run is active. */
   skippedMs = 0;
@@ -98,13 +101,13 @@ export class TrustWorld extends World {
     return files.get(cert)?.certifies === files.get(key)?.key ? undefined : "the key does not match";
   }
 
-  /** Whether a host with these credentials accepts the certificate of those. */
+  /** Whether a host with the first credentials accepts the certificate of the second credentials. */
   accepts(host: string, { cas }: Credentials, { own }: Credentials): boolean {
     const nowMs = this.wallMs - this.pki(host).clockBehindMs;
     return own !== undefined && own.from <= nowMs && nowMs < own.until &&
       cas.some(({ ca, until }) => ca === own.ca && nowMs < until);
   }
-  /** These credentials are complete, and nothing of them has expired. */
+  /** Whether these credentials are complete, and none of their certificates has expired. */
   isValid(credentials: Credentials): boolean {
     return this.accepts("a correct clock", credentials, credentials);
   }
@@ -164,7 +167,7 @@ export class TrustWorld extends World {
   }
 }
 
-/** The same model, whose hosts have more commands. */
+/** Returns the model with additional commands on its hosts. */
 export const withCommands = (model: Model, more: Cluster["commands"]): Model => ({
   ...model,
   members(world, version) {

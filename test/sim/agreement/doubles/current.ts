@@ -25,7 +25,7 @@ export function current(): Environment {
   return environment;
 }
 
-/** Until it is disposed, commands use this environment, and `Date` shows its time. */
+/** Until the result is disposed, commands use this environment, and `Date` shows its time. */
 export function enter(next: Environment): Disposable {
   const RealDate = Date;
   const { wall } = next.outside.clock;

@@ -132,7 +132,13 @@ function badNodeId(
   const isInherited = holder?.health === "unhealthy" && holder.id === leaving?.id && !combinedOn(node, seen);
   if (holder !== undefined && !isInherited) {
     const taken = takenBy(memberText(holder));
-    if (holder.health !== "unhealthy") return taken;
+    if (holder.health !== "unhealthy") {
+      if (holder.id !== leaving?.id || combinedOn(node, seen)) return taken;
+      const unblock = `to take over that id, stop the controller on ${
+        memberText(holder)
+      }; or ${taken.unblock}`;
+      return { ...taken, unblock };
+    }
     // A broker gets the replicas of a dead one only with its id.
     const unblock = `to take over that id, first remove ${
       memberText(holder)

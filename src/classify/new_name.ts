@@ -8,7 +8,6 @@ import { firstName, generationOf, nextName } from "../model/member_name.ts";
 import type { HostNode, RosterEntry } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
 import { departedEntries, hasPlaceholder, recordedEntries } from "../model/roster.ts";
-import { isDead } from "../rules/s05_health.ts";
 import { backoff, dueUnless, type Finding, hostNode, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 import { wasProvisioned } from "./provision.ts";
@@ -40,9 +39,7 @@ export function findNewNameToJoin(input: Input, node: HostNode): Finding | undef
   if (judge.renaming === undefined || facts?.machine === undefined || !hasPlainDirectory(facts.machine)) {
     return undefined;
   }
-  const onFormerHosts = seen.members.filter((member) =>
-    isDead(member) && hostNode(input, member.node)?.formerName !== undefined
-  );
+  const onFormerHosts = seen.members.filter(({ node }) => hostNode(input, node)?.formerName !== undefined);
   const isUnused = !facts.joining && facts.latch === "none" && facts.data.state === "empty";
   const departed = isUnused ? departedEntries(seen).filter((entry) => !wasRetiredOn(input, node, entry)) : [];
   const ids = [...onFormerHosts.map(({ id }) => id), ...departed.map(({ member }) => member)];

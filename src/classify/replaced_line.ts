@@ -9,6 +9,7 @@ import { type Member, memberOn, type Observation, type Target, voters } from "..
 import { departedEntries, isSameMachine } from "../model/roster.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { isDead } from "../rules/s05_health.ts";
+import { nextName } from "../model/member_name.ts";
 
 /** The state when this manager's config last listed a member. */
 interface LastListing {
@@ -90,6 +91,8 @@ function whyNameIsTaken(seen: Observation, member: Member, name: string): string
  */
 function isCloneOf({ clusterId }: Observation, member: Member, facts: NodeFacts | undefined): boolean {
   if (facts === undefined || facts.node === member.node) return false;
+  // Quorate has renamed the node to succeed this member, and no longer reads the directories of its former name.
+  if (facts.newName === nextName(member.id)) return true;
   // The name of a directory that was set aside has only the letters and digits of the id.
   const ids = [member.id, member.id.replaceAll(/[^0-9A-Za-z]/g, "")];
   return [facts.data.identity, facts.latch, ...facts.aside].some((owner) =>

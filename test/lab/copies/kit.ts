@@ -18,6 +18,7 @@ export async function clone(site: Managed, from: string, to: string): Promise<vo
     site.dataOn(from),
     ...SETTINGS,
     "/etc/systemd/system",
+    `$(systemctl show -p FragmentPath --value ${site.unitOn(from)})`,
     "/var/lib/quorate",
     "/etc/passwd",
     "/etc/group",

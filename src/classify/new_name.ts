@@ -1,5 +1,6 @@
 /**
- * Gives an empty node another name if its member id is its name, and a disk with that id could return.
+ * Renames the member on an empty node before it joins, for services that use the name as the member id. Otherwise an old disk
+ * with the same id could return.
  *
  * @module
  */
@@ -14,12 +15,12 @@ import { wasProvisioned } from "./provision.ts";
 import { hasPlainDirectory } from "./reinstalled.ts";
 import { memberOrNone, requestedTask } from "./requests.ts";
 
-/** Undefined unless the node would join with the name `id`, or with an earlier one. */
+/** The change that renames the node's member. Undefined unless it would join as `id`, or with an earlier generation of that name. */
 export function findNewName(input: Input, node: HostNode, id: string): Finding | undefined {
   const name = input.judge.renaming?.nameOn(node, input.seen);
   if (name === undefined || firstName(name) !== firstName(id)) return undefined;
   if (generationOf(name) > generationOf(id)) return undefined;
-  // An old disk may have joined again, so the roster can have a later name than the member.
+  // If an old disk has joined again, the roster has a later generation of the name than the current member.
   const used = recordedEntries(input.seen).map(({ member }) => member).filter((other) =>
     firstName(other) === firstName(id)
   );
@@ -32,7 +33,10 @@ export function findNewName(input: Input, node: HostNode, id: string): Finding |
   );
 }
 
-/** For a node that is about to join: a former host still has its name, or a member of that name has left and was not retired there. */
+/**
+ * Gives a joining node a new name if its name is taken: a former host still has it, or a member of that name has left without
+ * being retired on this node.
+ */
 export function findNewNameToJoin(input: Input, node: HostNode): Finding | undefined {
   const { seen, judge } = input;
   const facts = seen.nodes[node.name];
@@ -46,7 +50,10 @@ export function findNewNameToJoin(input: Input, node: HostNode): Finding | undef
   return ids.flatMap((id) => findNewName(input, node, id) ?? [])[0];
 }
 
-/** `provision` also leaves a fence, and may set a store aside. So these traces prove nothing on another machine than the member's. */
+/**
+ * Whether the former member was retired on this node, as a fence or set-aside data shows. `provision` leaves the same traces, so
+ * they count only on the member's own machine.
+ */
 function wasRetiredOn(input: Input, node: HostNode, { machine }: RosterEntry): boolean {
   const facts = input.seen.nodes[node.name];
   if (facts === undefined) return false;
@@ -54,7 +61,7 @@ function wasRetiredOn(input: Input, node: HostNode, { machine }: RosterEntry): b
   return facts.aside.length > 0 || (facts.fenced === "yes" && !wasProvisioned(input, node));
 }
 
-/** `rebuild` keeps the member's name, which a reinstalled node no longer knows. */
+/** Stores the member's name on a reinstalled node again. `rebuild` keeps the name, but the node no longer knows it. */
 export function findLostName(input: Input, node: HostNode, { id }: Member): Finding | undefined {
   const name = input.judge.renaming?.nameOn(node, input.seen);
   if (name === undefined || name === id || firstName(name) !== firstName(id)) return undefined;

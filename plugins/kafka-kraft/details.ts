@@ -36,7 +36,7 @@ interface Own {
   readonly joining: true;
   /** A change of its properties is unfinished. */
   readonly restartDue: true;
-  /** Its leader lists the voters without directory ids. */
+  /** The controller's leader lists the voters without directory ids. */
   readonly staticQuorum: true;
   /** The level of metadata.version that is in force. Only the leader is asked. */
   readonly metadataLevel: number;
@@ -49,7 +49,7 @@ interface Own {
   readonly voterSince: number;
   /** By node id, the `HOST:PORT` that each controller's present process advertises. Only the leader is asked. */
   readonly registered: Readonly<Record<string, string>>;
-  /** Its command line overrides advertised.listeners. */
+  /** The controller's command line overrides advertised.listeners. */
   readonly overridesAdvertised: true;
 }
 export type ControllerDetails = PluginDetails<Own>;

@@ -73,7 +73,7 @@ function joinObjections(
   return [cannotJoin(joining, seen, options), ...nodeObjections];
 }
 
-/** Two nodes have the same id in the config. `validate` finds that without any host. */
+/** Refuses a config in which two nodes have the same id. `validate` finds that without contacting a host. */
 export function sameIds({ ids }: KafkaKraftOptions): Objection | undefined {
   const same = Map.groupBy(Object.keys(ids), (name) => ids[name]).values().find((group) => group.length > 1);
   return same && {
@@ -85,7 +85,10 @@ export function sameIds({ ids }: KafkaKraftOptions): Objection | undefined {
   };
 }
 
-/** A member with an unsupported set-up forbids every change. Any other node with one forbids only its own join. */
+/**
+ * A member with an unsupported set-up blocks every change. On any other node, such a set-up blocks only that
+ * node's join.
+ */
 function unsupported(changed: readonly HostNode[], seen: Observation): Objection | undefined {
   for (const facts of Object.values(seen.nodes)) {
     const { node, data, latch } = facts;
@@ -97,7 +100,7 @@ function unsupported(changed: readonly HostNode[], seen: Observation): Objection
     const isInvolved = isChanged || isMember || hasControllerData || typeof latch === "object";
     if (!isInvolved) continue;
     const { what, evidence, unblock, effect } = found;
-    // This objection may end by itself: a process that exits during the check has no command line.
+    // This objection may be transient, because a process that exits during the check has no command line.
     const passes = what === "unreadable";
     return {
       rule: "S22",
@@ -112,7 +115,9 @@ function unsupported(changed: readonly HostNode[], seen: Observation): Objection
   return undefined;
 }
 
-/** The node has no `node.id`, or one that a voter, another joining node or an observer has. */
+/**
+ * Refuses a node that has no `node.id`, or whose id belongs to a voter, an observer or another joining node.
+ */
 function badNodeId(
   node: HostNode,
   joining: readonly HostNode[],
@@ -127,8 +132,9 @@ function badNodeId(
     needsOtherId(name, `${name} would get node.id ${nodeId}, which ${other} has too`);
 
   const holder = seen.members.find(({ id }) => id !== memberOn(seen, name)?.id && nodeIdIn(id) === nodeId);
-  // A voter is a node id together with a directory id, and a dead one is removed before its successor starts. So its disk can
-  // never vote again. A broker runs before it joins, and needs the id earlier.
+  // The id of a dead voter can be reused: a voter is a node id together with a directory id, and it is
+  // removed before its successor starts. That does not work for a broker, which runs with its id before it
+  // joins.
   const isInherited = holder?.health === "unhealthy" && holder.id === leaving?.id && !combinedOn(node, seen);
   if (holder !== undefined && !isInherited) {
     const taken = takenBy(memberText(holder));
@@ -139,7 +145,7 @@ function badNodeId(
       }; or ${taken.unblock}`;
       return { ...taken, unblock };
     }
-    // A broker gets the replicas of a dead one only with its id.
+    // A new broker gets the replicas of a dead broker only if it has the same id.
     const unblock = `to take over that id, first remove ${
       memberText(holder)
     } from \`members:\`; or ${taken.unblock}`;

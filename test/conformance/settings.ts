@@ -61,7 +61,7 @@ const PROFILES: Readonly<Record<string, Profile>> = {
   },
   "kafka-kraft": {
     file: "/etc/kafka/controller.properties",
-    // Of two lines with one key, the last counts.
+    // If a key appears twice, the last value wins.
     read: "tac $file | grep -vE '^(controller.quorum.(bootstrap|voters)|#|$)' | sort -t = -k 1,1 -us",
     byHand: [
       "$(grep ^listeners= $file | sed 's|CONTROLLER://[^,]*:|CONTROLLER://:|')",

@@ -34,7 +34,7 @@ export const flappingLink: Value = {
     !later.some((one) => one.startsWith("flapping-link")),
   async happen(scene, host) {
     const other = scene.members().find((name) => name !== host) ?? "";
-    // With the scenario's 0s, Quorate would forget each outage at once.
+    // Raise `policy.stabilize`, because with the scenario's 0s Quorate would forget each outage at once.
     const takeBack = scene.edit(["policy.stabilize", "5s"]);
     scene.fault({ hosts: [host] });
     try {

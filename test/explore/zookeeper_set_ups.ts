@@ -15,7 +15,7 @@ import type { Scenario } from "./types.ts";
 type SetUp = Scenario["setUp"];
 
 interface Layout {
-  /** Its folder in test/fleets. */
+  /** The layout's folder in test/fleets. */
   readonly fleet: string;
   readonly config: string;
   /** Where a disk for the data is mounted. */
@@ -241,7 +241,7 @@ const ISSUE = `mkdir -p $1/$2; cd $1/$2
   cat key crt >own.pem; openssl pkcs12 -export -inkey key -in crt -passout pass:${PASSWORD} -out own.p12
   tar -c --mode=644 own.* -C .. $(cd ..; ls ca.* | grep -v key) | base64`;
 
-/** Gives the host a certificate for `owner` that expires in so many seconds, as PEM and as a key store. */
+/** Gives the host a certificate for `owner` that expires in `seconds`, as PEM and as a key store. */
 export async function issue(lab: Lab, host: string, seconds: number, owner = host): Promise<void> {
   const address = lab.address(owner);
   const stdin = await sh(ISSUE, [`${lab.dir}/tls`, owner, address, `${seconds}`]);

@@ -98,7 +98,10 @@ export class FieldMonitors extends TheirMonitors {
     return ran;
   }
 
-  /** Applies until nothing differs. Then these hosts are the quorum, and each store has the key `witness`. */
+  /**
+   * Runs `apply` until nothing differs. Then asserts that these hosts form the quorum, and that each store
+   * has the key `witness`.
+   */
   async heals(...hosts: readonly string[]): Promise<void> {
     await this.apply();
     await this.mustBe(...hosts);

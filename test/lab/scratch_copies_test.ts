@@ -12,7 +12,7 @@ const policy = { deadAfter: "0s" };
 const run = (lab: Lab, host: string, command: string) =>
   lab.on(host, "sh", { stdin: shellFor(command, "") + command, timeoutMs: 120_000 });
 
-/** Fills the disk of n1 until so many MiB are free. */
+/** Fills the disk of n1 until only `mib` MiB are free. */
 const leaveFree = (lab: Lab, mib: number): Promise<string> =>
   lab.must("n1", `rm -f /filler; fallocate -l $(($(df -m --output=avail / | tail -n 1) - ${mib}))M /filler`);
 

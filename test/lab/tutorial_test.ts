@@ -20,7 +20,7 @@ furtherTest(
     await using site = await Site.up("tutorial-test", { hosts: 4, etcd: "3.5" });
     const { lab } = site;
     const { home, bash } = await operatorShell(lab);
-    // As after the installation of Debian's package.
+    // Start etcd on each host, as the installation of Debian's package would.
     await lab.each(["n1", "n2", "n3", "n4"], "systemctl enable --now etcd");
 
     for (const [, commands = "", excerpt] of blocks) {

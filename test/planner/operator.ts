@@ -47,7 +47,8 @@ export class Operator {
     return this.refusals.flatMap((r) => r.remedies ?? []).filter((remedy) => {
       if (remedy.do === "removeMember") return !remedy.replace || this.#freeNode() !== undefined;
       if (remedy.do === "set") return !remedy.key.startsWith("options.");
-      // `--retry` only saves the wait after a precondition is met, and nobody has destroyed the cluster on purpose.
+      // Skip `restore`, because this world has no snapshot. Skip `forget`, because the cluster was not
+      // destroyed on purpose, and `--retry`, which only saves a wait.
       return remedy.do !== "quorate" ||
         !["restore", "forget", "--retry"].some((word) => remedy.args.includes(word));
     });

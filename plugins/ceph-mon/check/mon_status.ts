@@ -41,7 +41,7 @@ export interface MonitorStatus extends MonitorMap {
   readonly quorumAgeS: number | undefined;
 }
 
-/** Undefined if the text is not complete JSON. */
+/** Parses JSON, or returns undefined if the text is incomplete. */
 export function parseJson(text: string | undefined): unknown {
   try {
     return text === undefined ? undefined : JSON.parse(text);
@@ -73,8 +73,8 @@ export const compareClusterIds = (first: string, second: string): string | undef
     : undefined;
 
 /**
- * Undefined without a valid fsid. `quorum` is a list of ranks: `mon dump` prints it inside the map, and `mon_status`
- * beside it.
+ * Reads a monitor map, or returns undefined if it has no valid fsid. `quorum` is a list of ranks, which `mon
+ * dump` prints inside the map and `mon_status` beside it.
  */
 export function readMap(value: unknown, quorum = fieldsOf(value).quorum): MonitorMap | undefined {
   const map = fieldsOf(value);

@@ -171,7 +171,7 @@ function readResult(status: MonitorStatus | undefined, readCluster: string | und
 
 function leaderOf({ state, name, quorum, lowestLeads }: MonitorStatus): string | undefined {
   if (state === "leader") return name;
-  // With another election strategy, the status of a peon does not show the leader.
+  // With another election strategy, the status of a follower does not show the leader.
   return lowestLeads ? quorum[0] : undefined;
 }
 

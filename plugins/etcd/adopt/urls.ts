@@ -83,7 +83,7 @@ const MAX_PORT = 65535;
 /** Captures the scheme, an IPv6 address or another host, and the port: `https://[fd00::1]:2380`, `http://n1:2380/`. */
 const URL_PARTS = /^(https?):\/\/(?:\[([0-9A-Fa-f:.]{2,45})\]|([A-Za-z0-9_.-]{1,253})):(\d{1,5})\/?$/;
 
-/** Undefined unless a config accepts both the host and the port. */
+/** Parses a URL. Returns undefined unless both the host and the port are valid in a config. */
 function parseUrl(text: string): Url | undefined {
   const [, scheme, ipv6, name, digits] = URL_PARTS.exec(text.trim()) ?? [];
   const host = ipv6 ?? name ?? "";

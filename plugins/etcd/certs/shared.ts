@@ -6,7 +6,10 @@
 import { memberOn, type Observation } from "quorate";
 import { detailsOf } from "../details.ts";
 
-/** Undefined if each member has its own certificate, so that Quorate may issue them. */
+/**
+ * Returns the advice, or undefined if each member has its own certificate, in which case Quorate may issue
+ * them.
+ */
 export function sharedAdvice(seen: Observation): string | undefined {
   const ids = Object.values(seen.nodes).filter(({ node }) => memberOn(seen, node) !== undefined)
     .flatMap((facts) => [...new Set(Object.values(detailsOf(facts).certificateIds ?? {}))]);

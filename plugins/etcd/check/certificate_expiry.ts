@@ -12,7 +12,7 @@ import type { EtcdOptions } from "../options.ts";
 interface CertificateFile {
   readonly file: string;
   readonly now: number;
-  /** Undefined where the file has no certificate that can be read. */
+  /** The validity period, or undefined if the file has no readable certificate. */
   readonly valid: Validity | undefined;
 }
 

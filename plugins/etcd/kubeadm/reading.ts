@@ -15,7 +15,7 @@ import type { EtcdOptions } from "../options.ts";
 import { flawOf, forcesNewCluster, isSealed, readManifest } from "./manifest.ts";
 import type { PodDetails } from "./pod_details.ts";
 
-/** Undefined if the node was not checked. */
+/** The details of the node's static pod, or undefined if the node was not checked. */
 export const podOf = (facts: Pick<NodeFacts, "details"> | undefined): PodDetails | undefined =>
   detailsOf(facts).pod;
 

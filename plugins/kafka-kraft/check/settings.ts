@@ -43,7 +43,7 @@ export function settingsIn(asks: Asks): Settings | undefined {
   return advertised ? { ...withNodeId, "advertised.listeners": advertised } : withNodeId;
 }
 
-/** Of two lines with one key, the last counts. */
+/** Parses a properties file. If a key appears twice, the last value wins. */
 function parseProperties(text: string): Settings {
   const pairs = [...text.matchAll(PROPERTY_LINE)]
     .map(([, key = "", value = ""]) => [key, value.replaceAll(PLAIN_ESCAPE, "$1").trim()] as const);

@@ -31,7 +31,7 @@ interface Decoded {
   readonly unsupported: Unsupported | undefined;
 }
 
-/** Undefined if nothing runs on the node. */
+/** Returns the controller's view of the quorum, or undefined if nothing runs on the node. */
 export function readView(
   asks: Asks,
   { disk, answers, quorum, unsupported }: Decoded,

@@ -91,7 +91,7 @@ const isAhead = ({ epoch, offset }: Position, log: LogEnd): boolean =>
 /** The end of one broker's metadata log. */
 interface BrokerLog {
   readonly id: string;
-  /** Undefined if it could not be read. */
+  /** The end of the log, or undefined if it could not be read. */
   readonly end: Position | undefined;
   /** `NODE:DIR`, if the log was read from a disk. */
   readonly place?: string;

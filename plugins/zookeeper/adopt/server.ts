@@ -52,7 +52,7 @@ export interface FoundServer {
   readonly property: (key: string) => string | undefined;
   /** Files in the server's data directories that do not belong to ZooKeeper. */
   readonly foreign: readonly string[];
-  /** Its user cannot write to the folder of zoo.cfg. */
+  /** The server's user cannot write to the folder of zoo.cfg. */
   readonly readOnlyFolder: boolean;
   /** `4lw.commands.whitelist`, of zoo.cfg or of Java's flags. */
   readonly words: string | undefined;
@@ -85,7 +85,7 @@ const CLIENT_HOST = /;(.*):\d+$/;
 /** `0.0.0.0`, `*`, or `[::]` in any spelling. */
 const ALL_ADDRESSES = /^(0\.0\.0\.0|\*|\[?[0:]*\]?)$/;
 const BRACKETS = /^\[|\]$/g;
-/** For parsing a list whose client addresses are not needed. */
+/** A placeholder port, for parsing a list whose client addresses are not needed. */
 const ANY_CLIENT_PORT = 1;
 
 /** The address on which the server listens for clients; undefined if it listens on all addresses. */

@@ -7,7 +7,7 @@ import type { FoundHost, RecordedMember } from "quorate";
 import { addressesIn, type FoundServer, hasOwnWildcard, ownLine } from "./server.ts";
 
 export interface ServerHost extends Pick<FoundHost, "name" | "member"> {
-  /** Undefined if the host was not checked, or its server could not be read. */
+  /** The server on the host, or undefined if the host was not checked or its server could not be read. */
   readonly zk: FoundServer | undefined;
   readonly peer: PeerAddress | undefined;
   readonly clientPort: number | undefined;

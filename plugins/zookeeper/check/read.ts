@@ -219,7 +219,7 @@ function viewOf(
   const fingerprints = session === undefined || sessionsAreLocal(settings)
     ? []
     : fingerprintsOf(outputOf(asks.srvr) ?? "", session);
-  // With incomplete data, its list of members may be incomplete too.
+  // If the server's data is incomplete, its member list may be incomplete too.
   const members = isIncomplete ? undefined : ensemble?.members;
   const followed = mode === "follower" ? leaderOf(asks, members) : undefined;
   const role = mode === "observer" ? "learner" : "voter";

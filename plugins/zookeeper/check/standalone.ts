@@ -45,7 +45,10 @@ export const rejoinSafely = (unit: string): string =>
   "`quorate rebuild SERVICE NODE`. If not, choose one NODE, stop all other servers and rename their dataDir and dataLogDir, " +
   "and only then correct the lists and run `quorate recover SERVICE --from NODE`";
 
-/** A package starts a standalone server on any new host, so only a latch or a list shows that this one is a member. */
+/**
+ * Reports a member that runs standalone. A package starts a standalone server on any new host, so only a
+ * latch or a list shows that the server is a member.
+ */
 export function standaloneNotices(asks: Asks, { config, unit }: ZooKeeperOptions): readonly Notice[] {
   const lines = linesOf(outputOf(asks.list));
   return isStandalone(asks) && (asks.latch?.code === 0 || lines.length > 1)

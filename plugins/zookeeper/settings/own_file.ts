@@ -23,7 +23,7 @@ function ownFile(node: HostNode, seen: Observation, options: ZooKeeperOptions): 
   return isStatic(options) && !noConfig && listed !== undefined ? facts?.settings : undefined;
 }
 
-/** Of the settings of a first start, those that have to be written into the node's zoo.cfg. */
+/** Returns the settings of a first start that have to be written into the node's zoo.cfg. */
 export function toWrite(
   node: HostNode,
   seen: Observation,

@@ -27,7 +27,9 @@ interface Server {
   readonly portUnification?: string;
   readonly restartDue?: true | undefined;
 }
-/** Undefined if this voter's zoo.cfg is unreadable, or was lost while its server runs. */
+/**
+ * The TLS settings of a voter, or undefined if its zoo.cfg is unreadable or was lost while the server runs.
+ */
 const settingsOn = (member: Member, { nodes }: Seen): Server | undefined => {
   const facts = nodes[member.node ?? ""];
   const { noConfig, restartDue } = detailsOf(facts);

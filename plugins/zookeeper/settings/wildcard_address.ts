@@ -36,7 +36,7 @@ const LEADING_HOST = /^(\[[^\]]+\]|[^:]+)/;
 const CLIENT_HOST = /;(\[.*\]|[^:;]+):\d+/;
 /** The address in a line such as `10.0.0.11 STREAM n1`. */
 const RESOLVED_ADDRESS = /^[0-9a-f.:]+(?=\s)/gm;
-/** For parsing a list whose client addresses are not needed. */
+/** A placeholder port, for parsing a list whose client addresses are not needed. */
 const ANY_CLIENT_PORT = 1;
 
 /** The host in the first peer address of a server. */
@@ -45,7 +45,7 @@ export const hostOf = (member: Pick<RecordedMember, "peerUrls"> | undefined): st
 
 export const hasWildcard = (member: Pick<RecordedMember, "peerUrls">): boolean => isWildcard(hostOf(member));
 
-/** The same server with this host in place of a wildcard. */
+/** Returns the server with this host in place of its wildcard address. */
 function atHost<M extends RecordedMember>(member: M, host: string | undefined): M {
   const withHost = (url: string): string =>
     host !== undefined && isWildcard(hostIn(url))

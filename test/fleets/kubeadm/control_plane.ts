@@ -1,6 +1,6 @@
 /**
- * Hosts with a real kubelet, whose etcd a real kubeadm sets up. One kube-apiserver on the management side is the client of all
- * members, and the witness of what was acknowledged.
+ * Hosts with a real kubelet, whose etcd a real kubeadm sets up. One kube-apiserver on the management side is
+ * the client of all members, and verifies the acknowledged writes.
  *
  * @module
  */

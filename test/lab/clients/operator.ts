@@ -17,7 +17,7 @@ export interface Application {
   readonly hosts: readonly string[];
   /** The names by which Quorate must report the application's instances. */
   readonly names: readonly string[];
-  /** Its systemd unit, or a pattern. */
+  /** The application's systemd unit, or a pattern for its units. */
   readonly unit: string;
   /** Tries once to store a value, and returns whether that was acknowledged. It may be repeated. */
   write(value: string): Promise<boolean>;

@@ -32,7 +32,7 @@ export async function clone(site: Managed, from: string, to: string): Promise<vo
     systemctl kill -s CONT ${unit}`,
   );
   await lab.must(to, "base64 -d | tar -xzp --numeric-owner -C /", { stdin: image });
-  // A copy of a whole disk keeps the id of its file system.
+  // A copy of a whole disk keeps the id of its file system, so make the latch match the clone's disk.
   await lab.must(to, 'sed -i "s/^fsId=.*/fsId=$(stat -f -c %i /var/lib)/" /var/lib/quorate/*/latch');
   await lab.must(to, "systemctl daemon-reload");
   // Quorate never changes the listeners in an existing file of Kafka, so the clone's provisioning has to.
@@ -60,7 +60,7 @@ export async function notedOnClone(
   }
 }
 
-/** Starts to count the connections from `sources` to `hosts`. The result returns that count. */
+/** Starts counting the connections from `sources` to `hosts`. Returns a function that reads the count. */
 export async function countConnections(
   site: Managed,
   sources: readonly string[],

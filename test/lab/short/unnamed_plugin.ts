@@ -1,6 +1,6 @@
 /**
- * The same etcd as a service that has no cluster id, names its members after their addresses, and takes a whole file of settings.
- * Its cluster begins with one member.
+ * A plugin for the same etcd that pretends to have no cluster id, names its members after their addresses,
+ * and takes a whole file of settings. Its cluster begins with one member.
  *
  * @module
  */

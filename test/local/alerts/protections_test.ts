@@ -50,7 +50,7 @@ function manager(alerts: Partial<Receivers> = {}, alertAfterMs = 0, services: re
       ...alerts,
     },
   };
-  /** The bodies that one run posts. */
+  /** Returns the request bodies that one run posts. */
   async function posts<Body = Message>(
     minute: number,
     protections: readonly Protection[],

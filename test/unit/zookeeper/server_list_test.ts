@@ -78,7 +78,7 @@ Deno.test("readKernelAddress() parses IPv4, IPv6, and IPv4 in an IPv6 socket", (
 });
 
 Deno.test("a server is matched to its host in any spelling of its IPv6 address or name", () => {
-  // As 3.9 gives `[fd00::14]` back.
+  // ZooKeeper 3.9 returns `[fd00::14]` in this expanded form.
   const [m] = readEnsemble(
     "server.4=[fd00:0:0:0:0:0:0:14]:2888:3888:participant;[0:0:0:0:0:0:0:0]:2181\nversion=1",
     2181,

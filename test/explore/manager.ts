@@ -23,7 +23,7 @@ export interface RunEnd {
   readonly text: string;
 }
 
-/** Several times the longest `policy.deadline` of a scenario. */
+/** The timeout of a run: several times the longest `policy.deadline` of a scenario. */
 const RUN_MS = 900_000;
 const hung = (what: string) => new Violation("crash", `${what} has not ended in ${RUN_MS / 60_000} minutes`);
 const WATCH_EVERY = "6s";

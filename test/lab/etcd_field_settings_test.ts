@@ -1,4 +1,7 @@
-/** Settings count however they are given: a config file with passwords, a gateway that is off, a revocation list. */
+/**
+ * Tests settings from less common sources: a config file with passwords, a disabled gateway, and a revocation
+ * list.
+ */
 import assert from "node:assert/strict";
 import { enablePasswords, startWithConfigFile, THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";

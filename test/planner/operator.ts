@@ -42,7 +42,10 @@ export class Operator {
     ]);
   }
 
-  /** The remedies of the last answer that this world allows: it has no snapshot, fixed options, and no host beyond those of the config. */
+  /**
+   * The remedies of the last command that are possible in this world. It has no snapshot, no changeable
+   * options, and no host outside the config.
+   */
   get remedies(): readonly Remedy[] {
     return this.refusals.flatMap((r) => r.remedies ?? []).filter((remedy) => {
       if (remedy.do === "removeMember") return !remedy.replace || this.#freeNode() !== undefined;

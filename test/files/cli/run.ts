@@ -2,7 +2,7 @@
 import { runLine } from "../../../src/cli/main.ts";
 import { aroundNobody, piped } from "../../unit/cli/around.ts";
 
-/** How the executable is started. */
+/** The command line that starts Quorate from source. */
 export const program = [
   Deno.execPath(),
   "run",

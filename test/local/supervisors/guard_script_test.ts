@@ -184,7 +184,7 @@ interface Variables {
   readonly command: string;
   readonly environment?: string;
   readonly onBus?: string;
-  /** What `systemctl show-environment` does. */
+  /** The shell code that the fake `systemctl show-environment` runs. */
   readonly inherited?: string;
 }
 

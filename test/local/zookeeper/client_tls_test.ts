@@ -142,7 +142,7 @@ Deno.test("a server that asks for no certificate needs no key, and is verified w
     "etc/zoo.cfg",
     `ssl.clientAuth=none\nssl.keyStore.location=/own.jks\nssl.trustStore.location=${store}\n`,
   );
-  // An alias that looks like the type of an entry, and two entries of three bytes.
+  // Build a key store whose alias looks like an entry type, with two entries of three bytes each.
   const entry = (byte: string): string => `\\0\\005X.509\\0\\0\\0\\003\\060\\202${byte}`;
   await host.sh(`printf '\\376\\355\\376\\355 X.509 alias ${entry("a")} ${entry("b")} digest' >${store}`);
   const { out } = await run(host, "zk_word a 2281 srvr");

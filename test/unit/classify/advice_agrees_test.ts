@@ -1,4 +1,4 @@
-/** The assessment claims no more than the command and the facts support. */
+/** The advice of the assessment must agree with what the advised command would do, and with the facts. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";

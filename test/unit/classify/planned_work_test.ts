@@ -1,4 +1,4 @@
-/** The pure parts of planned work: marks, client addresses and zones. */
+/** Tests the pure logic of planned maintenance: marks, client addresses and zones. */
 import assert from "node:assert/strict";
 import { type EndpointFormat, endpointsText } from "../../../src/model/endpoints.ts";
 import { maintenanceLines, readMaintenance } from "../../../src/node/maintenance_mark.ts";

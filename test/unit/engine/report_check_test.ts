@@ -1,4 +1,7 @@
-/** A report waits for an election only as long as the members' logs and ages leave one possible. */
+/**
+ * A report waits for an election only while the members' logs and process ages show that an election may be
+ * in progress.
+ */
 import assert from "node:assert/strict";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { checkForReport } from "../../../src/engine/report_check.ts";

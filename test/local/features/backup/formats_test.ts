@@ -1,4 +1,7 @@
-/** Other programs read the copies, and Quorate reads theirs. The long tests need the history of the repository. */
+/**
+ * Checks that other programs can read Quorate's backup copies, and that Quorate can read their files. The
+ * long tests need the git history.
+ */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";

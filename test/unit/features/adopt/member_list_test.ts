@@ -1,4 +1,4 @@
-/** When an adoption checks the hosts again. */
+/** Tests when an adoption checks the hosts again. */
 import assert from "node:assert/strict";
 import { planWithRetries } from "../../../../src/features/adopt/member_list.ts";
 import type { ServicePlan } from "../../../../src/model/plan.ts";

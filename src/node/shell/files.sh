@@ -34,26 +34,27 @@ quorate_sync() {
 # PATH COMMAND…: creates PATH as a new, empty file in place of whatever was there, and runs COMMAND. COMMAND reaches the file as
 # /proc/self/fd/9, which still names it if the owner of the directory replaces PATH with a link.
 quorate_create() (
-	path=$1
+	# The variables have a prefix, because COMMAND may read those of the caller.
+	create_path=$1
 	shift
-	name=$path previous_dir=$PWD
-	case $path in
+	create_name=$create_path create_from=$PWD
+	case $create_path in
 	/*)
-		quorate_enter "${path%/*}/" || exit
-		name=./${path##*/}
+		quorate_enter "${create_path%/*}/" || exit
+		create_name=./${create_path##*/}
 		;;
 	esac
-	rm -f -- "$name" || exit
+	rm -f -- "$create_name" || exit
 	# With `set -C`, the redirection fails if somebody has created the file meanwhile.
 	set -C
-	exec 9>"$name"
+	exec 9>"$create_name"
 	set +C
-	if [ "$PWD" != "$previous_dir" ]; then
-		cd -- "$previous_dir" 2>/dev/null || cd /
+	if [ "$PWD" != "$create_from" ]; then
+		cd -- "$create_from" 2>/dev/null || cd /
 	fi
 	# `set -C` does accept a link to a device.
 	if [ ! -f /proc/self/fd/9 ]; then
-		quorate_fail "$path is not a regular file"
+		quorate_fail "$create_path is not a regular file"
 		exit
 	fi
 	"$@"

@@ -45,6 +45,8 @@ export function movedData(judge: Judge, nodes: readonly HostNode[], seen: Observ
     const hosts = peerUrls.flatMap((url) => endpointIn(url)?.host ?? []);
     const recordedHosts = hosts.length > 0 ? hosts : [facts.staleAddress ?? []].flat();
     if (recordedHosts.length === 0) return [];
+    // Only the port differs. Whatever answers at the recorded port is the member itself.
+    if (hosts.includes(node.address)) return [];
 
     const machine = compareMachine(seen, facts, identity);
     const getsAddress = member !== undefined && seen.state === "held" &&

@@ -183,7 +183,7 @@ class Simulated implements Stage {
   async page(): Promise<string> {
     const state = await Deno.makeTempDir({ prefix: "quorate-demo-" });
     try {
-      return await renderStatusPage([await this.#checked()], state);
+      return await renderStatusPage([await this.#checked()], state, []);
     } finally {
       await Deno.remove(state, { recursive: true });
     }

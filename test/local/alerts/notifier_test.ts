@@ -308,7 +308,7 @@ Deno.test("a copy has its own fingerprints, and leaves the metrics of the origin
   assert.equal(Deno.readTextFileSync(textfile), original);
   assert.ok(resolved !== undefined);
   for (const format of ["pagerduty", "alertmanager"] as const) {
-    const requests = requestsOf(format, m.webhook, resolved).flatMap(({ body }) => body);
+    const requests: unknown[] = requestsOf(format, m.webhook, resolved).flatMap(({ body }) => body);
     assert.deepEqual(requests.map((one) => /metadata@c3fa9c1d\/|"cluster_key"/.test(JSON.stringify(one))), [
       true,
       true,

@@ -55,7 +55,8 @@ export const findingTools = (usual: Discovery): Discovery => ({
   ...usual,
   probe: `${PROBE}${usual.probe}`,
   read(found, given, yaml) {
-    // The usual discovery must not report a missing etcdctl on a host whose folder is known.
+    // The usual discovery looks for etcdctl only on the PATH. On a host with a known tools folder, this successful
+    // result replaces that of the lookup, so that etcdctl is not reported as missing.
     const etcdctl = { code: 0, out: "", err: "" };
     const hosts = found.map((host) => {
       const hasFolder = given.toolsDir !== undefined || host.asks?.tools !== undefined;

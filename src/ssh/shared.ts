@@ -60,7 +60,9 @@ function renamed(fleet: Fleet, names: ReadonlyMap<string, string>): Fleet {
   };
 }
 
-/** A session that reports the node name of this config. */
+/**
+ * Wraps a session of the shared fleet, so that its `node` is the name that the caller's config gives to the host.
+ */
 const sessionOf = (session: Session, node: string): Session => ({
   node,
   found: session.found,

@@ -8,7 +8,10 @@ import { Ensemble } from "./zookeeper_kit.ts";
 const CONFIG = "/etc/zookeeper/quorate/zoo.cfg";
 const DROP_INS = "/etc/systemd/system/zookeeper.service.d";
 
-/** Each of `writers` accepts a write of its own. All servers end stopped, with the right list. */
+/**
+ * Runs each of `writers` as a standalone server, and writes a different znode to each. Afterwards all servers are
+ * stopped, and have their original zoo.cfg.
+ */
 async function writeAlone(site: Ensemble, writers: readonly string[], key: string): Promise<void> {
   await site.lab.each(THREE, "systemctl stop zookeeper");
   for (const host of writers) {

@@ -13,8 +13,9 @@ import { limits } from "./limits.ts";
 import { Operator } from "./operator.ts";
 
 /**
- * Checks the advice in each case. In the result, `ends` counts the cases that serve, that serve after
- * remedies, that have no copy of the data, and that reach each limit.
+ * Checks each case by letting a simulated operator follow Quorate's advice. The result's `ends` counts the cases
+ * by outcome: the cluster already serves, serves after the advice, has no copy of its data left, or meets a known
+ * limit (limits.ts).
  */
 export function checkAdvice(all: Iterable<Case>, every: number, from: number, habits: Habits): Checked {
   const ends = new Map<string, number>();

@@ -44,7 +44,8 @@ etcd_env_names() {
 	done
 }
 
-# PID: prints the initial cluster in these files. They may have been written since the process was started.
+# PID: prints the initial cluster and its state from the environment files of the process's unit. The next start uses these
+# values, which may differ from those of the running process.
 etcd_next_start() {
 	start_environment_files <"unit.$1.out" | while IFS= read -r file; do start_file_variables "$file"; done |
 		sed -nE '/^ETCD_INITIAL_CLUSTER(_STATE)?=/p'

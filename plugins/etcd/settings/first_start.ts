@@ -13,8 +13,9 @@ import { nameToJoin, peerUrlsToJoin, type SettingsContext, settingsToJoin } from
 import type { EtcdOptions } from "../options.ts";
 
 /**
- * `KEY=value` words for a node's first start. `cluster` is the initial-cluster list, known now or late. `program` is the version
- * that will start: some variables have other names in other versions.
+ * The `KEY=value` settings for a node's first start. `cluster` is the initial-cluster list, or a placeholder that
+ * is filled in when the step runs. `program` is the etcd version that will start, because the names of some
+ * variables depend on it.
  */
 export const initialSettings = (
   node: HostNode,

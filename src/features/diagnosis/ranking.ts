@@ -99,8 +99,8 @@ export function leadOf(
 }
 
 /**
- * The lead if a file has changed since the failure. It names no cause, because neither the differences nor the old
- * error show what a start would do now.
+ * The main finding of a diagnosis if `changedFile` was edited after the member exited. It has the last error but
+ * names no cause, because the edit may have fixed the fault.
  */
 export function expiredLead(says: readonly Ranked[], changedFile: string): Lead {
   const [error] = errorsIn(byScore(says));

@@ -191,7 +191,10 @@ function asVoter({ id, name, role, peerUrls }: RecordedMember): readonly OldVote
 const hostIn = (peerUrls: readonly string[]): string | undefined =>
   peerUrls.flatMap((url) => endpointIn(url)?.host ?? [])[0];
 
-/** Whether this node has the cluster's data at its original location. It is used if no record lists the voters. */
+/**
+ * Whether this node has data of the cluster `shownId` that is not suspected to be a copy from another host. This
+ * identifies the old cluster's hosts if no record lists its voters.
+ */
 const hasOwnData = (facts: NodeFacts | undefined, shownId: string | undefined): boolean =>
   facts !== undefined && facts.possibleCopy === undefined && clusterIdsOn(facts).some((id) => id === shownId);
 

@@ -1,4 +1,7 @@
-/** What follows from an observation: late values, drift, refusals, and the order of each case's steps. */
+/**
+ * Tests ZooKeeper's plans for a given observation: derived values such as server ids, settings drift, refusals,
+ * and the order of steps.
+ */
 import assert from "node:assert/strict";
 import type { DataFacts, NodeFacts } from "../../../src/model/node.ts";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";

@@ -142,7 +142,10 @@ const withoutLog = (
     NodeFacts,
 ): NodeFacts => facts;
 
-/** A node's survey of its disk and of the unreachable hosts, after the view faults are applied. */
+/**
+ * What a node reports before a recovery, if simulated faults keep it from reading its data or its log, or from
+ * reaching its peers.
+ */
 export function blindedSurvey(surveyed: Surveyed, { data, log, peers }: Blindness): Surveyed {
   const answering = peers ? [] : surveyed.answering;
   const failure = data ?? log;

@@ -70,7 +70,10 @@ export class Process {
     return result ?? assert.fail();
   }
 
-  /** Stops the simulated time until this work has ended, or waits for a host. */
+  /**
+   * Runs `work`, which uses real files. The simulated clock is paused until `work` finishes or begins to wait for a
+   * simulated host.
+   */
   #withFiles<T>(work: () => Promise<T>): Promise<T> {
     this.#holdTime();
     return work().finally(() => this.#resumeTime());

@@ -1,4 +1,7 @@
-/** Which disk is a voter of a static quorum, and which properties a config may set. */
+/**
+ * Tests how a voter of a static Kafka quorum is matched to the disk with its data, and which properties a config
+ * may set.
+ */
 import assert from "node:assert/strict";
 import type { NodeFacts } from "quorate";
 import { kafkaKraftOptions } from "../../../plugins/kafka-kraft/options_spec.ts";

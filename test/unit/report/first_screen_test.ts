@@ -1,4 +1,6 @@
-/** The first screen, from made-up disks without latches. */
+/**
+ * Tests the summary at the top of an outage report, with sample data of hosts that Quorate has never managed.
+ */
 import assert from "node:assert/strict";
 import { assess } from "../../../src/classify/assess.ts";
 import { copiesOf } from "../../../src/classify/data_copies.ts";

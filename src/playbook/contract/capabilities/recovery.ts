@@ -73,7 +73,10 @@ export interface Surveyed {
   readonly answering: readonly string[];
   /** Those of `answering` that have given no answer, because this node cannot test them. */
   readonly untested?: readonly string[];
-  /** The id of the cluster whose data is prepared beside the node's own (`readyIn`), `none`, or `unknown`. */
+  /**
+   * The cluster id of the new data that a recovery has prepared on this node, as `readyIn` reads it. It is `none` if
+   * no data is prepared, and `unknown` if the id cannot be read.
+   */
   readonly ready?: string;
   /** How long ago the data was last written, in milliseconds by the node's own clock. */
   readonly ageMs?: number;

@@ -7,7 +7,7 @@
 import type { AuthoringFinding } from "./finding.ts";
 import type { Script } from "./scripts.ts";
 
-const OBJECT = "[object Object]";
+const OBJECT = /\[object [A-Z]\w*\]/g;
 const UNDEFINED = /(?<![A-Za-z0-9])undefined(?![A-Za-z0-9])/;
 
 /** The words of shell text or of source text. Quotes are dropped, because they differ between the two. */
@@ -32,8 +32,9 @@ export function missingValues(
   const source = wordsOf(sources.join("\n")).join(" ");
   const findings = scripts.flatMap(({ name, text }): readonly AuthoringFinding[] => {
     const near = [name.replace(/^the step /, "")];
-    if (text.includes(OBJECT) && !source.includes(OBJECT)) {
-      const message = `${name} contains ${OBJECT}, because an object was converted to a string`;
+    const object = text.match(OBJECT)?.find((found) => !source.includes(found));
+    if (object !== undefined) {
+      const message = `${name} contains ${object}, because an object was converted to a string`;
       return [{ severity: "error", message, hint: "use a field of that object, such as f.node.name", near }];
     }
     const word = wordWithUndefined(text, source);

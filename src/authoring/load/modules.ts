@@ -16,9 +16,11 @@ import { decode } from "../../config/find_file.ts";
 import { NoSteps } from "../../playbook/dsl/malformed.ts";
 import { forgetCalls, located } from "./call_sites.ts";
 import { deniedVariable } from "./environment_access.ts";
+import { rejectExitCalls } from "./exit_calls.ts";
 import { isBuiltin, registerHooks } from "./node_module_hooks.ts";
 import { javaScriptOf, NotTypeScript, type Spot } from "./source.ts";
 import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from "./source_positions.ts";
+import { expectStrayRejections } from "./stray_rejections.ts";
 import { distrustOf } from "./file_permissions.ts";
 
 /** The running modules, by the name under which they are imported. */
@@ -54,6 +56,8 @@ export class Modules {
     Object.assign(globalThis, { [KEY]: this.#running });
     // Programs parse standard output, so what an author's file prints must not appear there.
     Object.assign(console, new Console(process.stderr));
+    rejectExitCalls();
+    expectStrayRejections();
   }
 
   /** Whether a file has changed since it was loaded, or could not be loaded. */

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { strayRejectionText } from "../../authoring/load/stray_rejections.ts";
 import type { Fleet } from "../../model/fleet.ts";
 import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import { crash } from "./uncaught_errors.ts";
@@ -69,12 +70,22 @@ export function aroundProcess(): Around {
   };
 }
 
-/** Reports an uncaught error of a timer or a socket like any other defect, with the same message and exit code. */
+/**
+ * Reports an uncaught error of a timer or a socket like any other defect, with the same message and exit code. A failed
+ * async call of a playbook is only a warning, because it would otherwise end every run before its repairs and alerts.
+ */
 export function catchEscaped(err: Stream, isVerbose: boolean): void {
   const escaped = (event: Event, reason: unknown): void => {
     event.preventDefault();
     Deno.exit(crash({ err }, isVerbose, reason));
   };
-  addEventListener("unhandledrejection", (event) => escaped(event, event.reason));
+  const warned = new Set<string>();
+  addEventListener("unhandledrejection", (event) => {
+    const text = strayRejectionText(event.reason);
+    if (text === undefined) return escaped(event, event.reason);
+    event.preventDefault();
+    if (!warned.has(text)) err.write(`quorate: warning: ${text}\n`);
+    warned.add(text);
+  });
   addEventListener("error", (event) => escaped(event, event.error));
 }

@@ -63,6 +63,29 @@ for (const { mistake, edit } of mistakes) {
   });
 }
 
+const withPlaybook = (config: string): string =>
+  config.replace("plugin: etcd", "plugin: etcd, playbook: ./playbook.ts");
+
+for (const call of ["Deno.exit(0)", "process.exit(1)"]) {
+  emptyFolder.test(`a playbook that calls ${call} opens an incident`, async ({ execute, write, dir }) => {
+    await using server = monitor();
+    await write("quorate.yaml", withPlaybook(configOf(server.url, dir)));
+    await write("playbook.ts", `${PLAYBOOK}${call};`);
+    assert.match((await execute("apply")).err, /playbook\.ts:2:\d+: error: .* must not exit/);
+    assert.deepEqual([server.kinds(), server.heartbeats], [["refusal"], []]);
+  });
+}
+
+emptyFolder.test("a pass completes although async calls of its playbook fail", async ({ execute, write, dir }) => {
+  await using server = monitor();
+  await write("quorate.yaml", withPlaybook(configOf(server.url, dir)));
+  await write("playbook.ts", `${PLAYBOOK}Deno.readTextFile("gone");\nfetch("http://127.0.0.1:2/chat");`);
+  const { code, err } = await execute("apply");
+  assert.match(err, /warning: an async call in \S+playbook\.ts:2 failed/);
+  assert.match(err, /warning: an async call probably in a playbook or plugin failed/);
+  assert.deepEqual([code, server.heartbeats.length], [3, 1]);
+});
+
 emptyFolder.test("a config that has never loaded alerts its own receivers, without the wrong value", async ({ run, write, dir }) => {
   await using server = monitor();
   await write("quorate.yaml", configOf(server.url, dir).replace("100ms", "s3cret"));
@@ -150,7 +173,7 @@ emptyFolder.test("PagerDuty keeps the incident of a config apart from that of it
 
 emptyFolder.test("watch opens and resolves one incident for each playbook and config that does not load", async ({ start, write, dir }) => {
   await using server = monitor();
-  const valid = configOf(server.url, dir).replace("plugin: etcd", "plugin: etcd, playbook: ./playbook.ts");
+  const valid = withPlaybook(configOf(server.url, dir));
   await write("quorate.yaml", valid);
   await write("playbook.ts", `${PLAYBOOK}(`);
   const watch = start("watch", "--every", "1s");

@@ -96,6 +96,7 @@ const inCopy: Readonly<Record<string, readonly [plugin: string, ...Edit]>> = {
   "an interpolated undefined": ["etcd", ...withPhase(calling("curl ${`/lb/enable/${f.node.nam}`}"), /^error: the step own contains `\/lb\/enable\/undefined`.* @ add:.*$/)],
   "an undefined word": ["etcd", ...withPhase(calling("lb enable ${String(f.node.nam)} now"), /^error: the step own contains `undefined`/)],
   "an interpolated object": ["etcd", ...withPhase(calling("curl ${`/lb/${f.node}`}"), /^error: the step own contains \[object Object\]/)],
+  "an interpolated promise": ["etcd", ...withPhase(calling("curl ${`/lb/${Promise.resolve(1)}`}"), /^error: the step own contains \[object Promise\]/)],
   "the word undefined, which is no mistake": ["etcd", ...withPhase(calling("grep -c 'is undefined' ${f.node.name}"), /^$/)],
   "a function that was removed": ["kafka-kraft", /^ {2}prune: \[/m, `$&${calling("kafka_check_replicas")}, `, /^error: the step own calls kafka_check_replicas, which Quorate 0.4.0 has removed.*$/],
   "former names, which are no mistake": ["zookeeper", /^ {2}prune: \[/m, `$&${calling("zk_trial_files; zk_trial; zk_await_expiry")}, `, /^$/],

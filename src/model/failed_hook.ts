@@ -39,7 +39,10 @@ export const memberOfHook = ({ node }: Pick<HookCall, "node">, seen: Observation
  */
 export function isObsolete(call: HookCall, seen: Observation): boolean {
   if (seen.state !== "held" || call.hook === "afterChange") return false;
-  const isMember = memberOfHook(call, seen) !== undefined;
+  const member = memberOfHook(call, seen);
+  // The change that completes the join runs the hook.
+  if (call.hook === "afterJoin" && member?.role === "learner") return true;
+  const isMember = member !== undefined;
   return call.hook === "afterLeave" ? isMember : !isMember;
 }
 

@@ -6,6 +6,7 @@
 import { type FailedHook, hookText, memberOfHook } from "../../model/failed_hook.ts";
 import type { HookCall } from "../../model/hook_call.ts";
 import type { Observation } from "../../model/observation.ts";
+import { votesByItself } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { shortError } from "./optional_step.ts";
@@ -22,6 +23,21 @@ export const isChangeComplete = (steps: readonly Step[], ends: ReadonlyMap<Step,
   steps.every((step) => followsChange(step) || ["done", "skipped"].includes(ends.get(step)?.kind ?? ""));
 
 export const followsChange = ({ hook }: Step): boolean => hook !== undefined && hook.hook !== "beforeStop";
+
+/**
+ * Records `afterJoin` as outstanding before the step that gives its member the vote. No later run repeats a completed
+ * join, so a killed run would otherwise leave the member out of its load balancer unnoticed. If the step fails, the
+ * change that completes the join runs the hook, and deletes the entry.
+ */
+export async function recordJoinAhead(
+  execution: Execution,
+  { id, effect }: Step,
+  steps: readonly Step[],
+): Promise<void> {
+  if (effect.does !== "promotes" && !votesByItself(effect)) return;
+  const call = steps.find(({ hook }) => hook?.hook === "afterJoin" && hook.node === effect.node)?.hook;
+  if (call !== undefined) await storeHook(execution, call, `it has not finished since the step ${id}`);
+}
 
 /**
  * Records the hooks that the change has not completed. `before` is the observation at its start. `afterStart` is

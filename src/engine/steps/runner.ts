@@ -13,7 +13,7 @@ import { viewOf } from "../facts/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { runCommandStep } from "./command_step.ts";
 import { DrainRecord } from "./drain_record.ts";
-import { followsChange, isChangeComplete, recordHooks } from "./hook_results.ts";
+import { followsChange, isChangeComplete, recordHooks, recordJoinAhead } from "./hook_results.ts";
 import { excused, reportSkipped } from "./optional_step.ts";
 import { runWaitStep } from "./wait_step.ts";
 import { lanesOf, type NamedStep, stagesOf } from "./parallel_lanes.ts";
@@ -158,6 +158,7 @@ class Runner {
     // cached facts.
     if (action.do === "wait" && isPlainCommand(steps[position - 1])) execution.view.invalidate();
 
+    if (changesMembership(effect)) await recordJoinAhead(execution, named.step, steps);
     const end = await runStep(execution, named, steps[position + 1], this.#preflights);
 
     this.ends.set(named.step, end);

@@ -3,7 +3,7 @@ import { type Hooks, management, nothing, run, sh, type Step, step, stepsOf, wit
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { hooksState } from "../../../src/features/hooks/protection.ts";
 import { caseNames } from "../../../src/model/change.ts";
-import { type FailedHook, type FailedHooks, hookText } from "../../../src/model/failed_hook.ts";
+import { type FailedHook, type FailedHooks, hookText, isObsolete } from "../../../src/model/failed_hook.ts";
 import { isCases } from "../../../src/playbook/dsl/playbook.ts";
 import { cluster } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
@@ -90,6 +90,24 @@ Deno.test("a replacement that ends after its join leaves only afterJoin outstand
   const site = new HookedWorld("n1 n2 n4", "drain");
   assert.equal(await site.outcome(), "failed");
   assert.deepEqual(site.failed.map(hookText), ["afterJoin for n4"]);
+});
+
+Deno.test("status shows the afterJoin of a run that was killed during the promotion", async () => {
+  const site = new HookedWorld("n1 n2 n3 n4", "");
+  let atKill: readonly FailedHook[] = [];
+  site.onRun = (text) => atKill = text.startsWith("promote") ? site.failed : atKill;
+  assert.deepEqual([await site.outcome(), site.failed], ["converged", []]);
+  site.failed = atKill;
+  assert.match(site.status, /^the hook afterJoin for n4 .* since the step promote:n4$/);
+  await site.outcome(RETRY);
+  assert.deepEqual([site.log, site.status], [["here: announce", "here: balance"], ""]);
+});
+
+Deno.test("the afterJoin of a member that is still a learner is not due", () => {
+  const seen = cluster(world("n1 n2 n3").target, "n1 n2 n3");
+  const members = seen.members.map((member) => ({ ...member, role: "learner" as const }));
+  const call = { hook: "afterJoin", node: "n3" } as const;
+  assert.deepEqual([isObsolete(call, seen), isObsolete(call, { ...seen, members })], [false, true]);
 });
 
 Deno.test("a join that fails leaves no hook outstanding", async () => {

@@ -29,6 +29,15 @@ ${THREE.map((name) => `  server ${name} ${site.address(name)}:2379`).join("\n")}
   server n4 ${site.address("n4")}:2379 disabled
 `;
 
+/** Each completed change with the example's steps that HAProxy has accepted: "upgrade n2: lb-drain:n2 lb-ready:n2". */
+const hooksOfChanges = (events: readonly Event[]): readonly string[] =>
+  events.flatMap((done, end) => {
+    if (done.event !== "changeDone") return [];
+    const start = events.slice(0, end).findLastIndex(({ event }) => event === "changeStarted");
+    const ids = events.slice(start, end).flatMap((one) => one.event === "stepDone" ? [one.step.id] : []);
+    return [`${done.case} ${done.subject}: ${ids.filter((id) => id.startsWith("lb-")).join(" ")}`];
+  });
+
 releaseTest(
   "the example playbook keeps HAProxy's clients away from stopped members, under cron",
   async () => {
@@ -100,10 +109,17 @@ releaseTest(
     await manager("quorate schedule install --with cron");
     await awaitChange("task defrag");
     await site.mustBe("n2", "n3", "n4");
-    const upgraded = (await journal()).filter((one) => one.event === "changeDone" && one.case === "upgrade");
-    assert.ok(upgraded.length >= 2);
+    // A defragmentation refuses no connection, so only the journal shows that its member was drained.
+    const changes = hooksOfChanges(await journal());
+    assert.ok(changes.includes("replace n1→n4: lb-drain:n1 lb-ready:n4"), changes.join("\n"));
+    for (const [kind, least] of [["upgrade", 2], ["task defrag", 1]] as const) {
+      const ofKind = changes.filter((change) => change.startsWith(kind));
+      assert.ok(ofKind.length >= least, changes.join("\n"));
+      for (const change of ofKind) assert.match(change, /(n\d)\b.*: lb-drain:\1 lb-ready:\1$/);
+    }
     assert.equal(await manager(STATES), "n1");
     assert.equal(await manager("sort -u /root/client"), "ok");
+    console.log([...changes, `${await manager("wc -l </root/client")} requests, none failed`].join("\n"));
 
     // As a control, show that the client notices a member that stops without a drain.
     await lab.kill("n2");

@@ -46,19 +46,19 @@ const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => asy
   const isInSync = end.outcome === "steady" || end.outcome === "converged";
   const recordOrDiagnose = async (last: Observation): Promise<Findings> => {
     if (isInSync && unhealthyNodes(run, last).length === 0 && !isUnstable(last)) {
-      await recordIfDue(run, last, dir);
+      if (run.outside.ask !== undefined) await recordIfDue(run, last, dir);
       return NOTHING;
     }
     const { stability } = last;
     const current = isStale ? await viewOf(run).observe() : last;
     return await diagnoseUnhealthy(run, { ...current, ...stability && { stability } }, dir, failure);
   };
-  const { diagnoses, unmet } = seen === undefined || stop.aborted || run.outside.ask === undefined
+  const { diagnoses, unmet } = seen === undefined || stop.aborted
     ? NOTHING
     : await inTime(recordOrDiagnose(seen).catch(() => NOTHING), LIMIT_MS + CHECK_MS, stop) ?? NOTHING;
   const last = end[ASSESSED];
   const assessed = last && { ...last, assessment: await explained(run, last.seen, last.assessment, unmet) };
-  emit(diagnoses.length === 0 ? end : { ...end, diagnoses, ...assessed && { [ASSESSED]: assessed } });
+  emit({ ...end, ...diagnoses.length > 0 && { diagnoses }, ...assessed && { [ASSESSED]: assessed } });
   return code;
 };
 

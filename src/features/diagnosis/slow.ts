@@ -61,7 +61,7 @@ export async function findingsWithRates(
   const [found, rates, requirements] = await Promise.all([
     diagnosesOf(run, seen, dir, nodes),
     hasSymptom(run, seen) && canCompare(seen) ? ratesOf(run, seen) : new Map(),
-    nodes.length === 0
+    nodes.length === 0 && seen.state === "held"
       ? { unmet: [] }
       : import("./requirements/mod.ts").then((mod) => mod.testRequirements(run, seen)),
   ]);

@@ -35,8 +35,11 @@ export async function testRequirements(
     readonly allPaths?: boolean;
   } = {},
 ): Promise<Requirements> {
-  // Skip a member whose host has lost its address, because the network is not to blame for that.
-  const runs = (node: string): boolean => seen.nodes[node]?.process === "yes" && !hasMoved(seen.nodes[node]);
+  // The network is not to blame if a host has lost its address, or if a frozen process accepts no connections.
+  const runs = (node: string): boolean => {
+    const facts = seen.nodes[node];
+    return facts?.process === "yes" && !hasMoved(facts) && !facts.activity?.stopped;
+  };
   const isOut = (node: string): boolean => memberOn(seen, node)?.health !== "healthy";
   const mayBeCause = ({ from, to }: Pick<Path, "from" | "to">): boolean =>
     from !== to && runs(from) && runs(to) && (isOut(from) || isOut(to));

@@ -2,6 +2,7 @@
  * Tests the released self-extracting file: first starts, later starts, concurrent starts, and damaged files.
  */
 import assert from "node:assert/strict";
+import { dirname, relative } from "node:path";
 import { builtExecutable } from "../../lab/executable.ts";
 import { builds, listed, mustRefuse, type Ran, root, run, scratch, type Start } from "./kit.ts";
 
@@ -29,10 +30,10 @@ Deno.test("the executable unpacks at its first start, and runs no helper program
 });
 
 Deno.test("the executable starts by a relative path, through a link, and from PATH", async () => {
-  mustWork(await run("./quorate", { args: ["--version"], cwd: folder, env: { QUORATE_CACHE: cache } }));
+  mustWork(await run("./quorate", { args: ["--version"], cwd: dirname(exe), env: { QUORATE_CACHE: cache } }));
   const bin = `${folder}/bin`;
   Deno.mkdirSync(bin);
-  Deno.symlinkSync("../quorate", `${bin}/quorate`);
+  Deno.symlinkSync(relative(bin, exe), `${bin}/quorate`);
   const env = { QUORATE_CACHE: cache, PATH: `${bin}:/usr/bin:/bin` };
   mustWork(await run("sh", { args: ["-c", "quorate --version"], env }));
   const cold = { QUORATE_CACHE: fresh(), PATH: `${bin}:/usr/bin:/bin` };

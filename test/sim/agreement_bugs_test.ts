@@ -14,8 +14,8 @@ const bugs: readonly Mutant[] = [
     "init ranks the problems itself",
     invariants.problem,
     "cli/init_from",
-    "{ availability, problems, ways } }",
-    "{ availability, problems: problems.slice(1), ways } }",
+    "{ ...assessed.assessment, ways } }",
+    "{ ...assessed.assessment, problems: problems.slice(1), ways } }",
   ),
   bug(
     "plan recommends the last way out",

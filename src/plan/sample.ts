@@ -281,7 +281,7 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
       return [
         first,
         withChange("of the peer URL", { ...change, peerUrl: "http://192.0.2.1:2380" }),
-        withChange("of the latch alone", { ...change, settings: {}, latchOnly: true }),
+        withChange("of the identity record alone", { ...change, settings: {}, latchOnly: true }),
       ];
     case "upgrade":
     case "downgrade": {
@@ -308,7 +308,7 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
         })),
       ];
     case "rebuild":
-      return [first, variant("of one without a latch", (facts) => ({ ...facts, latch: "none" }))];
+      return [first, variant("of one without an identity record", (facts) => ({ ...facts, latch: "none" }))];
     case "repairCrashed":
       return [first, variant("of a fenced one", (facts) => ({ ...facts, fenced: "yes" }))];
     default:

@@ -163,7 +163,7 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     const stopped = await stopFollower();
     assert.match(
       await drill(3, "--identity", key, "--live"),
-      /^refused leadership .*full margin[^]*^refused rebuild .*full margin/m,
+      /^refused leadership .*needs at least 3 voters[^]*^refused rebuild .*needs at least 3 voters/m,
     );
     assert.equal(await lab.must(stopped, "systemctl is-active etcd || true"), "inactive");
     const found = await drill(1, "--identity", `${lab.dir}/wrong.txt`);

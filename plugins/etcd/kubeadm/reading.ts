@@ -95,7 +95,7 @@ function noticesOf({ manifest, strays, hasKubelet }: PodDetails, options: EtcdOp
   }
   if (manifest && !isSealed(manifest)) {
     texts.push(
-      `${options.manifest} is not sealed: on an empty disk, etcd would start without its data instead of exiting (see docs/kubeadm.md)`,
+      `${options.manifest} would let etcd start on an empty disk, without its data (see docs/kubeadm.md)`,
     );
   }
   if (Object.keys(options.env).length > 0) {

@@ -102,7 +102,7 @@ function missedGoal(variant: Variant, subject: ServiceUnderCheck): string | unde
     case "restore":
       return needs("puts the new data in place on", change.node, "succeeds") ?? start(change.node);
     case "repairConfig":
-      return change.latchOnly ? needs("writes the latch of", change.node, "latches") : undefined;
+      return change.latchOnly ? needs("writes the identity record of", change.node, "latches") : undefined;
     case "task":
     case "quorumLost":
       return undefined;

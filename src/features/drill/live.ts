@@ -59,9 +59,7 @@ function obstacleOf(
   if (stop.aborted) return unproven("the drill was interrupted", "run the drill again");
   if (!hasFullMargin(seen)) {
     return refused(
-      `--live needs a full margin: at least 3 voters, and all of them healthy. The cluster has ${
-        quorumText(seen.quorum)
-      }`,
+      `--live needs at least 3 voters, and all of them healthy. The cluster has ${quorumText(seen.quorum)}`,
       `see \`quorate status ${seen.service}\``,
     );
   }

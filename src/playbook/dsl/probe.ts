@@ -175,7 +175,7 @@ const words: Readonly<Record<FactName, readonly [string, string]>> = {
   dataEmpty: ["has an empty data directory", "has no empty data directory"],
   dataBlank: ["has a member id without data", "has no member id without data"],
   dataPristine: ["has only the package's default data", "does not have the package's default data"],
-  latched: is("latched"),
+  latched: ["has a current identity record", "has no current identity record"],
   intended: ["has the bootstrap intent", "has no bootstrap intent"],
   markedStarted: is("marked as started"),
   enabled: is("enabled"),

@@ -33,7 +33,7 @@ export async function audit(site: KubeadmSite): Promise<void> {
 export async function adopt(site: KubeadmSite): Promise<void> {
   const before = await site.traces(THREE);
   await site.says(2, /the first apply edits these manifests/, "init", "--from", "n1");
-  await site.says(0, /3 of 3 voters healthy.* is not sealed/, "status");
+  await site.says(0, /3 of 3 voters healthy.* would let etcd start on an empty disk/, "status");
   assert.equal(await site.traces(THREE), before, "init and status change nothing");
   await site.edit(...THREE);
   await site.set("policy.removalWindow", "0s");

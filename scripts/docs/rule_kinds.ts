@@ -1,26 +1,24 @@
 /**
- * The table of docs/refusals.md that says what each rule protects.
+ * The tables of docs/refusals.md that say what `--accept` passes, and what each rule protects.
  *
  * @module
  */
-import { ruleNames } from "../../src/model/refusal.ts";
+import { type RuleName, ruleNames } from "../../src/model/refusal.ts";
 import { riskTexts, ruleKinds } from "../../src/model/risk.ts";
 import { row } from "./markdown.ts";
 
-/** The page with its table up to date. Rules of the same kind share a row. */
+/** The page with both tables up to date. */
 export function withRuleKinds(page: string): string {
-  const kinds = Map.groupBy(ruleNames, (rule) => JSON.stringify(ruleKinds[rule]));
-  const rows = [...kinds.values()].flatMap((rules) =>
-    rules.slice(0, 1).map((first) => {
-      const { protects, risks = [] } = ruleKinds[first];
-      const passes = risks.map((name) => riskTexts[name].applies).join("; ");
-      return { passes, text: row(rules.join(", "), protects.join(", "), passes || "never") };
-    })
-  ).toSorted((a, b) => Number(a.passes === "") - Number(b.passes === ""));
-  const table = [
-    row("rule", "kind", "`--accept` passes"),
-    row("-", "-", "-"),
-    ...rows.map(({ text }) => text),
-  ];
-  return page.replace(/^\| rule +\| kind .*\n(?:\|.*\n)*/m, () => `${table.join("\n")}\n`);
+  const risksOf = (rule: RuleName): readonly string[] =>
+    (ruleKinds[rule].risks ?? []).map((name) => riskTexts[name].applies);
+  return withTable(withTable(page, "risk", risksOf), "kind", (rule) => ruleKinds[rule].protects);
+}
+
+/** Rewrites the table whose first column is `heading`. Each label gets a row with the rules that have it. */
+function withTable(page: string, heading: string, labelsOf: (rule: RuleName) => readonly string[]): string {
+  const rows = [...new Set(ruleNames.flatMap(labelsOf))].map((label) =>
+    row(label, ruleNames.filter((rule) => labelsOf(rule).includes(label)).join(", "))
+  );
+  const table = [row(heading, "rules"), row("-", "-"), ...rows].join("\n");
+  return page.replace(new RegExp(`^\\| ${heading} +\\| rules .*\n(?:\\|.*\n)*`, "m"), () => `${table}\n`);
 }

@@ -65,7 +65,9 @@ function ofHooks({ hooks = [] }: Service, target: Target): readonly Sample[] {
 }
 
 const ofBackup = ({ seen, change }: Sample, { backupData }: Service): readonly Sample[] =>
-  change.case === "task" && backupData ? [{ about: BACKUP, seen, change: { ...change, task: BACKUP } }] : [];
+  change.case === "task" && backupData
+    ? [{ about: BACKUP, seen, change: { ...change, task: BACKUP, disturbs: false } }]
+    : [];
 
 function ofRequests({ seen, change }: Sample): readonly Sample[] {
   if (change.case !== "task") return [];

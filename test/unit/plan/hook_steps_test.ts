@@ -150,3 +150,9 @@ Deno.test("only a step on which nothing relies can be optional, or be part of a 
   };
   assert.match(flawOf(inHook) ?? "", /afterStart needs the effect nothing/);
 });
+
+Deno.test("nothing is added to the sample of a backup, because a backup interrupts no member", () => {
+  const backup = samples.find(({ about }) => about === "backup");
+  assert.ok(backup !== undefined);
+  assert.match(idsOf(q.withHooks(etcdPlaybook, hooks), backup.change, backup.seen), /^snapshot .* clean-up$/);
+});

@@ -250,7 +250,7 @@ async function runWithPrompts(
     const what = isCopy
       ? "make this copy"
       : `replace the old cluster and risk losing ${lossInShort(proposal.begins, snapshot)}`;
-    return Promise.resolve(flags.yesLoseWrites || stop.whilePrompting(() => confirmed(cli, what, word)));
+    return Promise.resolve(flags.yesLoseWrites || confirmed(cli, what, word));
   };
   const { warn } = report;
   const dir = stateDir(cli, flags);

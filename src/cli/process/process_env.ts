@@ -51,9 +51,29 @@ const VARIABLES = [
   "XDG_STATE_HOME",
 ];
 
+interface SignalListener {
+  readonly signal: Deno.Signal;
+  readonly listener: () => void;
+}
+
+/**
+ * A prompt blocks the event loop, so no listener could run. They are removed meanwhile, and a signal terminates the process.
+ * Those for SIGINT stay, because Ctrl-C cancels the prompt itself.
+ */
+function terminablePrompt(question: string, listeners: readonly SignalListener[]): string | null {
+  const suspended = listeners.filter(({ signal }) => signal !== "SIGINT");
+  for (const { signal, listener } of suspended) Deno.removeSignalListener(signal, listener);
+  try {
+    return prompt(question);
+  } finally {
+    for (const { signal, listener } of suspended) Deno.addSignalListener(signal, listener);
+  }
+}
+
 /** The environment of this process. */
 export function aroundProcess(): Around {
   const [out, err] = [streamTo(Deno.stdout, { strict: true }), streamTo(Deno.stderr, { strict: false })];
+  const listeners = new Set<SignalListener>();
   return {
     out,
     err,
@@ -61,12 +81,19 @@ export function aroundProcess(): Around {
     cwd: Deno.cwd(),
     signals: {
       on(signal, listener) {
+        const entry = { signal, listener };
+        listeners.add(entry);
         Deno.addSignalListener(signal, listener);
-        return () => Deno.removeSignalListener(signal, listener);
+        return () => {
+          listeners.delete(entry);
+          Deno.removeSignalListener(signal, listener);
+        };
       },
       leave: (code) => Deno.exit(code),
     },
-    ask: err.terminal && Deno.stdin.isTerminal() ? (question) => prompt(question) : undefined,
+    ask: err.terminal && Deno.stdin.isTerminal()
+      ? (question) => terminablePrompt(question, [...listeners])
+      : undefined,
   };
 }
 

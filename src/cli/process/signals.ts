@@ -13,11 +13,6 @@ interface Stop {
   readonly signal: AbortSignal;
   /** Stops the run after this time. */
   deadline(ms: number): void;
-  /**
-   * Runs a prompt with the signal listeners removed. A prompt blocks the event loop, so no listener could run. A signal
-   * then ends the process, as it does by default.
-   */
-  whilePrompting<Answer>(prompt: () => Answer): Answer;
   close(): void;
 }
 
@@ -26,29 +21,19 @@ export function stopSignals(signals: ProcessSignals, notify: (text: string) => v
   const stop = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isStopping = false;
-  const listen = () =>
-    STOP_SIGNALS.map((name) =>
-      signals.on(name, () => {
-        if (isStopping && name === "SIGINT") signals.leave(EXIT.interrupted);
-        if (isStopping) return;
-        isStopping = true;
-        notify("stopping after the current step; interrupt again to exit immediately");
-        stop.abort();
-      })
-    );
-  let listening = listen();
+  const listening = STOP_SIGNALS.map((name) =>
+    signals.on(name, () => {
+      if (isStopping && name === "SIGINT") signals.leave(EXIT.interrupted);
+      if (isStopping) return;
+      isStopping = true;
+      notify("stopping after the current step; interrupt again to exit immediately");
+      stop.abort();
+    })
+  );
   return {
     signal: stop.signal,
     deadline(ms) {
       timer = setTimeout(() => stop.abort("the run's --deadline has passed"), ms);
-    },
-    whilePrompting(prompt) {
-      listening.forEach((end) => end());
-      try {
-        return prompt();
-      } finally {
-        listening = listen();
-      }
     },
     close() {
       clearTimeout(timer);

@@ -46,24 +46,38 @@ withConfig.test("a run that is asked to stop while it waits for its turn leaves 
   assert.ok(!await Deno.stat("state").then(() => true, () => false));
 });
 
-Deno.test("SIGTERM ends a process that waits at a prompt", async () => {
+/** Sends SIGTERM to a run at a terminal, during its prompt or after the answer. Returns the exit code. */
+async function terminated(when: "asks" | "answered"): Promise<number> {
   const folder = new URL("../../../src/cli/process/", import.meta.url);
-  // Like a prompt, this read blocks the event loop.
   const program = `
     import { aroundProcess } from "${folder}process_env.ts";
     import { stopSignals } from "${folder}signals.ts";
-    stopSignals(aroundProcess().signals, () => {}).whilePrompting(() => {
-      console.log("asks");
-      Deno.stdin.readSync(new Uint8Array(1));
-    });`;
-  const child = new Deno.Command(Deno.execPath(), {
-    args: ["eval", program],
+    const { signals, ask } = aroundProcess();
+    stopSignals(signals, () => Deno.exit(5));
+    ask("pid " + Deno.pid + " asks");
+    console.log("pid " + Deno.pid + " answered");
+    setTimeout(() => {}, 60_000);`;
+  await using child = new Deno.Command("script", {
+    args: ["-qec", 'exec timeout --foreground -s KILL 60 "$RUNTIME" eval "$PROGRAM"', "/dev/null"],
+    env: { RUNTIME: Deno.execPath(), PROGRAM: program },
     stdin: "piped",
     stdout: "piped",
   }).spawn();
-  const reader = child.stdout.getReader();
-  await reader.read();
-  child.kill("SIGTERM");
-  assert.equal((await child.status).signal, "SIGTERM");
-  await Promise.all([reader.cancel(), child.stdin.close()]);
+  const keyboard = child.stdin.getWriter();
+  let screen = "";
+  for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
+    screen += text;
+    const [, pid, state] = /.*pid (\d+) (asks|answered)/s.exec(screen) ?? [];
+    if (state === undefined) continue;
+    screen = "";
+    if (state === when) Deno.kill(Number(pid), "SIGTERM");
+    else await keyboard.write(new TextEncoder().encode("\n"));
+  }
+  await keyboard.close();
+  return (await child.status).code;
+}
+
+Deno.test("SIGTERM terminates a run at any prompt, and asks it to stop after the answer", async () => {
+  assert.equal(await terminated("asks"), 128 + 15);
+  assert.equal(await terminated("answered"), 5);
 });

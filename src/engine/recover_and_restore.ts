@@ -316,7 +316,10 @@ class RecoveryRun {
       const now = firstFence === 0 ? undefined : await recheck();
       if (now !== undefined && isRefused(now)) return this.#refused(now);
       const afterFences = steps.findLastIndex((step) => step.effect.does === "fences") + 1;
-      const crashing = target.nodes.filter(({ name }) => mayHaveServed(seen.nodes[name]));
+      // A crash loop may have begun while the disks were loaded or tested.
+      const crashing = target.nodes.filter(({ name }) =>
+        mayHaveServed(seen.nodes[name]) || mayHaveServed(view.newest.nodes[name])
+      );
       if (begins.kind === "disk" && crashing.length > 0) {
         end = await runSteps(execution, steps.slice(firstFence, afterFences));
         const refusal = end.kind === "done" ? await this.#confirmChoice(begins, crashing) : undefined;

@@ -371,3 +371,26 @@ Deno.test("a member in a crash loop does not block a recovery, but its disk is r
     "it reports a leader",
   );
 });
+
+Deno.test("the disk of a member whose crash loop begins during the tests is also read again", async () => {
+  const test = step("test", run(sh`test-copy`), { on: node(host("n2")), effect: nothing, idempotent: true });
+  const { world, given, how, logs } = lost(yes, undefined, [test]);
+  let isCrashing = false;
+  world.onRun = (command) => {
+    isCrashing ||= command === "test-copy";
+    if (command === "fence n1") logs.set("n1", 10n);
+  };
+  const check: typeof given.outside.checks.check = async (_, node) => {
+    const facts = await world.check(node);
+    if (!isCrashing || node.name !== "n1" || facts.process !== "yes") return facts;
+    return {
+      ...facts,
+      view: undefined,
+      activity: { run: "9@1", workBytes: 0, crashLoop: { damaged: false } },
+    };
+  };
+  const crashing = { ...given, outside: { ...given.outside, checks: { ...given.outside.checks, check } } };
+  await runRecovery(crashing, how, (happening) => world.events.push(happening), world.stop.signal);
+  assert.deepEqual(deeds(world), ["n2: test-copy", "n1: fence n1", "n2: fence n2"]);
+  assert.deepEqual(world.refusedBy(), ["S19"]);
+});

@@ -7,7 +7,7 @@
 import type { Assessment, Availability } from "../model/assessment.ts";
 import { causesIn } from "../model/causes.ts";
 import type { Change, Verdict } from "../model/change.ts";
-import { loggedDamageText } from "../model/member_process.ts";
+import { loggedDamageText, logsDamage } from "../model/member_process.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import {
   distinct,
@@ -90,7 +90,9 @@ export function knownCauses({ seen }: Input, [problem]: readonly Problem[]): Pic
   );
   const nodes = Object.fromEntries(concerned);
   const known = causesIn({ nodes });
-  const evidence = known?.evidence ?? loggedDamageText(Object.values(nodes));
+  // A fault of the host can make a start fail with the same error as damage. The comparison with a healthy peer finds that fault.
+  const suspects = Object.values(nodes).filter((facts) => seen.state !== "held" || logsDamage(facts));
+  const evidence = known?.evidence ?? loggedDamageText(suspects);
   if (evidence === undefined) return {};
   return { causes: [{ evidence, certainty: "probable", ...known && { unblock: known.cure } }] };
 }

@@ -62,13 +62,17 @@ export const damageError = (facts: NodeFacts | undefined): string | undefined =>
     ? facts.data.why
     : facts?.activity?.damage ?? facts?.activity?.crashLoop?.line;
 
-/** The member runs, and logs that its data is damaged. */
+/** The process that the check found logs that its data is damaged. This remains true in a prediction of its stop. */
 export const logsDamage = (facts: NodeFacts | undefined): boolean =>
-  facts?.process === "yes" &&
+  facts !== undefined &&
   (facts.activity?.damage !== undefined || facts.notices.some(({ isDamage }) => isDamage));
 
-/** Describes the members that log damaged data. Undefined if none does. */
+/** The member logs damaged data, or has exited with such an error. The moment of the check does not matter. */
+export const reportsDamage = (facts: NodeFacts | undefined): boolean =>
+  logsDamage(facts) || facts?.activity?.crashLoop?.damaged === true || facts?.data.suspected === true;
+
+/** Describes the members that report damaged data. Undefined if none does. */
 export function loggedDamageText(members: readonly NodeFacts[]): string | undefined {
-  const damaged = members.filter(logsDamage).map(({ node }) => node);
+  const damaged = members.filter(reportsDamage).map(({ node }) => node);
   return damaged.length === 0 ? undefined : `the log on ${damaged.join(", ")} reports damaged data`;
 }

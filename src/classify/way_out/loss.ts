@@ -4,6 +4,7 @@
  * @module
  */
 import { causesIn } from "../../model/causes.ts";
+import { logsDamage } from "../../model/member_process.ts";
 import { memberOn, neverStarted } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
 import type { ReasonKind } from "../../model/reason.ts";
@@ -47,7 +48,7 @@ export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target
   const voters = listed.length > 0 ? listed : target.desired.map(({ name }) => name);
   const intact = voters.filter((node) => {
     const facts = seen.nodes[node];
-    if (facts?.data.state !== "present" || ownErrorOf(facts) !== undefined) return false;
+    if (facts?.data.state !== "present" || ownErrorOf(facts) !== undefined || logsDamage(facts)) return false;
     const { data: { identity }, latch } = facts;
     return typeof identity === "object" &&
       (typeof latch === "string" || latch.memberId === identity.memberId);

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hasMoved, logsDamage } from "../../model/member_process.ts";
+import { hasMoved, reportsDamage } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
@@ -40,7 +40,7 @@ export function newClusters(input: Input, copies: Copies, mayStart: boolean): re
 export function hasMajorityWithData(input: Input): boolean {
   const { seen } = afterStops(input);
   const isExcluded = (node: string): boolean =>
-    logsDamage(input.seen.nodes[node]) || hasMoved(seen.nodes[node]);
+    reportsDamage(input.seen.nodes[node]) || hasMoved(seen.nodes[node]);
   const presumed = Object.entries(surveyOf(input, {})).filter(([node]) => !isExcluded(node));
   const { current } = survivorsOf(input.target, seen, Object.fromEntries(presumed), input.memory);
   return recoveryNotNeeded(seen, current, { gone: [], known: input.memory }, false)?.reason?.kind ===

@@ -189,11 +189,13 @@ function repairFirst(
     node !== newest
   );
   const argsFor = (node: string): readonly string[] => recoverFrom(seen.service, node, gone);
+  const disk = newest === survivors[0]?.node.name
+    ? "the newest disk"
+    : "an older disk, whose member logs no damage";
   const command = `quorate ${argsFor(newest).join(" ")}`;
   return {
     ...enoughData(seen, majority),
-    unblock:
-      `${repair}; if that is impossible, start again from the newest disk: \`${command}\`${orFallback}`,
+    unblock: `${repair}; if that is impossible, start again from ${disk}: \`${command}\`${orFallback}`,
     remedies: [quorate(...argsFor(newest)), ...otherDisks.map((node) => quorate(...argsFor(node)))],
   };
 }

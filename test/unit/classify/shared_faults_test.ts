@@ -13,6 +13,7 @@ import {
   holds,
   input,
   latch,
+  place,
   target,
   unreachable,
   view,
@@ -96,4 +97,42 @@ Deno.test("a cluster that has never had a quorum has not lost one", () => {
   assert.match(screen, /^kv: no cluster yet\.[^]*create the member on n2, n3/);
   assert.doesNotMatch(screen, /recover|quorum is lost/);
   assert.doesNotMatch(beside(unreachable), /never had/, "a host that cannot be read may have a history");
+});
+
+const running = { run: "9@1", workBytes: 0 };
+
+Deno.test("the disk of a member that logs damage is not advised, even if that member must be stopped first", () => {
+  const mute: Facts = {
+    unit: { ...unit, active: "activating" },
+    view: view("a1", { linearizable: "unknown", local: "unknown" }),
+    activity: { ...running, damage: "a bad checksum" },
+  };
+  const screen = screenOf((node) => ({ ...leaderless(node), ...node !== "n3" && mute }), { verbose: true });
+  assert.match(screen, /recover kv --from n3/);
+  assert.doesNotMatch(screen, /--from n[12]/);
+});
+
+Deno.test("if all members log damage, the screen does not promise that nothing is lost", () => {
+  const activity = { ...running, damage: "a bad checksum" };
+  assert.match(screenOf(leaderless), /^Loses +No acknowledged/m);
+  assert.doesNotMatch(screenOf((node) => ({ ...leaderless(node), activity })), /^Loses +No acknowledged/m);
+});
+
+Deno.test("damage is the cause of a crash loop, whether or not the check finds a process", () => {
+  const line = "a bad checksum";
+  const withProcess = (node: string): Facts => ({
+    ...leaderless(node),
+    view: undefined,
+    activity: { ...running, crashLoop: { damaged: true, line } },
+  });
+  const withoutProcess = (node: string): Facts => ({
+    ...leaderless(node),
+    view: undefined,
+    process: "no",
+    unit: { ...unit, active: "activating" },
+    data: { state: "damaged", identity: idOf(node), place, why: line, suspected: true },
+  });
+  for (const factsOf of [withProcess, withoutProcess]) {
+    assert.match(screenOf(factsOf), /^Cause +The log on n1, n2, n3 reports damaged data\.$/m);
+  }
 });

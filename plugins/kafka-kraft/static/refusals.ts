@@ -97,12 +97,11 @@ export function staticForbids(
     return ambiguousVoterDisk(change, seen) ?? duplicateBroker(change, seen, options);
   }
   if (change.case !== "add" && change.case !== "remove" && change.case !== "replace") return undefined;
-  const forCapacity =
-    ". A server that only adds capacity needs no vote: leave it out of `members:`, set process.roles=broker there, " +
-    `delete the controller's entry from its \`listeners\`, and format it with the cluster id ${seen.clusterId}`;
+  const forCapacity = ". A broker that only adds capacity needs no vote, so leave it out of `members:`";
   const refusal = staticRefusal(
     "the quorum is static, so Kafka cannot change its voters",
-    conversionAdvice(seen, options) + (change.case === "add" ? forCapacity : asLostHost(change, seen)),
+    conversionAdvice(seen, options) +
+      (change.case === "add" ? forCapacity : asLostHost(change, seen, options)),
   );
   const onlyLacksOption = !options.convertStaticQuorum && tooOldToConvert(seen, options) === undefined;
   if (!onlyLacksOption) return refusal;
@@ -117,10 +116,24 @@ export function staticForbids(
  * The advice for replacing a static voter as a lost host: a new node takes over its id, while the others hold
  * the quorum.
  */
-function asLostHost(change: ChangeOf<"remove" | "replace">, seen: Observation): string {
-  if (change.case !== "replace" || seen.quorum.margin < 1) return "";
-  return `. Or, while all other voters are healthy, power off ${memberText(change.member)} for good. ` +
-    `\`quorate apply\` then says how ${change.node.name} takes over its node.id`;
+function asLostHost(
+  change: ChangeOf<"remove" | "replace">,
+  seen: Observation,
+  options: KafkaKraftOptions,
+): string {
+  if (change.case !== "replace" || change.oldNode === undefined || seen.quorum.margin < 1) return "";
+  const { node, oldNode } = change;
+  // A broker may have the only replica of a partition.
+  if (combinedOn(oldNode, seen)) return "";
+  // The voter must not be given up for a repair that would then be refused.
+  const repair = { ...change, dead: true } as const;
+  const isRepairable = unhealthyOthers(repair, seen).length === 0 && voterList(seen) !== undefined;
+  if (!isRepairable || !seen.nodes[node.name]?.reached) return "";
+  const freeId = otherIdInConfig(repair, options) === undefined
+    ? ""
+    : `delete ${node.name} from \`options.ids\`, and `;
+  return `. Or ${freeId}power off ${oldNode.name} for good, while all other voters are healthy. ` +
+    `\`quorate apply\` then checks ${node.name}, and says how it takes over that node.id`;
 }
 
 const unhealthyOthers = ({ member }: Repair, seen: Observation): readonly Member[] =>

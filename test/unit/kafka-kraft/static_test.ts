@@ -4,10 +4,13 @@
  */
 import assert from "node:assert/strict";
 import type { NodeFacts } from "quorate";
+import type { KafkaKraftOptions } from "../../../plugins/kafka-kraft/options.ts";
 import { kafkaKraftOptions } from "../../../plugins/kafka-kraft/options_spec.ts";
 import { completeId, staticIdOf } from "../../../plugins/kafka-kraft/static/ids.ts";
+import { staticForbids } from "../../../plugins/kafka-kraft/static/refusals.ts";
 import { moved, successionIn } from "../../../plugins/kafka-kraft/static/voter_list.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
+import { cluster, host, target, unreachable } from "../core_samples.ts";
 
 const OLD = "1:BBBBBBBBBBBBBBBBBBBBBA";
 const NEW = "1:CCCCCCCCCCCCCCCCCCCCCA";
@@ -58,4 +61,25 @@ Deno.test("only the entry of a former host is changed in the list of voters", ()
 Deno.test("`settings` rejects secrets, and the keys of identity and quorum", () => {
   const keys = ["num.io.threads", "node.id", "controller.quorum.voters", "log.dirs", "ssl.key.password"];
   assert.deepEqual(keys.filter((key) => new RegExp(kafkaKraftOptions.settings.keys).test(key)), [keys[0]]);
+});
+
+Deno.test("a healthy voter is to be powered off only if it has no broker, and its successor can be reached", () => {
+  const adviceWith = (nodes: Readonly<Record<string, Partial<NodeFacts>>>, ids = {}): string => {
+    const n1 = {
+      details: { staticQuorum: true },
+      settings: { "controller.quorum.voters": "1@a:1,2@b:1,3@c:1" },
+    };
+    const seen = cluster(target("n1 n2 n4", "n1 n2 n3 n4"), "n1 n2 n3", { nodes: { n1, ...nodes } });
+    const member = seen.members[2] ?? assert.fail();
+    const change = { case: "replace", member, oldNode: host("n3"), node: host("n4"), dead: false } as const;
+    return staticForbids(change, seen, { ids, home: "/opt/kafka" } as KafkaKraftOptions)?.unblock ??
+      assert.fail();
+  };
+  assert.match(adviceWith({}), /Or power off n3/);
+  assert.match(adviceWith({}, { n4: "44" }), /Or delete n4 from `options.ids`, and power off n3/);
+  assert.doesNotMatch(
+    adviceWith({ n3: { settings: { "process.roles": "broker,controller" } } }),
+    /power off/,
+  );
+  assert.doesNotMatch(adviceWith({ n4: unreachable }), /power off/);
 });

@@ -14,9 +14,13 @@ const FLAGS = new Map(
   }),
 );
 
-/** The commands in backticks that the parser would reject. */
+/** The arguments of a remedy or of a way out, such as `quorate("apply", service, "--retry")`. */
+const ARGUMENT_LIST = /(?:\bquorate\(|do: "quorate",\s+args: \[|\bcommand = \[)\s*("[a-z][^\])]*)/g;
+
+/** The commands in backticks or in argument lists that the parser would reject. */
 function wrongCommandsIn(source: string): readonly string[] {
-  const withoutValues = source.replaceAll(/\$\{[^{}]*\}/g, "VALUE");
+  const withoutValues = source.replaceAll(/\$\{[^{}]*\}/g, "VALUE")
+    .replaceAll(ARGUMENT_LIST, (_, list: string) => `\`quorate ${list.replaceAll(/[",\s]+/g, " ").trim()}\``);
   return [...withoutValues.matchAll(/`quorate ([a-z][a-z-]*)( [^`|;&\n]*)?\\?`/g)].flatMap(
     ([whole, name = "", rest = ""]) => {
       const known = FLAGS.get(name);
@@ -28,6 +32,10 @@ function wrongCommandsIn(source: string): readonly string[] {
 
 Deno.test("a flag of another command, and an unknown command, are found", () => {
   assert.equal(wrongCommandsIn("`quorate apply ${service} --gone n2`, or `quorate repair`").length, 2);
+  assert.equal(
+    wrongCommandsIn('quorate("audit", name, "--gone", node), { do: "quorate", args: ["repair"] }').length,
+    2,
+  );
   assert.deepEqual(wrongCommandsIn("`quorate recover ${service} --gone n2 --dry-run`"), []);
 });
 

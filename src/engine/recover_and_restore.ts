@@ -391,10 +391,11 @@ class RecoveryRun {
 
 /**
  * Whether the member is in a crash loop, and so may have served between two crashes. A check may find it with or
- * without a process.
+ * without a process. systemd, which counts restarts, has given up on a failed unit, but the kubelet never gives up.
  */
 const mayHaveServed = (facts: NodeFacts | undefined): boolean =>
-  facts !== undefined && hasFailed(facts) && facts.unit.active !== "failed";
+  facts !== undefined && hasFailed(facts) &&
+  (facts.unit.active !== "failed" || facts.unit.restarts === undefined);
 
 /** Renumbers the step in an event. The steps run in several batches, but are reported as one list. */
 function numbered(event: Happening, steps: readonly Step[]): Happening {

@@ -394,3 +394,19 @@ Deno.test("the disk of a member whose crash loop begins during the tests is also
   assert.deepEqual(deeds(world), ["n2: test-copy", "n1: fence n1", "n2: fence n2"]);
   assert.deepEqual(world.refusedBy(), ["S19"]);
 });
+
+Deno.test("the disk of a pod in the kubelet's back-off is also read again", async () => {
+  const { world, given, how, logs } = lost();
+  world.kill("n1");
+  world.onRun = (command) => {
+    if (command === "fence n1") logs.set("n1", 10n);
+  };
+  const check: typeof given.outside.checks.check = async (_, node) => {
+    const facts = await world.check(node);
+    if (node.name !== "n1" || facts.fenced === "yes") return facts;
+    return { ...facts, unit: { ...facts.unit, active: "failed", restarts: undefined } };
+  };
+  const backingOff = { ...given, outside: { ...given.outside, checks: { ...given.outside.checks, check } } };
+  await runRecovery(backingOff, how, (happening) => world.events.push(happening), world.stop.signal);
+  assert.deepEqual(deeds(world), ["n1: fence n1", "n2: fence n2"]);
+});

@@ -5,7 +5,6 @@
  */
 import type { CommandFlags } from "../model/command_line.ts";
 import { basename, resolve } from "node:path";
-import type { Chosen } from "../config/config.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { backupsOf } from "../features/backup/paths_of_service.ts";
 import { revisionOf } from "../features/backup/rebuilt_cluster.ts";
@@ -19,7 +18,9 @@ import type { HashedPrefix } from "../state/snapshot_file.ts";
 import { allSnapshots, type SnapshotKept } from "../state/snapshots.ts";
 import { type Cli, EXIT, Exit, say } from "./cli.ts";
 import type { RecoveryFlags } from "./recovery_confirmation.ts";
-import { hasFileOf, type OwnedState } from "../manager/own_state/owner.ts";
+import { hasFileOf, statesOf } from "../manager/own_state/owner.ts";
+import type { Place } from "../manager/own_state/separation.ts";
+import { defaultSnapshots, type MeantCluster } from "./default_snapshots.ts";
 
 export type RestoreFlags = RecoveryFlags & CommandFlags["restore"] & {
   readonly identity?: string;
@@ -42,35 +43,38 @@ interface Candidate {
 export async function findSnapshots(
   cli: Cli,
   flags: RestoreFlags,
-  chosen: Chosen,
-  state: OwnedState,
+  place: Place,
   readSnapshot: SnapshotReader,
   rollback: Rollback | undefined,
 ): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] }> {
-  const { name, policy: { backup } } = chosen.service;
+  const { chosen, state: { dir, owner } } = place;
+  const { name, policy, policy: { backup } } = chosen.service;
   const { snapshot, identity } = flags;
   const nowMs = Date.now();
-  const { dir } = state;
-  const backups = backupsOf(chosen, dir, cli.ssh);
+  const isHeld = owner?.copyName !== undefined && owner.copyName !== policy.confirmedCopy;
+  const backups = backupsOf(chosen, dir, cli.ssh, isHeld);
   const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
   const { own, others } = await allSnapshots(dir, name, backup === false ? undefined : backup.dir);
-  const isOwnKnown = own.length > 0 && (state.isProven || hasFileOf(state, chosen));
-  if (snapshot === undefined && !isOwnKnown) requireOneCluster(name, [...own, ...others]);
-  // Use the snapshots of another cluster with this service name by default only if this cluster has none.
-  const kept = snapshot === undefined && own.length > 0 ? own : [...own, ...others];
-  const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
-  const local = kept.filter(({ path, unfinished }) =>
-    !unfinished && (snapshot === undefined || [snapshot, `${snapshot}.snapshot`].includes(basename(path)))
-  ).toSorted((a, b) => isMisdated(a) - isMisdated(b));
+  const isSelected = ({ path, unfinished }: SnapshotKept): boolean =>
+    !unfinished && (snapshot === undefined || [snapshot, `${snapshot}.snapshot`].includes(basename(path)));
   // A restore from a local file must not wait for copy targets, which may be unreachable.
-  const isLocalFile = snapshot !== undefined && (local.length > 0 || !/\.zst(\.age)?$/.test(snapshot) &&
-      await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false));
+  const isLocalFile = snapshot !== undefined &&
+    ([...own, ...others].some(isSelected) || !/\.zst(\.age)?$/.test(snapshot) &&
+        await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false));
   const listing = isLocalFile || backups?.policy.copyTo === undefined
     ? undefined
     : await (await import("../features/backup/copies.ts")).listCopies(backups);
   listing?.errors.forEach(warn);
+  const allCopies = listing?.copies ?? [];
+  const eligible = snapshot === undefined
+    ? defaultSnapshots(name, { own, others, copies: allCopies }, meantCluster(place, isHeld))
+    : { kept: [...own, ...others], copies: allCopies };
+  if (typeof eligible === "string") throw refused(eligible);
+  const { kept, copies } = eligible;
+  const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
+  const local = kept.filter(isSelected).toSorted((a, b) => isMisdated(a) - isMisdated(b));
   const manifests = backups === undefined ? [] : localBackups(backups);
-  const points = await restorePoints(kept, manifests, listing?.copies ?? [], readSnapshot, nowMs);
+  const points = await restorePoints(kept, manifests, copies, readSnapshot, nowMs);
   const doubt = snapshot === undefined
     ? doubtAboutNewest(points, listing?.unlisted ?? [], nowMs, rollback)
     : undefined;
@@ -89,7 +93,7 @@ export async function findSnapshots(
   const { retrieve } = await import("../features/backup/download_for_restore.ts");
   const copy = await retrieve(
     backups,
-    listing,
+    { ...listing, copies },
     { snapshot, localMs: local[0]?.takenMs, identities, warn },
     nowMs,
   );
@@ -97,20 +101,11 @@ export async function findSnapshots(
   return { candidates: copy === undefined ? localCandidates : [copy, ...local], revisions };
 }
 
-/**
- * Throws if the default snapshot would be a guess between several clusters. Within each cluster, `snapshots` is sorted
- * newest first.
- */
-function requireOneCluster(service: string, snapshots: readonly SnapshotKept[]): void {
-  const clusterOf = ({ path }: SnapshotKept): string => /@([0-9a-f]{8})\//.exec(path)?.[1] ?? "";
-  const byCluster = Map.groupBy(snapshots.filter(({ unfinished }) => !unfinished), clusterOf);
-  if (byCluster.size < 2) return;
-  const newest = [...byCluster.values()].flatMap(([first]) => first?.path ?? []);
-  throw refused(
-    `several clusters named ${service} have snapshots, so choose one with --snapshot. The newest of each: ${
-      newest.join(", ")
-    }`,
-  );
+/** The cluster of the state directory. Undefined if that directory is only presumed. */
+function meantCluster({ root, chosen, state }: Place, isUnconfirmedCopy: boolean): MeantCluster | undefined {
+  if (!state.isProven && !hasFileOf(state, chosen)) return undefined;
+  const ids = statesOf(root, chosen).flatMap(({ owner }) => owner?.clusterId ?? []);
+  return { isUnconfirmedCopy, otherIds: ids.filter((id) => id !== state.owner?.clusterId) };
 }
 
 /** Downloads the file if `--snapshot` names one on a node. */

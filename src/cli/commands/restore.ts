@@ -89,8 +89,7 @@ async function prepare(
   const stored = await findSnapshots(
     cli,
     { ...flags, ...remote && { snapshot: remote.path } },
-    chosen,
-    origin.state,
+    origin,
     readSnapshot,
     (await outside.store.readMemory()).committed?.rollback,
   );

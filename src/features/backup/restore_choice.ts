@@ -56,10 +56,22 @@ export function doubtAboutNewest(
     return "the newest snapshot may have been taken after the cluster's data was rolled back. " +
       `${advice}. For the newest snapshot, add ${choice(newest)}`;
   }
+  const ofOther = ofParallelCluster([newest, ...older]);
+  if (ofOther !== undefined) {
+    return "two clusters with this name were backed up during the same time, so one may be a copy. " +
+      `Add ${choice(newest)} or ${choice(ofOther)}`;
+  }
   if (beforeRebuild === undefined) return undefined;
   const event = isEmptied(newest, beforeRebuild) ? "emptied or rebuilt" : "rebuilt";
   return `the newest snapshot may lack the data that you want, because the cluster was ${event} before it was taken. ` +
     `For the data from before that, add ${choice(beforeRebuild)}. For the newest snapshot, add ${
       choice(newest)
     }`;
+}
+
+/** The newest backup of another cluster that has served beside the newest backup's cluster. `points` has the newest first. */
+function ofParallelCluster(points: readonly RestorePoint[]): RestorePoint | undefined {
+  const backups = points.filter(({ clusterId }) => clusterId !== undefined);
+  const isOwn = ({ clusterId }: RestorePoint): boolean => clusterId === backups[0]?.clusterId;
+  return backups.slice(0, backups.findLastIndex(isOwn)).find((backup) => !isOwn(backup));
 }

@@ -79,6 +79,14 @@ Deno.test("a cluster with another id is the default only if it was recovered or 
   assert.deepEqual([restored.left, restored.doubt], [[50, 1, 2e13], undefined]);
 });
 
+Deno.test("a restored cluster is not the default if its original has kept writing to the same target", () => {
+  const ofCopy = at(2e13, { clusterId: "copy", recovered: true });
+  const points = [ofCopy, at(60, { clusterId: "original" }), ofCopy, at(50, { clusterId: "original" })]
+    .map((contents, i) => ({ ...contents, name: `s${i}`, takenMs: 9 - i }));
+  assert.match(doubtAboutNewest(points, [], 9) ?? "", /may be a copy.*--snapshot s0 .*--snapshot s1 /);
+  assert.equal(doubtAboutNewest(points.slice(2), [], 9), undefined);
+});
+
 Deno.test("a restored cluster that was emptied before its first backup is not the default", async () => {
   const restored = (entries: number) =>
     after(at(50, { entries: 800 }), at(2e13, { clusterId: "new", recovered: true, entries }));

@@ -1,0 +1,70 @@
+/**
+ * Decides whose snapshots `restore` uses by default, if several clusters have the service's name.
+ *
+ * @module
+ */
+import { basename } from "node:path";
+import type { Copy } from "../features/backup/copies.ts";
+import { takenMs } from "../features/backup/manifest.ts";
+import type { SnapshotKept } from "../state/snapshots.ts";
+
+/** Everything that is stored under the service's name. The local lists have the newest snapshot first. */
+interface Stored {
+  readonly own: readonly SnapshotKept[];
+  readonly others: readonly SnapshotKept[];
+  readonly copies: readonly Copy[];
+}
+
+/** The cluster that the config or `--gone` identifies. */
+export interface MeantCluster {
+  readonly isUnconfirmedCopy: boolean;
+  /** The ids of the other clusters that this manager has recorded. */
+  readonly otherIds: readonly string[];
+}
+
+interface Defaults {
+  readonly kept: readonly SnapshotKept[];
+  readonly copies: readonly Copy[];
+}
+
+/** The snapshots among which the newest is the default, or why the operator has to choose. */
+export function defaultSnapshots(
+  service: string,
+  { own, others, copies }: Stored,
+  meant: MeantCluster | undefined,
+): Defaults | string {
+  const isOwn = ({ manifest }: Copy): boolean =>
+    meant !== undefined && !meant.isUnconfirmedCopy && !meant.otherIds.includes(manifest.clusterId ?? "");
+  const ownCopies = copies.filter(isOwn);
+  if (meant === undefined || own.length + ownCopies.length === 0) {
+    const kept = [...own, ...others];
+    return whyAmbiguous(service, kept) ?? { kept, copies };
+  }
+  const doubt = meant.isUnconfirmedCopy ? whyCopyIsStale({ own, others, copies }) : undefined;
+  return doubt ?? { kept: own, copies: ownCopies };
+}
+
+const finished = (snapshots: readonly SnapshotKept[]): readonly SnapshotKept[] =>
+  snapshots.filter(({ unfinished }) => !unfinished);
+
+/** Why the default would be a guess between several clusters. */
+function whyAmbiguous(service: string, snapshots: readonly SnapshotKept[]): string | undefined {
+  const clusterOf = ({ path }: SnapshotKept): string => /@([0-9a-f]{8})\//.exec(path)?.[1] ?? "";
+  const byCluster = Map.groupBy(finished(snapshots), clusterOf);
+  if (byCluster.size < 2) return undefined;
+  const newest = [...byCluster.values()].flatMap(([first]) => first?.path ?? []).join(", ");
+  return `several clusters named ${service} have snapshots, so choose one with --snapshot. The newest of each: ${newest}`;
+}
+
+/** A copy's snapshots are recent files with old data, if the original has kept serving since the copy was made. */
+function whyCopyIsStale({ own, others, copies }: Stored): string | undefined {
+  const [newest, oldest] = [finished(own)[0], finished(own).at(-1)];
+  const [ofOther] = [
+    ...finished(others),
+    ...copies.map(({ url, manifest }) => ({ path: url, takenMs: takenMs(manifest.name) })),
+  ].toSorted((one, other) => other.takenMs - one.takenMs);
+  if (!newest || !oldest || !ofOther || ofOther.takenMs <= oldest.takenMs) return undefined;
+  return "this cluster is a copy, and another cluster with its name has been backed up since. " +
+    `For that cluster's data, add --snapshot ${basename(ofOther.path)}. ` +
+    `For the copy's own data, add --snapshot ${basename(newest.path)}`;
+}

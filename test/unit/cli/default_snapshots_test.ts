@@ -1,0 +1,56 @@
+/** The default of `restore` if a cluster and its copy both have snapshots. */
+import assert from "node:assert/strict";
+import { defaultSnapshots, type MeantCluster } from "../../../src/cli/default_snapshots.ts";
+import type { Copy } from "../../../src/features/backup/copies.ts";
+import type { SnapshotKept } from "../../../src/state/snapshots.ts";
+
+const nameOn = (day: number): string => `backup-2027010${day}T000000000Z`;
+const local = (folder: string, day: number): SnapshotKept => ({
+  path: `/${folder}/${nameOn(day)}.snapshot`,
+  takenMs: Date.UTC(2027, 0, day),
+  size: 1,
+  unfinished: false,
+});
+const remote = (clusterId: string, day: number): Copy =>
+  ({ url: `/share/${nameOn(day)}.snapshot.zst`, manifest: { name: nameOn(day), clusterId } }) as Copy;
+
+const original: MeantCluster = { isUnconfirmedCopy: false, otherIds: ["copy"] };
+const copy: MeantCluster = { isUnconfirmedCopy: true, otherIds: ["original"] };
+const ofCopy = [local("kv@0123abcd", 5), local("kv@0123abcd", 3)];
+
+Deno.test("the original's default is no later snapshot of its copy, even if its own folder is lost", () => {
+  const copies = [remote("copy", 5), remote("original", 4)];
+  for (const own of [[local("kv", 4)], []]) {
+    const found = defaultSnapshots("kv", { own, others: ofCopy, copies }, original);
+    assert.deepEqual(found, { kept: own, copies: [remote("original", 4)] });
+  }
+});
+
+Deno.test("a copy has no default if its original was backed up after the copy was made", () => {
+  for (
+    const stored of [{ others: [local("kv", 4)], copies: [] }, {
+      others: [],
+      copies: [remote("original", 4)],
+    }]
+  ) {
+    const found = defaultSnapshots("kv", { own: ofCopy, ...stored }, copy);
+    assert.match(String(found), /--snapshot backup-20270104.*own data, add --snapshot backup-20270105/);
+  }
+});
+
+Deno.test("a copy that has outlived its original uses its own snapshots", () => {
+  const stored = { own: ofCopy, others: [local("kv", 2)], copies: [remote("original", 2)] };
+  assert.deepEqual(defaultSnapshots("kv", stored, copy), { kept: ofCopy, copies: [] });
+});
+
+Deno.test("a config of unknown hosts has a default only if one cluster has snapshots", () => {
+  const own = [local("kv", 4)];
+  assert.deepEqual(defaultSnapshots("kv", { own, others: [], copies: [] }, undefined), {
+    kept: own,
+    copies: [],
+  });
+  assert.match(
+    String(defaultSnapshots("kv", { own, others: ofCopy, copies: [] }, undefined)),
+    /several clusters/,
+  );
+});

@@ -42,7 +42,10 @@ export function judgeSuccession(old: OldCluster, { gone, token }: Wishes): Linea
     return { ...copy, why: voters.length === 0 ? "unknown" : "silent" };
   }
   const unfenced = voters.filter((host) => !givenUp.includes(host));
-  return { kind: "successor", oldId, copyName: old.copyName, givenUp, unfenced };
+  // The new cluster may replace the one on its hosts, and still be only a copy of the snapshot's cluster.
+  const isCopyOfOther = old.getsForeignData === true && givenUp.length === 0;
+  const copyName = old.copyName ?? (isCopyOfOther ? copy.copyName : undefined);
+  return { kind: "successor", oldId, copyName, givenUp, unfenced };
 }
 
 /** The former clusters for the new cluster's latch. `former`: those that the nodes and the manager's memory show. */

@@ -7,6 +7,7 @@ import { ASSESSED, type Assessed, type Happening, type Outcome } from "../model/
 import { type Lease, nodeLocksOnly } from "./lease.ts";
 import type { ServiceRun } from "./outside.ts";
 import { StateError } from "../state/state_error.ts";
+import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
 
 export interface ApplyResult {
   readonly outcome: Outcome;
@@ -32,7 +33,7 @@ export const LOCAL_HOLDER = "another process on this host";
 
 /** Runs `work` under the local lock and the lease. It yields if another run holds either. */
 export async function begin(
-  { outside }: ServiceRun,
+  { outside, target }: ServiceRun,
   emit: (event: Happening) => void,
   work: (held: Held) => Promise<End>,
 ): Promise<ApplyResult> {
@@ -60,7 +61,9 @@ export async function begin(
     return undefined;
   });
   if (local === undefined && unwritten === undefined) return yielded(LOCAL_HOLDER);
-  const taken = await outside.leases?.take() ?? { kind: "held", lease: nodeLocksOnly() };
+  // S33: a copied `lock:` still names the original's lease, and holding that would delay the original's repairs.
+  const leases = isUnconfirmedCopy(target) ? undefined : outside.leases;
+  const taken = await leases?.take() ?? { kind: "held", lease: nodeLocksOnly() };
   if (taken.kind === "busy") return yielded(taken.holder);
   if (taken.kind === "refused") {
     emit({ event: "refused", refusals: [taken.refusal] });

@@ -137,7 +137,12 @@ export function compose(
           request,
         );
         const recordedCopyName = state.owner?.copyName;
-        const target = recordedCopyName === undefined ? configured : { ...configured, recordedCopyName };
+        const { servesElsewhere } = state;
+        const target = {
+          ...configured,
+          ...recordedCopyName !== undefined && { recordedCopyName },
+          ...servesElsewhere && { servesElsewhere },
+        };
         const { backup } = target.policy;
         const isHeld = isUnconfirmedCopy(target);
         const backups = backupsOf({ config, service: one }, stateDir, ssh, isHeld);

@@ -12,7 +12,6 @@ import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
 import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
 import { changeWatch } from "../state/file_stamp.ts";
-import { clusterKeyIn } from "../state/paths.ts";
 import { messageOf, StateError } from "../state/state_error.ts";
 import type { EndedPass, JobPass, Work } from "../features/job.ts";
 import { besideRepairs, type Rounds } from "./beside_repairs.ts";
@@ -22,7 +21,7 @@ import { runLog } from "./run_log.ts";
 import { whileRepairing } from "./while_repairing.ts";
 import { withInterimSignals } from "./interim_signals.ts";
 import { withFormerHosts } from "./former_hosts/mod.ts";
-import { inOwnState, recordingCluster } from "./own_cluster.ts";
+import { alertKeyOf, inOwnState, recordingCluster } from "./own_cluster.ts";
 
 interface ManagerSettings extends Omit<JobPass, "clock" | "stop"> {
   onEvent(event: Event): void;
@@ -48,7 +47,7 @@ interface Pass {
 
 export class Manager {
   readonly #isOutdated: () => boolean;
-  /** The services that have run as unconfirmed copies. Their config may still have the original's metrics file and heartbeat. */
+  /** The services that last ran as unconfirmed copies. Their config may still have the original's metrics file and heartbeat. */
   readonly unconfirmedCopies = new Set<string>();
 
   constructor(readonly composed: Composed, readonly settings: ManagerSettings) {
@@ -167,8 +166,9 @@ export class Manager {
       moved.set(listed, own);
       const { name } = own.service;
       dirs.set(name, own.stateDir);
-      keys.set(name, own.target.recordedCopyName ?? clusterKeyIn(dirOf(name), name));
+      keys.set(name, alertKeyOf(own));
       if (isUnconfirmedCopy(own.target)) unconfirmedCopies.add(name);
+      else unconfirmedCopies.delete(name);
       // An operator's command, such as `recover`, acts only on the hosts of the config.
       const run = configs.length === 0 || stop.aborted ? own : await withFormerHosts(own);
       const log = runLog(run, id, this.settings);

@@ -5,12 +5,13 @@
  */
 import type { Happening } from "../model/event.ts";
 import type { Work } from "../features/job.ts";
-import type { Observation } from "../model/observation.ts";
+import { formerClusters, type Observation, originalClusters } from "../model/observation.ts";
 import { servesThisService } from "../classify/ownership.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
 import { recordHosts, withFormerHosts } from "./former_hosts/mod.ts";
-import { ownerRecord, releaseHosts, updatedOwner } from "./own_state/owner.ts";
+import { type OwnedState, ownerRecord, releaseHosts, updatedOwner } from "./own_state/owner.ts";
+import { clusterKeyIn } from "../state/paths.ts";
 
 /**
  * Moves the run to the state directory of its cluster. If the config has the recorded hosts, the run is returned
@@ -30,6 +31,10 @@ export async function inOwnState(run: Composition, storesSnapshots: boolean): Pr
 export const asApplyWould = async (run: Composition): Promise<Composition> =>
   await withFormerHosts(await inOwnState(run, false));
 
+/** The key that keeps the alerts of a further cluster apart from those of the first one with its service name. */
+export const alertKeyOf = ({ stateDir = "", target }: Composition): string | undefined =>
+  clusterKeyIn(stateDir, target.service) ?? target.recordedCopyName;
+
 /**
  * Wraps `work` so that it records the cluster and its hosts afterwards. `wallMs` must be a time before
  * `withFormerHosts` was called.
@@ -46,7 +51,7 @@ export function recordingCluster(work: Work, wallMs: number, warn: (text: string
     if (lastHeld === undefined || origin === undefined) return code;
     const { dir } = origin.state;
     try {
-      if (await isReplaced(run, lastHeld)) return code;
+      if (hasAppearedMeanwhile(origin.state, lastHeld) || await isReplaced(run, lastHeld)) return code;
       await recordOwner(run, lastHeld);
       await recordHosts(run, dir, lastHeld, wallMs);
     } catch (error) {
@@ -54,6 +59,17 @@ export function recordingCluster(work: Work, wallMs: number, warn: (text: string
     }
     return code;
   };
+}
+
+/**
+ * Whether the directory was chosen before the nodes showed this cluster, as while they were booting. The cluster must not
+ * take over another one's records, so the next run decides.
+ */
+function hasAppearedMeanwhile({ owner, isProven, servesElsewhere }: OwnedState, seen: Observation): boolean {
+  if (servesElsewhere !== undefined) return true;
+  if (isProven || owner?.clusterId === undefined || owner.clusterId === seen.clusterId) return false;
+  return !formerClusters(seen.nodes).has(owner.clusterId) ||
+    originalClusters(seen.nodes).includes(owner.clusterId);
 }
 
 /**

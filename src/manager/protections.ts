@@ -6,7 +6,13 @@
 import { messageOf } from "../state/state_error.ts";
 import { alertsState, metricsState } from "../alerts/protection.ts";
 import { caState, clientCertificatesState } from "../features/certs/protection.ts";
-import { type Protection, type ProtectionName, type ProtectionState, unknown } from "../model/protection.ts";
+import {
+  notConfigured,
+  type Protection,
+  type ProtectionName,
+  type ProtectionState,
+  unknown,
+} from "../model/protection.ts";
 import { readinessState } from "../features/readiness/protection.ts";
 import { backupsState, copiesState } from "../features/backup/protection.ts";
 import { drillState } from "../features/drill/protection.ts";
@@ -17,6 +23,7 @@ import { hooksState } from "../features/hooks/protection.ts";
 import { defragState } from "../features/defrag/protection.ts";
 import { rebootsInWindowState } from "../features/maintenance/protection.ts";
 import { ownershipState } from "./former_hosts/protection.ts";
+import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
 
 type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<ProtectionState>;
 
@@ -26,6 +33,10 @@ type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<
  */
 const inClusterDir = (check: Check): Check => (run, sources) =>
   check(run, { ...sources, dir: run.stateDir ?? sources.dir });
+
+/** Skips a check whose file may be the original's, and is not written for an unconfirmed copy (S33). */
+const unlessOnCopy = (check: Check): Check => (run, sources) =>
+  isUnconfirmedCopy(run.target) ? notConfigured("not written for an unconfirmed copy") : check(run, sources);
 
 const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["spares", sparesState],
@@ -39,7 +50,7 @@ const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["defrag", defragState],
   ["hooks", hooksState],
   ["ownership", ownershipState],
-  ["metrics", metricsState],
+  ["metrics", unlessOnCopy(metricsState)],
   ["alerts", inClusterDir(alertsState)],
   ["scheduler", schedulerState],
 ];

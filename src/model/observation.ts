@@ -91,6 +91,8 @@ export interface Target {
   readonly outsideHosts?: readonly OutsideHost[];
   /** The name of the copy, if the manager's record says that this cluster is a copy of another cluster (S33). */
   readonly recordedCopyName?: string;
+  /** Set if the nodes show no cluster, while another config's cluster serves under this service name (S1). */
+  readonly servesElsewhere?: { readonly clusterId: string; readonly hosts: readonly string[] };
   /**
    * `version:` of the config: what all members should run. `3.6` means any 3.6.x. If omitted, members keep their
    * version.

@@ -34,6 +34,8 @@ export interface OldCluster {
   /** True if some nodes have a voter's data, but are not proven to be that voter's machine. */
   readonly hasClones: boolean;
   readonly outside: readonly OldHost[];
+  /** True if a restore brings another cluster's data, and the config may have been copied from that cluster. */
+  readonly getsForeignData?: boolean;
   /** Set if the old cluster is itself a copy. */
   readonly copyName?: string | undefined;
 }
@@ -42,7 +44,7 @@ export type Lineage =
   & {
     /** The id of the old cluster, if it is known. */
     readonly oldId: string | undefined;
-    /** The name of the copy. Set if the new cluster is a copy, or replaces a cluster that was a copy. */
+    /** The name of the copy. Set if the new cluster is a copy, even if it also replaces a cluster on its hosts. */
     readonly copyName: string | undefined;
   }
   & (

@@ -18,9 +18,13 @@ export function successionLines(target: Target, succession: Lineage): readonly L
   const isHeld = copyName !== undefined && copyName !== target.policy.confirmedCopy;
   return [
     ...succession.kind === "copy" ? copyLines(succession) : successorLines(target, succession),
+    ...isHeld && succession.kind === "successor" ? row("only a copy", STAYS_COPY) : [],
     ...isHeld ? row("not used", HELD) : [],
   ];
 }
+
+const STAYS_COPY = "the data comes from a cluster on other hosts, which will not be fenced or changed. " +
+  "If they are gone for good, add --gone with the address of each";
 
 const HELD = "a copy runs no `publish:` or hook, and writes to neither `backup.dir` nor `backup.copyTo`, " +
   "until you confirm it. `quorate status` will show how";

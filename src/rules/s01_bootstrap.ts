@@ -45,6 +45,9 @@ export function bootstrapObjections(
   )
     .map((refusal) => withAdviceForLostData(target, seen, refusal, orRestore));
   const restore = quorate("restore", target.service, "--dry-run");
+  if (traces.length === 0 && target.servesElsewhere !== undefined) {
+    return [secondCluster(target.service, target.servesElsewhere, hasRestore)];
+  }
   // Quorate reports that the data has vanished only if every host was checked, and none has a trace of it.
   if (traces.length === 0 && target.policy.existing) {
     const startEmpty = { do: "set", key: "existing", value: false } as const;
@@ -74,6 +77,27 @@ export function bootstrapObjections(
     ),
     remedies: [hasRestore ? restore : quorate("forget", target.service, "--cluster-id", memory.clusterId)],
   }];
+}
+
+/** The refusal for empty hosts beside a serving cluster, whose `publish:` and backup targets the config may have copied. */
+function secondCluster(
+  service: string,
+  { clusterId, hosts }: NonNullable<Target["servesElsewhere"]>,
+  hasRestore: boolean,
+): Refusal {
+  const orCopy = hasRestore
+    ? `. For a copy of that cluster, run \`quorate restore ${service} --foreign\` with this config`
+    : "";
+  return {
+    ...bootstrapRefusal(
+      { kind: "vanished", cluster: clusterId },
+      `the hosts of this config are empty, and ${service} already serves on ${
+        hosts.join(", ")
+      } (cluster ${clusterId})`,
+      `for a second, empty cluster, choose another service name, or use another --state${orCopy}`,
+    ),
+    preconditions: [{ kind: "configured", key: "services" }],
+  };
 }
 
 /**

@@ -26,6 +26,26 @@ export function announceWatch(dir: string, service: string, intervalMs: number):
   return undefined;
 }
 
+/** The announcements of one `watch`. Each follows its service into the state directory of that service's cluster. */
+export class WatchPresence implements Disposable {
+  readonly #held = new Map<string, { readonly dir: string; readonly lock: Disposable }>();
+
+  constructor(readonly intervalMs: number) {}
+
+  announce(dir: string, service: string): void {
+    const before = this.#held.get(service);
+    if (before?.dir === dir) return;
+    before?.lock[Symbol.dispose]();
+    const lock = announceWatch(dir, service, this.intervalMs);
+    if (lock === undefined) this.#held.delete(service);
+    else this.#held.set(service, { dir, lock });
+  }
+
+  [Symbol.dispose](): void {
+    for (const { lock } of this.#held.values()) lock[Symbol.dispose]();
+  }
+}
+
 /** The `watch` that is running for this service. Throws if the state directory cannot be read. */
 export function runningWatch(
   dir: string,

@@ -46,6 +46,13 @@ export interface Installed {
 
 /** The scheduler that applies this config, or the folder that it is in. `config` is absolute. */
 export function installedFor(config: string, machine: ManagementNode): Installed | undefined {
+  const installed = installedOn(machine);
+  const applies = installed && [resolve(config), dirname(config)].includes(resolve(installed.asked.config));
+  return applies ? installed : undefined;
+}
+
+/** The machine's scheduler, whichever config it applies. */
+function installedOn(machine: ManagementNode): Installed | undefined {
   let found: ReturnType<typeof find>;
   try {
     found = find(machine, []);
@@ -58,9 +65,7 @@ export function installedFor(config: string, machine: ManagementNode): Installed
     const settings = ours && text !== undefined ? askedIn(text) : undefined;
     return settings === undefined ? [] : [{ asked: settings, path: `${machine.root}${path}` }];
   });
-  const applies = file !== undefined &&
-    [resolve(config), dirname(config)].includes(resolve(file.asked.config));
-  return kind !== undefined && applies ? { kind, ...file } : undefined;
+  return kind !== undefined && file !== undefined ? { kind, ...file } : undefined;
 }
 
 /** The display name, the unit and the `journalctl` arguments of each kind of scheduler. */
@@ -114,7 +119,14 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
   if (watch !== undefined) {
     return await workingUnlessOverdue("watch running", watch.intervalMs, watch.sinceMs);
   }
-  if (installed === undefined) return notConfigured("none for this config (`quorate schedule install`)");
+  if (installed === undefined) {
+    // A machine has one scheduler, so another installation would end the runs of that config.
+    const other = installedOn(machine)?.asked.config;
+    const hint = other === undefined
+      ? "`quorate schedule install`"
+      : `this machine's scheduler applies ${other}`;
+    return notConfigured(`none for this config (${hint})`);
+  }
   const { kind, asked: settings, path } = installed;
   const { name, unit, log } = KINDS[kind];
   if (kind === "systemd" && await isScheduledRun(machine)) return working(`${name} has started this run`);

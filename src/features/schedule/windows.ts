@@ -12,6 +12,7 @@ import { jitterS } from "./schedule.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
 import { type ProtectionProblem, spanText } from "../../model/protection.ts";
 import { installedFor, localMachine } from "./protection.ts";
+import { sameClusterDir } from "../../state/cluster_dirs.ts";
 
 /** The problems of one time window. `key` is the window's key in the config. */
 export async function windowProblems(
@@ -40,10 +41,9 @@ function missed(
   machine: ManagementNode,
 ): readonly ProtectionProblem[] {
   const installed = installedFor(resolve(run.configPath), machine);
-  const watch = runningWatch(
-    installed === undefined ? dir : `${machine.root}${installed.asked.state}`,
-    run.target.service,
-  );
+  const { service } = run.target;
+  const root = installed === undefined ? dir : `${machine.root}${installed.asked.state}`;
+  const watch = runningWatch(sameClusterDir(run.stateDir ?? root, service, root), service);
   const everyMs = watch?.intervalMs ?? installed?.asked.everyMs;
   const lengthMs = windowLengthMs(window);
   if (everyMs === undefined || everyMs <= lengthMs) return [];

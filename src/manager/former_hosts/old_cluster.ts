@@ -14,7 +14,7 @@ import type { OldCluster, OldHost } from "../../model/old_cluster.ts";
 import { hasPlaceholder } from "../../model/roster.ts";
 import { clusterIdsOn, likeliestCluster } from "../../model/cluster_ids.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
-import { endpointOf, type OwnedState, statesOf, stateWithHost } from "../own_state/owner.ts";
+import { endpointOf, hasFileOf, type OwnedState, statesOf, stateWithHost } from "../own_state/owner.ts";
 import { checkRecordedHost } from "./admission.ts";
 import { locationOf } from "./location.ts";
 import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
@@ -99,6 +99,7 @@ export async function findOldCluster(
     ownHosts: ownHosts.map(({ name }) => name),
     renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
     hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),
+    getsForeignData: getsForeignData(run, origin, state, voters, evidence),
     outside: [
       ...asked.filter((one) => machineOf(one) === undefined).map(({ host }) => host),
       ...removed.map((host): OldHost => ({
@@ -144,6 +145,28 @@ function recordOf(
   const byName = states.find(({ owner }) => owner?.hosts.some(({ name }) => gone.includes(name)));
   return states.find(({ isProven }) => isProven) ?? stateWithHost(states, inSnapshot) ?? byName ??
     (snapshot === undefined ? states[0] : undefined);
+}
+
+/**
+ * Whether the snapshot is of another cluster than the one with these voters. A cluster's own snapshot lists other hosts
+ * too, once all of them were replaced. That is assumed if this config has managed the cluster before, unless another
+ * recorded cluster has those hosts.
+ */
+function getsForeignData(
+  { service, target }: Composition,
+  { root, chosen }: RunIngredients,
+  state: OwnedState | undefined,
+  voters: readonly OldVoter[],
+  { snapshot = [] }: Evidence,
+): boolean {
+  const inSnapshot = snapshot.flatMap(asVoter).map(({ address }) => address);
+  const hasOwnHost = voters.some(({ address }) => inSnapshot.includes(address)) ||
+    snapshot.some((member) => target.nodes.some((node) => service.claims(member, node)));
+  if (inSnapshot.length === 0 || hasOwnHost) return false;
+  if (state === undefined) return true;
+  const others = statesOf(root, chosen).filter(({ dir }) => dir !== state.dir);
+  const isNewConfig = state.owner?.config !== undefined && !hasFileOf(state, chosen);
+  return isNewConfig || stateWithHost(others, inSnapshot) !== undefined;
 }
 
 function votersOf(

@@ -31,14 +31,17 @@ export function ownershipState(run: Run, { seen }: Pick<Sources, "seen">): Prote
 
 function heldEffects({ origin, target }: Run, seen: Sources["seen"]): readonly ProtectionProblem[] {
   const name = unconfirmedCopyName(target, seen);
-  const service = origin?.chosen.service;
-  if (name === undefined || service === undefined) return [];
+  if (name === undefined || origin === undefined) return [];
+  const { config, service } = origin.chosen;
   const { backup } = service.policy;
   const effects = [
     service.publish && "`publish:`",
     (service.playbook ?? service.own) && "the hooks of its playbook",
     backup !== false && backup.dir !== undefined && "`backup.dir`",
     backup !== false && backup.copyTo && "`backup.copyTo`",
+    config.metrics && "`metrics:`",
+    config.alerts?.heartbeat && "`alerts.heartbeat`",
+    config.lock && "`lock:`",
   ].filter((effect) => typeof effect === "string");
   if (effects.length === 0) return [];
   return [{

@@ -101,7 +101,8 @@ export class SuccessionOfCluster implements SuccessionJudge {
     // A successor keeps its predecessor's state directory. Releases before 0.6.0 recorded no hosts, so a directory
     // without an owner is assumed to be the predecessor's.
     if (succession.kind === "successor") {
-      return this.#last?.old.state ?? (isTaken ? newState(origin, copyName) : origin.state);
+      return this.#last?.old.state ??
+        (isTaken ? newState(origin, copyName) : unrecordedState(origin.state.dir, copyName));
     }
     const hasMemory = await run.outside.store.readMemory().then(
       ({ clusterId }) => clusterId !== undefined,

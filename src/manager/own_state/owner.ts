@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import * as v from "valibot";
 import type { Chosen, NodeConfig } from "../../config/config.ts";
-import { type Observation, voters } from "../../model/observation.ts";
+import { type Observation, type Target, voters } from "../../model/observation.ts";
 import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
 import { clusterDirs } from "../../state/cluster_dirs.ts";
 import { servicePaths } from "../../state/paths.ts";
@@ -46,6 +46,8 @@ export interface OwnedState {
    * the config describes that cluster.
    */
   readonly isProven: boolean;
+  /** Set if the config's nodes show no cluster, while a recorded one serves elsewhere. No owner is then recorded. */
+  readonly servesElsewhere?: Target["servesElsewhere"];
 }
 
 export const ownerRecord = (dir: string, service: string): ReturnType<typeof storedRecord<StateOwner>> =>

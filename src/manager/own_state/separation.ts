@@ -19,6 +19,9 @@ import { type HostLocation, locateRecordedHost } from "../former_hosts/location.
 import { hostsRecord } from "../former_hosts/record.ts";
 import { recomposed } from "../recompose.ts";
 import { endpointOf, hasFileOf, type OwnedState, shareOfHosts, statesOf } from "./owner.ts";
+import { serves } from "../../model/member_lists.ts";
+import { checkRecordedHost } from "../former_hosts/admission.ts";
+import { unlistedHosts } from "../former_hosts/mod.ts";
 
 /** A recorded directory, and further evidence about its cluster. */
 export interface Candidate {
@@ -45,11 +48,42 @@ export async function withOwnState(run: Composition, origin: RunIngredients): Pr
     const locations = await Promise.all(known.map((host) => locateRecordedHost(run, origin, seen, host)));
     return { state, replaced, locations };
   };
-  const state = stateFor(origin, await Promise.all(statesOf(origin.root, origin.chosen).map(examine)), seen);
+  const state = await stateBesideOriginal(run, origin, seen) ??
+    stateFor(origin, await Promise.all(statesOf(origin.root, origin.chosen).map(examine)), seen);
   return state === origin.state ? run : recomposed(run, origin, { state });
 }
 
-type Place = Pick<RunIngredients, "root" | "chosen" | "state">;
+/**
+ * The directory for a second config whose nodes show no cluster yet, as before a rehearsed restore. Its runs must not
+ * report an outage in the alerts, metrics and history of the recorded cluster. Undefined unless that cluster is seen to
+ * serve, because otherwise the outage may be real.
+ */
+async function stateBesideOriginal(
+  run: Composition,
+  origin: RunIngredients,
+  seen: Observation,
+): Promise<OwnedState | undefined> {
+  const { state, chosen } = origin;
+  const clusterId = state.owner?.clusterId;
+  if (clusterId === undefined || shownClusters(seen).length > 0 || hasFileOf(state, chosen)) return undefined;
+  const members = unlistedHosts(run).filter((host) =>
+    host.clusterId === clusterId && host.removed === undefined
+  );
+  const serving = await Promise.all(
+    members.map(async (known) =>
+      serves((await checkRecordedHost(run, origin, known)).view) ? [known.host] : []
+    ),
+  );
+  const hosts = serving.flat();
+  if (hosts.length === 0) return undefined;
+  return { ...newState(origin, nameByDirectory(origin)), servesElsewhere: { clusterId, hosts } };
+}
+
+/** The name for a copy that has none in its latches, such as clones that serve under the original's id. */
+const nameByDirectory = (place: Place): string => newCopyName(newState(place, undefined).dir.slice(-8));
+
+/** A config, and the state directory that is presumed for it. */
+export type Place = Pick<RunIngredients, "root" | "chosen" | "state">;
 
 /** The directory for the cluster in `seen`. */
 export function stateFor(place: Place, candidates: readonly Candidate[], seen: Observation): OwnedState {
@@ -63,9 +97,7 @@ export function stateFor(place: Place, candidates: readonly Candidate[], seen: O
   if (own.some(({ dir }) => dir === presumed.dir)) return presumed;
   if (own[0] !== undefined) return own[0];
 
-  // Clones that serve under the original's id have no name in their latches, so they are named after their directory.
-  const cloneName = newCopyName(newState(place, undefined).dir.slice(-8));
-  const copyName = withRelation("clone").length > 0 ? cloneName : latchedCopyName(seen.nodes);
+  const copyName = withRelation("clone").length > 0 ? nameByDirectory(place) : latchedCopyName(seen.nodes);
   if (presumed.owner !== undefined) return newState(place, copyName);
   return copyName === undefined ? presumed : unrecordedState(presumed.dir, copyName);
 }

@@ -12,7 +12,7 @@ import { Pace } from "./pace.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { nextDue } from "../../classify/spares/downtime.ts";
 import { StateError } from "../../state/state_error.ts";
-import { announceWatch } from "../../state/watch_presence.ts";
+import { WatchPresence } from "../../state/watch_presence.ts";
 
 const TICK_MS = 1_000;
 
@@ -43,8 +43,7 @@ export async function runPasses(
   const busy = new Set<string>();
   const passes = new Set<Promise<void>>();
   const defects: unknown[] = [];
-  using presence = new DisposableStack();
-  const announced = new Set<string>();
+  using presence = new WatchPresence(intervalMs);
   let wakeUp = new AbortController();
   const trigger = new ExitTrigger(runs, (name, node) => {
     paces.get(name)?.triggered(clock.now(), node);
@@ -52,6 +51,7 @@ export async function runPasses(
   }, stop);
   const pacedWork: Work = async (run, emit) => {
     const { name } = run.service;
+    presence.announce(run.stateDir ?? manager.settings.dir, name);
     const beganMs = clock.wall();
     let code = 1;
     try {
@@ -86,10 +86,6 @@ export async function runPasses(
     if (due.size > 0 && !stop.aborted) {
       const urgent = new Set([...due].filter((name) => paces.get(name)?.isUrgent));
       for (const name of due) {
-        const announcement = announced.has(name)
-          ? undefined
-          : announceWatch(manager.settings.dir, name, intervalMs);
-        if (presence.use(announcement) !== undefined) announced.add(name);
         busy.add(name);
         paces.get(name)?.began();
       }

@@ -155,3 +155,12 @@ Deno.test("while the lease store is down, its own service is managed under the n
   assert.equal((await w.apply()).outcome, "converged");
   assert.deepEqual(w.events[0], { event: "leaseless", why: "refused" });
 });
+
+Deno.test("a copy of a cluster asks for the lease in its config only after its confirmation", async () => {
+  for (const [confirmedCopy, outcome] of [["another", "converged"], ["name", "yielded"]] as const) {
+    const copy = { ...target("n1 n2 n3", "n1 n2 n3", { confirmedCopy }), recordedCopyName: "name" };
+    const w = new World(copy, "n1 n2");
+    w.leases = { take: () => Promise.resolve({ kind: "busy", holder: "the original's manager" }) };
+    assert.equal((await w.apply()).outcome, outcome);
+  }
+});

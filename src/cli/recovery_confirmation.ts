@@ -46,7 +46,9 @@ import { managerOf, openSession } from "./session.ts";
 import { VERSION } from "./version.ts";
 import { inStateOfGoneHosts, SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
-import { successionLines } from "../report/succession_text.ts";
+import { outsideHostLines, successionLines } from "../report/succession_text.ts";
+import { alertKeyOf } from "../manager/own_cluster.ts";
+import { givenUpEarlier } from "../manager/former_hosts/mod.ts";
 
 export type RecoveryFlags = GlobalFlags & CommandFlags["recover"] & {
   readonly output: "text" | "json" | "sh";
@@ -125,7 +127,7 @@ export async function confirmAndRun(
 async function show(
   cli: Cli,
   flags: RecoveryFlags,
-  run: ServiceRun,
+  run: Composition,
   services: readonly Chosen[],
   { how, snapshot }: Method,
 ): Promise<number> {
@@ -180,12 +182,13 @@ async function show(
 
 /** The full text that the operator confirms. */
 const statementOf = (
-  { target }: ServiceRun,
+  run: Composition,
   { begins, seen, consequences, succession }: Proposal,
   snapshot: ChosenSnapshot | undefined,
 ): readonly Line[] => [
   ...statement(begins, snapshot, seen, consequences),
-  ...succession === undefined ? [] : successionLines(target, succession),
+  ...succession === undefined ? [] : successionLines(run.target, succession),
+  ...outsideHostLines(givenUpEarlier(run, succession?.oldId)),
 ];
 
 function refusedPlan({ service }: ServiceRun, seen: Observation, refusals: readonly Refusal[]): ShownPlan {
@@ -257,6 +260,7 @@ async function runWithPrompts(
   // Send an alert only for a successful recovery. The operator sees a refusal or a failure at the terminal.
   const notifier = signals([{ services: config.services, ...(config.alerts && { alerts: config.alerts }) }], {
     dir: run.stateDir ?? dir,
+    clusterKeyOf: () => alertKeyOf(run),
     host: Deno.hostname(),
     version: VERSION,
     warn,

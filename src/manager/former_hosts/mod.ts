@@ -41,6 +41,11 @@ function asOutsideHost(known: KnownHost, clusterId: string | undefined): Outside
   return givenUp ? { name, host, why: "givenUp" } : undefined;
 }
 
+/** The hosts that an earlier recovery has given up. `apply` still fences them after the cluster `oldId` is replaced. */
+export const givenUpEarlier = (run: Composition, oldId: string | undefined): readonly OutsideHost[] =>
+  unlistedHosts(run).filter(({ givenUp, clusterId }) => givenUp && clusterId !== oldId)
+    .map(({ name, host }) => ({ name, host, why: "givenUp" }));
+
 /** Updates the record after a run that began at `wallMs`, and last saw the quorum in `seen`. Throws the file system's error. */
 export async function recordHosts(
   run: Composition,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
 import { viewOf } from "../../../src/engine/facts/view.ts";
 import { compose, type Composed, type Composition } from "../../../src/manager/compose.ts";
-import { withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
+import { givenUpEarlier, withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
 import { ownershipState } from "../../../src/manager/former_hosts/protection.ts";
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";
 import { alertKeyOf, inOwnState, recordingCluster } from "../../../src/manager/own_cluster.ts";
@@ -155,7 +155,7 @@ for (const { snapshot, takenOn, appliedAs, isCopy } of restores) {
 }
 
 besideProduction(
-  "a host that was given up joins the run on its return",
+  "a host that was given up joins the run on its return, and the next recovery names it",
   async (site) => {
     site.hosts[PRODUCTION] = stopped(serving("production", PRODUCTION));
     await site.restore("/production.yaml", PRODUCTION, [PRODUCTION]);
@@ -164,6 +164,7 @@ besideProduction(
     const run = site.runOf("/production.yaml", STAGING);
     const { target } = await withFormerHosts(run);
     assert.deepEqual(target.nodes.map(({ host }) => host), [STAGING, PRODUCTION]);
+    assert.deepEqual(givenUpEarlier(run, "new").map(({ host }) => host), [PRODUCTION]);
   },
 );
 

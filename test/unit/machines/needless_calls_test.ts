@@ -8,7 +8,9 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation, Policy } from "../../../src/model/observation.ts";
 import { needsOperator } from "../../../src/model/refusal.ts";
 import { clusterId, empty, idOf, input, masked, sick, target, view } from "../core_samples.ts";
+import { fakeService } from "../fake_service.ts";
 import { changed, latched, unrecorded } from "./samples.ts";
+import { type KnownHost, updatedHosts } from "../../../src/manager/former_hosts/record.ts";
 
 const THREE = "n1 n2 n3";
 const healthy = latched(unrecorded(THREE));
@@ -102,4 +104,20 @@ Deno.test("findExpired() ends the maintenance of a host only if the config has r
   const nodes = situation.target.nodes.map((node) => node.name === "n3" ? { ...node, ...former } : node);
   const found = findExpired({ ...situation, target: { ...situation.target, nodes } });
   assert.deepEqual(found.map(({ kind }) => kind), ["change"]);
+});
+
+Deno.test("updatedHosts() keeps a member's record if an empty host has its address under another name", () => {
+  const recordOf = (known: readonly KnownHost[], names: string, seen: Observation): readonly KnownHost[] => {
+    const wanted = target(names);
+    const config = { ssh: {}, nodes: wanted.nodes.map((node) => ({ ...node, ssh: {} })) };
+    return updatedHosts(known, { service: fakeService, target: wanted, config }, seen, 0);
+  };
+  const known = recordOf([], "n1 n2 n3", healthy);
+  const { nodes: { n3 = assert.fail(), ...others }, ...seen } = changed(healthy, "n3", empty, {
+    ...sick,
+    node: "new3",
+  });
+  const recreated = { ...seen, nodes: { ...others, new3: { ...n3, node: "new3", latch: "none" as const } } };
+  assert.equal(known.length, 3);
+  assert.deepEqual(recordOf(known, "n1 n2 new3", recreated), known);
 });

@@ -4,17 +4,35 @@
 # COPY SECONDS: appends a revocation for each lease whose time to live is at most SECONDS. etcd must not be running on
 # COPY.
 # Sets: etcd_lease_count; etcd_requests, a line for each revocation; and etcd_short_count, their number.
+# Reads: etcd_end, etcd_end_index, etcd_end_term, etcd_segment, etcd_sum (from etcd_read_end).
 etcd_revoke_in_log() {
-	etcd_leases=$(etcd_stored_leases "$1/member/snap/db") || { quorate_fail "the leases in the database cannot be read"; return; }
-	# An InternalRaftRequest with lease_revoke (field 9) and a header (100). As when etcd itself expires a lease, the user is root. Its
-	# auth_revision, 2^49, is never outdated.
-	etcd_requests=$(printf %s "$etcd_leases" | awk -v most="$2" '$1 <= most + 0 {
+	revoke_copy=$1 revoke_seconds=$2
+	if ! revoke_leases=$(etcd_stored_leases "$revoke_copy/member/snap/db"); then
+		quorate_fail "the leases in the database cannot be read"
+		return
+	fi
+	etcd_requests=$(printf %s "$revoke_leases" | etcd_revocations "$revoke_seconds") || return
+	etcd_lease_count=$(printf %s "$revoke_leases" | grep -c .)
+	etcd_short_count=$(printf %s "$etcd_requests" | grep -c .)
+	# Free the list, which may be large.
+	revoke_leases=''
+	if [ "$etcd_short_count" = 0 ]; then return 0; fi
+	(
+		# The log is inside the copy, even if the member has a separate directory for it.
+		quorate_log_dir=''
+		etcd_read_end "$revoke_copy" || exit
+		printf '%s\n' "$etcd_requests" | etcd_append_entries "$etcd_segment" "$etcd_end" "$etcd_end_term" "$etcd_end_index" "$etcd_sum"
+	) || quorate_fail "the revocations of leases cannot be written to the copy of the log"
+}
+
+# SECONDS: reads the output of etcd_stored_leases. For each lease of at most SECONDS, prints a request that revokes it, as decimal bytes.
+etcd_revocations() {
+	# The request is an InternalRaftRequest. It begins with lease_revoke: the tag 74, a length, the tag 8, and the lease's id. The constant
+	# bytes are its header. As when etcd itself expires a lease, the user is root. Its auth_revision, 2^49, is never outdated.
+	awk -v most="$1" '$1 <= most + 0 {
 		$1 = 8
 		print 74, NF, $0, "162 6 17 8 1 18 4 114 111 111 116 24 128 128 128 128 128 128 128 1"
-	}') || return
-	etcd_lease_count=$(printf %s "$etcd_leases" | grep -c .) etcd_short_count=$(printf %s "$etcd_requests" | grep -c .) etcd_leases=''
-	[ "$etcd_short_count" = 0 ] || (quorate_log_dir='' && etcd_read_end "$1" && printf '%s\n' "$etcd_requests" | etcd_append_entries) ||
-		quorate_fail "the revocations of leases cannot be written to the copy of the log"
+	}'
 }
 
 # FILE: prints a line for each lease: its seconds to live, and the bytes of its id as a varint. It reads one level of the tree at a time.

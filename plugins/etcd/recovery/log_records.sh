@@ -3,21 +3,28 @@
 
 # DIR: marks the whole log as committed. A member learns of a commit only with a later message, and stores that
 # later still. With --force-new-cluster, etcd drops the rest, although the lost members may have acknowledged it.
+# Reads: etcd_end, etcd_segment, etcd_sum (from etcd_read_end).
 # Reads: etcd_loaded_index, etcd_loaded_term (from plugins/etcd/recovery/steps.ts).
 etcd_commit_all() {
-	etcd_read_end "$1" || { quorate_fail "the end of the log cannot be read"; return; }
-	# If etcd itself has found more, its replay keeps those entries too, or fails.
-	[ "${etcd_loaded_index:-0}" -le "$etcd_end_index" ] || etcd_end_term=$etcd_loaded_term etcd_end_index=$etcd_loaded_index
-	etcd_append_entries </dev/null
+	if ! etcd_read_end "$1"; then
+		quorate_fail "the end of the log cannot be read"
+		return
+	fi
+	# If etcd itself has found more entries, its replay keeps those too, or fails.
+	if ! [ "${etcd_loaded_index:-0}" -le "$etcd_end_index" ]; then
+		etcd_end_term=$etcd_loaded_term etcd_end_index=$etcd_loaded_index
+	fi
+	etcd_append_entries "$etcd_segment" "$etcd_end" "$etcd_end_term" "$etcd_end_index" "$etcd_sum" </dev/null
 }
 
-# Appends an entry for each line of decimal bytes on standard input, and a state that commits the whole log. What a crash has left
-# behind the last whole record is removed.
-# Reads: etcd_end, etcd_segment, etcd_sum (from etcd_read_end).
-# Reads: etcd_end_index, etcd_end_term (from etcd_read_end or etcd_commit_all).
+# SEGMENT OFFSET TERM INDEX CHECKSUM: appends an entry for each line of decimal bytes on standard input, and a state that commits the
+# whole log. The arguments describe the end of the log's last whole record.
 etcd_append_entries() (
-	records=$(etcd_escaped_records "$etcd_end_term" "$etcd_end_index" "$etcd_sum") && truncate -s "$etcd_end" -- "$etcd_segment" &&
-		printf %b "$records" >>"$etcd_segment"
+	segment=$1 end_offset=$2 term=$3 index=$4 checksum=$5
+	records=$(etcd_escaped_records "$term" "$index" "$checksum") || exit
+	# Remove what a crash has left after the last whole record.
+	truncate -s "$end_offset" -- "$segment" || exit
+	printf %b "$records" >>"$segment"
 )
 
 # TERM INDEX CHECKSUM: prints those records for a log with this end, as escapes for printf. The checksum is CRC-32C. awk has no bit

@@ -196,18 +196,29 @@ etcd_takes() {
 #
 # Settings with ETCD_NAME are those of a first start. join_wrapper.sh ensures that this start gets the initial cluster.
 etcd_set_keys() (
-	case " $* " in *" ETCD_NAME="*) etcd_drop_old_seal "$1" && systemd_end_first_start "$1" || exit ;; esac
+	# The names have a prefix, because the functions for containers read `unit`.
+	keys_unit=$1 keys_file=$2
 	case " $* " in
+	*" ETCD_NAME="*)
+		etcd_drop_old_seal "$keys_unit" || exit
+		systemd_end_first_start "$keys_unit" || exit
+		;;
+	esac
+	case " $* " in
+	# The settings of a member that joins.
 	*" ETCD_NAME="*" ETCD_INITIAL_CLUSTER_STATE=existing "*) etcd_join "$@" ;;
-	" $1 $2 ETCD_DATA_DIR="*" ETCD_INITIAL_CLUSTER="*" ETCD_INITIAL_CLUSTER_STATE=existing ") etcd_seal "$@" ;;
+	# The settings that keep a formed member from starting on an empty disk.
+	" $keys_unit $keys_file ETCD_DATA_DIR="*" ETCD_INITIAL_CLUSTER="*" ETCD_INITIAL_CLUSTER_STATE=existing ") etcd_seal "$@" ;;
 	*) etcd_takes "$@" && etcd_write "$@" ;;
 	esac
 )
 
-# UNIT FILE KEY=VALUE…: if a later drop-in resets ExecStartPre=, only these settings keep etcd from starting on an empty disk.
+# UNIT FILE KEY=VALUE…: writes these settings, unless the unit runs the start guard. If a later drop-in resets ExecStartPre=, only
+# the settings keep etcd from starting on an empty disk.
 etcd_seal_if_unguarded() {
-	etcd_before=$(sv_value "$1" ExecStartPre) || return
-	case $etcd_before in *zz-quorate-guard.conf*) ;; *) etcd_set_keys "$@" ;; esac
+	etcd_commands_before_start=$(sv_value "$1" ExecStartPre) || return
+	case $etcd_commands_before_start in *zz-quorate-guard.conf*) return 0 ;; esac
+	etcd_set_keys "$@"
 }
 
 # UNIT: earlier releases wrote this drop-in in place of the start guard. A first start finds an empty disk.
@@ -215,22 +226,29 @@ etcd_drop_old_seal() {
 	systemd_remove_drop_in "/etc/systemd/system/$1.d/quorate-seal.conf"
 }
 
-# UNIT FILE KEY=VALUE…: writes the variables, except those in etcd_flagged.
+# UNIT FILE KEY=VALUE…: writes the variables to FILE. The keys in etcd_flagged also have a flag, so their lines are commented out instead.
 # Reads: etcd_flagged (from the caller).
 etcd_write() (
 	unit=$1 file=$2
 	shift 2
+	# Keep only the arguments whose key has no flag.
 	for pair; do
 		shift
-		case $etcd_flagged in *" ${pair%%=*} "*) ;; *) set -- "$@" "$pair" ;; esac
+		case $etcd_flagged in *" ${pair%%=*} "*) continue ;; esac
+		set -- "$@" "$pair"
 	done
 	for key in $etcd_flagged; do
-		grep -qsE "^[[:space:]]*${key}[[:space:]]*=" -- "$file" || continue
-		quorate_edit "$file" sed -E "s/^([[:space:]]*${key}[[:space:]]*=)/# $unit passes a flag for this: \\1/" || exit
+		if grep -qsE "^[[:space:]]*${key}[[:space:]]*=" -- "$file"; then
+			quorate_edit "$file" sed -E "s/^([[:space:]]*${key}[[:space:]]*=)/# $unit passes a flag for this: \\1/" || exit
+		fi
 	done
 	# With this variable, the member's next start would remove all other members.
-	! grep -qsE '^[[:space:]]*ETCD_FORCE_NEW_CLUSTER=.?[1tT]' -- "$file" || set -- "$@" ETCD_FORCE_NEW_CLUSTER=false
-	[ $# = 0 ] || { mkdir -p -- "${file%/*}/" && quorate_set_keys "$file" "$@"; }
+	if grep -qsE '^[[:space:]]*ETCD_FORCE_NEW_CLUSTER=.?[1tT]' -- "$file"; then
+		set -- "$@" ETCD_FORCE_NEW_CLUSTER=false
+	fi
+	if [ $# = 0 ]; then exit 0; fi
+	mkdir -p -- "${file%/*}/" || exit
+	quorate_set_keys "$file" "$@"
 )
 
 # FILE OLD=NEW…: renames variables in FILE, which keep their values.
@@ -238,8 +256,10 @@ etcd_rename() (
 	file=$1
 	shift
 	for pair; do
-		grep -qsE "^[[:space:]]*${pair%%=*}[[:space:]]*=" -- "$file" || continue
-		quorate_edit "$file" sed -E "s/^([[:space:]]*)${pair%%=*}([[:space:]]*=)/\\1${pair#*=}\\2/" || exit
+		old_key=${pair%%=*} new_key=${pair#*=}
+		if grep -qsE "^[[:space:]]*${old_key}[[:space:]]*=" -- "$file"; then
+			quorate_edit "$file" sed -E "s/^([[:space:]]*)$old_key([[:space:]]*=)/\\1$new_key\\2/" || exit
+		fi
 	done
 )
 
@@ -247,11 +267,13 @@ etcd_rename() (
 # The variables do it a second time, unless a config file, flags or a later file would win over them.
 # Reads: etcd_flags (from etcd_unit_flags); etcd_shown (from etcd_show); nl (from etcd_read_unit).
 etcd_seal() {
-	etcd_unit=$1 etcd_file=$2
-	quorate_guard "${3#*=}" && etcd_unit_flags "$etcd_unit" || return
+	seal_unit=$1 seal_file=$2 seal_data_dir=${3#*=}
 	shift 3
+	quorate_guard "$seal_data_dir" || return
+	etcd_unit_flags "$seal_unit" || return
 	case $etcd_flags in *"$nl--config-file="* | *"${nl}ETCD_INITIAL_CLUSTER"*) return 0 ;; esac
+	# Tell etcd_write that none of these keys has a flag.
 	etcd_flagged=' '
-	etcd_last=$(printf '%s\n' "$etcd_shown" | start_environment_files | tail -n 1)
-	if [ "$etcd_last" = "$etcd_file" ]; then etcd_write "$etcd_unit" "$etcd_file" "$@"; fi
+	seal_last_file=$(printf '%s\n' "$etcd_shown" | start_environment_files | tail -n 1)
+	if [ "$seal_last_file" = "$seal_file" ]; then etcd_write "$seal_unit" "$seal_file" "$@"; fi
 }

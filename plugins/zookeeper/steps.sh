@@ -87,6 +87,7 @@ zk_with() {
 # shellcheck disable=SC2046,SC2086 # The flags and quorate_become are lists of words.
 zk_cli() (
 	exec 2>&1
+	# The arguments collect Java's flags for the login and for TLS.
 	set --
 	case $zk_host in *:*) zk_address=[$zk_host] ;; *) zk_address=$zk_host ;; esac
 	if zk_by_login; then
@@ -97,9 +98,17 @@ zk_cli() (
 	else
 		zk_java_user "$zk_java" "$zk_classes"
 	fi
-	! zk_by_tls || { zk_credentials_for_tls && zk_lend_stores && set -- $(zk_tls_flags) "$@"; } || exit
-	[ -z "$quorate_become" ] || cd / || exit
-	{ [ ! -r "$zk_auth" ] || printf 'addauth %s\n' "$(zk_credentials)"; cat; printf 'quit\n'; } | zk_with_trusted timeout -k 1 40 \
+	if zk_by_tls; then
+		zk_credentials_for_tls || exit
+		zk_lend_stores || exit
+		set -- $(zk_tls_flags) "$@"
+	fi
+	if [ -n "$quorate_become" ]; then cd / || exit; fi
+	{
+		if [ -r "$zk_auth" ]; then printf 'addauth %s\n' "$(zk_credentials)"; fi
+		cat
+		printf 'quit\n'
+	} | zk_with_trusted timeout -k 1 40 \
 		$quorate_become "$zk_java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off "$@" \
 		-cp "$zk_classes" org.apache.zookeeper.ZooKeeperMain -timeout 10000 -server "$zk_address:$zk_port"
 )
@@ -138,16 +147,23 @@ zk_config_text() {
 }
 
 # ID: prints the server's role in the current list: participant, observer, or nothing. A change may succeed although its reply is
-# lost (S13). The read is retried, because the removal of the leader causes an election.
-# Callers pass the ID 0 and discard the output when they only need that read.
+# lost (S13).
 zk_role() {
+	zk_await_record || return
+	zk_config_text | sed -n "s/.*server\\.$1=[^;]*:\\([a-z]*\\).*/\\1/p"
+}
+
+# Reads the member list and /quorate into zk_text. The read is retried, because a change of the members can cause an election.
+zk_await_record() {
 	zk_tries=0
 	until zk_record; do
 		zk_tries=$((zk_tries + 1))
-		[ "$zk_tries" -lt 60 ] || { quorate_fail "the record cannot be read back"; return 1; }
+		if [ "$zk_tries" -ge 60 ]; then
+			quorate_fail "the record cannot be read back"
+			return
+		fi
 		sleep 0.25
 	done
-	zk_config_text | sed -n "s/.*server\\.$1=[^;]*:\\([a-z]*\\).*/\\1/p"
 }
 
 # [NAME]: prints the highest id that was ever assigned, from /quorate in zk_text. The protocol's bytes around it may look like
@@ -177,17 +193,25 @@ zk_complain() {
 # ENSEMBLE HIGHEST [ACL]: gives the ensemble its name, once.
 # Reads: zk_text (from zk_record).
 zk_name() {
-	zk_said=$(printf 'create /quorate "%s %s" %s\n' "$1" "$2" "${3:-world:anyone:r}" | zk_cli)
-	zk_role 0 >/dev/null || return
-	case $zk_text in *"$1 "*) ;; *) zk_complain ;; esac
+	naming_ensemble=$1 naming_highest_id=$2 naming_acl=${3:-world:anyone:r}
+	zk_said=$(printf 'create /quorate "%s %s" %s\n' "$naming_ensemble" "$naming_highest_id" "$naming_acl" | zk_cli)
+	zk_await_record || return
+	case $zk_text in *"$naming_ensemble "*) return 0 ;; esac
+	zk_complain
 }
 
 # ENSEMBLE HIGHEST ACL: the same for an adopted ensemble, which another manager may have named meanwhile.
 # Reads: zk_text (from zk_record).
 zk_adopt() {
-	zk_record || { quorate_fail "the server here serves no read"; return; }
-	case $zk_text in *"$1 "*) return 0 ;; esac
-	zk_name "$1" "$2" "$3" || quorate_fail "/quorate could not be created, or somebody else has just created it: the next run uses what it says"
+	adopt_ensemble=$1 adopt_highest_id=$2 adopt_acl=$3
+	if ! zk_record; then
+		quorate_fail "the server here serves no read"
+		return
+	fi
+	case $zk_text in *"$adopt_ensemble "*) return 0 ;; esac
+	if ! zk_name "$adopt_ensemble" "$adopt_highest_id" "$adopt_acl"; then
+		quorate_fail "/quorate could not be created, or somebody else has just created it: the next run uses what it says"
+	fi
 }
 
 # VERSION ID SPEC: prints the command that adds this server. `reconfig -add` rejects a server without a plain client port ("3
@@ -206,15 +230,32 @@ zk_add() {
 # delayed manager cannot lower the highest id.
 # Reads: zk_host, zk_port (from the caller); zk_text (from zk_record).
 zk_register() {
-	# There may be an election.
-	zk_role 0 >/dev/null || return
-	zk_written=$(zk_version "$zk_host" "$zk_port") && zk_record || { quorate_fail "/quorate cannot be read"; return; }
-	zk_highest=$(zk_given_id "$1")
-	[ "${zk_highest:-0}" -le "$2" ] || { quorate_fail "id $2 is no longer free: $zk_highest has been used since then"; return; }
-	zk_said=$({ printf 'set -v %s /quorate "%s %s"\n' "$zk_written" "$1" "$2"; zk_add "$4" "$2" "$3"; } | zk_cli)
-	[ "$(zk_role "$2")" = observer ] || { zk_complain; return; }
+	register_ensemble=$1 register_id=$2 register_spec=$3 register_list_version=$4
+	zk_await_record || return
+	# The version is read before the content, so the write fails if that content is outdated.
+	if ! register_znode_version=$(zk_version "$zk_host" "$zk_port") || ! zk_record; then
+		quorate_fail "/quorate cannot be read"
+		return
+	fi
+	register_highest_id=$(zk_given_id "$register_ensemble")
+	if ! [ "${register_highest_id:-0}" -le "$register_id" ]; then
+		quorate_fail "id $register_id is no longer free: $register_highest_id has been used since then"
+		return
+	fi
+
+	zk_said=$({
+		printf 'set -v %s /quorate "%s %s"\n' "$register_znode_version" "$register_ensemble" "$register_id"
+		zk_add "$register_list_version" "$register_id" "$register_spec"
+	} | zk_cli)
+
+	# Read both writes back.
+	if [ "$(zk_role "$register_id")" != observer ]; then
+		zk_complain
+		return
+	fi
 	zk_record
-	case $zk_text in *"$1 $2"*) ;; *) zk_complain ;; esac
+	case $zk_text in *"$register_ensemble $register_id"*) return 0 ;; esac
+	zk_complain
 }
 
 # ID SPEC VERSION: makes an observer a voter. The leader requires a majority of the new voters among its followers, and observers
@@ -222,51 +263,74 @@ zk_register() {
 # a follower without a vote, which counts.
 # Reads: zk_text (from zk_record).
 zk_promote() {
-	zk_said=$(zk_add "$3" "$1" "$2" | zk_cli)
+	promote_id=$1 promote_spec=$2 promote_version=$3
+	zk_said=$(zk_add "$promote_version" "$promote_id" "$promote_spec" | zk_cli)
 	case $zk_said in
 	*"No quorum of new config"*)
-		zk_said=$(printf 'reconfig -v %s -remove %s\n' "$3" "$1" | zk_cli)
-		# The version must be that of this removal, because another manager may remove the observer on purpose. If the reply is lost, the
-		# list is read again.
+		zk_said=$(printf 'reconfig -v %s -remove %s\n' "$promote_version" "$promote_id" | zk_cli)
 		case $zk_said in
 		*"Committed new configuration"*version=*) ;;
-		*"is not valid"*) zk_complain; return ;;
-		*) [ -z "$(zk_role "$1")" ] && zk_record && zk_said=$zk_text || { zk_complain; return; } ;;
+		*"is not valid"*)
+			# The list has changed since the plan was made.
+			zk_complain
+			return
+			;;
+		*)
+			# The reply was lost. If the observer is gone, the current list stands in for the reply.
+			if [ -n "$(zk_role "$promote_id")" ] || ! zk_record; then
+				zk_complain
+				return
+			fi
+			zk_said=$zk_text
+			;;
 		esac
-		zk_new_version=${zk_said##*version=} zk_new_version=${zk_new_version%%[!0-9a-f]*}
-		for zk_attempt in 1 2 3 4 5 6 7 8; do
-			zk_said=$(zk_add "$zk_new_version" "$1" "$2" | zk_cli)
-			[ "$(zk_role "$1")" != participant ] || return 0
+		# The version must be that of this removal, because another manager may remove the observer on purpose.
+		promote_version=${zk_said##*version=}
+		promote_version=${promote_version%%[!0-9a-f]*}
+		for _ in 1 2 3 4 5 6 7 8; do
+			zk_said=$(zk_add "$promote_version" "$promote_id" "$promote_spec" | zk_cli)
+			if [ "$(zk_role "$promote_id")" = participant ]; then return 0; fi
 			case $zk_said in *"is not valid"*) break ;; esac
 			sleep 0.5
 		done
 		;;
 	esac
-	[ "$(zk_role "$1")" = participant ] || zk_complain
+	if [ "$(zk_role "$promote_id")" != participant ]; then zk_complain; fi
 }
 
 # ENSEMBLE ID: records the id of a server that an operator has added. After its removal, only /quorate prevents the reuse of the
 # id while its data still exists.
 # Reads: zk_host, zk_port (from the caller).
 zk_keep_id() {
-	zk_role 0 >/dev/null || return
+	keep_ensemble=$1 keep_id=$2
+	zk_await_record || return
+	if zk_is_id_recorded "$keep_ensemble" "$keep_id"; then return 0; fi
+	# The content is read again after its version, so the write cannot lower an id that another manager has just recorded.
+	if ! keep_znode_version=$(zk_version "$zk_host" "$zk_port") || ! zk_record; then
+		quorate_fail "/quorate cannot be read"
+		return
+	fi
+	if zk_is_id_recorded "$keep_ensemble" "$keep_id"; then return 0; fi
+
+	zk_said=$(printf 'set -v %s /quorate "%s %s"\n' "$keep_znode_version" "$keep_ensemble" "$keep_id" | zk_cli)
+	zk_await_record || return
+	zk_is_id_recorded "$keep_ensemble" "$keep_id" || zk_complain
+}
+
+# ENSEMBLE ID: succeeds if /quorate, as it was last read, has this id or a higher one.
+zk_is_id_recorded() {
 	zk_highest=$(zk_given_id "$1")
-	[ "${zk_highest:-0}" -lt "$2" ] || return 0
-	zk_written=$(zk_version "$zk_host" "$zk_port") && zk_record || { quorate_fail "/quorate cannot be read"; return; }
-	zk_highest=$(zk_given_id "$1")
-	[ "${zk_highest:-0}" -lt "$2" ] || return 0
-	zk_said=$(printf 'set -v %s /quorate "%s %s"\n' "$zk_written" "$1" "$2" | zk_cli)
-	zk_role 0 >/dev/null || return
-	zk_highest=$(zk_given_id "$1")
-	[ "${zk_highest:-0}" -ge "$2" ] || zk_complain
+	[ "${zk_highest:-0}" -ge "$2" ]
 }
 
 # ENSEMBLE ID VERSION: removes a server, and reads the list back in a new session. That is a write among the remaining members,
 # which must succeed before the removed server is stopped.
 zk_remove() {
-	zk_keep_id "$1" "$2" || return
-	zk_said=$(printf 'reconfig -v %s -remove %s\n' "$3" "$2" | zk_cli)
-	zk_left=$(zk_role "$2") && [ -z "$zk_left" ] || zk_complain
+	remove_ensemble=$1 remove_id=$2 remove_version=$3
+	zk_keep_id "$remove_ensemble" "$remove_id" || return
+	zk_said=$(printf 'reconfig -v %s -remove %s\n' "$remove_version" "$remove_id" | zk_cli)
+	if remove_role=$(zk_role "$remove_id") && [ -z "$remove_role" ]; then return 0; fi
+	zk_complain
 }
 
 # DIR FILE: packs the two newest snapshots, the logs since, and a description of the ensemble. A running server never reads its newest
@@ -274,22 +338,36 @@ zk_remove() {
 # Reads: quorate_log_dir (from src/node/shell.ts); zk_host, zk_port (from the caller); zk_text (from zk_record).
 # shellcheck disable=SC2046 # ZooKeeper's file names have no spaces.
 zk_backup() (
-	zk_record || { quorate_fail "the server here serves no read"; exit; }
+	data_dir=$1 archive=$2
+	folder=${archive%/*}
+	if ! zk_record; then
+		quorate_fail "the server here serves no read"
+		exit
+	fi
 	umask 077
-	mkdir -p -- "${2%/*}" && cd -- "$1" || exit
+	mkdir -p -- "$folder" || exit
+	cd -- "$data_dir" || exit
 	{
 		zk_word "$zk_host" "$zk_port" srvr | sed -n 's/^Zookeeper version: \([0-9.]*\).*/zookeeper=\1/p'
 		printf '%s\n' "$zk_text" | zk_lines
-	} >"${2%/*}/quorate-snapshot" || exit
-	quorate_check_links "$1/version-2" && quorate_check_links "${quorate_log_dir:-$1}/version-2" && needed=$(zk_needed .) && logs=$(zk_logs_of "$PWD") || exit
+	} >"$folder/quorate-snapshot" || exit
+
+	quorate_check_links "$data_dir/version-2" || exit
+	quorate_check_links "${quorate_log_dir:-$data_dir}/version-2" || exit
+	needed=$(zk_needed .) || exit
+	log_dir=$(zk_logs_of "$PWD") || exit
+	# Add the files for a start from the snapshot before the newest, if there is one.
 	older=$(zk_needed . 1) || exit
 	case $older in */snapshot.*) needed=$(printf '%s\n' "$needed" "$older" | sort -u) ;; esac
-	# tar exits with 1 if a log grew meanwhile, which is harmless. Its default format depends on how tar was built.
-	tar --format=gnu -czSf "$2" -C "${2%/*}" quorate-snapshot -C "$PWD" $(printf '%s\n' "$needed" | grep /snapshot) myid \
-		-C "$logs" $(printf '%s\n' "$needed" | grep /log) 2>/dev/null
-	packed=$?
-	rm -f -- "${2%/*}/quorate-snapshot"
-	[ "$packed" -le 1 ] || quorate_fail "cannot write $2"
+
+	# The default format depends on how tar was built.
+	tar --format=gnu -czSf "$archive" -C "$folder" quorate-snapshot \
+		-C "$PWD" $(printf '%s\n' "$needed" | grep /snapshot) myid \
+		-C "$log_dir" $(printf '%s\n' "$needed" | grep /log) 2>/dev/null
+	tar_status=$?
+	rm -f -- "$folder/quorate-snapshot"
+	# tar exits with 1 if a log grew meanwhile, which is harmless.
+	if [ "$tar_status" -gt 1 ]; then quorate_fail "cannot write $archive"; fi
 )
 
 # FILE: prints the transaction id in the name of a log or a snapshot, in decimal: log.2a gives 42.

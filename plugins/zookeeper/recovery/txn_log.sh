@@ -90,15 +90,23 @@ zk_log_gap() (
 
 # DIR: cuts a copy of the data off at a gap in its log. With the transactions after the gap, it would be in a state that never existed.
 zk_cut_at_gap() (
-	gap=$(quorate_log_dir='' zk_log_gap "$1") || exit 0
-	cd -- "$1/version-2" || exit
-	# shellcheck disable=SC2086
+	copy=$1
+	header_bytes=16
+	# The logs are inside the copy, even if the server has a separate directory for them.
+	gap=$(quorate_log_dir='' zk_log_gap "$copy") || exit 0
+	# shellcheck disable=SC2086 # The fields of the gap are words.
 	set -- $gap
-	# Now $1 is the log with the gap, and $2 the offset of the gap. Delete all newer logs.
+	gap_log=$1 gap_offset=$2
+
+	cd -- "$copy/version-2" || exit
+	# Delete the logs that are newer than the one with the gap.
 	for file in $(zk_newest log); do
-		[ "$file" != "$1" ] || break
+		if [ "$file" = "$gap_log" ]; then break; fi
 		rm -f -- "$file" || exit
 	done
-	# Delete that log too if only its header of 16 bytes would remain.
-	if [ "$2" -gt 16 ]; then truncate -s "$2" -- "$1"; else rm -f -- "$1"; fi
+	if [ "$gap_offset" -gt "$header_bytes" ]; then
+		truncate -s "$gap_offset" -- "$gap_log"
+	else
+		rm -f -- "$gap_log"
+	fi
 )

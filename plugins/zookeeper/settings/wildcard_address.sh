@@ -105,7 +105,7 @@ zk_addressed() {
 zk_replace_list() {
 	# shellcheck disable=SC2086,SC2034
 	zk_said=$(set -f; printf 'reconfig -v %s -members %s\n' "$1" "$(printf '%s\n' $2 | paste -sd , -)" | zk_cli)
-	zk_role 0 >/dev/null || return
+	zk_await_record || return
 	# If the list still has the old version, the change has failed.
 	case $zk_text in *"version=$1"*) zk_complain ;; esac
 }

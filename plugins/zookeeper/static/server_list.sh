@@ -5,20 +5,35 @@
 # MYID, the server's id is read from the data directory that zoo.cfg names.
 # shellcheck disable=SC2046,SC2086 # Each server is a word.
 zk_servers() (
+	file=$1 servers=$2 myid=${3-}
 	set -f
-	file=$1 myid=${3-}
-	set -- $2
-	[ $# -gt 0 ] || { quorate_fail "no list of servers was given"; exit; }
-	[ -e "$file" ] || : | quorate_replace "$file" 644 || exit
-	[ -n "$myid" ] || myid=$(zk_number "$(zk_key dataDir "$file")/myid")
-	# A server whose list shrinks to one voter would serve standalone.
-	# So turn that mode off, if the new list has at most one voter and the file still lists several servers.
-	[ "$(printf '%s\n' "$@" | grep -vc :observer)" -gt 1 ] || [ "$(grep -c '^[[:blank:]]*server\.' -- "$file")" -le 1 ] ||
-		zk_set_keys "$file" standaloneEnabled=false || exit
-	# The file is opened as descriptor 8. The appended dot keeps the shell from stripping the final line breaks.
-	quorate_open "$file" && text=$(zk_lines_for /proc/self/fd/8 $(zk_own_list "$file" "$myid" "$@") && echo .) || exit
-	# A last line may lack its line break.
-	[ "$(printf %s "${text%.}")" = "$(cat /proc/self/fd/8)" ] || printf %s "${text%.}" | quorate_write "$file" 644
+	set -- $servers
+	if [ $# = 0 ]; then
+		quorate_fail "no list of servers was given"
+		exit
+	fi
+	if [ ! -e "$file" ]; then quorate_replace "$file" 644 </dev/null || exit; fi
+	if [ -z "$myid" ]; then myid=$(zk_number "$(zk_key dataDir "$file")/myid"); fi
+
+	# A server whose list shrinks to one voter would serve standalone, so turn that mode off.
+	new_voter_count=$(printf '%s\n' "$@" | grep -vc :observer)
+	if [ "$new_voter_count" -le 1 ]; then
+		old_server_count=$(grep -c '^[[:blank:]]*server\.' -- "$file")
+		if [ "$old_server_count" -gt 1 ]; then zk_set_keys "$file" standaloneEnabled=false || exit; fi
+	fi
+
+	quorate_open "$file" || exit
+	opened_file=/proc/self/fd/8
+	# The appended dot keeps the shell from stripping the final line breaks.
+	text=$(
+		zk_lines_for "$opened_file" $(zk_own_list "$file" "$myid" "$@") || exit
+		echo .
+	) || exit
+	text=${text%.}
+	# The comparison ignores final line breaks, because the file's last line may lack one.
+	if [ "$(printf %s "$text")" != "$(cat "$opened_file")" ]; then
+		printf %s "$text" | quorate_write "$file" 644
+	fi
 )
 
 # CONFIG LINE…: the text of the file, with these servers. A new line goes among the others in the order of the ids, and is written
@@ -97,21 +112,26 @@ zk_plain() {
 zk_weigh() (
 	config=$1
 	shift
-	[ -e "$config" ] || exit 0
+	if [ ! -e "$config" ]; then exit 0; fi
+	# This opens the file as descriptor 8.
 	quorate_open "$config" || exit
-	[ "$(sed -nE '/^[[:blank:]]*(group|weight)\./{s/[[:space:]]//g;p;}' /proc/self/fd/8 | sort)" != "$(printf '%s\n' "$@" | sort)" ] || exit 0
+	current_lines=$(sed -nE '/^[[:blank:]]*(group|weight)\./{s/[[:space:]]//g;p;}' /proc/self/fd/8 | sort)
+	wanted_lines=$(printf '%s\n' "$@" | sort)
+	if [ "$current_lines" = "$wanted_lines" ]; then exit 0; fi
 	{
 		grep -vE '^[[:blank:]]*(group|weight)\.' <&8
-		[ $# -eq 0 ] || printf '%s\n' "$@"
+		if [ $# -gt 0 ]; then printf '%s\n' "$@"; fi
 	} | quorate_write "$config" 644
 )
 
-# SERVICE UNIT DIR CONFIG MYID ENSEMBLE SERVERS KEY=VALUE…: what a server needs for its first start.
+# SERVICE UNIT DIR CONFIG MYID ENSEMBLE SERVERS KEY=VALUE…: writes the settings and the ids that a server needs for its first start.
 zk_configure_static() (
 	dir=$3 config=$4 myid=$5 ensemble=$6 servers=$7
 	shift 7
-	mkdir -p -- "${config%/*}" && zk_servers "$config" "$servers" "$myid" && { [ $# = 0 ] || quorate_set_keys "$config" "$@"; } &&
-		zk_is "$dir" "$myid" "$ensemble"
+	mkdir -p -- "${config%/*}" || exit
+	zk_servers "$config" "$servers" "$myid" || exit
+	if [ $# -gt 0 ]; then quorate_set_keys "$config" "$@" || exit; fi
+	zk_is "$dir" "$myid" "$ensemble"
 )
 
 # HOST PORT: prints the id of the server if it serves; opening a session is a write. The reply has its length, the protocol
@@ -189,10 +209,12 @@ zk_leaders_list() {
 # VERSION TEXT: writes /quorate if it still has this version, and reads it back.
 # Reads: zk_text (from zk_record).
 zk_note() {
-	zk_said=$(printf 'set -v %s /quorate "%s"\n' "$1" "$2" | zk_cli)
-	zk_role 0 >/dev/null || return
-	case $zk_text in *"$2
-"*) ;; *) zk_complain ;; esac
+	note_version=$1 note_text=$2
+	zk_said=$(printf 'set -v %s /quorate "%s"\n' "$note_version" "$note_text" | zk_cli)
+	zk_await_record || return
+	case $zk_text in *"$note_text
+"*) return 0 ;; esac
+	zk_complain
 }
 
 # SERVICE UNIT: prints the default ACL of /quorate. If the unit reads the file of `zk_super`, only that super user may write.
@@ -208,16 +230,23 @@ zk_writers() {
 # ENSEMBLE SERVICE UNIT [ACL]: gives the ensemble its name, once, and writes down the list with which it was formed.
 # Reads: zk_here (from zk_near); zk_intended (from plugins/zookeeper/bootstrap.ts); zk_port (from the caller).
 zk_name_static() {
-	zk_acl=${4:-$(zk_writers "$2" "$3")} && [ -n "$zk_acl" ] || return
-	zk_formed=$(zk_running "${zk_here:-localhost}" "$zk_port") zk_highest=0
-	[ -n "$zk_formed" ] || { quorate_fail "the server here does not report its list of servers"; return 1; }
-	for zk_line in $zk_formed; do
-		zk_id=${zk_line#server.}
-		[ "${zk_id%%=*}" -le "$zk_highest" ] || zk_highest=${zk_id%%=*}
-		# The record needs the address that the other servers use.
-		! zk_is_wildcard "$zk_line" || zk_formed=${zk_intended:?}
+	static_ensemble=$1 static_service=$2 static_unit=$3
+	static_acl=${4:-$(zk_writers "$static_service" "$static_unit")} || return
+	if [ -z "$static_acl" ]; then return 1; fi
+	static_servers=$(zk_running "${zk_here:-localhost}" "$zk_port")
+	if [ -z "$static_servers" ]; then
+		quorate_fail "the server here does not report its list of servers"
+		return
+	fi
+	static_highest_id=0
+	for static_line in $static_servers; do
+		static_key=${static_line%%=*}
+		static_id=${static_key#server.}
+		if [ "$static_id" -gt "$static_highest_id" ]; then static_highest_id=$static_id; fi
+		# The record needs the address that the other servers use, so a list with a wildcard is replaced by the planned one.
+		if zk_is_wildcard "$static_line"; then static_servers=${zk_intended:?}; fi
 	done
-	zk_name "$1" "$zk_highest $(printf '%s' "$zk_formed" | tr '\n' ' ')" "$zk_acl"
+	zk_name "$static_ensemble" "$static_highest_id $(printf '%s' "$static_servers" | tr '\n' ' ')" "$static_acl"
 }
 
 # LINE: splits it into zk_id, zk_host and zk_client, the port of its clients; 1: it does not vote.
@@ -324,43 +353,60 @@ zk_may_stop() {
 
 # SERVICE UNIT ID SERVERS: restarts the server with its current zoo.cfg, if the quorum does not need it. A server that gives no
 # clear answer may be the leader, and is treated as one.
-# Reads: quorate_waited (from src/engine/steps/step_context.ts); zk_here (from zk_near); zk_port (from the caller).
+# Reads: zk_here (from zk_near); zk_port (from the caller).
 # shellcheck disable=SC2086 # Each server is a word.
 zk_reload() {
-	# The restart is already in progress, and was checked when it began.
-	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
-	zk_not_stopped "$2" || return
+	reload_service=$1 reload_unit=$2 reload_id=$3 reload_servers=$4
+	if ! quorate_is_first_call; then
+		# The restart is already in progress, and was checked when it began.
+		zk_restart "$reload_service" "$reload_unit"
+		return
+	fi
+	zk_not_stopped "$reload_unit" || return
 	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in
 	*'not currently serving'*) ;;
 	*'Connection refused'*)
 		# The server may listen on another address than localhost.
-		! quorate_listening "$zk_port" || { zk_spared "$3" $4 && zk_alike "$3" $4; } || return
+		if quorate_listening "$zk_port"; then
+			zk_spared "$reload_id" $reload_servers || return
+			zk_alike "$reload_id" $reload_servers || return
+		fi
 		;;
-	*'Mode: follower'* | *'Mode: observer'*) zk_spared "$3" $4 || return ;;
-	*) zk_spared "$3" $4 && zk_alike "$3" $4 || return ;;
+	*'Mode: follower'* | *'Mode: observer'*) zk_spared "$reload_id" $reload_servers || return ;;
+	*)
+		zk_spared "$reload_id" $reload_servers || return
+		zk_alike "$reload_id" $reload_servers || return
+		;;
 	esac
-	zk_restart "$1" "$2" "${zk_here:-localhost}:$zk_port"
+	zk_restart "$reload_service" "$reload_unit" "${zk_here:-localhost}:$zk_port"
 }
 
-# SERVICE UNIT CONFIG: restarts the server with its zoo.cfg, unless it already uses the servers of that file.
-# Reads: quorate_waited (from src/engine/steps/step_context.ts); zk_here (from zk_near); zk_port (from the caller).
-# shellcheck disable=SC2046,SC2086 # Each server is a word.
+# SERVICE UNIT CONFIG: restarts the server with its zoo.cfg, unless it already uses the voters of that file.
+# Reads: zk_here (from zk_near); zk_port (from the caller).
+# shellcheck disable=SC2086 # Each server is a word.
 zk_renew() {
-	if [ "${quorate_waited:-0}" -eq 0 ]; then
-		zk_not_stopped "$2" || return
-		zk_written=$(sed -nE 's/^[[:blank:]]*(server\.[0-9]+)[[:blank:]=]+([^[:space:]]*).*/\1=\2/p' "$3") || return
-		[ "$(zk_ids $(zk_running "${zk_here:-localhost}" "$zk_port"))" != "$(zk_ids $zk_written)" ] || { quorate_unmark "$1" restart; return; }
+	renew_service=$1 renew_unit=$2 renew_config=$3
+	if quorate_is_first_call; then
+		zk_not_stopped "$renew_unit" || return
+		renew_written=$(sed -nE 's/^[[:blank:]]*(server\.[0-9]+)[[:blank:]=]+([^[:space:]]*).*/\1=\2/p' "$renew_config") || return
+		renew_in_use=$(zk_running "${zk_here:-localhost}" "$zk_port")
+		if [ "$(zk_ids $renew_in_use)" = "$(zk_ids $renew_written)" ]; then
+			quorate_unmark "$renew_service" restart
+			return
+		fi
 	fi
-	zk_restart "$1" "$2"
+	zk_restart "$renew_service" "$renew_unit"
 }
 
 # SERVICE UNIT [SECONDS]: restarts the server, unless it serves after that time.
-# Reads: quorate_waited (from src/engine/steps/step_context.ts); zk_here (from zk_near); zk_port (from the caller).
+# Reads: zk_here (from zk_near); zk_port (from the caller).
 zk_anew() {
-	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
-	sleep "${3:-0}"
-	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>/dev/null) in *'Mode: '*) return ;; esac
-	zk_restart "$1" "$2"
+	anew_service=$1 anew_unit=$2 anew_seconds=${3:-0}
+	if quorate_is_first_call; then
+		sleep "$anew_seconds"
+		case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>/dev/null) in *'Mode: '*) return ;; esac
+	fi
+	zk_restart "$anew_service" "$anew_unit"
 }
 
 # UNIT: a server that was stopped meanwhile, maybe by an operator, stays stopped.

@@ -61,37 +61,64 @@ kafka_topic_dirs() (
 	action=$1 unit=$2 cluster=$3 id=$4
 	shift 4
 	for dir; do
-		grep -qsxF "cluster.id=$cluster" "$dir/meta.properties" && grep -qxF -e "node.id=$id" -e "broker.id=$id" "$dir/meta.properties" && continue
-		quorate_is_bare "$dir" ||
-			{ quorate_refuse "$dir holds data that is not of broker $id in cluster $cluster" "correct log.dirs, or move that data away"; exit; }
-		# The directory may be empty only because its disk is not mounted. So each mount point above it must be mounted.
-		[ ! -e /etc/fstab ] || while read -r device mount _; do
-			case $device in '' | \#*) continue ;; esac
-			case $(readlink -m -- "$dir")/ in "${mount%/}"/*) ;; *) continue ;; esac
-			mountpoint -q -- "$mount" || { quorate_refuse "$dir is empty, and $mount is not mounted" "mount that disk"; exit; }
-		done </etc/fstab
-		[ "$action" = format ] || continue
-		kafka_find_user "$unit" && kafka_topic_dir "$unit" "$dir" && cd / && kafka_as_user sh -ec '
+		meta_file=$dir/meta.properties
+		if grep -qsxF "cluster.id=$cluster" "$meta_file" && grep -qxF -e "node.id=$id" -e "broker.id=$id" "$meta_file"; then
+			continue
+		fi
+		if ! quorate_is_bare "$dir"; then
+			quorate_refuse "$dir holds data that is not of broker $id in cluster $cluster" "correct log.dirs, or move that data away"
+			exit
+		fi
+		kafka_needs_mounted_disk "$dir" || exit
+		if [ "$action" != format ]; then continue; fi
+
+		kafka_find_user "$unit" || exit
+		kafka_topic_dir "$unit" "$dir" || exit
+		cd / || exit
+		kafka_as_user sh -ec '
 			printf "version=1\ncluster.id=%s\nnode.id=%s\n" "$2" "$3" >"$1/.meta.properties"
 			sync -- "$1/.meta.properties"
 			mv -- "$1/.meta.properties" "$1/meta.properties"
-		' - "$dir" "$cluster" "$id" && quorate_sync "$dir" || exit
+		' - "$dir" "$cluster" "$id" || exit
+		quorate_sync "$dir" || exit
 	done
+)
+
+# DIR: refuses unless each mount point that /etc/fstab lists above DIR is mounted. DIR may be empty only because its disk is missing.
+kafka_needs_mounted_disk() (
+	dir=$1
+	if [ ! -e /etc/fstab ]; then exit 0; fi
+	while read -r device mount _; do
+		case $device in '' | \#*) continue ;; esac
+		case $(readlink -m -- "$dir")/ in "${mount%/}"/*) ;; *) continue ;; esac
+		if ! mountpoint -q -- "$mount"; then
+			quorate_refuse "$dir is empty, and $mount is not mounted" "mount that disk"
+			exit
+		fi
+	done </etc/fstab
+	exit 0
 )
 
 # UNIT DIR: Kafka 4 remembers the vote that it cast for itself in an election that it lost, and cannot start with it once it is no
 # voter. No other node has counted that vote, so it is safe to delete. A running Kafka replaces the file when it votes again, so the
 # edit is made in the open file, where it cannot overwrite a newer vote.
 kafka_drop_own_vote() (
-	file=$2/__cluster_metadata-0/quorum-state
-	[ -s "$file" ] && id=$(sed -nE 's/^(node|broker)\.id=//p' -- "$2/meta.properties") || exit 0
+	unit=$1 dir=$2
+	file=$dir/__cluster_metadata-0/quorum-state
+	if [ ! -s "$file" ]; then exit 0; fi
+	id=$(sed -nE 's/^(node|broker)\.id=//p' -- "$dir/meta.properties") || exit 0
+	kafka_find_user "$unit" || exit
+	cd / || exit
 	# Unless this node is the recorded leader, replaces "votedId":ID with "votedId":-1. Spaces pad the text to its old length.
-	kafka_find_user "$1" && cd / && kafka_as_user sh -ec '
+	kafka_as_user sh -ec '
 		exec 3<>"$1"
 		state=$(cat /dev/fd/3) vote=\"votedId\":$2,
-		case $state in *\"leaderId\":$2,*) ;; *"$vote"*)
+		case $state in
+		*\"leaderId\":$2,*) ;;
+		*"$vote"*)
 			printf "%-${#state}s" "${state%%"$vote"*}\"votedId\":-1,${state#*"$vote"}" >&3
 			sync /dev/fd/3
+			;;
 		esac
 	' - "$file" "$id"
 )

@@ -9,12 +9,16 @@ ceph_known_names() {
 # SERVICE OLD NEW: records the name NEW for a monitor that has no store, and disables the unit of OLD.
 # The node's lock is named after the unit, so both names get the file that this run holds.
 ceph_rename() (
-	old_lock=/run/quorate/ceph-mon@$2.service.lock
-	new_lock=/run/quorate/ceph-mon@$3.service.lock
-	if [ -e "/var/lib/ceph/mon/ceph-$2/store.db/CURRENT" ]; then
-		quorate_fail "the monitor $2 has a store here, so it keeps its name"
+	service=$1 old_name=$2 new_name=$3
+	old_lock=/run/quorate/ceph-mon@$old_name.service.lock
+	new_lock=/run/quorate/ceph-mon@$new_name.service.lock
+	if [ -e "/var/lib/ceph/mon/ceph-$old_name/store.db/CURRENT" ]; then
+		quorate_fail "the monitor $old_name has a store here, so it keeps its name"
 		exit
 	fi
-	if [ -e "$old_lock" ] && [ ! "$old_lock" -ef "$new_lock" ]; then ln -f -- "$old_lock" "$new_lock" || exit; fi
-	quorate_disable "ceph-mon@$2.service" && quorate_mark "$1" name "name=$3"
+	if [ -e "$old_lock" ] && [ ! "$old_lock" -ef "$new_lock" ]; then
+		ln -f -- "$old_lock" "$new_lock" || exit
+	fi
+	quorate_disable "ceph-mon@$old_name.service" || exit
+	quorate_mark "$service" name "name=$new_name"
 )

@@ -18,28 +18,45 @@ ceph_entries() {
 	sed -nE 's/%2[fF]/\//g;s/^mon_config_key[[:blank:]]//p' "$ceph_work/keys" | grep -cvE '^(config-history|device|mgr/crash)/' || :
 }
 
-# ID FILE [CONTENTS]: archives a copy of the store, with the description that recovery/snapshot.ts reads. The copy of a
-# running store is consistent if the list of its files has not changed meanwhile. The file CONTENTS gets the number of
-# entries.
+# ID FILE [COUNT_FILE]: archives a copy of the store as FILE, with the description that recovery/snapshot.ts reads. COUNT_FILE gets
+# the number of entries.
 # Reads: ceph_free, ceph_need (from ceph_has_room).
 ceph_backup() (
+	store=/var/lib/ceph/mon/ceph-$1 archive=$2 count_file=${3-}
+	folder=${archive%/*} partial_archive=$archive.part
 	umask 077
-	store=/var/lib/ceph/mon/ceph-$1 to=${2%/*} part=$2.part
-	mkdir -p -- "$to" || exit
-	for file in "$store"/* "$store"/store.db/*; do [ ! -L "$file" ] || quorate_real_path "$file" read >/dev/null || exit; done
-	ceph_has_room "$store" "$to" 2 || {
-		quorate_fail "a snapshot of the store needs $ceph_need MB in $to, and $ceph_free MB are free: free some space there, or set" \
+	mkdir -p -- "$folder" || exit
+	# Fail if the store has a link that root must not follow.
+	for file in "$store"/* "$store"/store.db/*; do
+		if [ -L "$file" ]; then quorate_real_path "$file" read >/dev/null || exit; fi
+	done
+	if ! ceph_has_room "$store" "$folder" 2; then
+		quorate_fail "a snapshot of the store needs $ceph_need MB in $folder, and $ceph_free MB are free: free some space there, or set" \
 			"\`policy.backup: false\`"
-		exit 1
-	}
-	work=$(mktemp -d "$to/backup.XXXXXX") && trap 'rm -rf -- "$work" "$part"' EXIT && trap 'exit 143' HUP INT TERM || exit
+		exit
+	fi
+	work=$(mktemp -d "$folder/backup.XXXXXX") || exit
+	trap 'rm -rf -- "$work" "$partial_archive"' EXIT
+	trap 'exit 143' HUP INT TERM
+
 	for try in 1 2 3 4 5 6 7 8; do
-		rm -rf -- "$work/store" && mkdir -p "$work/store/store.db" && before=$(ls "$store/store.db") || exit
-		ceph_clone "$store" "$work/store" 2>/dev/null && [ "$(ls "$store/store.db")" = "$before" ] || { sleep 0.2; continue; }
-		(ceph_copy "$work/store" && ceph_about && { [ -z "${3-}" ] || ceph_entries >"$3"; }) >"$work/quorate-snapshot" || continue
-		# Exit code 1: the monitor has unlinked a table meanwhile. The contents of that table are unchanged.
-		tar -C "$work" -I 'gzip -1' -cf "$part" --warning=no-file-changed quorate-snapshot store || [ $? = 1 ] || exit
-		mv -f -- "$part" "$2"
+		rm -rf -- "$work/store" || exit
+		mkdir -p "$work/store/store.db" || exit
+		# The copy of a running store is consistent if the list of its files has not changed meanwhile.
+		files_before=$(ls "$store/store.db") || exit
+		if ! ceph_clone "$store" "$work/store" 2>/dev/null || [ "$(ls "$store/store.db")" != "$files_before" ]; then
+			sleep 0.2
+			continue
+		fi
+		(
+			ceph_copy "$work/store" || exit
+			ceph_about || exit
+			if [ -n "$count_file" ]; then ceph_entries >"$count_file"; fi
+		) >"$work/quorate-snapshot" || continue
+		tar -C "$work" -I 'gzip -1' -cf "$partial_archive" --warning=no-file-changed quorate-snapshot store
+		# tar exits with 1 if the monitor has unlinked a table meanwhile. The contents of that table are unchanged.
+		if [ $? -gt 1 ]; then exit 1; fi
+		mv -f -- "$partial_archive" "$archive"
 		exit
 	done
 	quorate_fail "no whole copy of $store in $try tries: its disk may be too busy"

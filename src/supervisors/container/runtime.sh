@@ -121,17 +121,31 @@ container_tools() {
 # Copies the files of the image to container_cache/root, and links the tools into container_cache/bin. The file `id` comes last.
 # Reads: container_cache, container_id (from container_tools); container_image (from container_read).
 container_unpack() (
+	# The copy may outlive the command that has started it, so it must not hold that command's descriptors.
 	trap '' HUP
 	exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&-
+	# A node check limits the size of files.
 	# shellcheck disable=SC3045
 	ulimit -S -f unlimited
 	umask 077
-	mkdir -p -- "$container_cache" && cd -- "$container_cache" && exec 9>lock && flock -w 600 9 && exec 2>log || exit
-	! grep -qsxF -- "$container_id" id || exit 0
-	rm -rf --one-file-system id root bin && mkdir root bin || exit
-	{ container_export 9>&- || : >bin/failed; } | tar -x --no-same-owner --no-same-permissions --exclude='dev/*' -C root && [ ! -e bin/failed ] || exit
+	mkdir -p -- "$container_cache" || exit
+	cd -- "$container_cache" || exit
+	exec 9>lock || exit
+	flock -w 600 9 || exit
+	exec 2>log || exit
+	# Another command may have made the copy while this one waited for the lock.
+	if grep -qsxF -- "$container_id" id; then exit 0; fi
+
+	rm -rf --one-file-system id root bin || exit
+	mkdir root bin || exit
+	# A pipe hides the status of its first command, so a file records that failure.
+	{ container_export 9>&- || : >bin/failed; } | tar -x --no-same-owner --no-same-permissions --exclude='dev/*' -C root || exit
+	if [ -e bin/failed ]; then exit 1; fi
+	# Point absolute links into the copy, or they would lead to the host's files.
 	find "$PWD/root" -type l -lname '/*' -exec sh -c 'for link; do ln -sfn -- "$0$(readlink -- "$link")" "$link"; done' "$PWD/root" {} +
-	for tool in $(container_tool_paths); do [ ! -e "root$tool" ] || ln -s -- "../root$tool" bin/ || exit; done
+	for tool in $(container_tool_paths); do
+		if [ -e "root$tool" ]; then ln -s -- "../root$tool" bin/ || exit; fi
+	done
 	sync -f . && printf '%s\n' "$container_id" "$container_image" >id
 )
 
@@ -142,9 +156,10 @@ container_export() (
 	*ctr)
 		point=$PWD/mounted
 		container_cli 60 images unmount --rm "$point" >/dev/null 2>&1
-		mkdir -p -- "$point" && container_cli 600 images mount "$container_image" "$point" >/dev/null || exit
+		mkdir -p -- "$point" || exit
+		container_cli 600 images mount "$container_image" "$point" >/dev/null || exit
 		tar -c -C "$point" .
-		set -- $?
+		status=$?
 		container_cli 60 images unmount --rm "$point" >/dev/null
 		;;
 	*)
@@ -152,11 +167,11 @@ container_export() (
 		container_cli 60 rm --volumes "$copy" >/dev/null 2>&1
 		container_cli 600 create --name "$copy" --network none "$container_id" none >/dev/null || exit
 		container_cli 600 export "$copy"
-		set -- $?
+		status=$?
 		container_cli 60 rm --volumes "$copy" >/dev/null
 		;;
 	esac
-	exit "$1"
+	exit "$status"
 )
 
 # Prints UID:GID of the container's process, or nothing for root.
@@ -180,35 +195,58 @@ container_owner() (
 # Reads: container_cache (from container_tools); container_image, container_runtime (from container_read).
 # Reads: dir, node, unit (from etcd_try); quorate_log_dir (from src/node/shell.ts).
 container_preflight() (
-	tool=$1 argument=$2 obstacle=$(container_obstacle "$unit" "$dir" ${quorate_log_dir:+"$quorate_log_dir"})
-	[ -z "$obstacle" ] || { quorate_refuse "$node: $(echo "$obstacle" | head -n 1)" "$(echo "$obstacle" | sed -n 2p)"; exit; }
+	tool=$1 argument=$2
+	# An obstacle has two lines: the problem, and its fix.
+	obstacle=$(container_obstacle "$unit" "$dir" ${quorate_log_dir:+"$quorate_log_dir"})
+	if [ -n "$obstacle" ]; then
+		quorate_refuse "$node: $(echo "$obstacle" | head -n 1)" "$(echo "$obstacle" | sed -n 2p)"
+		exit
+	fi
 	container_read "$unit" || exit
-	! container_daemon_stopped || { quorate_refuse "the daemon of $container_runtime is stopped on $node" "start it"; exit; }
-	container_image_id >/dev/null || case $container_runtime in
-	*ctr) container_cli 90 images pull "$container_image" ;;
-	*) container_cli 90 pull "$container_image" ;;
-	esac >/dev/null 2>&1 || { quorate_refuse "$node does not have the image $container_image, and cannot pull it" "pull or load the image on $node"; exit; }
-	for one in "$dir" ${quorate_log_dir:+"$quorate_log_dir"}; do quorate_data_dir "$unit" "$one" || exit; done
+	if container_daemon_stopped; then
+		quorate_refuse "the daemon of $container_runtime is stopped on $node" "start it"
+		exit
+	fi
+	if ! container_image_id >/dev/null && ! container_pull "$container_runtime" "$container_image" >/dev/null 2>&1; then
+		quorate_refuse "$node does not have the image $container_image, and cannot pull it" "pull or load the image on $node"
+		exit
+	fi
+	quorate_data_dir "$unit" "$dir" || exit
+	if [ -n "${quorate_log_dir-}" ]; then quorate_data_dir "$unit" "$quorate_log_dir" || exit; fi
+
 	set -f
+	# From here on, container_remove acts on the temporary container.
 	container_name=quorate-trial-$container_name
 	container_remove 0
+	# The arguments become the unit's options, except those that suit only the member's own container.
 	# shellcheck disable=SC2046
 	set -- $(container_all option | grep -vE '^(-[dit]+|--(rm|detach|interactive|tty|replace|null-io|name|cidfile|(conmon-)?pid-?file|sdnotify|restart|entrypoint|env-file)(=.*)?)$')
 	case $container_runtime in
 	*ctr) set -- "$@" "$container_image" "$container_name" "$tool" ;;
 	*) set -- "$@" --name "$container_name" --entrypoint "$tool" "$container_image" ;;
 	esac
-	said=$(container_cli 60 run --rm "$@" "$argument" 2>&1 </dev/null) || {
+	if ! output=$(container_cli 60 run --rm "$@" "$argument" 2>&1 </dev/null); then
 		container_remove 0
-		quorate_refuse "the container of $unit does not start on $node: $(printf '%s\n' "$said" | tail -n 1 | cut -c 1-400)" \
+		quorate_refuse "the container of $unit does not start on $node: $(printf '%s\n' "$output" | tail -n 1 | cut -c 1-400)" \
 			"correct that on $node; no member was touched, and the next run tries again"
 		exit
-	}
+	fi
 	set +f
+
 	container_tools "$unit" || exit
-	said=$(timeout 30 "$container_cache/root$tool" "$argument" 2>&1) ||
-		quorate_refuse "$tool of $container_image does not run outside its container on $node: $(printf '%s\n' "$said" | tail -n 1 | cut -c 1-400)" \
+	if ! output=$(timeout 30 "$container_cache/root$tool" "$argument" 2>&1); then
+		quorate_refuse "$tool of $container_image does not run outside its container on $node: $(printf '%s\n' "$output" | tail -n 1 | cut -c 1-400)" \
 			"use an image whose binaries are static, or fit the C library of the host"
+	fi
+)
+
+# RUNTIME IMAGE: pulls the image from its registry.
+container_pull() (
+	runtime=$1 image=$2
+	case $runtime in
+	*ctr) container_cli 90 images pull "$image" ;;
+	*) container_cli 90 pull "$image" ;;
+	esac
 )
 
 # UNIT DROP-IN WORD…: adds these words to the next start of UNIT only. KEY=VALUE sets a variable; other words are

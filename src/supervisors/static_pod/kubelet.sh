@@ -47,7 +47,7 @@ pod_can_start() {
 	pod_has_kubelet || quorate_fail "the kubelet or its container runtime does not run: start them"
 }
 
-# SIGNAL
+# SIGNAL: sends it to each process of the pod. A process may have exited meanwhile.
 pod_signal() {
 	for pod_one in $(pod_pids); do kill -s "$1" "$pod_one" 2>/dev/null; done
 	return 0
@@ -66,22 +66,33 @@ pod_is_known() {
 # the process. It does nothing while it is down, or if it has not reached an API server since its own start.
 # Reads: pod_live (from src/supervisors/static_pod/mod.ts).
 pod_stop() {
+	pod_stop_path=$1 pod_stop_seconds=$2
 	pod_settings
 	pod_has_no_strays || return
-	# A container may be about to start. Without the pod's folder, only time tells that it will not.
-	pod_quiet=0 pod_polls=0 pod_grace=0 pod_least=0
-	! pod_has_kubelet || pod_grace=20
+	# All times below are counted in polls, of which there are four in a second.
+	pod_term_after=0 pod_kill_after=$((pod_stop_seconds * 3)) pod_fail_after=$((pod_stop_seconds * 4))
+	if pod_has_kubelet; then pod_term_after=20; fi
+	# A container may be about to start, so the pod must be quiet (without a process) for some time. That wait ends early when the
+	# kubelet deletes the pod's folder. If there is no such folder yet, its absence proves nothing, and a minimum applies.
+	pod_min_quiet=0 pod_max_quiet=$((pod_term_after * 2))
 	if [ -e "$pod_live" ]; then
-		pod_is_known || pod_least=$((pod_grace / 2))
-		pod_move "$1" || return
+		if ! pod_is_known; then pod_min_quiet=$((pod_term_after / 2)); fi
+		pod_move "$pod_stop_path" || return
 	fi
+
+	pod_polls=0 pod_quiet=0
 	while :; do
 		if [ -n "$(pod_pids)" ]; then
-			[ "$pod_polls" -lt $(($2 * 4)) ] || { quorate_fail "the process of the pod does not exit"; return; }
-			[ "$pod_polls" -lt "$pod_grace" ] || pod_signal TERM
-			[ "$pod_polls" -lt $(($2 * 3)) ] || pod_signal KILL
+			if [ "$pod_polls" -ge "$pod_fail_after" ]; then
+				quorate_fail "the process of the pod does not exit"
+				return
+			fi
+			if [ "$pod_polls" -ge "$pod_term_after" ]; then pod_signal TERM; fi
+			if [ "$pod_polls" -ge "$pod_kill_after" ]; then pod_signal KILL; fi
 			pod_quiet=0
-		elif [ "$pod_quiet" -ge $((pod_grace * 2)) ] || { [ "$pod_quiet" -ge "$pod_least" ] && ! pod_is_known; }; then
+		elif [ "$pod_quiet" -ge "$pod_max_quiet" ]; then
+			return 0
+		elif [ "$pod_quiet" -ge "$pod_min_quiet" ] && ! pod_is_known; then
 			return 0
 		fi
 		pod_polls=$((pod_polls + 1)) pod_quiet=$((pod_quiet + 1))

@@ -7,7 +7,10 @@
 # Reads: pod_bin (from pod_check_tools).
 pod_tools() {
 	pod_settings
-	pod_why=$(pod_update_copies 300 2>&1) || [ -e "$pod_bin/image" ] || { quorate_fail "$pod_why"; return; }
+	if ! pod_why=$(pod_update_copies 300 2>&1) && [ ! -e "$pod_bin/image" ]; then
+		quorate_fail "$pod_why"
+		return
+	fi
 	PATH=$pod_bin:$PATH
 }
 
@@ -17,9 +20,15 @@ pod_tools() {
 pod_check_tools() {
 	pod_settings
 	PATH=$pod_bin:$PATH
-	! { pod_read_image 2>/dev/null && pod_has_copies; } || return 0
+	if pod_read_image 2>/dev/null && pod_has_copies; then return 0; fi
 	quorate_mark_new_cache
-	pod_why=$(pod_bin=$pod_cache && pod_update_copies 4 2>&1) && PATH=$pod_cache:$PATH || { PATH=$PATH:$pod_cache && return 1; }
+	if pod_why=$(pod_bin=$pod_cache && pod_update_copies 4 2>&1); then
+		PATH=$pod_cache:$PATH
+	else
+		# The cache may still have copies from an earlier image, which are the last resort.
+		PATH=$PATH:$pod_cache
+		return 1
+	fi
 }
 
 # Like pod_tools, but accepts only copies from the image that the manifest names.
@@ -39,13 +48,19 @@ pod_read_image() {
 # Reads: pod_bin (from pod_check_tools); pod_binaries, pod_marks (from src/supervisors/static_pod/mod.ts).
 # Reads: pod_image (from pod_read_image).
 pod_update_copies() {
+	pod_polls_left=$((10 * $1))
 	pod_read_image || return
-	! pod_has_copies || return 0
+	if pod_has_copies; then return 0; fi
 	mkdir -p -- "${pod_bin%/*}" || return
 	pod_copy_image </dev/null >/dev/null 2>"$pod_bin.log" &
-	pod_copier=$! pod_polls=0
+	pod_copier=$!
+	# Wait until that process is gone or a zombie.
 	while grep -qs '^State:.[^ZX]' "/proc/$pod_copier/status"; do
-		[ $((pod_polls += 1)) -le $((10 * $1)) ] || { quorate_fail "the binaries of $pod_image are still being copied"; return; }
+		if [ "$pod_polls_left" -le 0 ]; then
+			quorate_fail "the binaries of $pod_image are still being copied"
+			return
+		fi
+		pod_polls_left=$((pod_polls_left - 1))
 		sleep 0.1
 	done
 	wait "$pod_copier" || quorate_fail "cannot copy the binaries of $pod_image ($(tail -n 1 -- "$pod_bin.log" | sed 's/.*: //'))." \
@@ -60,42 +75,58 @@ pod_has_copies() {
 	[ ! -e "$pod_bin/layers" ] || ! pod_now=$(pod_layers) || [ "$pod_now" = "$(cat -- "$pod_bin/layers")" ]
 }
 
+# Replaces the folder pod_bin with one that has the binaries of pod_image.
 # Reads: pod_bin (from pod_check_tools); pod_image (from pod_read_image).
 pod_copy_image() (
+	# The copy may outlive the command that has started it, so it must not hold that command's descriptors.
 	trap '' HUP
 	exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&-
-	# A check limits the size of files.
+	# A node check limits the size of files.
 	# shellcheck disable=SC3045
 	ulimit -S -f unlimited
-	cd / && exec 9>"$pod_bin.lock" && flock -w 300 9 || exit
-	! pod_has_copies || exit 0
+	cd / || exit
+	exec 9>"$pod_bin.lock" || exit
+	flock -w 300 9 || exit
+	# Another command may have made the copies while this one waited for the lock.
+	if pod_has_copies; then exit 0; fi
+
 	new=$pod_bin.new
-	rm -rf -- "$new" && mkdir -m 700 -- "$new" || exit
+	rm -rf -- "$new" || exit
+	mkdir -m 700 -- "$new" || exit
 	trap 'rm -rf -- "$new"' EXIT
-	pod_copy_from_containerd 9>&- || pod_copy_from_layers || exit
-	printf '%s\n' "$pod_image" >"$new/image" && quorate_sync "$new"/* && rm -rf -- "$pod_bin" && mv -T -- "$new" "$pod_bin"
+	if ! pod_copy_from_containerd 9>&-; then pod_copy_from_layers || exit; fi
+	printf '%s\n' "$pod_image" >"$new/image" || exit
+	quorate_sync "$new"/* || exit
+	rm -rf -- "$pod_bin" || exit
+	mv -T -- "$new" "$pod_bin"
 )
 
 # ROOT…: copies each binary into $new, from the first ROOT that has it. Some images lack a tool, but never the service itself.
 # Reads: new (from pod_copy_image); pod_binaries, pod_name (from src/supervisors/static_pod/mod.ts).
 pod_copy_from() {
 	for binary in $pod_binaries; do
-		for layer; do [ ! -e "$layer/usr/local/bin/$binary" ] || break; done
+		for layer; do
+			if [ -e "$layer/usr/local/bin/$binary" ]; then break; fi
+		done
 		# In a layer, a device file marks a file that was deleted.
-		[ ! -f "$layer/usr/local/bin/$binary" ] || cp -- "$layer/usr/local/bin/$binary" "$new/" || return
+		if [ -f "$layer/usr/local/bin/$binary" ]; then cp -- "$layer/usr/local/bin/$binary" "$new/" || return; fi
 	done
 	[ -e "$new/$pod_name" ] || quorate_fail "the image has no /usr/local/bin/$pod_name"
 }
 
+# Mounts the image with containerd's client, and copies the binaries from it.
 # Reads: pod_image (from pod_read_image).
 pod_copy_from_containerd() {
-	command -v ctr >/dev/null || { quorate_fail "the host has no ctr"; return; }
+	if ! command -v ctr >/dev/null; then
+		quorate_fail "the host has no ctr"
+		return
+	fi
 	snapshotter=$(containerd config dump 2>/dev/null | sed -n "s/^ *snapshotter = [\"']\([a-z].*\)[\"']\$/\1/p" | head -n 1)
-	set -- --snapshotter "${snapshotter:-overlayfs}"
+	snapshotter=${snapshotter:-overlayfs}
 	point=$(mktemp -d /run/quorate-image.XXXXXX) || return
-	timeout 120 ctr -n k8s.io images mount "$@" "$pod_image" "$point" >/dev/null && pod_copy_from "$point"
+	timeout 120 ctr -n k8s.io images mount --snapshotter "$snapshotter" "$pod_image" "$point" >/dev/null && pod_copy_from "$point"
 	code=$?
-	timeout 30 ctr -n k8s.io images unmount --rm "$@" "$point" >/dev/null 2>&1
+	timeout 30 ctr -n k8s.io images unmount --rm --snapshotter "$snapshotter" "$point" >/dev/null 2>&1
 	rmdir -- "$point"
 	return "$code"
 }

@@ -12,72 +12,110 @@ certs_with() {
 # FUNCTION: calls it for each file, in the folder of that file, until it fails.
 # Reads: certs_files (from certs_with).
 certs_each() {
+	certs_action=$1
+	# The pipe runs the loop in a subshell, so `exit` ends only the loop.
 	printf '%s\n' "$certs_files" | while IFS= read -r certs_path; do
 		certs_path=$(quorate_real_path "$certs_path") || exit
-		[ ! -d "${certs_path%/*}/" ] || { quorate_enter "${certs_path%/*}/" && "$1" "./${certs_path##*/}"; } || exit
+		if [ ! -d "${certs_path%/*}/" ]; then continue; fi
+		quorate_enter "${certs_path%/*}/" || exit
+		"$certs_action" "./${certs_path##*/}" || exit
 	done
 }
 
-# FILE: succeeds if FILE may be replaced, and its folder exists. A Java key store or a DER file must not be overwritten.
-certs_writable() {
-	[ ! -s "$1" ] || grep -q -e '-----BEGIN ' -- "$1" || { quorate_fail "$1 is not a PEM file"; return; }
-	(umask 022 && mkdir -p -- "${1%/*}")
-}
+# FILE: fails unless FILE may be replaced, and creates its folder. A Java key store or a DER file must not be overwritten.
+certs_writable() (
+	file=$1
+	if [ -s "$file" ] && ! grep -q -e '-----BEGIN ' -- "$file"; then
+		quorate_fail "$file is not a PEM file"
+		exit
+	fi
+	umask 022
+	mkdir -p -- "${file%/*}"
+)
 
 # KEY ec|rsa SUBJECT NAMES: prints a request. An existing key is kept, so that a renewal replaces only one file.
 certs_request() (
+	key=$1 algorithm=$2 subject=$3 names=${4-}
 	umask 077
-	command -v openssl >/dev/null || { quorate_fail "openssl is not installed"; exit; }
-	key=$(quorate_real_path "$1") && certs_writable "$key" || exit
+	if ! command -v openssl >/dev/null; then
+		quorate_fail "openssl is not installed"
+		exit
+	fi
+	key=$(quorate_real_path "$key") || exit
+	certs_writable "$key" || exit
 	if ! grep -qs -e 'PRIVATE KEY-----' -- "$key"; then
 		key=$key.quorate-key
-		case $2 in rsa) option=rsa_keygen_bits:2048 ;; *) option=ec_paramgen_curve:P-256 ;; esac
-		openssl pkey -noout -in "$key" 2>/dev/null || {
-			text=$(openssl genpkey -algorithm "$2" -pkeyopt "$option" 2>/dev/null) && quorate_replace "$key" 600 "$text"
-		} || exit
+		# An interrupted run may have created the new key already.
+		if ! openssl pkey -noout -in "$key" 2>/dev/null; then
+			case $algorithm in rsa) option=rsa_keygen_bits:2048 ;; *) option=ec_paramgen_curve:P-256 ;; esac
+			text=$(openssl genpkey -algorithm "$algorithm" -pkeyopt "$option" 2>/dev/null) || exit
+			quorate_replace "$key" 600 "$text" || exit
+		fi
 	fi
-	openssl req -new -utf8 -passin pass: -key "$key" -subj "$3" ${4:+-addext "subjectAltName=$4"}
+	openssl req -new -utf8 -passin pass: -key "$key" -subj "$subject" ${names:+-addext "subjectAltName=$names"}
 )
 
 # USER: sets certs_owner, the owner of new files, and removes what an interrupted run has left. The owner is the unit's user,
 # or USER if there is no unit yet.
 # Reads: certs_unit (from certs_with).
 certs_begin() {
-	certs_owner=$1
-	[ "$(sv_value "$certs_unit" LoadState)" = not-found ] || certs_owner=$(sv_value "$certs_unit" User)
-	id -u "${certs_owner:=root}" >/dev/null 2>&1 ||
-		useradd --system --user-group --home-dir "/var/lib/$1" --no-create-home --shell /usr/sbin/nologin "$certs_owner" || return
+	certs_default_user=$1
+	if [ "$(sv_value "$certs_unit" LoadState)" = not-found ]; then
+		certs_owner=$certs_default_user
+	else
+		certs_owner=$(sv_value "$certs_unit" User)
+	fi
+	certs_owner=${certs_owner:-root}
+	if ! id -u "$certs_owner" >/dev/null 2>&1; then
+		useradd --system --user-group --home-dir "/var/lib/$certs_default_user" --no-create-home --shell /usr/sbin/nologin \
+			"$certs_owner" || return
+	fi
 	# If the process has restarted on the current files, record that now. Otherwise an undo would go back to files that are
 	# older than those in use.
-	! certs_restarted || certs_loaded || return
-	certs_each certs_unstage && certs_tidy
+	if certs_restarted; then certs_loaded || return; fi
+	certs_each certs_unstage || return
+	certs_tidy
 }
 
 # FILE MODE [CERTIFICATES]: writes the next content of FILE: its key if it has one, and these certificates. An existing file keeps
 # its owner and mode. A full disk fails here, before any file is replaced.
 certs_stage() (
+	file=$1 mode=$2 certificates=${3-}
 	umask 077
-	path=$(quorate_real_path "$1") && certs_writable "$path" && quorate_enter "${path%/*}/" || exit
+	path=$(quorate_real_path "$file") || exit
+	certs_writable "$path" || exit
+	quorate_enter "${path%/*}/" || exit
 	next=./${path##*/}.quorate-next
-	why=$({ quorate_create "$next" certs_fill "$2" "${3-}" && quorate_sync "$next"; } 2>&1) && exit 0
+	if error=$({ quorate_create "$next" certs_fill "$path" "$mode" "$certificates" && quorate_sync "$next"; } 2>&1); then
+		exit 0
+	fi
 	certs_each certs_unstage
-	quorate_fail "cannot write $path: ${why##*: }"
+	quorate_fail "cannot write $path: ${error##*: }"
 )
 
-# MODE CERTIFICATES: the part of certs_stage that fills the new file.
-# Reads: certs_owner (from certs_begin); path (from certs_stage).
-certs_fill() {
-	new=/proc/self/fd/9
+# PATH MODE CERTIFICATES: a COMMAND for quorate_create. It fills the new file with the next content of PATH, in whose folder it runs.
+# Reads: certs_owner (from certs_begin).
+certs_fill() (
+	path=$1 mode=$2 certificates=$3
+	old=/proc/self/fd/8 new=/proc/self/fd/9
 	if [ -e "$path" ]; then
-		quorate_open "$path" && quorate_fill_like /proc/self/fd/8 </dev/null &&
-			sed -n '/^-----BEGIN .*PRIVATE KEY-----/,/^-----END .*PRIVATE KEY-----/p' <&8 >"$new"
+		# Copy the owner, the mode and any private key from the current file.
+		quorate_open "$path" || exit
+		quorate_fill_like "$old" </dev/null || exit
+		sed -n '/^-----BEGIN .*PRIVATE KEY-----/,/^-----END .*PRIVATE KEY-----/p' <&8 >"$new" || exit
 	else
-		chown -- "$certs_owner:" "$new" && chmod -- "$1" "$new"
-	fi &&
-		{ [ -s "$new" ] || [ ! -e "$path.quorate-key" ] || { chmod o= -- "$new" && dd if="./${path##*/}.quorate-key" iflag=nofollow status=none >"$new"; }; } &&
-		{ [ -z "$2" ] || printf '%s\n' "$2" >>"$new"; }
-}
+		chown -- "$certs_owner:" "$new" || exit
+		chmod -- "$mode" "$new" || exit
+	fi
+	# A file that has no key yet gets the one that certs_request has created for it.
+	if [ ! -s "$new" ] && [ -e "$path.quorate-key" ]; then
+		chmod o= -- "$new" || exit
+		dd if="./${path##*/}.quorate-key" iflag=nofollow status=none >"$new" || exit
+	fi
+	if [ -n "$certificates" ]; then printf '%s\n' "$certificates" >>"$new"; fi
+)
 
+# FILE: deletes its staged content.
 certs_unstage() {
 	rm -f -- "$1.quorate-next"
 }
@@ -87,13 +125,19 @@ certs_unstage() {
 # crash between the two, the key is missing, and the next run issues the certificate again.
 # Reads: certs_service, certs_unit (from certs_with).
 certs_commit() {
+	commit_needs_restart=${1+yes} commit_expiry=${1-} commit_trusted_cas=${2-}
 	certs_each certs_keep || return
-	[ $# -eq 0 ] || { certs_stamp never && quorate_mark "$certs_service" certificates-restart "restart=$1" "loaded=$2"; } || return
-	certs_each certs_swap && quorate_unmark "$certs_service" certificates-failed || return
+	if [ -n "$commit_needs_restart" ]; then
+		# A process that starts while the files are being replaced may load some old ones, so its start must not count.
+		certs_stamp never || return
+		quorate_mark "$certs_service" certificates-restart "restart=$commit_expiry" "loaded=$commit_trusted_cas" || return
+	fi
+	certs_each certs_swap || return
+	quorate_unmark "$certs_service" certificates-failed || return
 	if [ "$(sv_value "$certs_unit" MainPID)" = 0 ]; then
 		quorate_unmark "$certs_service" certificates-restart certificates-replaced
-	else
-		[ $# -eq 0 ] || certs_stamp
+	elif [ -n "$commit_needs_restart" ]; then
+		certs_stamp
 	fi
 }
 
@@ -101,8 +145,10 @@ certs_commit() {
 # next boot. The time is in clock ticks since the boot, so setting the clock does not affect it.
 # Reads: certs_service (from certs_with).
 certs_stamp() {
-	read -r certs_boot </proc/sys/kernel/random/boot_id &&
-		quorate_mark "$certs_service" certificates-replaced "since=$certs_boot ${1:-$(cut -d ' ' -f 22 /proc/self/stat)}"
+	read -r certs_boot </proc/sys/kernel/random/boot_id || return
+	# Field 22 is the start time of `cut` itself, and so the current time.
+	certs_ticks=${1:-$(cut -d ' ' -f 22 /proc/self/stat)}
+	quorate_mark "$certs_service" certificates-replaced "since=$certs_boot $certs_ticks"
 }
 
 # Succeeds if the process has started since the files were replaced, for example after a reboot or a manual restart.
@@ -121,22 +167,33 @@ certs_still_starting() {
 
 # FILE: keeps the present content of a staged file for an undo. An earlier copy is not replaced, because it is the last
 # content that is known to work.
-certs_keep() {
-	[ -e "$1.quorate-next" ] && [ ! -e "$1.quorate-previous" ] || return 0
-	if [ -e "$1" ]; then ln -T -- "$1" "$1.quorate-previous"; else quorate_create "$1.quorate-previous" :; fi
-}
+certs_keep() (
+	file=$1 previous=$1.quorate-previous
+	if [ ! -e "$file.quorate-next" ] || [ -e "$previous" ]; then exit 0; fi
+	if [ -e "$file" ]; then
+		ln -T -- "$file" "$previous"
+	else
+		# An empty copy records that the file is new.
+		quorate_create "$previous" :
+	fi
+)
 
 # FILE: puts its staged content in place.
-certs_swap() {
-	[ ! -e "$1.quorate-next" ] || { mv -fT -- "$1.quorate-next" "$1" && quorate_sync "${1%/*}/" && rm -f -- "$1.quorate-key"; }
-}
+certs_swap() (
+	file=$1
+	if [ ! -e "$file.quorate-next" ]; then exit 0; fi
+	mv -fT -- "$file.quorate-next" "$file" || exit
+	quorate_sync "${file%/*}/" || exit
+	rm -f -- "$file.quorate-key"
+)
 
 # Deletes the previous files, unless a restart has yet to prove the new ones.
 # Reads: certs_mark (from certs_with).
 certs_tidy() {
-	[ -e "$certs_mark" ] || certs_each certs_forget
+	if [ ! -e "$certs_mark" ]; then certs_each certs_forget; fi
 }
 
+# FILE: deletes its previous content.
 certs_forget() {
 	rm -f -- "$1.quorate-previous"
 }
@@ -150,8 +207,10 @@ certs_loaded() {
 # Puts the previous files back, and records the time, so that a timer does not repeat the attempt every minute.
 # Reads: certs_mark, certs_service (from certs_with).
 certs_undo() {
-	quorate_unmark "$certs_service" certificates-former && certs_each certs_restore && { [ ! -e "$certs_mark" ] || certs_stamp; } &&
-		quorate_mark "$certs_service" certificates-failed "failed=$(date +%s)"
+	quorate_unmark "$certs_service" certificates-former || return
+	certs_each certs_restore || return
+	if [ -e "$certs_mark" ]; then certs_stamp || return; fi
+	quorate_mark "$certs_service" certificates-failed "failed=$(date +%s)"
 }
 
 # Like certs_undo, but also fails the step.
@@ -160,14 +219,18 @@ certs_take_back() {
 }
 
 # FILE: puts its previous content back, or deletes it if it is new.
-certs_restore() {
-	[ -e "$1.quorate-previous" ] || return 0
-	if [ ! -s "$1.quorate-previous" ]; then
-		rm -f -- "$1"
-	elif [ "$(stat -c %i -- "$1")" != "$(stat -c %i -- "$1.quorate-previous")" ]; then
-		mv -fT -- "$1.quorate-previous" "$1"
-	fi && certs_forget "$1" && quorate_sync "${1%/*}/"
-}
+certs_restore() (
+	file=$1 previous=$1.quorate-previous
+	if [ ! -e "$previous" ]; then exit 0; fi
+	if [ ! -s "$previous" ]; then
+		rm -f -- "$file" || exit
+	elif [ "$(stat -c %i -- "$file")" != "$(stat -c %i -- "$previous")" ]; then
+		# Until certs_swap has run, both names have the same inode, and mv would fail.
+		mv -fT -- "$previous" "$file" || exit
+	fi
+	certs_forget "$file" || exit
+	quorate_sync "${file%/*}/"
+)
 
 # HOST:PORT: notes a port that does not answer with TLS before the change, as without a quorum. certs_prove skips it.
 certs_note_port() {

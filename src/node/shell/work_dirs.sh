@@ -4,11 +4,16 @@
 # DIR: creates a directory that only root can enter, and opens it as /proc/self/fd/6. That name stays valid if the owner of the
 # directory above replaces DIR.
 quorate_private_dir() {
-	quorate_private=$(quorate_real_path "${1%/*}/") && quorate_private=${quorate_private%/}/${1##*/} &&
-		mkdir -m 700 -- "$quorate_private" || return
-	exec 6<"$quorate_private/."
-	[ "$(readlink /proc/self/fd/6)" = "$quorate_private" ] && [ -O /proc/self/fd/6 ] && [ -z "$(ls -A /proc/self/fd/6/)" ] ||
-		quorate_fail "$1 has just been replaced"
+	private_dir=$1
+	private_parent=$(quorate_real_path "${private_dir%/*}/") || return
+	private_path=${private_parent%/}/${private_dir##*/}
+	mkdir -m 700 -- "$private_path" || return
+	exec 6<"$private_path/."
+	# The open directory must be the one that was just created: it has that path, belongs to root, and is empty.
+	if [ "$(readlink /proc/self/fd/6)" = "$private_path" ] && [ -O /proc/self/fd/6 ] && [ -z "$(ls -A /proc/self/fd/6/)" ]; then
+		return 0
+	fi
+	quorate_fail "$private_dir has just been replaced"
 }
 
 # DIR MODE OWNER: creates a directory and those above it, or sets the mode and the owner (USER:GROUP) of an existing one.
@@ -24,21 +29,34 @@ quorate_make_dir() (
 # PATH…: gives these files and directories, which are in a directory of root, to the chosen user.
 # Reads: quorate_become, quorate_gid, quorate_uid (from the caller).
 quorate_give() {
-	[ -z "$quorate_become" ] || chown -R -- "$quorate_uid:$quorate_gid" "$@"
+	if [ -n "$quorate_become" ]; then chown -R -- "$quorate_uid:$quorate_gid" "$@"; fi
 }
 
-# DIR: makes a directory inside one of root's, and all in it, root's again. It fails if there is a link or a special file, which root
-# must not follow. Each directory is closed before it is read.
+# DIR: gives DIR and its contents back to root. Its parent must belong to root. Fails if DIR contains a link or a special file, which
+# root must not follow.
 quorate_reclaim() {
-	chown -h --reference=/proc/self/ -- "$1" && chmod go-w -- "$1" || return
-	for quorate_inside in "$1"/* "$1"/.[!.]* "$1"/..?*; do
-		if [ -L "$quorate_inside" ] || { [ -e "$quorate_inside" ] && [ ! -f "$quorate_inside" ] && [ ! -d "$quorate_inside" ]; }; then
-			quorate_fail "${quorate_inside##*/} is a link or a special file, which the service does not create"
-			return
+	quorate_close_tree "$1" || return
+	# /proc/self belongs to the user who runs this shell.
+	chown -R --reference=/proc/self/ -- "$1"
+}
+
+# DIR: makes DIR and the directories in it writable only by root, each before it is read. Fails at a link or a special file.
+# The argument has no name, because the recursion would overwrite that variable.
+quorate_close_tree() {
+	chown -h --reference=/proc/self/ -- "$1" || return
+	chmod go-w -- "$1" || return
+	for tree_entry in "$1"/* "$1"/.[!.]* "$1"/..?*; do
+		if [ ! -L "$tree_entry" ]; then
+			if [ -d "$tree_entry" ]; then
+				quorate_close_tree "$tree_entry" || return
+				continue
+			fi
+			# A pattern that matches nothing stays as a name that does not exist.
+			if [ -f "$tree_entry" ] || [ ! -e "$tree_entry" ]; then continue; fi
 		fi
-		[ ! -d "$quorate_inside" ] || quorate_reclaim "$quorate_inside" nested || return
+		quorate_fail "${tree_entry##*/} is a link or a special file, which the service does not create"
+		return
 	done
-	[ $# -gt 1 ] || chown -R --reference=/proc/self/ -- "$1"
 }
 
 # DESCRIPTOR [DIR]: standard input becomes a file without a name that the chosen user can read. Sets quorate_lent to its path.
@@ -93,12 +111,18 @@ quorate_lend_variables() {
 # REFERENCE PATH: gives PATH, and all in it, the SELinux label of REFERENCE. A new directory has the label of the one above it, which a
 # confined service, such as a container, may not use.
 quorate_label() {
-	[ ! -e /sys/fs/selinux/enforce ] || chcon -R --reference="$1" -- "$2" 2>/dev/null || quorate_warn "the SELinux label of $1 was not copied"
+	label_reference=$1 label_path=$2
+	if [ ! -e /sys/fs/selinux/enforce ]; then return 0; fi
+	if ! chcon -R --reference="$label_reference" -- "$label_path" 2>/dev/null; then
+		quorate_warn "the SELinux label of $label_reference was not copied"
+	fi
 }
 
 # Before tools are copied into /var/cache/quorate. If that folder is new, it gets the file $quorate_cache_mark, by which an audit finds
 # what it has to delete again (tool_cache.ts).
 # Reads: quorate_cache_mark (from src/features/audit/tool_cache.ts).
 quorate_mark_new_cache() {
-	[ -z "${quorate_cache_mark-}" ] || [ -e /var/cache/quorate ] || { mkdir -p /var/cache/quorate && : >"/var/cache/quorate/$quorate_cache_mark"; }
+	if [ -n "${quorate_cache_mark-}" ] && [ ! -e /var/cache/quorate ]; then
+		mkdir -p /var/cache/quorate && : >"/var/cache/quorate/$quorate_cache_mark"
+	fi
 }

@@ -4,9 +4,11 @@
 # SECONDS DIR SCRIPT: runs a command of the author in DIR, as the unit's user.
 # Reads: quorate_become (from quorate_unit_user).
 raft_exec() (
-	cd -- "$2" && quorate_export_secrets "$3" || exit
+	exec_seconds=$1 exec_dir=$2 exec_script=$3
+	cd -- "$exec_dir" || exit
+	quorate_export_secrets "$exec_script" || exit
 	quorate_unit_user
-	quorate_exec_timeout -k 1 "$1" $quorate_become sh -c "$3"
+	quorate_exec_timeout -k 1 "$exec_seconds" $quorate_become sh -c "$exec_script"
 )
 
 # SCRIPT: like raft_exec, for a request to the service.
@@ -16,17 +18,24 @@ raft_run() {
 
 # SCRIPT: repeats SCRIPT until the member that has just started accepts the request.
 raft_retry() {
-	raft_until=$(($(date +%s) + 20))
-	until raft_said=$(raft_run "$1" 2>&1); do
-		[ "$(date +%s)" -lt "$raft_until" ] || { quorate_fail "$raft_said"; return; }
+	retry_script=$1
+	retry_deadline=$(($(date +%s) + 20))
+	until retry_output=$(raft_run "$retry_script" 2>&1); do
+		if [ "$(date +%s)" -ge "$retry_deadline" ]; then
+			quorate_fail "$retry_output"
+			return
+		fi
 		sleep 0.5
 	done
 }
 
 # PATH TEXT: writes a file of settings.
-raft_write() {
-	quorate_check_links "$1" && (umask 022 && mkdir -p -- "${1%/*}/") && printf %s "$2" | quorate_write "$1" 644
-}
+raft_write() (
+	path=$1 text=$2
+	quorate_check_links "$path" || exit
+	(umask 022 && mkdir -p -- "${path%/*}/") || exit
+	printf %s "$text" | quorate_write "$path" 644
+)
 
 # DIR: succeeds if DIR has a member's data.
 # Reads: raft_file (from src/playbook/short/identity.ts).
@@ -69,14 +78,15 @@ raft_id() {
 
 # DIR CLUSTER MEMBER: records the ids beside the data, so that they move with it.
 # Reads: raft_ids_file (from src/playbook/short/identity.ts).
-raft_record_ids() {
+raft_record_ids() (
+	dir=$1 cluster_id=$2 member_id=$3
 	raft_settings
-	quorate_replace "$1/$raft_ids_file" 644 "$2 $3"
-}
+	quorate_replace "$dir/$raft_ids_file" 644 "$cluster_id $member_id"
+)
 
 # DIR CLUSTER MEMBER: records the ids only if the data has none yet. Existing ids are never changed.
 raft_complete_ids() {
-	! raft_has_data "$1" || raft_disk_id "$1" >/dev/null 2>&1 || raft_record_ids "$@"
+	if raft_has_data "$1" && ! raft_disk_id "$1" >/dev/null 2>&1; then raft_record_ids "$@"; fi
 }
 
 # DIR: fails if DIR has data, because a first start must not find the data of another member.
@@ -100,56 +110,82 @@ raft_log_end() {
 
 # WORK [FILE]: creates a directory for the unit's user, with a copy of FILE as `backup`. It is deleted when this shell exits.
 raft_work_dir() {
-	raft_work=$1
+	raft_work=$1 raft_backup_file=${2-}
 	trap 'rm -rf --one-file-system -- "$raft_work"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
-	rm -rf --one-file-system -- "$1" && (umask 022 && mkdir -p -- "${1%/*}") && mkdir -m 700 -- "$1" "$1/data" || return
-	[ $# = 1 ] || cp --reflink=auto -- "$2" "$1/backup" || return
+	rm -rf --one-file-system -- "$raft_work" || return
+	(umask 022 && mkdir -p -- "${raft_work%/*}") || return
+	mkdir -m 700 -- "$raft_work" "$raft_work/data" || return
+	if [ $# -gt 1 ]; then cp --reflink=auto -- "$raft_backup_file" "$raft_work/backup" || return; fi
 	quorate_unit_user
-	quorate_give "$1"
+	quorate_give "$raft_work"
 }
 
 # WORK FILE DIR SCRIPT: SCRIPT runs in DIR and writes WORK/backup, which becomes FILE.
 raft_backup() (
-	raft_work_dir "$1" && raft_exec 3600 "$3" "$4" && raft_keep_backup "$1" "$2"
+	work=$1 backup_file=$2 data_dir=$3 script=$4
+	raft_work_dir "$work" || exit
+	raft_exec 3600 "$data_dir" "$script" || exit
+	raft_keep_backup "$work" "$backup_file"
 )
 
 # WORK FILE DIR SCRIPT: like raft_backup, but SCRIPT runs in a copy of DIR.
 # Reads: raft_copy_seconds (from src/playbook/short/identity.ts).
 raft_backup_offline() (
+	work=$1 backup_file=$2 data_dir=$3 script=$4
 	raft_settings
-	raft_work_dir "$1" && raft_limited backupOffline copyTimeout raft_read_copy "$raft_copy_seconds" "$3" "$4" "$1" &&
-		raft_keep_backup "$1" "$2"
+	raft_work_dir "$work" || exit
+	raft_limited backupOffline copyTimeout raft_read_copy "$raft_copy_seconds" "$data_dir" "$script" "$work" || exit
+	raft_keep_backup "$work" "$backup_file"
 )
 
 # WORK FILE: moves WORK/backup to FILE.
 raft_keep_backup() (
-	quorate_reclaim "$1" || exit
-	[ -f "$1/backup" ] && [ -s "$1/backup" ] || { quorate_fail "the plugin's command has written no backup to $1/backup"; exit; }
-	chmod 600 -- "$1/backup" && mv -fT -- "$1/backup" "$2"
+	work=$1 backup_file=$2
+	quorate_reclaim "$work" || exit
+	if [ ! -f "$work/backup" ] || [ ! -s "$work/backup" ]; then
+		quorate_fail "the plugin's command has written no backup to $work/backup"
+		exit
+	fi
+	chmod 600 -- "$work/backup" || exit
+	mv -fT -- "$work/backup" "$backup_file"
 )
 
 # DIR SCRIPT [SERVER ADDRESS LIVE]: SCRIPT creates the data of a member in DIR, or loads the backup into SERVER.
 # Reads: raft_copy_seconds, raft_file, raft_ids_file (from src/playbook/short/identity.ts).
 raft_restore_into() {
+	restore_dir=$1 restore_script=$2
 	raft_settings
-	if [ $# = 2 ]; then raft_limited restore copyTimeout raft_exec "$raft_copy_seconds" "$1" "$2"; else raft_restore_online "$@"; fi || return
-	raft_has_data "$1" || { quorate_fail "\`restore\` of the plugin has created no $raft_file in its working directory"; return; }
-	[ ! -e "$1/$raft_ids_file" ] || raft_recorded_ids "$1" | head -n 1 | grep -qE '^[A-Za-z0-9_.:@+=-]+ [^ ]+$' ||
+	if [ $# = 2 ]; then
+		raft_limited restore copyTimeout raft_exec "$raft_copy_seconds" "$restore_dir" "$restore_script" || return
+	else
+		raft_restore_online "$@" || return
+	fi
+	if ! raft_has_data "$restore_dir"; then
+		quorate_fail "\`restore\` of the plugin has created no $raft_file in its working directory"
+		return
+	fi
+	if [ ! -e "$restore_dir/$raft_ids_file" ]; then return 0; fi
+	if ! raft_recorded_ids "$restore_dir" | head -n 1 | grep -qE '^[A-Za-z0-9_.:@+=-]+ [^ ]+$'; then
 		quorate_fail "\`restoredClusterId\` of the plugin must print one id"
+	fi
 }
 
 # DIR SCRIPT SERVER ADDRESS LIVE: copies the data of a temporary server to DIR. The real unit starts only on the complete data, so no
 # client sees an empty cluster, and an interrupted restore leaves none.
 # Reads: raft_work (from raft_work_dir).
 raft_restore_online() (
+	target_dir=$1 script=$2 server=$3 address=$4 live_dir=$5
 	scratch=$raft_work-server
 	trap 'raft_remove_server "$scratch"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
 	umask 077
-	raft_remove_server "$scratch" && mkdir -m 711 -- "$scratch" && mkdir -- "$scratch/restored" &&
-		quorate_give "$scratch/restored" && raft_load "$scratch" "$2" "$3" "$4" "$5" &&
-		raft_exec 3600 "$1" "cp -a --reflink=auto -- $scratch/restored/. ."
+	raft_remove_server "$scratch" || exit
+	mkdir -m 711 -- "$scratch" || exit
+	mkdir -- "$scratch/restored" || exit
+	quorate_give "$scratch/restored" || exit
+	raft_load "$scratch" "$script" "$server" "$address" "$live_dir" || exit
+	raft_exec 3600 "$target_dir" "cp -a --reflink=auto -- $scratch/restored/. ."
 )
 
 # SCRATCH: stops the temporary server, and deletes its files. The expiry timer of a running backup must stay.
@@ -166,27 +202,35 @@ raft_remove_server() {
 # Reads: quorate_become (from quorate_unit_user); quorate_scratch (from quorate_scratch_name).
 # Reads: quorate_scratch_pid (from quorate_scratch_start); raft_copy_seconds (from src/playbook/short/identity.ts).
 raft_load() (
-	address=$(getent ahosts "$4" | sed -n '1s/ .*//p')
-	quorate_export_secrets "$2" || exit
-	# The server starts when its file appears, after the network is proven to be private.
-	quorate_scratch_start "$1" --seconds="$raft_copy_seconds" --property=TemporaryFileSystem=/run:mode=1777 \
-		--property=InaccessiblePaths="-$5" --setenv=PATH="$PATH" \
-		$quorate_become sh -c 'until [ -e ../server ]; do sleep 0.1; done; trap : TERM; . ../server' &&
-		nsenter -n -t "$quorate_scratch_pid" -- ip address replace "${address:-$4}" dev lo &&
-		printf '%s\n' "$3" >"$1/server.new" && chmod 644 -- "$1/server.new" && mv -- "$1/server.new" "$1/server" &&
-		quorate_scratch_await nsenter -n -m -w -t "$quorate_scratch_pid" -- timeout "$raft_copy_seconds" $quorate_become sh -c "$2" &&
-		systemctl kill -s TERM -- "$quorate_scratch.service" || exit
+	scratch=$1 script=$2 server=$3 address=$4 live_dir=$5
+	resolved_address=$(getent ahosts "$address" | sed -n '1s/ .*//p')
+	quorate_export_secrets "$script" || exit
+	# The unit waits for the file `server`, which is written only after the network is proven to be private.
+	quorate_scratch_start "$scratch" --seconds="$raft_copy_seconds" --property=TemporaryFileSystem=/run:mode=1777 \
+		--property=InaccessiblePaths="-$live_dir" --setenv=PATH="$PATH" \
+		$quorate_become sh -c 'until [ -e ../server ]; do sleep 0.1; done; trap : TERM; . ../server' || exit
+	nsenter -n -t "$quorate_scratch_pid" -- ip address replace "${resolved_address:-$address}" dev lo || exit
+	printf '%s\n' "$server" >"$scratch/server.new" || exit
+	chmod 644 -- "$scratch/server.new" || exit
+	mv -- "$scratch/server.new" "$scratch/server" || exit
+
+	quorate_scratch_await nsenter -n -m -w -t "$quorate_scratch_pid" -- \
+		timeout "$raft_copy_seconds" $quorate_become sh -c "$script" || exit
+
+	systemctl kill -s TERM -- "$quorate_scratch.service" || exit
 	for _ in $(seq 300); do
-		[ -e "/proc/$quorate_scratch_pid" ] || exit 0
+		if [ ! -e "/proc/$quorate_scratch_pid" ]; then exit 0; fi
 		sleep 0.2
 	done
 	quorate_fail "\`restoreServer\` of the plugin has not exited within 60 s of SIGTERM"
 )
 
 # WORK FILE SCRIPT…: restores the backup FILE, and deletes the result.
-# Reads: raft_work (from raft_work_dir).
 raft_test_restore() (
-	raft_work_dir "$1" "$2" && shift 2 && raft_restore_into "$raft_work/data" "$@"
+	work=$1 backup_file=$2
+	shift 2
+	raft_work_dir "$work" "$backup_file" || exit
+	raft_restore_into "$work/data" "$@"
 )
 
 # WORK DIR BACKUP SCRIPT…: tries a recovery from DIR, and deletes the result. BACKUP is the script of `backupOffline`.
@@ -205,14 +249,30 @@ raft_test_recovery() (
 # WORK FILE DIR MEMBER SCRIPT…: prepares the data of a new cluster beside DIR from the backup FILE. It appears whole or not at all.
 # Reads: quorate_next (from quorate_next).
 raft_prepare_cluster() (
-	raft_work_dir "$1" "$2" && quorate_next "$3" || exit
-	half=$quorate_next.half
-	rm -rf --one-file-system -- "$half" "$quorate_next" && quorate_private_dir "$half" && quorate_give /proc/self/fd/6/. &&
-		(shift 4 && raft_restore_into "$half" "$@") || exit
-	raft_complete_ids "$half" "$(od -An -N8 -tx1 /dev/urandom | tr -d ' ')" "$4" && new=$(raft_disk_id "$half") || exit
+	work=$1 backup_file=$2 data_dir=$3 member_id=$4
+	shift 4
+	raft_work_dir "$work" "$backup_file" || exit
+	quorate_next "$data_dir" || exit
+	partial_dir=$quorate_next.half
+	rm -rf --one-file-system -- "$partial_dir" "$quorate_next" || exit
+	# This opens the new directory as descriptor 6.
+	quorate_private_dir "$partial_dir" || exit
+	quorate_give /proc/self/fd/6/. || exit
+	(raft_restore_into "$partial_dir" "$@") || exit
+	random_cluster_id=$(od -An -N8 -tx1 /dev/urandom | tr -d ' ')
+	raft_complete_ids "$partial_dir" "$random_cluster_id" "$member_id" || exit
+
 	# The new cluster needs a new id. Only that id distinguishes a former member that returns from a member of the new cluster.
-	old=$(raft_disk_id "$3" 2>/dev/null)
-	[ "${new% *}" != "${old% *}" ] && ! grep -qsxF "clusterId=${new% *}" "${1%/*}/latch" ||
-		{ quorate_fail "\`restore\` of the plugin must create a new cluster id, but has kept ${new% *}"; exit; }
-	sync -f -- "$half" && mv -T -- "$half" "$quorate_next" && quorate_sync "${quorate_next%/*}/" && rm -f -- "$2"
+	new_ids=$(raft_disk_id "$partial_dir") || exit
+	old_ids=$(raft_disk_id "$data_dir" 2>/dev/null)
+	new_cluster_id=${new_ids% *} old_cluster_id=${old_ids% *}
+	if [ "$new_cluster_id" = "$old_cluster_id" ] || grep -qsxF "clusterId=$new_cluster_id" "${work%/*}/latch"; then
+		quorate_fail "\`restore\` of the plugin must create a new cluster id, but has kept $new_cluster_id"
+		exit
+	fi
+
+	sync -f -- "$partial_dir" || exit
+	mv -T -- "$partial_dir" "$quorate_next" || exit
+	quorate_sync "${quorate_next%/*}/" || exit
+	rm -f -- "$backup_file"
 )

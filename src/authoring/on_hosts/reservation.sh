@@ -1,38 +1,64 @@
 # Reserves an empty host for a check, and restores it afterwards. The reservation is the folder /var/lib/quorate/.check. It records the
 # former state, and only the paths that it lists are ever deleted, whatever the plugin says later.
 
-# TOKEN UNIT PROCESS PORTS FILES DIR…: FILES are the settings files, one a line.
+# TOKEN UNIT PROCESS PORTS FILES DIR…: reserves the host if it is empty, and records its state. FILES are the settings files, one a line.
 # Reads: item, path (from reservation_note); quorate_name (from quorate_name); quorate_only_file (from src/node/shell.ts).
 reservation_make() (
-	token=$1 unit=$2 process=$3 ports=$4 files=$5 record=/var/lib/quorate/.check
+	token=$1 unit=$2 process=$3 ports=$4 files=$5
 	shift 5
-	[ "$(cat "$record/token" 2>/dev/null)" != "$token" ] || exit 0
-	[ ! -e "$record" ] || { quorate_fail 'another check has reserved this host'; exit; }
+	record=/var/lib/quorate/.check
+	if [ "$(cat "$record/token" 2>/dev/null)" = "$token" ]; then exit 0; fi
+	if [ -e "$record" ]; then
+		quorate_fail 'another check has reserved this host'
+		exit
+	fi
 	objections=$(empty_objections "$unit" "$process" "$ports" "$@") || exit
-	[ -z "$objections" ] || { quorate_fail "$objections"; exit; }
-	[ -e /var/lib/quorate ] && is_first='' || is_first=yes
-	(umask 022 && mkdir -p /var/lib/quorate) && rm -rf "$record.new" && mkdir -m 700 "$record.new" && cd "$record.new" || exit
+	if [ -n "$objections" ]; then
+		quorate_fail "$objections"
+		exit
+	fi
+
+	# If this is Quorate's first use of the host, its folder is deleted again at the end.
+	if [ -e /var/lib/quorate ]; then is_first=''; else is_first=yes; fi
+	(umask 022 && mkdir -p /var/lib/quorate) || exit
+	# The record is built under another name, so that it appears whole or not at all.
+	rm -rf "$record.new" || exit
+	mkdir -m 700 "$record.new" || exit
+	cd "$record.new" || exit
 	trap 'rm -rf "$record.new"; [ -z "$is_first" ] || rmdir /var/lib/quorate 2>/dev/null' EXIT
+
 	quorate_name "$unit"
 	unit=$quorate_name
 	printf '%s\n' "$unit" "$process" "$(sv_value "$unit" UnitFileState)" "$is_first" "${quorate_only_file-}" >service || exit
-	[ ! -d "/etc/systemd/system/$unit.d" ] || : >had-drop-ins
+	if [ -d "/etc/systemd/system/$unit.d" ]; then : >had-drop-ins; fi
+	# Record the mounts, the owner and the mode of each data directory.
 	for dir; do
-		reservation_note dir "$dir" && reservation_mounts "$path" >"$item/mounts" || exit
-		[ ! -d "$path" ] || stat -c '%u:%g %a' -- "$path" >"$item/former" || exit
+		reservation_note dir "$dir" || exit
+		reservation_mounts "$path" >"$item/mounts" || exit
+		if [ -d "$path" ]; then stat -c '%u:%g %a' -- "$path" >"$item/former" || exit; fi
 	done
+	# Record the content of each settings file, and the names of its existing copies.
 	{ printf '%s\n' "$files" "/etc/systemd/system/$unit"; start_files_of "$unit"; } | sort -u | while IFS= read -r file; do
-		[ -n "$file" ] && { [ -f "$file" ] || [ ! -e "$file" ]; } || continue
-		reservation_note file "$file" && printf '%s\n' "$path".quorate-* >"$item/copies" || exit
-		[ ! -e "$path" ] || quorate_copy "$path" "$item/former" || exit
+		if [ -z "$file" ]; then continue; fi
+		if [ -e "$file" ] && [ ! -f "$file" ]; then continue; fi
+		reservation_note file "$file" || exit
+		printf '%s\n' "$path".quorate-* >"$item/copies" || exit
+		if [ -e "$path" ]; then quorate_copy "$path" "$item/former" || exit; fi
 	done || exit
-	printf '%s\n' "$token" >token && quorate_sync ./*/* ./* . && mv -T "$record.new" "$record" && quorate_sync /var/lib/quorate
+
+	printf '%s\n' "$token" >token || exit
+	quorate_sync ./*/* ./* . || exit
+	mv -T "$record.new" "$record" || exit
+	quorate_sync /var/lib/quorate
 )
 
-# KIND PATH: creates the folder $item. A file in it records PATH with its links resolved, and the longest part of that path
-# that exists.
+# KIND PATH: adds a folder for PATH to the record in the current directory. Its file `path` has two lines: PATH with its links
+# resolved, and the longest part of that path that exists.
+# Sets: item, the new folder; path and existing, the two lines.
 reservation_note() {
-	path=$(quorate_real_path "$2") && item=$(mktemp -d "$PWD/$1.XXXXXX") || return
+	note_kind=$1
+	path=$(quorate_real_path "$2") || return
+	item=$(mktemp -d "$PWD/$note_kind.XXXXXX") || return
 	existing=$path
 	while [ ! -e "$existing/." ]; do existing=${existing%/*}; done
 	printf '%s\n' "$path" "$existing" >"$item/path"
@@ -68,95 +94,162 @@ reservation_holds() {
 reservation_kill() {
 	sv_kill "$unit"
 	sv_stop "$unit" 60 2>/dev/null
-	for item in "$record"/dir.*; do reservation_read "$item" && quorate_stopped "$unit" "$process" "$path" || return; done
-}
-
-# NAME…: deletes these entries of the current directory, which belong to $path. With $keep, it moves them into the folder $path.$keep.
-# Reads: keep (from reservation_restore).
-reservation_discard() {
-	for entry; do
-		[ "$entry" != ./lost+found ] && { [ -e "$entry" ] || [ -L "$entry" ]; } || continue
-		if [ -z "${keep-}" ]; then rm -rf --one-file-system -- "$entry"; else reservation_keep "$entry"; fi || return
+	for item in "$record"/dir.*; do
+		reservation_read "$item" || return
+		quorate_stopped "$unit" "$process" "$path" || return
 	done
 }
 
-# Reads: keep (from reservation_restore); path (from reservation_read or reservation_restore).
-reservation_keep() (
-	[ -e "$path.$keep" ] || quorate_private_dir "$path.$keep" || exit
-	quorate_open "$path.$keep" && [ -O /proc/self/fd/8 ] && mv -- "$1" /proc/self/fd/8/
+# KEPT_DIR NAME…: moves these entries of the current directory into KEPT_DIR. If KEPT_DIR is '', it deletes them.
+reservation_discard() (
+	kept_dir=$1
+	shift
+	for entry; do
+		if [ "$entry" = ./lost+found ]; then continue; fi
+		if [ ! -e "$entry" ] && [ ! -L "$entry" ]; then continue; fi
+		if [ -n "$kept_dir" ]; then
+			reservation_keep "$kept_dir" "$entry" || exit
+		else
+			rm -rf --one-file-system -- "$entry" || exit
+		fi
+	done
 )
 
-# Empties the data directories. In a shared directory, another service may have created files meanwhile, and those stay.
+# KEPT_DIR NAME: moves this entry into KEPT_DIR, which must belong to root.
+reservation_keep() (
+	kept_dir=$1 entry=$2
+	if [ ! -e "$kept_dir" ]; then quorate_private_dir "$kept_dir" || exit; fi
+	# This opens the directory as descriptor 8.
+	quorate_open "$kept_dir" || exit
+	[ -O /proc/self/fd/8 ] || exit
+	mv -- "$entry" /proc/self/fd/8/
+)
+
+# [KEEP]: empties the data directories. With KEEP, the contents of each directory DIR move to DIR.KEEP.
 # Reads: path (from reservation_read); quorate_only_file (from src/node/shell.ts); record (from reservation_holds).
 reservation_wipe() (
+	keep=${1-}
 	for item in "$record"/dir.*; do
 		reservation_read "$item" || exit
-		[ -d "$path" ] || continue
+		if [ ! -d "$path" ]; then continue; fi
 		quorate_enter_real "$path" || exit
-		set -- ./* ./.[!.]* ./..?*
-		[ -z "$quorate_only_file" ] || set -- "./$quorate_only_file" "./.$quorate_only_file".* ./.quorate-*
-		reservation_discard "$@" || exit
+		kept_dir=${keep:+$path.$keep}
+		if [ -n "$quorate_only_file" ]; then
+			# In a shared directory, another service may have created files meanwhile, and those stay.
+			reservation_discard "$kept_dir" "./$quorate_only_file" "./.$quorate_only_file".* ./.quorate-* || exit
+		else
+			reservation_discard "$kept_dir" ./* ./.[!.]* ./..?* || exit
+		fi
 	done
 )
 
-# TOKEN [KEEP]: returns the host to its recorded state. It stays reserved.
-# Reads: existing (from reservation_read); record, unit, was_enabled (from reservation_holds).
+# TOKEN [KEEP]: returns the host to its recorded state. It stays reserved. With KEEP, data and changed settings move to PATH.KEEP
+# instead of being deleted.
+# Reads: record, unit, was_enabled (from reservation_holds).
 reservation_restore() (
-	reservation_holds "$1" && client_stop && reservation_kill || exit
-	keep=${2-}
-	[ "$(sv_value "$unit" UnitFileState)" = "$was_enabled" ] || if [ "$was_enabled" = enabled ]; then quorate_enable "$unit"; else quorate_disable "$unit"; fi || exit
-	reservation_wipe || exit
+	token=$1 keep=${2-}
+	reservation_holds "$token" || exit
+	client_stop || exit
+	reservation_kill || exit
+	if [ "$(sv_value "$unit" UnitFileState)" != "$was_enabled" ]; then
+		if [ "$was_enabled" = enabled ]; then
+			quorate_enable "$unit" || exit
+		else
+			quorate_disable "$unit" || exit
+		fi
+	fi
+	reservation_wipe "$keep" || exit
 	for item in "$record"/file.* "$record"/dir.*; do
-		[ -e "$item" ] || continue
-		reservation_read "$item" || exit
-		[ ! -d "${path%/*}/" ] || {
-			quorate_enter_real "$(dirname -- "$path")" || exit
-			name=./${path##*/}
-			case ${item##*/} in dir.*) reservation_restore_dir ;; *) reservation_restore_file ;; esac || exit
-		}
-		[ -z "$keep" ] || [ ! -e "$path.$keep" ] || echo "note: kept $path.$keep"
-		[ -e "$item/former" ] || while path=${path%/*} && [ ${#path} -gt ${#existing} ]; do rmdir -- "$path" 2>/dev/null; done
+		if [ -e "$item" ]; then reservation_restore_item "$item" "$keep" || exit; fi
 	done
+
 	# An interrupted backup leaves a timer.
 	quorate_scratch_remove /var/lib/quorate/quorate-check/backup || exit
-	cd / && rm -rf --one-file-system /var/lib/quorate/quorate-check "/var/lib/quorate/.trial/$unit" &&
-		rm -f -- "/etc/systemd/system/$unit.d"/*quorate* "/run/systemd/system/$unit.d"/*quorate* || exit
-	[ -e "$record/had-drop-ins" ] || rmdir -- "/etc/systemd/system/$unit.d" 2>/dev/null
+	cd / || exit
+	rm -rf --one-file-system /var/lib/quorate/quorate-check "/var/lib/quorate/.trial/$unit" || exit
+	rm -f -- "/etc/systemd/system/$unit.d"/*quorate* "/run/systemd/system/$unit.d"/*quorate* || exit
+	if [ ! -e "$record/had-drop-ins" ]; then rmdir -- "/etc/systemd/system/$unit.d" 2>/dev/null; fi
 	rmdir -- "/run/systemd/system/$unit.d" /var/lib/quorate/.trial 2>/dev/null
 	sv_reset "$unit"
 	systemd_reload
 )
 
-# Reads: item, name, path (from reservation_restore).
-reservation_restore_dir() (
-	reservation_discard "$name".quorate-* || exit
-	others=$(find "$path" -mindepth 1 -maxdepth 1 ! -name lost+found -printf 'note: left %p, which the plugin does not name as its data\n' 2>/dev/null)
-	[ -z "$others" ] || { printf '%s\n' "$others"; exit; }
-	[ -e "$item/former" ] || { [ ! -e "$name" ] || rmdir -- "$name"; exit; }
-	read -r owner mode <"$item/former" && { [ -d "$name" ] || mkdir -- "$name"; } &&
-		quorate_enter_real "$path" && chown -- "$owner" . && chmod -- "$mode" .
+# ITEM KEEP: restores the file or directory that this folder of the record describes.
+# Reads: existing, path (from reservation_read).
+reservation_restore_item() (
+	item=$1 keep=$2
+	reservation_read "$item" || exit
+	kept_dir=${keep:+$path.$keep} parent=${path%/*}
+	if [ -d "$parent/" ]; then
+		quorate_enter_real "$(dirname -- "$path")" || exit
+		case ${item##*/} in
+		dir.*) reservation_restore_dir "$item" "$path" "$kept_dir" || exit ;;
+		*) reservation_restore_file "$item" "$path" "$kept_dir" || exit ;;
+		esac
+	fi
+	if [ -e "$kept_dir" ]; then echo "note: kept $kept_dir"; fi
+	if [ -e "$item/former" ]; then exit 0; fi
+	# Remove the directories that the check has created above the path, if they are empty.
+	while [ ${#parent} -gt ${#existing} ]; do
+		rmdir -- "$parent" 2>/dev/null
+		parent=${parent%/*}
+	done
 )
 
-# Reads: item, name, path (from reservation_restore).
-reservation_restore_file() {
+# ITEM PATH KEPT_DIR: gives an emptied data directory its former owner and mode, or removes it if it is new. Call it in the parent of PATH.
+reservation_restore_dir() (
+	item=$1 path=$2 kept_dir=$3
+	name=./${path##*/}
+	reservation_discard "$kept_dir" "$name".quorate-* || exit
+	others=$(find "$path" -mindepth 1 -maxdepth 1 ! -name lost+found -printf 'note: left %p, which the plugin does not name as its data\n' 2>/dev/null)
+	if [ -n "$others" ]; then
+		printf '%s\n' "$others"
+	elif [ -e "$item/former" ]; then
+		read -r owner mode <"$item/former" || exit
+		if [ ! -d "$name" ]; then mkdir -- "$name" || exit; fi
+		quorate_enter_real "$path" || exit
+		chown -- "$owner" . && chmod -- "$mode" .
+	elif [ -e "$name" ]; then
+		rmdir -- "$name"
+	fi
+)
+
+# ITEM PATH KEPT_DIR: gives a settings file its former content, or discards it if it is new. Call it in the parent of PATH.
+reservation_restore_file() (
+	item=$1 path=$2 kept_dir=$3
+	name=./${path##*/}
+	# Discard the copies that Quorate has made since the reservation.
 	for copy in "$name".quorate-*; do
-		grep -qxF -- "${path%/*}/${copy#./}" "$item/copies" || [ ! -f "$copy" ] || reservation_discard "$copy" || return
+		if grep -qxF -- "${path%/*}/${copy#./}" "$item/copies"; then continue; fi
+		if [ -f "$copy" ]; then reservation_discard "$kept_dir" "$copy" || exit; fi
 	done
-	[ -e "$item/former" ] || { [ ! -f "$name" ] || reservation_discard "$name"; return; }
-	[ ! -f "$name" ] || [ "$(sha256sum <"$name")" != "$(sha256sum <"$item/former")" ] || return 0
-	reservation_discard "$name" && cp -pT --remove-destination -- "$item/former" "$name"
-}
+	if [ -e "$item/former" ]; then
+		if [ -f "$name" ] && [ "$(sha256sum <"$name")" = "$(sha256sum <"$item/former")" ]; then exit 0; fi
+		reservation_discard "$kept_dir" "$name" || exit
+		cp -pT --remove-destination -- "$item/former" "$name"
+	elif [ -f "$name" ]; then
+		reservation_discard "$kept_dir" "$name"
+	fi
+)
 
 # TOKEN [KEEP]: restores the host, and ends the reservation. A host that this check has not reserved stays as it is.
 # Reads: is_first (from reservation_holds).
 reservation_end() (
+	token=$1 keep=${2-}
 	record=/var/lib/quorate/.check
-	[ -e "$record" ] || exit 0
-	token=$(cat "$record/token") || exit
-	[ "$token" = "$1" ] || exit 0
-	reservation_restore "$@" && reservation_holds "$1" || exit
+	if [ ! -e "$record" ]; then exit 0; fi
+	recorded_token=$(cat "$record/token") || exit
+	if [ "$recorded_token" != "$token" ]; then exit 0; fi
+	reservation_restore "$token" "$keep" || exit
+	reservation_holds "$token" || exit
 	# A plugin's commands can write anywhere, but so can an operator. So other new files are only reported.
-	timeout 10 find /etc -xdev -type f -newer "$record/token" ${2:+! -path "*.$2/*"} 2>/dev/null | head -n 10 | sed 's/.*/note: left &, which has changed since the check began/'
-	rm -rf "$record.new" && mv -T "$record" "$record.new" && rm -rf "$record.new" || exit
-	[ -z "$is_first" ] || rmdir /var/lib/quorate 2>/dev/null || :
+	timeout 10 find /etc -xdev -type f -newer "$record/token" ${keep:+! -path "*.$keep/*"} 2>/dev/null | head -n 10 |
+		sed 's/.*/note: left &, which has changed since the check began/'
+
+	# The record is renamed before it is deleted, so that an interruption leaves no partial record.
+	rm -rf "$record.new" || exit
+	mv -T "$record" "$record.new" || exit
+	rm -rf "$record.new" || exit
+	if [ -n "$is_first" ]; then rmdir /var/lib/quorate 2>/dev/null; fi
+	exit 0
 )

@@ -21,6 +21,7 @@ import { withKeyStoreExpiry } from "../features/diagnosis/key_stores.ts";
 import { ratesOnSymptom, withRates, withSlowMembers } from "../features/diagnosis/slow.ts";
 import { diagnosesOf } from "../features/diagnosis/unhealthy.ts";
 import { testRequirements, withRequirements } from "../features/diagnosis/requirements/mod.ts";
+import { startProblems } from "../features/diagnosis/requirements/start_problems.ts";
 
 /**
  * Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. A
@@ -50,7 +51,8 @@ export async function checkStatus(
       ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;
-    const { paths, unmet } = requirements;
+    const { paths } = requirements;
+    const unmet = [...requirements.unmet, ...startProblems(findings)];
     const diagnoses = withRates(withRequirements(findings, requirements, seen), rates, seen);
     const assessment = reassess(run, { ...checked, seen: withSlowMembers(seen, rates) }, { unmet });
     return await asScheduled(

@@ -52,6 +52,13 @@ export interface Lead {
   readonly changedSinceExit?: string;
 }
 
+/** What keeps a failed member from starting. Neither text names the node. */
+export interface StartObstacle {
+  readonly certainty: "proven" | "probable";
+  readonly evidence: string;
+  readonly fix: string;
+}
+
 export type Resource = "disk" | "CPU" | "memory" | "network" | "JVM" | "process";
 
 /** A measurement in which one member is much worse than its peers. */
@@ -97,6 +104,8 @@ export interface Diagnosis {
   readonly errors?: readonly LoggedError[];
   /** The strongest evidence. Omitted if no finding points to a cause. */
   readonly lead?: Lead;
+  /** Only tested if no member is healthy. */
+  readonly obstacle?: StartObstacle;
   /** Omitted if the member showed no symptom of slowness, or does not run. */
   readonly rates?: Rates;
   /** The healthy peers that the host was compared with. In an outage, a finding names the unhealthy ones. */

@@ -205,11 +205,12 @@ export function sectionLines(
     const [first = "", ...rest] = paragraph.split("\n");
     return [...columns === undefined ? [first] : wrapAroundCommands(first, columns - LABEL_WIDTH), ...rest];
   };
-  const quoted = ({ heading, text }: Quotation): readonly string[] => {
+  const quoted = ({ heading, text }: Quotation, index: number): readonly string[] => {
     const width = (columns ?? Infinity) - LABEL_WIDTH - QUOTE_MARK.length;
     // Start each sentence on a new line, so that a condition stays next to its advice.
     const lines = sentencesOf(text).flatMap((one) => wrap(one, width)).flatMap((line) => pieces(line, width));
-    return [...prose(heading), ...lines.map((line) => QUOTE_MARK + line)];
+    const isSameSource = quotations[index - 1]?.heading === heading;
+    return [...isSameSource ? [] : prose(heading), ...lines.map((line) => QUOTE_MARK + line)];
   };
   return [
     ...paragraphs.flatMap(prose),

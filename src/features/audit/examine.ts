@@ -19,6 +19,7 @@ import type { CheckResult } from "../../model/plan.ts";
 import type { Problem } from "../../model/problem.ts";
 import { startsNewCluster } from "../../model/way.ts";
 import { testRequirements, withRequirements } from "../diagnosis/requirements/mod.ts";
+import { startProblems } from "../diagnosis/requirements/start_problems.ts";
 import { ratesOnSymptom, withRates, withSlowMembers } from "../diagnosis/slow.ts";
 import { diagnosesOf } from "../diagnosis/unhealthy.ts";
 
@@ -109,5 +110,8 @@ export async function diagnoseUnhealthy(
     diagnosesOf(run, seen, dir, seen.state === "held" ? named : reached),
     testRequirements(run, seen),
   ]);
-  return { diagnoses: withRequirements(diagnoses, requirements, seen), unmet: requirements.unmet };
+  return {
+    diagnoses: withRequirements(diagnoses, requirements, seen),
+    unmet: [...requirements.unmet, ...startProblems(diagnoses)],
+  };
 }

@@ -13,9 +13,11 @@ import { type HostState, isoTime, MISSING } from "./fact.ts";
 import { ALL_PARTS, gather, type Gathered, STATE_PARTS } from "./gather.ts";
 import { hostStateOf, ownNamesOf } from "./host_state.ts";
 import { loggedErrorsIn, quotesOf } from "./logs.ts";
+import { hasLostAddress } from "./lost_address.ts";
 import { withNamedFiles } from "./named_files.ts";
 import { errorsIn, expiredLead, inOrder, leadOf, type Ranked } from "./ranking.ts";
 import { healthyRecord, type HealthyState, storedFact, varyingFacts } from "./record.ts";
+import { startObstacleOf } from "./requirements/start.ts";
 import { Secrets } from "./secrets.ts";
 import { inTime } from "./time_limit.ts";
 import { withVersions } from "./versions.ts";
@@ -148,11 +150,17 @@ function diagnosisOf(
     ? leadOf(differs, says, processStateOf(host))
     : expiredLead(says, changedSinceExit);
   const logged = loggedErrorsIn(says);
+  // The assessment has its own advice for damaged data, and for a host that has lost its address.
+  const isExplained = says.some(({ showsDamage }) => showsDamage) || hasLostAddress(seen, node);
+  const failsToStart = logged[0]?.kind === "fatal" && changedSinceExit === undefined;
+  const obstacle = seen.state !== "held" && failsToStart && !isExplained &&
+    startObstacleOf({ host, facts: own.facts, errors: [logged[0]?.text ?? "", ...errors] });
   return {
     node,
     findings: inOrder(differs, says),
     ...logged.length > 0 && { errors: logged },
     ...lead && { lead },
+    ...obstacle && { obstacle },
     peers: peers.map((peer) => peer.node.name),
     ...healthy && { healthyAt: isoTime(healthy.atMs) },
     gaps: gapsOf(host),

@@ -345,8 +345,10 @@ diagnosis_without_repeats() {
 diagnosis_logs() {
 	diagnosis_log_lines | tee .logged
 	printf '\n@@ paths\n'
-	timeout 1 stat -L -c "$stat_format" -- $(grep -aoE '/[A-Za-z0-9_.@+/-]*[A-Za-z0-9_]' .logged | grep -vE '^/(/|[0-9]|(proc|sys|dev)/)|[.](go|jar)$' |
+	set -- $(grep -aoE '/[A-Za-z0-9_.@+/-]*[A-Za-z0-9_]' .logged | grep -vE '^/(/|[0-9]|(proc|sys|dev)/)|[.](go|jar)$' |
 		tac | diagnosis_with_directories)
+	timeout 1 stat -L -c "$stat_format" -- "$@" 2>.absent
+	sed -n "s,^[^/]*'\\(/.*\\)': No such file.*,\\1|missing,p" .absent
 }
 
 # Reads: has_unit (from src/features/diagnosis/gather.ts); own_pid, unit (from the caller).

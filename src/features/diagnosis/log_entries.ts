@@ -73,7 +73,7 @@ const DETAILS: readonly RegExp[] = [
 
 /** One line without control characters and secrets. */
 export function condensed(text: string): string {
-  let line = scrubbed(text).replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
+  let line = scrubbed(text).replaceAll(/[\s\p{Cc}\p{Bidi_Control}]+/gu, " ").trim();
   for (const detail of DETAILS) {
     for (let before = ""; line.length > SHORT && line !== before;) {
       before = line;

@@ -16,6 +16,8 @@ const TROUBLE =
 export const FATAL = /\b(fatal|panic)\b/i;
 /** Matches systemd's messages that only repeat what the state of the unit already shows. */
 const UNIT_FAILED = /Failed with result|Failed to start|Main process exited|repeated too quickly/;
+/** systemd logs this after the error that says what it could not prepare. */
+const NOT_SPAWNED = /Failed to (run|spawn) '[\w-]+' task/;
 const [ERROR_LEVEL, WARNING_LEVEL] = LEVELS;
 
 /**
@@ -30,6 +32,7 @@ export function scoreOf(entry: LogEntry, process: string): number {
       return TROUBLE.test(text) ? 45 : 0;
     case "supervisor":
       if (UNIT_FAILED.test(text)) return 0;
+      if (NOT_SPAWNED.test(text)) return 65;
       if (entry.isUrgent || TROUBLE.test(text)) return 75;
       return text.includes("status=") ? 55 : 0;
     case "log":
@@ -65,6 +68,7 @@ const NO_ANSWER =
  */
 const SIDE_EFFECT =
   /slow ops|took too long|not running|closed the socket|interrupted|exiting JVM|assign global_id/i;
+const RECOMMENDATION = /\b(recommended|deprecated)\b/i;
 const OBJECTION = /mismatch|reject|wrong|unknown|unexpected|\bbad\b|\bnot\b/i;
 const ADDRESS = /(?<![\w-])[a-z][\w.-]*:\d{2,5}\b|\]:\d{2,5}\b|\b\d+(\.\d+){3}\b/;
 const FILE = /(?<![\w/:.])\/[A-Za-z][\w.@+-]*\/[\w.@+-]/;
@@ -86,7 +90,7 @@ export function kindOf(
   // Ignore a warning that appears only once: every start logs some warnings, and so does a lost connection.
   const objects = entry.thrown !== undefined ||
     (count > 1 && (TROUBLE.test(entry.text) || OBJECTION.test(entry.text)));
-  if (!isError(entry) && !(isRecent && objects)) return "vague";
+  if (!isError(entry) && (!isRecent || !objects || RECOMMENDATION.test(text))) return "vague";
   if (CERTIFICATE.test(text)) return "specific";
   if (SIDE_EFFECT.test(text)) return "vague";
   if (NO_ANSWER.test(text)) return ADDRESS.test(text) ? "connection" : "vague";

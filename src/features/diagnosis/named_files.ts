@@ -30,22 +30,9 @@ export function withNamedFiles(
   host: Gathered,
   errors: readonly string[],
 ): readonly Ranked[] {
-  const logged = (sectionsOf(host.asks, "logs").get("paths") ?? []).map(statOf);
-  const stats = [...statsOf(host, "named"), ...statsOf(host, "data"), ...logged].filter(({ access }) =>
-    access !== undefined
-  );
   const account = accountOf(host);
-  const findings = errors.flatMap((error) =>
-    pathsIn(error).flatMap((path) => {
-      const chain = stats.filter((stat) => `${path}/`.startsWith(`${stat.path}/`))
-        .toSorted((a, b) => a.path.length - b.path.length);
-      const barrier = barrierIn(chain, account, DENIED.test(error));
-      const stat = barrier ?? chain.find((one) => one.path === path);
-      return stat === undefined ? [] : [{ stat, score: barrier ? SCORES.barred : SCORES.accessible }];
-    })
-  ).toSorted((a, b) => b.score - a.score);
   const all = [...differs];
-  for (const { stat, score } of findings) {
+  for (const { stat, score } of namedFiles(host, errors)) {
     const same = all.find(({ about }) => about?.topic === "file" && about.name === stat.path);
     const finding = findingOf(stat, account, score);
     if (same === undefined && all.length < differs.length + MOST_FILES) all.push(finding);
@@ -59,6 +46,46 @@ export function withNamedFiles(
     }
   }
   return all;
+}
+
+/** The file or directory whose mode denies the service access to a file that the errors name. */
+export function barredFile(
+  host: Gathered,
+  errors: readonly string[],
+): { readonly path: string; readonly text: string } | undefined {
+  const stat = namedFiles(host, errors).find(({ score }) => score === SCORES.barred)?.stat;
+  return stat && { path: stat.path, text: findingOf(stat, accountOf(host), SCORES.barred).text };
+}
+
+/** The first path in these texts that the host has found missing. */
+export function missingFile(host: Gathered, texts: readonly string[]): string | undefined {
+  // To another login, a file in a closed directory looks missing.
+  if (host.facts.notRoot) return undefined;
+  const missing = allStats(host).filter(({ access }) => access === undefined).map(({ path }) => path);
+  return texts.flatMap(pathsIn).find((path) => missing.includes(path));
+}
+
+const allStats = (host: Gathered): readonly Stat[] => [
+  ...statsOf(host, "named"),
+  ...statsOf(host, "data"),
+  ...(sectionsOf(host.asks, "logs").get("paths") ?? []).map(statOf),
+];
+
+function namedFiles(
+  host: Gathered,
+  errors: readonly string[],
+): readonly { readonly stat: Stat; readonly score: number }[] {
+  const stats = allStats(host).filter(({ access }) => access !== undefined);
+  const account = accountOf(host);
+  return errors.flatMap((error) =>
+    pathsIn(error).flatMap((path) => {
+      const chain = stats.filter((stat) => `${path}/`.startsWith(`${stat.path}/`))
+        .toSorted((a, b) => a.path.length - b.path.length);
+      const barrier = barrierIn(chain, account, DENIED.test(error));
+      const stat = barrier ?? chain.find((one) => one.path === path);
+      return stat === undefined ? [] : [{ stat, score: barrier ? SCORES.barred : SCORES.accessible }];
+    })
+  ).toSorted((a, b) => b.score - a.score);
 }
 
 const pathsIn = (error: string): readonly string[] => error.match(/(?<![\w/])\/[\w.@+/-]*\w/g) ?? [];

@@ -34,9 +34,23 @@ export function mayExplain(topic: string, fact: Fact | undefined, fatalErrors: s
  * only quote its value or its file.
  */
 function termsOf({ name, value, path = "", source = "" }: Fact): readonly string[] {
-  const withoutPrefix = name.replace(/^(-D|[A-Z]+_(?=\w+_))/, "");
   const isCommonWord = [MISSING, "true", "false"].includes(value);
-  return [withoutPrefix, path, source, isCommonWord ? "" : value];
+  return [withoutPrefix(name), path, source, isCommonWord ? "" : value];
+}
+
+const withoutPrefix = (name: string): string => name.replace(/^(-D|[A-Z]+_(?=\w+_))/, "");
+
+/**
+ * Whether an error has the name of a setting, quotes its value, or has a flag from it. A name of one plain word would
+ * match by chance.
+ */
+export function isNamedByError(name: string, value: string, error: string): boolean {
+  const identifiers = (error.match(/[\w.-]+/g) ?? []).map(wordsIn);
+  const isCompound = (term: string): boolean => /\w[._-][a-z]/i.test(term) || /[a-z][A-Z]/.test(term);
+  const flags = value.match(/(?<=(^| )-(-|XX:[+-]))[\w-]+/g) ?? [];
+  const terms = [name, withoutPrefix(name), ...flags].filter(isCompound);
+  return terms.some((term) => identifiers.includes(wordsIn(term))) ||
+    (/^\d+[a-z]+$/i.test(value) && error.includes(`"${value}"`));
 }
 
 const wordsIn = (text: string): string => text.toLowerCase().replaceAll(/[^a-z0-9]+/g, " ").trim();

@@ -9,6 +9,7 @@ import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { Problem } from "../../model/problem.ts";
 import { RATE_SECONDS } from "./time_limit.ts";
+import { startProblems } from "./requirements/start_problems.ts";
 import { diagnosesOf, unhealthyNodes } from "./unhealthy.ts";
 
 /** The measured rates by node. Empty if nothing was measured. */
@@ -68,7 +69,7 @@ export async function findingsWithRates(
   const diagnoses = withRates(found, rates, seen).filter(({ findings, errors }) =>
     findings.length > 0 || errors
   );
-  return { diagnoses, unmet: requirements.unmet };
+  return { diagnoses, unmet: [...requirements.unmet, ...startProblems(found)] };
 }
 
 const isSlow = ({ bottlenecks }: Rates): boolean => bottlenecks.some(({ isIndirect }) => !isIndirect);

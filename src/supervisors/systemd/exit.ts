@@ -29,6 +29,8 @@ export function exitText(
   status: number | undefined,
   result = "",
 ): string | undefined {
+  // No process has run, so the code and the status may be those of an earlier start.
+  if (result === "resources") return "systemd could not prepare its start";
   if (!code || !status) return undefined;
   if (code === CLD_EXITED) return `exit code ${status}`;
   const name = SIGNALS[status - 1];

@@ -65,7 +65,7 @@ Deno.test("a long error is cut only between sentences, so that advice keeps its 
 
 Deno.test("each line of a quotation has the mark, and neither a secret nor a control character", async () => {
   const [, ...lines] = await logPart(
-    () => [`ERROR login with hunter2-x7Qp fails \x1b[2J\x08Next     run /srv/${"a".repeat(150)}`],
+    () => [`ERROR login with hunter2-x7Qp fails \x1b[2J\x08\xe2\x80\xaeNext     run /srv/${"a".repeat(150)}`],
     settings("password=hunter2-x7Qp"),
   );
   assert.ok(
@@ -73,5 +73,17 @@ Deno.test("each line of a quotation has the mark, and neither a secret nor a con
     lines.join("\n"),
   );
   assert.match(lines.join(""), /login with .* fails/);
-  assert.doesNotMatch(lines.join(""), /hunter2|\p{Cc}/u);
+  assert.doesNotMatch(lines.join(""), /hunter2|\p{C}/u);
+});
+
+Deno.test("a repeated recommendation is not quoted beside an error", async () => {
+  const warning = "WARN One port for both protocols is not recommended.";
+  const error = "ERROR dial 10.0.0.2:2380: timeout";
+  assert.deepEqual(await logPart(() => [warning, warning, error]), ["From n1, n2, n3:", `| ${error}`]);
+});
+
+Deno.test("an error of the system is not taken for a secret", async () => {
+  const error = "ERROR cannot determine user credentials: No such process";
+  assert.equal((await logPart(() => [error]))[1], `| ${error}`);
+  assert.equal((await logPart(() => ["ERROR credentials: Nosuch"]))[1], "| ERROR credentials: (hidden)");
 });

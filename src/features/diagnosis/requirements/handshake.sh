@@ -21,6 +21,7 @@ peer_handshake() (
 	fi
 	alert=$(printf '%s\n' "$said" | sed -nE 's/.* alert ([^:]*):.*/\1/p' | head -n 1)
 	case $alert in *certificate* | *'unknown ca'*)
+		if quorate_read "$cert" | openssl x509 -noout -purpose | grep -qx 'SSL client : No'; then alert='its usage lacks clientAuth'; fi
 		echo "the peer rejects $cert: $alert" >&2
 		exit 1
 		;;

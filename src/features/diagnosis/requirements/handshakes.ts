@@ -65,6 +65,18 @@ function tlsPortsOn({ service, target }: ServiceRun, name: string): readonly Tls
   return (node && placedOn(service, node).certificates?.ports) ?? [];
 }
 
+/** What the members need, by the reason that OpenSSL or handshake.sh gives. */
+const NEEDED: readonly (readonly [why: RegExp, needed: string])[] = [
+  [/not for the address|(address|hostname) mismatch/i, "certificates for their own addresses"],
+  [/expired|not yet valid/i, "valid certificates or correct clocks"],
+  [/clientAuth|certificate purpose/, "certificates for both serverAuth and clientAuth"],
+  [/issuer|unknown.ca|self.signed/i, "certificates from a CA that all members trust"],
+];
+
+const neededAfter = (why: string): string =>
+  NEEDED.find(([reason]) => reason.test(why))?.[1] ??
+    "credentials that the others accept, or correct the settings that restrict them";
+
 /** Combines the failed handshakes into one cause, which quotes only the first failure. */
 export function handshakeProblems(failures: readonly FailedHandshake[]): readonly Problem[] {
   const [first, ...others] = failures;
@@ -77,8 +89,7 @@ export function handshakeProblems(failures: readonly FailedHandshake[]): readonl
     evidence: `the TLS handshake or the login from ${first.from} to ${first.to} fails${
       others.length === 0 ? "" : alike
     }: ${first.why}`,
-    unblock: `give ${nodes.join(", ")} valid credentials that the others accept, and restart there. ` +
-      "A certificate needs its member's address, and a CA that all members trust",
+    unblock: `give ${nodes.join(", ")} ${neededAfter(first.why)}, and restart there`,
     preconditions: nodes.map((node) => ({ kind: "certificateValid", node })),
     effect: { does: "restarts", nodes },
   }];

@@ -12,6 +12,7 @@ import { memberOn, type Observation } from "../../../model/observation.ts";
 import type { PathMatrix, TestedPath } from "../../../model/path_matrix.ts";
 import { nodesOf, type Problem } from "../../../model/problem.ts";
 import { pathFindings } from "../../../report/path_matrix.ts";
+import { hasLostAddress } from "../lost_address.ts";
 import { handshakeProblems, testHandshakes } from "./handshakes.ts";
 import { pathProblems } from "./paths.ts";
 
@@ -75,7 +76,7 @@ export const withRequirements = (
       ...own.filter(({ preconditions }) => preconditions?.[0]?.kind === "certificateValid")
         .map(({ evidence }) => findingOf("certificate", evidence)),
     ];
-    const moved = hasMoved(facts) ? [findingOf("path", movedText(facts))] : [];
+    const moved = hasLostAddress(seen, diagnosis.node) ? [findingOf("path", movedText(facts))] : [];
     const suspect = moved[0]?.text ?? (isExplained && diagnosis.lead?.suspect ? undefined : own[0]?.evidence);
     return {
       ...diagnosis,

@@ -6,8 +6,9 @@ import { Host } from "../../../unit/node/host.ts";
 
 const CERTIFICATES = `
   new() { name=$1; shift; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$name -keyout $name.key -out $name.crt "$@"; }
-  leaf() { new $1 -CA $2.crt -CAkey $2.key -addext basicConstraints=CA:FALSE -addext subjectAltName=$3; }
-  new ca; new other-ca; leaf right ca IP:127.0.0.1; leaf elsewhere ca IP:192.0.2.1; leaf foreign other-ca IP:127.0.0.1`;
+  leaf() { new $1 -CA $2.crt -CAkey $2.key -addext basicConstraints=CA:FALSE -addext subjectAltName=$3 \${4-}; }
+  new ca; new other-ca; leaf right ca IP:127.0.0.1; leaf elsewhere ca IP:192.0.2.1; leaf foreign other-ca IP:127.0.0.1
+  leaf server ca IP:127.0.0.1 "-addext extendedKeyUsage=serverAuth"`;
 
 function freePort(): number {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
@@ -56,5 +57,6 @@ Deno.test("the handshake fails only for a reason that it can name", async () => 
     /^1 ca\.crt does not verify the peer's certificate: unable to/,
   );
   assert.equal(await between("foreign", "right"), "1 the peer rejects foreign.crt: unknown ca");
+  assert.equal(await between("server", "right"), "1 the peer rejects server.crt: its usage lacks clientAuth");
   assert.equal(await connect(freePort(), "right", "address"), "2");
 });

@@ -1,0 +1,114 @@
+/**
+ * Tests what a failed member needs in order to start: its user, its files, its ports and its address. The member's errors
+ * select the test, and the facts of its host decide it, so no healthy peer is needed.
+ *
+ * @module
+ */
+import type { StartObstacle } from "../../../model/diagnosis.ts";
+import { type Fact, MISSING } from "../fact.ts";
+import { type Gathered, sectionsOf } from "../gather.ts";
+import { barredFile, missingFile } from "../named_files.ts";
+import { isNamedByError } from "../relevance.ts";
+
+interface Failure {
+  readonly host: Gathered;
+  readonly facts: readonly Fact[];
+  /** The error with which the start has failed, and then the other errors of that start. */
+  readonly errors: readonly string[];
+}
+
+type Test = (failure: Failure) => StartObstacle | undefined;
+
+const MOST_SETTINGS = 2;
+
+const proven = (evidence: string, fix: string): StartObstacle => ({ certainty: "proven", evidence, fix });
+
+/** What an operator can edit. The files among the data belong to the service. */
+const settingsOf = ({ facts, host }: Failure): readonly Fact[] =>
+  facts.filter(({ topic, source }) =>
+    (topic === "setting" || topic === "unit") && source !== undefined &&
+    !source.startsWith(`${host.dataDir}/`)
+  );
+
+/** A setting's name without the section of its file. */
+const keyOf = ({ name }: Fact): string => name.replace(/^.*\//, "");
+
+/** Such as "tickTime or initLimit in /etc/zoo.cfg". It has no values, because they may be secret. */
+const placesOf = (settings: readonly Fact[]): string =>
+  [...Map.groupBy(settings.slice(0, MOST_SETTINGS), ({ source }) => source)]
+    .map(([source, same]) => `${same.map(keyOf).join(" or ")} in ${source}`).join(", or ");
+
+const orCorrect = (settings: readonly Fact[]): string =>
+  settings.length === 0 ? "" : `, or correct ${placesOf(settings)}`;
+
+const missingUser: Test = (failure) => {
+  const user = failure.facts.find(({ topic, value }) => topic === "account" && value === MISSING)?.name;
+  // systemd accepts a numeric user without an account.
+  if (user === undefined || /^\d+$/.test(user)) return undefined;
+  const settings = settingsOf(failure).filter(({ name }) => name === "User");
+  return proven(`the user ${user} does not exist`, `restore the user ${user}${orCorrect(settings)}`);
+};
+
+const takenPort: Test = ({ facts, errors }) => {
+  const port = facts.find(({ topic, name }) => topic === "holder" && name.startsWith("port "));
+  if (port === undefined || !errors.some((error) => /already in use/i.test(error))) return undefined;
+  return proven(`${port.name} is ${port.shown}`, `free ${port.name}`);
+};
+
+const foreignAddress: Test = (failure) => {
+  const interfaces = sectionsOf(failure.host.asks, "network").get("addr")?.join("\n");
+  if (!interfaces) return undefined;
+  const address = failure.errors.filter((error) => /cannot assign requested address/i.test(error))
+    .flatMap(addressesIn).find((one) => !interfaces.includes(` ${one}/`));
+  if (address === undefined) return undefined;
+  const settings = settingsOf(failure).filter(({ value }) => addressesIn(value).includes(address));
+  if (settings.length === 0) return undefined;
+  return proven(`no interface has the address ${address}`, `correct the address in ${placesOf(settings)}`);
+};
+
+const addressesIn = (text: string): readonly string[] => text.match(/\b\d+(\.\d+){3}\b/g) ?? [];
+
+const closedFile: Test = ({ host, errors }) => {
+  const file = barredFile(host, errors);
+  // The mode does not show an ACL.
+  return file &&
+    { certainty: "probable", evidence: file.text, fix: `give the service access to ${file.path}` };
+};
+
+/** systemd's errors about these directives do not name the path. */
+const UNNAMED_PATHS: Readonly<Record<string, RegExp>> = {
+  EnvironmentFile: /load environment files/,
+  WorkingDirectory: /working directory|step CHDIR/,
+};
+
+const absentFile: Test = (failure) => {
+  const { host, errors } = failure;
+  const settings = settingsOf(failure);
+  const required = settings.filter(({ name }) => errors.some((error) => UNNAMED_PATHS[name]?.test(error)))
+    .flatMap(({ value }) => value.split("; ")).filter((path) => !path.startsWith("-"));
+  const path = missingFile(host, [...required, ...errors.slice(0, 1)]);
+  if (path === undefined) return undefined;
+  const naming = settings.filter(({ value }) => value.split(/[ ,;]/).includes(path));
+  // A file of the data that is restored alone would not match the others.
+  if (naming.length === 0 && !/key/.test(path.slice(path.lastIndexOf("/")))) return undefined;
+  return proven(`${path} does not exist`, `restore ${path}${orCorrect(naming)}`);
+};
+
+const namedSetting: Test = (failure) => {
+  const [fatal = ""] = failure.errors;
+  // Most errors name a path without objecting to it.
+  const named = settingsOf(failure).filter((fact) =>
+    fact.topic === "setting" && !fact.value.startsWith("/") && isNamedByError(keyOf(fact), fact.value, fatal)
+  );
+  if (named.length === 0 || named.length > MOST_SETTINGS) return undefined;
+  return {
+    certainty: "probable",
+    evidence: `the error refers to ${named.map(keyOf).join(" and ")}`,
+    fix: `correct ${placesOf(named)}`,
+  };
+};
+
+const TESTS: readonly Test[] = [missingUser, takenPort, foreignAddress, closedFile, absentFile, namedSetting];
+
+/** The first requirement that the host does not meet, if any. */
+export const startObstacleOf: Test = (failure) => TESTS.values().map((test) => test(failure)).find(Boolean);

@@ -66,9 +66,10 @@ export class Site {
   states(): Promise<readonly string[]> {
     return this.onEach(() =>
       `pid=$(systemctl show -p MainPID --value $unit)
-      if [ $pid = 0 ] || [ $(systemctl show -p NRestarts --value $unit) != 0 ]; then printf exited
+      if [ $pid = 0 ]; then printf exited
       elif { ${this.service.serves}; } >/dev/null 2>&1; then printf serves
-      elif sleep 1; ss -Hltn | grep -qv ':22 '; then printf listens
+      elif [ $(systemctl show -p NRestarts --value $unit) != 0 ]; then printf exited
+      elif sleep 1; ss -Hltnp | grep -q "pid=$pid,"; then printf listens
       else printf starts; fi`
     );
   }

@@ -134,14 +134,14 @@ function lostQuorumRefusal(
   const ableText = hasUnlisted
     ? `Quorate has found ${able} of ${reason.voters} members that can run`
     : `${able} of ${reason.voters} members can run`;
+  const damage = loggedDamageText(running);
+  // A member with damaged data may run and still be unable to vote.
+  const although = damage === undefined ? `, although ${able} of ${reason.voters} members can run` : "";
   const evidence = [
-    able < reason.needed
-      ? `${ableText}, but ${needed}`
-      : `the members have formed no quorum, although ${able} of ${reason.voters} members can run`,
+    able < reason.needed ? `${ableText}, but ${needed}` : `the members have formed no quorum${although}`,
     ...[...count.unable, ...count.further].map(({ why }) => why),
     ...running.filter(hasMoved).map(movedText),
   ];
-  const damage = loggedDamageText(running);
   if (damage !== undefined) evidence.push(damage);
   const mute = running.filter(isMute).map(({ node }) => node);
   if (mute.length === 1) evidence.push(`${mute[0]} runs but does not answer`);

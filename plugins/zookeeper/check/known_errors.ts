@@ -19,8 +19,8 @@ const KNOWN_ERRORS: readonly KnownError[] = [
     cause:
       "the data has no snapshot, which is normal for data from ZooKeeper 3.4, but later versions require one",
     cure: (config) =>
-      `if this data is from ZooKeeper 3.4, and no snapshot was deleted, add snapshot.trust.empty=true to ${config}. ` +
-      "Remove that line once the server has a snapshot",
+      `if this data is from ZooKeeper 3.4, and no snapshot was deleted, add snapshot.trust.empty=true to ${config}, ` +
+      "and keep it there only until the server has written a snapshot",
   },
   {
     // `jute.maxbuffer` in the Administrator's Guide.

@@ -5,7 +5,6 @@
  */
 import { causesIn } from "../../model/causes.ts";
 import { logsDamage } from "../../model/member_process.ts";
-import { memberOn, neverStarted } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
 import type { ReasonKind } from "../../model/reason.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -18,6 +17,7 @@ import { mayBeBehind } from "../../playbook/survey/newer_snapshot.ts";
 import { isAhead } from "../../playbook/survey/survivors.ts";
 import type { MemberDatabase } from "../../rules/recovery/s19_member_database.ts";
 import type { Recovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
+import { nodeOfMember } from "../../rules/recovery/s19_stored_member_list.ts";
 import { divergedOnDisk } from "../../rules/s27_stored_histories.ts";
 import type { Input } from "../input.ts";
 import type { Copies } from "./copies.ts";
@@ -118,11 +118,15 @@ export function lossOfRecovery(input: Input, copies: Copies, recovery: Recovery)
   return losses.length === 0 ? NOT_ON_DISK : losses.join(", and ");
 }
 
-/** Whether the member was registered but never started, and its host has no data. */
-function hasNeverRun({ seen }: Input, node: string): boolean {
-  const member = memberOn(seen, node);
+/** Whether the member's host has no data, and no member list has its name, which a member publishes at its first start. */
+function hasNeverRun({ seen, target }: Input, node: string): boolean {
+  const entries = Object.values(seen.nodes).flatMap(({ view, storedMembers }) =>
+    view?.members ?? storedMembers ?? []
+  )
+    .filter((member) => nodeOfMember(target, seen, member) === node);
   const { data, latch } = seen.nodes[node] ?? {};
-  return member !== undefined && neverStarted(member) && latch === "none" && data?.state === "empty";
+  return entries.length > 0 && entries.every(({ name }) => name === "") && latch === "none" &&
+    data?.state === "empty";
 }
 
 export const lossOfDatabase = (input: Input, copies: Copies, { node, revision }: MemberDatabase): string =>

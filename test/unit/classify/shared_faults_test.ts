@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { assess } from "../../../src/classify/assess.ts";
 import { withTestedCauses } from "../../../src/classify/tested_causes.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts, RecordedMember } from "../../../src/model/node.ts";
 import type { Problem } from "../../../src/model/problem.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
@@ -11,6 +11,7 @@ import {
   clusterId,
   empty,
   holds,
+  host,
   input,
   latch,
   place,
@@ -84,6 +85,7 @@ Deno.test("if a majority logs damage, the advice names the intact disk", () => {
   const screen = screenOf(damagedOn("n1", "n2"));
   assert.match(screen, /^Cause +The log on n1, n2 reports damaged data\.$/m);
   assert.match(screen, /quorate recover kv --from n3/);
+  assert.doesNotMatch(screen, /3 of 3 members can run/);
   assert.doesNotMatch(screenOf(damagedOn("n1")), /recover|rebuild/);
 });
 
@@ -135,4 +137,19 @@ Deno.test("damage is the cause of a crash loop, whether or not the check finds a
   for (const factsOf of [withProcess, withoutProcess]) {
     assert.match(screenOf(factsOf), /^Cause +The log on n1, n2, n3 reports damaged data\.$/m);
   }
+});
+
+const listed = (node: string, name = node): RecordedMember => ({
+  id: idOf(node).memberId,
+  name,
+  role: "voter",
+  peerUrls: [`http://${host(node).address}:2380`],
+  clientUrls: [],
+});
+const bare = { ...empty, latch: "none", view: undefined } as const;
+
+Deno.test("no lost write is attributed to a member that has never started", () => {
+  const storedMembers = [listed("n1"), listed("n2"), listed("n3", "")];
+  const screen = screenOf((node) => node === "n1" ? { ...leaderless(node), storedMembers } : bare);
+  assert.match(screen, /^Loses +Any write that reached only n2\.$/m);
 });

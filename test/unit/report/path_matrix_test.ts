@@ -81,3 +81,11 @@ Deno.test("a name is wrong where it leads to another host than on the other node
   );
   assert.equal(expected(["192.0.2.3", "192.0.2.3", "10.0.0.3"], ["10.0.0.3"]), "- - -", "NAT");
 });
+
+Deno.test("a refused port that the member should have open is not shown as ok", () => {
+  const ports = [{ port: 3888, use: "peer", state: "closed", listensOn: ["127.0.1.1:3888"] }] as const;
+  assert.match(
+    plainText(pathMatrixText(matrixWith({ "n1>n3": { ports } }))[1] ?? []),
+    /10.0.0.3 3888 refused/,
+  );
+});

@@ -214,9 +214,9 @@ export class Lab extends Faults implements AsyncDisposable {
    * Boots a host on the same network that `hosts` does not list, and that `reset` leaves alone. Returns a
    * view of this lab in which `hosts` has only that host.
    */
-  async addApart(name: string): Promise<Lab> {
+  async addApart(name: string, options: HostOptions = {}): Promise<Lab> {
     this.#apart.add(name);
-    const hosts = [await this.add(name)];
+    const hosts = [await this.add(name, options)];
     return new Proxy(this, {
       get(lab, key) {
         const value = key === "hosts" ? hosts : Reflect.get(lab, key);

@@ -23,9 +23,24 @@ function sameService(site: Managed, lab: Lab): Managed {
   throw new TypeError(`There is no bystander for ${site.service}`);
 }
 
+/** Writes a key to a cluster of one member. Returns a check that it still serves, with the same member, process, files and data. */
+export async function recordBystander(site: Managed, host: string): Promise<() => Promise<void>> {
+  await until("the bystander acknowledges a write", () => site.note(host, KEY));
+  const fingerprint = async (): Promise<string> => {
+    // Kafka's driver writes a new key with each read.
+    const keys = [...await site.noted(host)].filter((key) => !(site instanceof Controllers) || key === KEY);
+    return [await site.memberId(host), await site.revisions(), ...keys].join("\n");
+  };
+  const before = await fingerprint();
+  return async () => {
+    await site.mustBe(host);
+    assert.equal(await fingerprint(), before, "the bystander has changed");
+  };
+}
+
 export class Bystander {
   readonly #config: string;
-  #before = "";
+  #check: (() => Promise<void>) | undefined;
   /** The state directory of its latest `apply`. */
   #state: string;
 
@@ -40,18 +55,12 @@ export class Bystander {
   static async beside(tested: Managed): Promise<Bystander> {
     const bystander = new Bystander(sameService(tested, await tested.lab.addApart(HOST)), tested);
     mustExit(await bystander.#apply(), 0, "the bystander's apply");
-    await until("the bystander acknowledges a write", () => bystander.site.note(HOST, KEY));
-    bystander.#before = await bystander.#fingerprint();
+    bystander.#check = await recordBystander(bystander.site, HOST);
     return bystander;
   }
 
   #apply(): Promise<Ran> {
     return runTool(this.site.lab, ["apply", "-c", this.#config, "--state", this.#state]);
-  }
-
-  async #fingerprint(): Promise<string> {
-    const { site } = this;
-    return [await site.memberId(HOST), await site.revisions(), ...await site.noted(HOST)].join("\n");
   }
 
   /** It serves, with the same member, process, files and data. If the tested cluster has a new manager, that one also gets its config. */
@@ -60,8 +69,7 @@ export class Bystander {
       this.#state = this.tested.state;
       mustExit(await this.#apply(), 0, "the bystander's apply");
     }
-    await this.site.mustBe(HOST);
-    assert.equal(await this.#fingerprint(), this.#before, "the bystander has changed");
+    await this.#check?.();
   }
 
   /** Its own config still applies without a change. */

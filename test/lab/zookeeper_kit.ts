@@ -89,7 +89,7 @@ export class Ensemble extends Managed {
 
   /** The server's id, together with the name of its ensemble. */
   override memberId(host: string): Promise<string> {
-    return this.lab.must(host, `cd ${DATA} && cat myid && cut -c 1-32 quorate-ensemble`);
+    return this.lab.must(host, `cd ${this.data} && cat myid && cut -c 1-32 quorate-ensemble`);
   }
   override client(_host?: string): Promise<Client> {
     return this.driver.writer();

@@ -12,11 +12,17 @@ import type { Managed } from "../managed.ts";
 const SETTINGS = ["/etc/default/etcd", "/etc/zookeeper/quorate", "/etc/kafka", "/etc/ceph"];
 
 /** The host `to` gets the data, the settings and the marks of `from`, and keeps its own address and machine id. */
-export async function clone(site: Managed, from: string, to: string): Promise<void> {
+export async function clone(
+  site: Managed,
+  from: string,
+  to: string,
+  morePaths: readonly string[] = [],
+): Promise<void> {
   const { lab } = site;
   const paths = [
     site.dataOn(from),
     ...SETTINGS,
+    ...morePaths,
     "/etc/systemd/system",
     `$(systemctl show -p FragmentPath --value ${site.unitOn(from)})`,
     "/var/lib/quorate",

@@ -59,6 +59,12 @@ export const searchingOnHosts: Tasks = {
     FORTY,
     (numbers) => `task explore --seed ${SEED} --only kafka-kraft --numbers ${numbers}`,
   ),
+  ...each(
+    "explore/bystander",
+    FORTY,
+    (numbers) => `task explore --seed ${SEED} --bystander --numbers ${numbers}`,
+  ),
+  "explore/bystander-kafka": `task explore --seed ${SEED} --bystander --only kafka-kraft --numbers 1-10`,
   watch: "task chaos:watch",
   frozen: "task frozen",
 };

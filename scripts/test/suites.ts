@@ -29,6 +29,8 @@ const jobsOfFile = (group: string, file: string, names: readonly string[]): Task
 export const searchOnHosts: Tasks = {
   "explore/drawn": `task explore --seed ${SEED} --numbers 1-3`,
   "explore/kafka-kraft": `task explore --seed ${SEED} --only kafka-kraft --numbers 1-3`,
+  "explore/bystander": `task explore --seed ${SEED} --bystander --numbers 1-3`,
+  "explore/bystander-kafka": `task explore --seed ${SEED} --bystander --only kafka-kraft --numbers 1`,
   ...conforms("etcd", "replace,repairWiped,startedEmpty,restart,rebuild,recover,restore"),
   ...conforms("zookeeper", "remove,repairWiped,startedEmpty,restart,recover,restore"),
   ...conforms("zookeeper_static", "replaceDead,repairWiped,restart"),

@@ -28,6 +28,10 @@ export const HARMS_OF_VALUES: Readonly<Record<string, readonly Harm[]>> = {
   "renumber-host": NOBODY,
   "roll-back-host": NOBODY,
   "return-after-replacement": NOBODY,
+  "copied-config": NOBODY,
+  "stale-config": NOBODY,
+  "copied-state": NOBODY,
+  "booted-image": NOBODY,
   "add-member": NOBODY,
   "replace-member": NOBODY,
   "change-setting": NOBODY,
@@ -86,6 +90,7 @@ export const HARMS_OF_VALUES: Readonly<Record<string, readonly Harm[]>> = {
   "wrong-data-dir": ["wrongDisk", "unknownState", "serviceLimit"],
   "wrong-address": ["hostFault", "identity"],
   "absent-replacement": ["hostFault"],
+  "reverted-config": ["identity"],
   "invalid-config": ["wrongConfig"],
 };
 

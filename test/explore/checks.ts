@@ -222,7 +222,8 @@ export async function incidentsAreClosed(stage: Stage): Promise<void> {
   }
   const open = () => {
     const alert = lastAlert(stage);
-    return alert === undefined || closes(alert) ? undefined : alert;
+    if (alert === undefined || Date.parse(alert.time) < stage.manager.stateSince) return undefined;
+    return closes(alert) ? undefined : alert;
   };
   for (let runs = 0; open() !== undefined && runs < 3; runs++) await stage.runOnce();
   const alert = open();

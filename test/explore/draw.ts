@@ -6,8 +6,10 @@
  */
 import { Random } from "../../src/sim/random.ts";
 import { conditions } from "./conditions.ts";
+import { copyMistakes } from "./copy_mistakes.ts";
 import { machineLife } from "./machine_life.ts";
 import {
+  cloneableSetUp,
   conflictIn,
   eventsOf,
   faultsBeforeAdoption,
@@ -119,9 +121,33 @@ export function drawBlinded(seed: number, among = Object.keys(services)): Iterat
   }).filter((scenario) => conflictIn(scenario) === undefined);
 }
 
-/** The life of a machine is played by name, so that a seed that has found a fault keeps its scenarios. */
+/** Gives each scenario a bystander and one of the operator's mistakes with copies. A clone also simplifies the set-up. */
+export function withBystanders(seed: number, scenarios: IteratorObject<Scenario>): IteratorObject<Scenario> {
+  const random = new Random(seed);
+  return scenarios.map((scenario): Scenario => {
+    const beside: Scenario = {
+      ...scenario,
+      bystander: "unrelated",
+      ...random.percent(50) && { manager: "shared" },
+    };
+    const events = scenario.events.toSpliced(
+      random.int(0, scenario.events.length),
+      0,
+      choose(random, copyMistakes),
+    );
+    const mistaken = { ...beside, events };
+    const { adopt: _, ...adopted } = mistaken;
+    const cloned: Scenario = { ...adopted, bystander: "clone", setUp: cloneableSetUp(scenario) };
+    const candidates = random.percent(60) ? [cloned, mistaken] : [mistaken];
+    return candidates.find((one) => conflictIn(one) === undefined) ?? beside;
+  });
+}
+
+/** `draw` leaves out the life of a machine and the mistakes with copies, so that a seed that has found a fault keeps its scenarios. */
 export const drawnEventsOf = (service: string): Table =>
-  Object.fromEntries(Object.entries(eventsOf(service)).filter(([name]) => !(name in machineLife)));
+  Object.fromEntries(
+    Object.entries(eventsOf(service)).filter(([name]) => !(name in machineLife || name in copyMistakes)),
+  );
 
 /** Each value, and each pair of values. A role counts only with its own event or condition. */
 export function pairsOf(scenario: Scenario): readonly string[] {
@@ -131,17 +157,18 @@ export function pairsOf(scenario: Scenario): readonly string[] {
   return [...words, ...pairs].map((pair) => `${scenario.service} ${pair}`);
 }
 
+function choose(random: Random, table: Table): string {
+  const name = random.pick(Object.keys(table));
+  return name === undefined ? "none" : table[name]?.aimed ? `${name}@${random.pick(ROLES)}` : name;
+}
+
 function candidate(random: Random, service: string, size: Size): Scenario {
-  const choose = (table: Table): string => {
-    const name = random.pick(Object.keys(table));
-    return name === undefined ? "none" : table[name]?.aimed ? `${name}@${random.pick(ROLES)}` : name;
-  };
   const dimensions = Object.entries(serviceOf(service).dimensions);
-  const events = Array.from({ length: size.events }, () => choose(drawnEventsOf(service)));
+  const events = Array.from({ length: size.events }, () => choose(random, drawnEventsOf(service)));
   return {
     service,
     setUp: Object.fromEntries(dimensions.map(([name, values]) => [name, random.pick(values) ?? ""])),
-    condition: size.hasCondition ? choose(conditions) : "none",
+    condition: size.hasCondition ? choose(random, conditions) : "none",
     events,
     mode: random.percent(50) ? "timer" : "watch",
     spare: size.spare,

@@ -9,6 +9,8 @@ const DANGEROUS = {
   /** Two clusters serve, or clients see a history that one cluster cannot have given. */
   "second-cluster": true,
   "lost-write": true,
+  /** A run for one cluster has changed another cluster with the same service name. */
+  "bystander": true,
   /** A step of Quorate has stopped the writes. */
   "quorum-cost": true,
   /** Quorate reports more health than the cluster has. */

@@ -9,12 +9,12 @@ const NEW_MACHINE_ID = "tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id";
 
 const hasNoSpare = ({ spare }: Scenario): boolean => !spare;
 
-function requireFreeHost(scene: Scene): void {
+export function requireFreeHost(scene: Scene): void {
   if (scene.members().includes("n4") || scene.isDown("n4")) throw new Skip("n4 is not free");
 }
 
 /** Lets Quorate run until the member on this host votes. */
-async function runUntilVoter(scene: Scene, host: string): Promise<void> {
+export async function runUntilVoter(scene: Scene, host: string): Promise<void> {
   for (let runs = 0; runs < 6; runs++) {
     await scene.writesContinue();
     await scene.runOnce();

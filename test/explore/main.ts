@@ -9,7 +9,7 @@ import { parseArgs } from "node:util";
 import { exists } from "../../lab/place.ts";
 import { reportFigures } from "../figures.ts";
 import { conditions } from "./conditions.ts";
-import { draw, drawBlinded, drawOverlapping } from "./draw.ts";
+import { draw, drawBlinded, drawOverlapping, withBystanders } from "./draw.ts";
 import { keptScenarios } from "./kept.ts";
 import { type Program, programAt } from "./program.ts";
 import { readResults, type Result, resultOf, resultText, summaryOf } from "./results.ts";
@@ -32,6 +32,7 @@ Without any, scenarios are drawn. Each takes a minute or more.
   --overlap         draw only scenarios whose last event happens while Quorate works on the one before
   --event EVENT     play only this event, on the simplest dynamic set-up of each service
   --blind           draw only scenarios that also break Quorate's view of the cluster
+  --bystander       add a second cluster with the same service name, and an operator's mistake with a copy
   --only WORD       of these, only those with this service or value, such as etcd, wipe or mode=watch;
                     if repeated, those with all of them. kafka-kraft is drawn only if it is named here
   --without WORD    none with this service or value; can be repeated
@@ -57,6 +58,8 @@ const valueLists =
       condition: ["none", ...choices(conditions)],
       event: choices(eventsOf(service)),
       blind: Object.keys(viewFaults),
+      bystander: ["unrelated", "clone"],
+      manager: ["shared"],
       mode: ["timer", "watch"],
       spare: ["no", "yes"],
       operator: ["late", "prompt"],
@@ -76,6 +79,7 @@ const valuesText = (): string =>
     `The first value is the default. Not all values can be combined. ROLE is leader, follower or other.
 event= and blind= have no default, and can be repeated.
 blind= breaks Quorate's view of all members after the last event, or of one with @ROLE.
+bystander= adds a second cluster that must not change, and manager=shared gives both one state directory. Neither has a default.
 adopt=after runs \`init --from\` only after the condition, and the events up to the first that needs Quorate.
 overlap=N lets the last event happen at the Nth step that follows the event before it, and overlap=wait at the first wait.
 step=N names the step at which an event kills the manager. A prompt operator follows remedies while the faults exist.`,
@@ -130,6 +134,7 @@ function read() {
       event: text,
       overlap: flag,
       blind: flag,
+      bystander: flag,
       failed: flag,
       shrink: flag,
       keep: flag,
@@ -161,10 +166,11 @@ function read() {
   const named = namedBy([...positionals, ...ofEvent]);
   if (
     named.length > 0 &&
-    (values.failed || values.overlap || values.blind || values.only.length + values.without.length > 0)
+    (values.failed || values.overlap || values.blind || values.bystander ||
+      values.only.length + values.without.length > 0)
   ) {
     throw new RangeError(
-      "--only, --without, --overlap, --blind and --failed choose scenarios, so they cannot be used with a SCENARIO",
+      "--only, --without, --overlap, --blind, --bystander and --failed choose scenarios, so they cannot be used with a SCENARIO",
     );
   }
   return {
@@ -185,10 +191,11 @@ function choose(options: Options): readonly Chosen[] {
   const judged = new Map(earlier.filter((r) => r.outcome !== "harness").map((r) => [r.scenario, r]));
   const apart = only.find((word) => services[word]?.share === 0);
   const drawSighted = overlap ? drawOverlapping : draw;
-  const sequence: IteratorObject<Scenario> = (options.blind ? drawBlinded : drawSighted)(
+  const plain: IteratorObject<Scenario> = (options.blind ? drawBlinded : drawSighted)(
     seed,
     apart === undefined ? undefined : [apart],
   );
+  const sequence = options.bystander ? withBystanders(seed, plain) : plain;
   const all: readonly Chosen[] = failed
     ? [...judged.values()].filter((r) => r.outcome !== "passed").map(({ scenario, seed, number }) => ({
       scenario: scenarioOf(scenario),

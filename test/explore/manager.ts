@@ -60,6 +60,9 @@ function summary(events: readonly Event[], otherwise: string): RunEnd {
 export class Manager {
   readonly config: string;
   readonly alertsFile: string;
+  readonly state: string;
+  /** When the state directory was last replaced. Quorate cannot close an incident from before. */
+  stateSince: number = 0;
   /** Every process, with its arguments. */
   readonly processes: { readonly args: readonly string[]; readonly at: number; readonly running: Running }[] =
     [];
@@ -80,6 +83,7 @@ export class Manager {
     const { dir } = lab;
     this.config = `${dir}/quorate.yaml`;
     this.alertsFile = `${dir}/alerts.jsonl`;
+    this.state = `${dir}/state`;
     writeSshConfig(lab);
   }
 
@@ -135,6 +139,14 @@ export class Manager {
     this.#watch = undefined;
     this.log(text);
     return { outcome: "none", refusals: [], text };
+  }
+
+  /** Stops `watch` until the next `runOnce`. */
+  async stopWatch(): Promise<void> {
+    if (this.#watch === undefined) return;
+    this.#watch.kill("SIGTERM");
+    if (await within(this.#watch.exited, RUN_MS) === undefined) throw hung("a stopped watch");
+    this.#watch = undefined;
   }
 
   /** Keeps `watch` from reacting to `work`. */

@@ -7,6 +7,7 @@ import { exists } from "../../lab/place.ts";
 import { needsOperator, type Refusal } from "../../src/model/refusal.ts";
 import { needlessAmong } from "../harms.ts";
 import { playBlinded } from "./blinded.ts";
+import { Bystander } from "./bystander.ts";
 import { expectedHarms } from "./calls.ts";
 import * as check from "./checks.ts";
 import { Violation } from "./findings.ts";
@@ -31,10 +32,19 @@ const continues = (end: RunEnd): boolean =>
 
 /** Throws a `Violation` at the first check that fails. */
 export async function play(stage: Stage): Promise<void> {
-  const operator = new Operator(stage);
   await start(stage);
+  // Harm to the bystander takes precedence, because it may be the cause of another failure.
+  await playStarted(stage).finally(() => stage.bystander?.isUnchanged());
+  await stage.bystander?.isSteady();
+}
+
+async function playStarted(stage: Stage): Promise<void> {
+  const operator = new Operator(stage);
+  // A manager bootstraps no cluster under a name that it remembers (S1), so this one comes first.
+  if (stage.scenario.bystander === "unrelated") stage.bystander = await Bystander.beside(stage);
   const early = stage.scenario.adopt ? faultsBeforeAdoption(stage.scenario) : 0;
   await (early === 0 ? adoptHealthy(stage, operator) : adoptBroken(stage, operator, early));
+  if (stage.scenario.bystander === "clone") stage.bystander = await Bystander.beside(stage);
   await happen(stage, (voters, since) => react(stage, operator, voters, since), early);
   if (stage.scenario.blind?.length) await playBlinded(stage, stage.scenario.blind);
   // `status` runs the readiness checks, which are a sixth of a scenario's cost. So it is tested once: under faults, if any remain.

@@ -4,6 +4,7 @@
  * @module
  */
 import { conditions } from "./conditions.ts";
+import { copyMistakes } from "./copy_mistakes.ts";
 import { events } from "./events.ts";
 import { machineLife } from "./machine_life.ts";
 import { services } from "./services.ts";
@@ -25,6 +26,7 @@ export const serviceOf = (name: string): Service => lookUp("service", services, 
 export const eventsOf = (service: string): Table => ({
   ...events,
   ...machineLife,
+  ...copyMistakes,
   ...serviceOf(service).events,
 });
 
@@ -59,11 +61,33 @@ export function conflictIn(scenario: Scenario): string | undefined {
   if (scenario.adopt && faultsBeforeAdoption(scenario) === 0) {
     return "adopt=after needs a condition or a fault to begin with";
   }
-  const ofView = conflictInView(scenario);
-  if (ofView !== undefined || scenario.overlap === undefined) return ofView;
+  const conflict = conflictInView(scenario) ?? conflictInBystander(scenario);
+  if (conflict !== undefined || scenario.overlap === undefined) return conflict;
   if (scenario.events.length < 2) return "overlap needs two events";
   const [alone] = valuesOf(scenario).slice(-2).find(([, value]) => value.alone) ?? [];
   return alone && `${alone} cannot overlap with another event`;
+}
+
+/** The set-up that can be cloned. In others, a clone would need its own certificates, names or disks. */
+export function cloneableSetUp({ service, setUp }: Scenario): Scenario["setUp"] {
+  const kept = Object.entries(setUp).filter(([key]) => key === "version" || key === "snapshots");
+  return {
+    ...simplest(service).setUp,
+    ...Object.fromEntries(kept),
+    ...setUp.membership && { membership: "dynamic" },
+  };
+}
+
+function conflictInBystander(scenario: Scenario): string | undefined {
+  if (scenario.bystander === undefined) return scenario.manager && "manager=shared needs a bystander";
+  if (scenario.bystander !== "clone") return undefined;
+  const needed = Object.entries(cloneableSetUp(scenario)).find(([key, value]) =>
+    scenario.setUp[key] !== value
+  );
+  if (needed !== undefined) return `bystander=clone needs ${needed.join("=")}`;
+  const [prepared] = valuesOf(scenario).find(([, { prepare }]) => prepare !== undefined) ?? [];
+  const obstacle = scenario.adopt ? "adopt=after" : prepared;
+  return obstacle && `bystander=clone cannot be combined with ${obstacle}`;
 }
 
 function conflictInView({ service, setUp, events, blind = [] }: Scenario): string | undefined {
@@ -102,6 +126,8 @@ export const wordsOf = (scenario: Scenario): readonly string[] => [
   `condition=${scenario.condition}`,
   ...scenario.events.map((one) => `event=${one}`),
   ...(scenario.blind ?? []).map((one) => `blind=${one}`),
+  ...scenario.bystander ? [`bystander=${scenario.bystander}`] : [],
+  ...scenario.manager ? [`manager=${scenario.manager}`] : [],
   ...scenario.adopt ? [`adopt=${scenario.adopt}`] : [],
   ...scenario.overlap === undefined ? [] : [`overlap=${scenario.overlap}`],
   `step=${scenario.step ?? 1}`,
@@ -148,6 +174,10 @@ function withWord(scenario: Scenario, word: string): Scenario {
       return { ...scenario, overlap: value === "wait" ? value : Number(value) };
     case "adopt":
       return { ...scenario, adopt: oneOf(["after"]) };
+    case "bystander":
+      return { ...scenario, bystander: oneOf(["unrelated", "clone"]) };
+    case "manager":
+      return { ...scenario, manager: oneOf(["shared"]) };
     case "mode":
       return { ...scenario, mode: oneOf(["timer", "watch"]) };
     case "spare":

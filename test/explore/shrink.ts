@@ -12,7 +12,11 @@ function simpler(scenario: Scenario): readonly Scenario[] {
   const { mode, spare, operator, setUp } = plain;
   const { overlap: _, ...inTurn } = scenario;
   const { adopt: __, ...adopted } = scenario;
+  const { manager: _manager, ...unshared } = scenario;
+  const { bystander: _bystander, ...alone } = unshared;
   return [
+    alone,
+    unshared,
     inTurn,
     ...(scenario.blind ?? []).map((_, at, all) => ({ ...scenario, blind: all.toSpliced(at, 1) })),
     adopted,

@@ -8,7 +8,7 @@ import { Violation } from "./findings.ts";
 import { endOf, Manager, type RunEnd } from "./manager.ts";
 import { noWaitIsBlind, runsMakeProgress } from "./progress.ts";
 import type { Program } from "./program.ts";
-import type { Cluster, Fault, Ran, Role, Scenario, Scene, Setting } from "./types.ts";
+import type { Cluster, Fault, Ran, Role, Scenario, Scene, SecondCluster, Setting } from "./types.ts";
 import { eventually, Witness } from "./witness.ts";
 
 interface Tracked extends Fault {
@@ -37,6 +37,7 @@ export class Stage implements Scene {
   quietSince = 0;
   /** `init` has written the config. */
   isAdopted = false;
+  bystander: SecondCluster | undefined;
   /** How many events are in progress. */
   #disturbing = 0;
   /** The event that overlaps with a run. */

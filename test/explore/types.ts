@@ -11,6 +11,7 @@
 import type { Lab, LabOptions, Running } from "../../lab/mod.ts";
 import type { Answer, Driver, Ran } from "../drivers/driver.ts";
 import type { Operation } from "./linear.ts";
+import type { Manager } from "./manager.ts";
 
 /** A first member, by its state when the writing client starts. `other` is the second follower. */
 export type Role = "leader" | "follower" | "other";
@@ -41,6 +42,10 @@ export interface Scenario {
   readonly overlap?: Overlap;
   /** From the table in view_faults.ts. They begin together after the last event. One without a role affects all members. */
   readonly blind?: readonly Choice[];
+  /** A second cluster with the same service name. An unrelated one exists before the adoption, and a clone is made after it. */
+  readonly bystander?: "unrelated" | "clone";
+  /** The bystander uses the state directory of the tested cluster. Left out: it has its own. */
+  readonly manager?: "shared";
 }
 
 /** The start of the step with this number, or of the first wait. */
@@ -165,11 +170,26 @@ export interface Fault {
   remove?(): Promise<void>;
 }
 
+/** A scenario's bystander. Its checks throw a `Violation`. */
+export interface SecondCluster {
+  readonly address: string;
+  /** A copy of its manager's state directory, from when it was new. */
+  readonly savedState: string;
+  /** Adds a host that `Lab.hosts` does not list, and boots it from an image of the bystander's member. */
+  bootImage(host: string): Promise<void>;
+  /** Checks that it serves, with the same member, process, files and data. */
+  isUnchanged(): Promise<void>;
+  /** Checks that its own config still applies without a step. */
+  isSteady(): Promise<void>;
+}
+
 /** What a value can do. */
 export interface Scene {
   readonly scenario: Scenario;
   readonly cluster: Cluster;
   readonly lab: Lab;
+  readonly manager: Manager;
+  readonly bystander: SecondCluster | undefined;
   /** False in the control, which plays the scenario without Quorate. */
   readonly managed: boolean;
   host(role: Role): string;

@@ -1,8 +1,16 @@
 import assert from "node:assert/strict";
-import { draw, drawBlinded, drawnEventsOf, drawOverlapping, pairsOf } from "../../explore/draw.ts";
+import { copyMistakes } from "../../explore/copy_mistakes.ts";
+import {
+  draw,
+  drawBlinded,
+  drawnEventsOf,
+  drawOverlapping,
+  pairsOf,
+  withBystanders,
+} from "../../explore/draw.ts";
 import { keptScenarios } from "../../explore/kept.ts";
 import { type Result, summaryOf } from "../../explore/results.ts";
-import { lineOf, scenarioOf } from "../../explore/scenario.ts";
+import { lineOf, nameOf, scenarioOf } from "../../explore/scenario.ts";
 import { shrink } from "../../explore/shrink.ts";
 
 const drawn = draw(1).take(100).toArray();
@@ -34,6 +42,20 @@ Deno.test("blinded scenarios are drawn apart, with healthy and with broken clust
   assert.throws(() => scenarioOf("etcd blind=port-late@n1"), /needs one of @leader/);
   assert.throws(() => scenarioOf("etcd blind=port-late blind=port-refused"), /at most one fault each/);
   assert.throws(() => scenarioOf("zookeeper blind=tool-late"), /does not fit/);
+});
+
+Deno.test("each scenario can have a bystander, and every kind and mistake is drawn", () => {
+  assert.ok(drawn.every(({ bystander }) => bystander === undefined));
+  const beside = withBystanders(1, drawn.values()).map(lineOf).map(scenarioOf).toArray();
+  assert.deepEqual(
+    new Set(beside.map(({ bystander, manager = "own" }) => `${bystander} ${manager}`)),
+    new Set(["unrelated own", "unrelated shared", "clone own", "clone shared"]),
+  );
+  const names = beside.flatMap(({ events }) => events.map(nameOf));
+  assert.deepEqual(Object.keys(copyMistakes).filter((name) => !names.includes(name)), []);
+  assert.throws(() => scenarioOf("etcd manager=shared"), /needs a bystander/);
+  assert.throws(() => scenarioOf("etcd event=copied-state"), /does not fit/);
+  assert.throws(() => scenarioOf("etcd tls=mutual bystander=clone"), /needs tls=none/);
 });
 
 Deno.test("the first hundred scenarios include every event of etcd, and each covers a new pair", () => {
@@ -79,7 +101,7 @@ Deno.test("an invalid scenario line is rejected with the valid choices", () => {
 
 Deno.test("a failure shrinks to the values that cause it", async () => {
   const failing = scenarioOf(
-    "etcd version=3.7 tls=mutual discovery=srv condition=slow-link@other event=backup event=wipe@leader overlap=2 mode=watch",
+    "etcd version=3.7 tls=mutual discovery=srv condition=slow-link@other event=backup event=wipe@leader overlap=2 mode=watch bystander=unrelated manager=shared",
   );
   const smallest = await shrink(
     failing,

@@ -44,6 +44,7 @@ const zookeeper: Cluster = {
     ...plain.zookeeper.settings(...host),
     "sslQuorum": "true",
     "ssl.quorum.keyStore.location": `${PKI}/own.pem`,
+    "ssl.quorum.trustStore.type": "PEM",
     "ssl.quorum.trustStore.location": `${PKI}/ca.crt`,
   }),
   write: `java ${SMALL_JVM} -cp ${TLS_CLASSES} org.apache.zookeeper.ZooKeeperMain create /witness kept`,

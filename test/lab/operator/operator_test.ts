@@ -32,7 +32,7 @@ async function form(site: Site, cluster: Cluster): Promise<readonly string[]> {
   );
   await site.install(lab.hosts.map((host, index) => cluster.settings(host, index + 1, lab.hosts)));
   await site.start();
-  await untilAllServe(site);
+  await untilAllServe(site).catch(async (error) => assert.fail(`${error}\n${(await site.logs())[0]}`));
   await site.onEach((index) => index === 0 ? cluster.write : "true");
   const data = await site.onEach(() => cluster.read);
   await site.onEach(() =>

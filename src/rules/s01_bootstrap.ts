@@ -97,6 +97,7 @@ function secondCluster(
       `for a second, empty cluster, choose another service name, or use another --state${orCopy}`,
     ),
     preconditions: [{ kind: "configured", key: "services" }],
+    loses: null,
   };
 }
 

@@ -119,6 +119,7 @@ besideProduction(
     assert.ok(isUnconfirmedCopy(run.target) && alertKeyOf(run));
     const [refusal] = bootstrapObjections(run.target, await viewOf(run).observe(), { attempts: {} });
     assert.match(refusal?.evidence ?? "", /already serves on 192.0.2.1/);
+    assert.equal(refusal?.loses, null);
   },
 );
 

@@ -36,6 +36,8 @@ interface MonitorMap {
 export interface MonitorStatus extends MonitorMap {
   readonly name: string;
   readonly state: string;
+  /** No quorum has committed the map. The election epoch does not show that, because it is 0 after each start. */
+  readonly hasSeedMap?: true;
   readonly epoch: bigint | undefined;
   /** The seconds since the last election. */
   readonly quorumAgeS: number | undefined;
@@ -122,7 +124,14 @@ export function readStatus(value: unknown): MonitorStatus | undefined {
   if (name === undefined || state === undefined || map === undefined) return undefined;
   const epoch = typeof status.election_epoch === "number" ? BigInt(status.election_epoch) : undefined;
   const quorumAgeS = typeof status.quorum_age === "number" ? status.quorum_age : undefined;
-  return { ...map, name, state, epoch, quorumAgeS };
+  return {
+    ...map,
+    name,
+    state,
+    epoch,
+    quorumAgeS,
+    ...fieldsOf(status.monmap).epoch === 0 && { hasSeedMap: true },
+  };
 }
 
 /** The version, such as `16.2.15`, in the answer to `version` or in the output of `ceph-mon --version`. */

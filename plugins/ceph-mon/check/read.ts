@@ -133,7 +133,7 @@ function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string |
   const paxosVersion = /^committed (\d+)$/m.exec(outputOf(asks.record) ?? "")?.[1];
   const takesPart = status !== undefined && isInQuorum(status);
   const couldRead = status?.state === "peon" && asks.record === undefined;
-  const neverJoined = status?.state === "probing" && status.epoch === 0n;
+  const neverJoined = status?.state === "probing" && status.epoch === 0n && status.hasSeedMap === true;
   const linearizable = readResult(status, record?.clusterId);
   const storedList = neverJoined && status.members.some(isPlaceholder) ? undefined : status?.members;
   return {

@@ -331,10 +331,12 @@ Deno.test("the wrong clock is named by its own node, and Ceph's report does not 
   assert.equal(told(0, 0), "");
 });
 
-Deno.test("only a monitor that has seen no election counts as never joined", () => {
+Deno.test("only a monitor that has seen no election and no committed map counts as never joined", () => {
   const probing = status("n1", "probing", { quorum: [] });
   assert.equal(seenOf({ status: probing })?.neverJoined, undefined);
-  const fresh = asked(probing.out.replace('"election_epoch": 8', '"election_epoch": 0'));
+  const restarted = asked(probing.out.replace('"election_epoch": 8', '"election_epoch": 0'));
+  assert.equal(seenOf({ status: restarted })?.neverJoined, undefined);
+  const fresh = asked(restarted.out.replace(/"epoch": \d+/, '"epoch": 0'));
   assert.equal(seenOf({ status: fresh })?.neverJoined, true);
 });
 

@@ -137,7 +137,14 @@ function obstacleToRepair(
 ): SetupProblem | undefined {
   const problemOnHost = obstacleOn(host);
   const { dataDir } = placeOf(name);
-  const [actualDataDir] = linesOf((asks[`elsewhere.${monitor.pid}`] ?? asks.elsewhere)?.out);
+  const [actualDataDir, state] = linesOf((asks[`elsewhere.${monitor.pid}`] ?? asks.elsewhere)?.out);
+  // The usual directory may then have the only store, which a link must not replace.
+  if (state === "missing") {
+    return problemOnHost(
+      `mon_data is ${actualDataDir}, which is missing`,
+      "mount its disk, or correct mon_data",
+    );
+  }
   if (actualDataDir !== undefined) {
     return problemOnHost(
       `the monitor's data is in ${actualDataDir}, but Quorate expects it in ${dataDir}`,

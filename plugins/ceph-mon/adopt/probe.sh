@@ -34,10 +34,14 @@ ceph_logs_in() {
 }
 
 # ID NAME: prints the data directory of a stopped monitor, from its flags or from ceph.conf, if that is not the usual one.
+# A second line says if it is missing.
 ceph_stopped_elsewhere() {
 	ceph_data=$(quorate_process_words "$1" | sed -nE '/^--mon[-_]data$/{n;p};s/^--mon[-_]data=//p')
 	[ -n "$ceph_data" ] || ceph_data=$(timeout 3 ceph-conf --name "mon.$2" --lookup mon_data) || return 0
-	[ "$ceph_data" = "/var/lib/ceph/mon/ceph-$2" ] || [ "$ceph_data" -ef "/var/lib/ceph/mon/ceph-$2" ] || printf '%s\n' "$ceph_data"
+	[ "$ceph_data" = "/var/lib/ceph/mon/ceph-$2" ] || [ "$ceph_data" -ef "/var/lib/ceph/mon/ceph-$2" ] || {
+		printf '%s\n' "$ceph_data"
+		[ -e "$ceph_data" ] || echo missing
+	}
 }
 
 # Debian also has ceph-mon.service, for the monitor that has the host's name. It is no second candidate beside an instance that would

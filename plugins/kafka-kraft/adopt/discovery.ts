@@ -64,8 +64,11 @@ export function controllerOn(name: string, hostAsks: Asks, givenOptions: Wishes)
     listIn(settings[key]).find((entry) => entry.toUpperCase().startsWith(`${listener}:`));
   const id = settings["node.id"];
   const voters = listIn(settings["controller.quorum.voters"]);
+  const listensOn = urlIn("listeners")?.split("://")[1];
   const ownEndpoints = [
-    voters.find((entry) => entry.startsWith(`${id}@`)),
+    // A wrong node.id would select the address of another voter, whose host the search would then skip.
+    voters.find((entry) => entry.endsWith(`@${listensOn}`)) ??
+      voters.find((entry) => entry.startsWith(`${id}@`)),
     urlIn("advertised.listeners"),
     urlIn("listeners"),
   ];

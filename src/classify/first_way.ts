@@ -96,10 +96,10 @@ function withSearch({ seen }: Input, way: Way): readonly Way[] {
   );
   const fixesError = (way.rung === "start" || way.rung === "correct") && failedAmong(seen, toFix).length > 0;
   if (!fixesError) return [WIDER_SEARCH, way];
+  return [unlessOthersServe(way), WIDER_SEARCH];
+}
+
+export function unlessOthersServe(way: Way): Way {
   const caution = "if no other host serves this cluster,";
-  return [{
-    ...way,
-    text: `${caution} ${way.text}`,
-    instruction: `${caution} ${way.instruction ?? way.text}`,
-  }, WIDER_SEARCH];
+  return { ...way, text: `${caution} ${way.text}`, instruction: `${caution} ${way.instruction ?? way.text}` };
 }

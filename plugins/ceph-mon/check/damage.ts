@@ -57,7 +57,7 @@ const ABORT = /^\S+: \d+: (?:ceph_abort_msg\("(.*)"\)|(FAILED .*))/;
 const NOISE = /In function '|\*\*\* (Caught signal|Got Signal)|^received +signal|^WARNING/;
 /** Lines that only report a consequence. An earlier line names the cause. */
 const EFFECT =
-  /^(error opening mon data directory|unable to bind monitor|failed to initialize)|commit suicide!$/;
+  /^(error opening mon data directory|unable to bind monitor|failed to initialize)|commit suicide!$|bind was unable to bind/;
 
 /** Finds the cause of the last exit in the unit's journal. */
 export function fatalLine(log: string): FatalLine | undefined {

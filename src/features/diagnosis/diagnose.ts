@@ -152,9 +152,13 @@ function diagnosisOf(
   const logged = loggedErrorsIn(says);
   // The assessment has its own advice for damaged data, and for a host that has lost its address.
   const isExplained = says.some(({ showsDamage }) => showsDamage) || hasLostAddress(seen, node);
-  const failsToStart = logged[0]?.kind === "fatal" && changedSinceExit === undefined;
-  const obstacle = seen.state !== "held" && failsToStart && !isExplained &&
-    startObstacleOf({ host, facts: own.facts, errors: [logged[0]?.text ?? "", ...errors] });
+  const obstacle = seen.state !== "held" && changedSinceExit === undefined && !isExplained &&
+    startObstacleOf({
+      host,
+      facts: own.facts,
+      errors,
+      fatal: logged.find(({ kind }) => kind === "fatal")?.text,
+    });
   return {
     node,
     findings: inOrder(differs, says),

@@ -59,7 +59,10 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
       SubState === "start" ? 45 : 85,
     );
   }
-  if (state.Job) return says(`has a queued job that waits for another unit`, 80);
+  // Each restart of a crash loop has a job for a moment.
+  if (state.Job && Result === "success" && NRestarts === "0") {
+    return says(`has a queued job that waits for another unit`, 80);
+  }
   if (Result !== "success" || SubState === "auto-restart") {
     return says(
       `has failed: ${exit ?? Result}${restarts}`,

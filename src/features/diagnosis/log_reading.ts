@@ -20,7 +20,7 @@ export const allLines = (host: Gathered): readonly LogEntry[] =>
 /** The lines of the last start and of the present incident, without those that Quorate's own checks have caused. */
 export function recentLines(host: Gathered): readonly LogEntry[] {
   // In a crash loop, the last start may not have failed yet, so the one before it counts too.
-  const starts = /^NRestarts=[1-9]/m.test(host.asks.state?.out ?? "") ? 2 : 1;
+  const starts = /^(NRestarts=[1-9]|SubState=auto-restart)/m.test(host.asks.state?.out ?? "") ? 2 : 1;
   const lines = readLogs(host, WINDOW_MS, (journal) => lastStarts(journal, starts));
   return lines.filter((line, index) => !isAboutOwnRequest(line, lines[index - 1]));
 }

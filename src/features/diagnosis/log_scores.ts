@@ -18,6 +18,8 @@ export const FATAL = /\b(fatal|panic)\b/i;
 const UNIT_FAILED = /Failed with result|Failed to start|Main process exited|repeated too quickly/;
 /** systemd logs this after the error that says what it could not prepare. */
 const NOT_SPAWNED = /Failed to (run|spawn) '[\w-]+' task/;
+/** Java's launcher prints these after the line that has the reason. */
+const JVM_GIVES_UP = /^Error: (Could not create the Java|A fatal exception has occurred)/;
 const [ERROR_LEVEL, WARNING_LEVEL] = LEVELS;
 
 /**
@@ -42,6 +44,7 @@ export function scoreOf(entry: LogEntry, process: string): number {
 
 function scoreOfMemberEntry({ text, thrown, isUrgent }: LogEntry): number {
   if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
+  if (JVM_GIVES_UP.test(text)) return 40;
   if (isUrgent) return 80;
   if (thrown !== undefined || ERROR_LEVEL?.test(text)) return ERROR_SCORE;
   if (WARNING_LEVEL?.test(text)) return 50;
@@ -67,7 +70,7 @@ const NO_ANSWER =
  * the cause is.
  */
 const SIDE_EFFECT =
-  /slow ops|took too long|not running|closed the socket|interrupted|exiting JVM|assign global_id/i;
+  /slow ops|took too long|not running|closed the socket|interrupted|exiting JVM|assign global_id|trying again in/i;
 const RECOMMENDATION = /\b(recommended|deprecated)\b/i;
 const OBJECTION = /mismatch|reject|wrong|unknown|unexpected|\bbad\b|\bnot\b/i;
 const ADDRESS = /(?<![\w-])[a-z][\w.-]*:\d{2,5}\b|\]:\d{2,5}\b|\b\d+(\.\d+){3}\b/;

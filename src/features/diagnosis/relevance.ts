@@ -41,14 +41,15 @@ function termsOf({ name, value, path = "", source = "" }: Fact): readonly string
 const withoutPrefix = (name: string): string => name.replace(/^(-D|[A-Z]+_(?=\w+_))/, "");
 
 /**
- * Whether an error has the name of a setting, quotes its value, or has a flag from it. A name of one plain word would
+ * Whether an error has the name of a setting, a flag or class from its value, or its quoted number. A name of one plain word would
  * match by chance.
  */
 export function isNamedByError(name: string, value: string, error: string): boolean {
   const identifiers = (error.match(/[\w.-]+/g) ?? []).map(wordsIn);
   const isCompound = (term: string): boolean => /\w[._-][a-z]/i.test(term) || /[a-z][A-Z]/.test(term);
   const flags = value.match(/(?<=(^| )-(-|XX:[+-]))[\w-]+/g) ?? [];
-  const terms = [name, withoutPrefix(name), ...flags].filter(isCompound);
+  const classes = value.match(/^[a-z][\w.]*\.[A-Z]\w*$/) ?? [];
+  const terms = [name, withoutPrefix(name), ...classes, ...flags].filter(isCompound);
   return terms.some((term) => identifiers.includes(wordsIn(term))) ||
     (/^\d+[a-z]+$/i.test(value) && error.includes(`"${value}"`));
 }

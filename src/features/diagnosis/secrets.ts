@@ -25,6 +25,7 @@ const HARMLESS_WORD =
 const PUBLIC: readonly (readonly [name: RegExp, form: RegExp])[] = [
   [/mechanism/i, /^((PLAIN|GSSAPI|OAUTHBEARER|SCRAM-SHA-\d{3})(, ?|$))+$/],
   [/client[._-]?auth$/i, /^(required|requested|need|want|none)$/i],
+  [/class([._]name)?$/i, /^([a-z]\w*\.)+[A-Z][\w$]*$/],
   [/super[._]users$/i, /^(User:[\w.@=, -]+(; ?|$))+$/],
   [/(cluster|directory)[._]id$/i, /^[\w-]+$/],
   [

@@ -17,7 +17,7 @@ import { assertFits, logOf, nextOf, SCREENS } from "./screen.ts";
 
 const FAULTS = 10;
 const AUDIT = "quorate audit --from n1";
-const TITLE = /^\S+: (not serving|serving|state unknown)/m;
+const TITLE = /^\S+: (not serving|serving|state unknown|no cluster)/m;
 const STOP = "systemctl kill -s KILL $unit; systemctl stop $unit; systemctl reset-failed";
 
 const untilAllServe = (site: Site): Promise<unknown> =>
@@ -83,13 +83,17 @@ async function failuresOf(
     // The exit code of a report describes the cluster.
     const hasReported = /^quorate (audit|init) /.test(command) && code !== 1 && TITLE.test(screen);
     if (code !== 0 && !hasReported) failures.push(command);
+    // After a manual fix, the next screen may say how to start the members.
+    if (command === AUDIT && /^Next +quorate init/m.test(screen)) {
+      failures.push(...await failuresOf(site, shell, nextOf(screen).commands));
+    }
   }
   return failures;
 }
 
 /**
  * Follows `Next`. Any instruction undoes the fault, so that the commands after it are tested too. But it counts as a cure
- * only if it names what is wrong.
+ * only if it names what is wrong, and each host.
  */
 async function follow(
   site: Site,
@@ -104,7 +108,8 @@ async function follow(
   const changing = mentioned.filter((command) => !reading.includes(command));
   if (changing.length === 0 && /\b(and|then) (re)?start\b/i.test(instruction)) await restart(site);
   failures.push(...await failuresOf(site, shell, [...changing, ...commands]));
-  const isNamed = instruction === "" || fault.cure.test(instruction);
+  const isNamed = instruction === "" ||
+    (fault.cure.test(instruction) && site.lab.hosts.every(({ name }) => instruction.includes(name)));
   const hasExited = (await site.onEach(() => "systemctl show -p MainPID --value $unit")).includes("0\n");
   const isCured = isNamed && !hasExited && failures.length === 0 &&
     await untilAllServe(site).then(() => true, () => false);
@@ -153,6 +158,7 @@ for (const [service, cluster] of chosenJobs<Cluster>(clusters)) {
       assert.deepEqual(await site.onEach(() => cluster.read), data, "the members have kept their data");
       assert.deepEqual(failures, []);
       assert.doesNotMatch(screen, /quorate (recover|restore)/, "all members have their data");
+      assert.doesNotMatch(screen, /no cluster yet/);
       assertFits(screen);
     };
     for (const fault of drawFaults(service, runSeed(), FAULTS)) {

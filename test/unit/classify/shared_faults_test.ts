@@ -153,3 +153,9 @@ Deno.test("no lost write is attributed to a member that has never started", () =
   const screen = screenOf((node) => node === "n1" ? { ...leaderless(node), storedMembers } : bare);
   assert.match(screen, /^Loses +Any write that reached only n2\.$/m);
 });
+
+Deno.test("a tested fault of a majority hides `recover`, also if no list of members is known", () => {
+  const unlisted = (node: string): Facts => ({ ...leaderless(node), latch: "none" });
+  const blocked = { nodes: ["n1", "n2", "n3"], evidence: "the port is blocked", unblock: "open it" };
+  assert.doesNotMatch(screenOf(unlisted, { unmet: [blocked] }), /recover/);
+});

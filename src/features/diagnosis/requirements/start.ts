@@ -13,8 +13,9 @@ import { isNamedByError } from "../relevance.ts";
 interface Failure {
   readonly host: Gathered;
   readonly facts: readonly Fact[];
-  /** The error with which the start has failed, and then the other errors of that start. */
   readonly errors: readonly string[];
+  /** The error with which the process has exited. Undefined while it runs. */
+  readonly fatal: string | undefined;
 }
 
 type Test = (failure: Failure) => StartObstacle | undefined;
@@ -52,7 +53,8 @@ const missingUser: Test = (failure) => {
 const takenPort: Test = ({ facts, errors }) => {
   const port = facts.find(({ topic, name }) => topic === "holder" && name.startsWith("port "));
   if (port === undefined || !errors.some((error) => /already in use/i.test(error))) return undefined;
-  return proven(`${port.name} is ${port.shown}`, `free ${port.name}`);
+  const withoutArguments = port.shown?.replace(/(`\S+) .*`/, "$1`");
+  return proven(`${port.name} is ${withoutArguments}`, `free ${port.name}`);
 };
 
 const foreignAddress: Test = (failure) => {
@@ -82,11 +84,11 @@ const UNNAMED_PATHS: Readonly<Record<string, RegExp>> = {
 };
 
 const absentFile: Test = (failure) => {
-  const { host, errors } = failure;
+  const { host, errors, fatal = "" } = failure;
   const settings = settingsOf(failure);
   const required = settings.filter(({ name }) => errors.some((error) => UNNAMED_PATHS[name]?.test(error)))
     .flatMap(({ value }) => value.split("; ")).filter((path) => !path.startsWith("-"));
-  const path = missingFile(host, [...required, ...errors.slice(0, 1)]);
+  const path = missingFile(host, [...required, fatal]);
   if (path === undefined) return undefined;
   const naming = settings.filter(({ value }) => value.split(/[ ,;]/).includes(path));
   // A file of the data that is restored alone would not match the others.
@@ -95,7 +97,7 @@ const absentFile: Test = (failure) => {
 };
 
 const namedSetting: Test = (failure) => {
-  const [fatal = ""] = failure.errors;
+  const { fatal = "" } = failure;
   // Most errors name a path without objecting to it.
   const named = settingsOf(failure).filter((fact) =>
     fact.topic === "setting" && !fact.value.startsWith("/") && isNamedByError(keyOf(fact), fact.value, fatal)
@@ -108,7 +110,12 @@ const namedSetting: Test = (failure) => {
   };
 };
 
-const TESTS: readonly Test[] = [missingUser, takenPort, foreignAddress, closedFile, absentFile, namedSetting];
+/** A member that cannot listen may keep running, and try again. */
+const WHILE_RUNNING: readonly Test[] = [takenPort, foreignAddress];
+const AFTER_EXIT: readonly Test[] = [missingUser, ...WHILE_RUNNING, closedFile, absentFile, namedSetting];
 
 /** The first requirement that the host does not meet, if any. */
-export const startObstacleOf: Test = (failure) => TESTS.values().map((test) => test(failure)).find(Boolean);
+export function startObstacleOf(failure: Failure): StartObstacle | undefined {
+  const tests = failure.fatal === undefined ? WHILE_RUNNING : AFTER_EXIT;
+  return tests.values().map((test) => test(failure)).find(Boolean);
+}

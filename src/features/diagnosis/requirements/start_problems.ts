@@ -23,6 +23,7 @@ export function startProblems(diagnoses: readonly Diagnosis[]): readonly Problem
       certainty: first.certainty,
       evidence: `${first.certainty === "probable" ? "probably: " : ""}${located("evidence")}`,
       unblock: located("fix"),
+      remedies: [{ do: "again", args: [] }],
       preconditions: nodes.map((node) => ({ kind: "serviceWorks", node } as const)),
     };
   });

@@ -16,6 +16,7 @@ async function next(
   line: string,
   answers: Answers,
   more: Partial<NodeFacts> = {},
+  areMembersGuessed = false,
 ): Promise<string | undefined> {
   const unit = { load: "loaded", active: "failed", enabled: "enabled", restarts: 0 } as const;
   const failed = nodes.map(({ name }) => {
@@ -28,7 +29,7 @@ async function next(
   const run = runOf(() => Promise.resolve({ kind: "exited", stdout }));
   const given = input(THREE, seen, { mayWait: false });
   const unmet = startProblems(await diagnosesOf(run, seen, undefined, nodes));
-  const [way] = withTestedCauses(given, assess(given), unmet).ways;
+  const [way] = withTestedCauses(given, assess(given, { areMembersGuessed }), unmet).ways;
   assert.equal(way?.command?.[0], "apply");
   return way?.instruction?.replace("on n1, n2, n3, ", "");
 }
@@ -80,5 +81,23 @@ Deno.test("a setting is blamed only if the error has its whole name", async () =
   assert.equal(
     await next("kv[7]: ERROR bad name in data-dir after an election timeout", answers),
     UNEXPLAINED,
+  );
+});
+
+Deno.test("a class and a flag of Java are traced to their settings", async () => {
+  const answers = settings("authorizer.class=site.Authorizer", "JAVA_OPTS=-XX:+UseOldGC");
+  assert.equal(
+    await next("kv[7]: ERROR no class site.Authorizer", answers),
+    "correct authorizer.class in /etc/kv.conf",
+  );
+  const error = "kv[7]: Unrecognized VM option 'UseOldGC'";
+  const logs = journal(error, "kv[7]: Error: A fatal exception has occurred. Program will exit.");
+  assert.equal(await next(error, { ...answers, ...logs }), "correct JAVA_OPTS in /etc/kv.conf");
+});
+
+Deno.test("the advice for guessed members keeps its condition", async () => {
+  assert.equal(
+    await next("systemd[1]: Failed at step USER", { system: "@@ host\naccount kv=missing" }, {}, true),
+    "if no other host serves this cluster, restore the user kv",
   );
 });

@@ -160,3 +160,13 @@ pod_last_log() {
 	done
 	pod_print_log
 }
+
+# Prints the kubelet's last reason for not starting the container, such as ErrImagePull. An error from before the last change of the
+# manifest, or before the container's last log entry, is outdated.
+# Reads: pod_live, pod_name (from src/supervisors/static_pod/mod.ts); pod_log (from pod_find_log).
+pod_start_error() {
+	pod_find_log
+	pod_since=$(stat -c %Z -- "$pod_live" ${pod_log:+"$pod_log"} | sort -n | tail -n 1)
+	timeout 2 journalctl -q -n 3000 --since "@$pod_since" --no-pager -o cat -u kubelet | grep -F "pod=\"kube-system/$pod_name-" |
+		sed -nE 's/.*"Error syncing pod[^:]* with ([A-Za-z]+): .*/\1/p' | tail -n 1
+}

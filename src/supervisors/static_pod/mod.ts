@@ -115,7 +115,14 @@ function read(asks: Asks, { manifest }: StaticPod): UnitReading {
     stopCommand: `mv ${manifest} ${parkedManifest(manifest, "disabled")}`,
     ...enabled === "disabled" && { disabled: howDisabled(manifest, readPod(asks).manifest !== undefined) },
   };
-  return { facts, id: undefined, ignoresFence: false };
+  return { facts, id: undefined, ignoresFence: false, exit: startErrorIn(asks) };
+}
+
+/** A container that never starts has no log, so only the kubelet knows why. One that crashes has logged its own error. */
+function startErrorIn(asks: Asks): string | undefined {
+  const reason = asks["start-error"]?.out.trim();
+  if (!reason || reason === "CrashLoopBackOff") return undefined;
+  return `the kubelet cannot start the container: ${reason}`;
 }
 
 function activeStateOf(state: string | undefined): UnitFacts["active"] {

@@ -14,6 +14,7 @@ sv_check() {
 	ask kubelet 0 pod_has_kubelet
 	ask kubeadm 0 pod_has_process kubeadm
 	[ "$pod_state" != activating ] || ask last-log 0 pod_last_log
+	[ "$pod_state" != activating ] || ask start-error 0 pod_start_error
 	ask fence 0 sv_fenced "$1"
 }
 

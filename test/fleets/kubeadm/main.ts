@@ -4,8 +4,10 @@
  *
  * @module
  */
-import { labUp } from "../../../lab/mod.ts";
+import assert from "node:assert/strict";
+import { labUp, until } from "../../../lab/mod.ts";
 import { THREE } from "../../lab/adopt_kit.ts";
+import { MANIFEST } from "./control_plane.ts";
 import { kills } from "./kills.ts";
 import { adopt, audit, build, stages } from "./life.ts";
 import { readiness } from "./readiness.ts";
@@ -30,4 +32,21 @@ Deno.test("the etcd of a kubeadm cluster is adopted and managed", async (test) =
     reportFigures({ stages: 1 });
   }
   await site.plane.stopServer();
+});
+
+Deno.test("if the image cannot be pulled, audit quotes the kubelet and offers no new cluster", async () => {
+  await using site = new KubeadmSite(await labUp({ name: "kubelet", hosts: 1 }));
+  const { lab, plane } = site;
+  await plane.install();
+  await plane.phases("n1", "certs all", "etcd local");
+  await until("the member serves", () => plane.serves("n1"), 180_000);
+  await plane.etcdctl("n1", "put key value");
+  await lab.must("n1", `sed -i 's#image: lab.invalid#image: 127.0.0.1:1#' ${MANIFEST}`);
+  const hasTried = async () => (await lab.on("n1", "journalctl -u kubelet | grep ErrImagePull")).code === 0;
+  await until("the kubelet fails to pull the image", hasTried, 120_000);
+  const { out, err } = await site.quorate("audit", "--from", "n1");
+  const screen = (out + err).replaceAll(/[\s|]+/g, " ");
+  assert.match(screen, / Log .*failed to pull/);
+  assert.match(screen, / Next Fix /);
+  assert.doesNotMatch(screen, /quorate (recover|restore)/);
 });

@@ -29,6 +29,14 @@ const KNOWN_ERRORS: readonly KnownError[] = [
     cure: () => "start Java with -Djute.maxbuffer=BYTES, above the length in that error",
   },
   {
+    // ZOOKEEPER-1045.
+    error: /^SASL-authentication failed because the specified JAAS configuration section/,
+    cause: "quorum.auth.enableSasl is on, but Java finds no login for it",
+    cure: (config) =>
+      "start Java with -Djava.security.auth.login.config=FILE, where FILE has the section in that error. " +
+      `If no server is meant to use SASL, remove quorum.auth.enableSasl from ${config}`,
+  },
+  {
     // ZOOKEEPER-2967.
     error: /^(Snapshot directory has log files|Log directory has snapshot files)/,
     cause: "dataDir and dataLogDir do not match the files in those directories",

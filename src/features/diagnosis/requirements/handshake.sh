@@ -37,7 +37,7 @@ peer_certificate_names() (
 	[ "$verifies" = addressOrItsName ] || exit 1
 	# This prints the address in numbers, and then its names.
 	for name in $(timeout 1 getent hosts "$host"); do
-		if printf '%s\n' "$certificate" | openssl x509 -noout -checkhost "$name" -checkip "$name" | grep -q 'does match'; then exit 0; fi
+		if printf '%s\n' "$certificate" | peer_certificate_names "$name" address; then exit 0; fi
 	done
 	exit 1
 )

@@ -71,7 +71,8 @@ const foreignAddress: Test = (failure) => {
 const addressesIn = (text: string): readonly string[] => text.match(/\b\d+(\.\d+){3}\b/g) ?? [];
 
 const closedFile: Test = ({ host, errors }) => {
-  const file = barredFile(host, errors);
+  // To the service, the files in a closed data directory may just seem missing.
+  const file = barredFile(host, [...errors, host.dataDir]);
   // The mode does not show an ACL.
   return file &&
     { certainty: "probable", evidence: file.text, fix: `give the service access to ${file.path}` };

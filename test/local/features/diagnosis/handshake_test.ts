@@ -8,7 +8,7 @@ const CERTIFICATES = `
   new() { name=$1; shift; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$name -keyout $name.key -out $name.crt "$@"; }
   leaf() { new $1 -CA $2.crt -CAkey $2.key -addext basicConstraints=CA:FALSE -addext subjectAltName=$3 \${4-}; }
   new ca; new other-ca; leaf right ca IP:127.0.0.1; leaf elsewhere ca IP:192.0.2.1; leaf foreign other-ca IP:127.0.0.1
-  leaf server ca IP:127.0.0.1 "-addext extendedKeyUsage=serverAuth"`;
+  leaf named ca DNS:localhost; leaf server ca IP:127.0.0.1 "-addext extendedKeyUsage=serverAuth"`;
 
 function freePort(): number {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
@@ -52,6 +52,8 @@ Deno.test("the handshake fails only for a reason that it can name", async () => 
     await between("right", "elsewhere"),
     "1 the peer's certificate is for 192.0.2.1, not for the address of that peer",
   );
+  assert.match(await between("right", "elsewhere", "addressOrItsName"), /^1 the peer's certificate is for/);
+  assert.equal(await between("right", "named", "addressOrItsName"), "0");
   assert.match(
     await between("right", "foreign"),
     /^1 ca\.crt does not verify the peer's certificate: unable to/,

@@ -58,7 +58,7 @@ Deno.test("a missing user, a taken port and a closed directory each give their o
   assert.equal(await next("kv[7]: ERROR address already in use", { holders }), "free port 2380");
   const files = "@@ named\n/srv/kv|root:root|700|directory|0|1|1";
   assert.equal(
-    await next("kv[7]: ERROR cannot open /srv/kv/id", { files }),
+    await next("kv[7]: ERROR the id file is missing", { files }),
     "give the service access to /srv/kv",
   );
 });

@@ -16,8 +16,11 @@ export interface Fault {
 
 const DROP_IN = "/etc/systemd/system/$unit.service.d/site.conf";
 
-/** Undoes any fault, without touching the data. `/root/correct.tar` has the correct files. */
-export const UNDO = `tar -C / -xf /root/correct.tar; rm -f ${DROP_IN}; chmod 755 $home
+/** Undoes any fault with the files in /root/correct.tar. It touches no other file, because Quorate would notice that edit. */
+export const UNDO = `for path in $(tar -tf /root/correct.tar | grep -v '/$'); do
+    tar -C / -df /root/correct.tar $path || tar -C / -xf /root/correct.tar $path
+  done
+  rm -f ${DROP_IN}; chmod 755 $home
   iptables-nft -F INPUT; systemctl stop other-program; systemctl daemon-reload`;
 
 const setting = (key: string, value: string, decidingLine: RegExp): Row => [
@@ -65,7 +68,7 @@ const jvmStart: Rows = {
   "removed-jvm-option": [
     unit("Environment=JDK_JAVA_OPTIONS=-XX:+UseConcMarkSweepGC"),
     /Unrecognized VM option/,
-    /UseConcMarkSweepGC/,
+    /UseConcMarkSweepGC|JDK_JAVA_OPTIONS/,
   ],
 };
 

@@ -113,6 +113,7 @@ async function follow(
   const hasExited = (await site.onEach(() => "systemctl show -p MainPID --value $unit")).includes("0\n");
   const isCured = isNamed && !hasExited && failures.length === 0 &&
     await untilAllServe(site).then(() => true, () => false);
+  if (isNamed && !isCured) failures.push("the advice was followed, but the cluster does not serve");
   return { isCured, failures };
 }
 

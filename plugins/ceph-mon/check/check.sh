@@ -234,6 +234,8 @@ ceph_disk_id() (
 	# A running monitor locks its store, so it is asked instead. Its answer does not apply to a store that a recovery has
 	# prepared.
 	case $1 in *.quorate-next) ;; *) map=${ceph_status:-$(ceph_socket "$ceph_id" mon_status 2>/dev/null)} ;; esac
+	# A monitor in a crash loop may have started since the check began. This answer is then the only source of its address.
+	if [ -n "${ceph_map_to-}" ] && [ -z "${ceph_status-}" ] && [ -n "$map" ]; then tell late-status "$map"; fi
 	[ -n "$map" ] || {
 		ceph_copy "$1" || exit 2
 		! ceph_map_in_copy || map=$(TZ=UTC monmaptool --print "$ceph_work/value")

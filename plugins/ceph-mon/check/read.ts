@@ -59,7 +59,8 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
   const [statusAnswer, versionAnswer, ...configured] = answersIn(asks);
   const status = readStatus(statusAnswer);
   const { settings, details } = settingsIn(asks, status, configured);
-  const own = (status?.members ?? membersIn(outputOf(asks.map) ?? "")).find((m) => m.id === id);
+  const reported = status ?? readStatus(answersIn(asks, "late-status")[0]);
+  const own = (reported?.members ?? membersIn(outputOf(asks.map) ?? "")).find((m) => m.id === id);
   const version = versionIn(versionAnswer);
   const installed = versionIn(outputOf(asks.program)) ?? version;
   const upgrade = upgradeMarksIn(asks);

@@ -124,6 +124,7 @@ Deno.test("a monitor's address is stale if its host lacks it, whether the monito
   const moved = asked("127.0.0.1\n10.9.0.11\nfd00:0::12\n");
   assert.equal(stale({ map, addresses: moved }), "10.0.0.11");
   assert.equal(stale({ status: status("n1", "probing"), addresses: moved }), "10.0.0.11");
+  assert.equal(stale({ "late-status": status("n1", "???"), addresses: moved }), "10.0.0.11");
   assert.equal(stale({ map, addresses: moved }, n2), undefined, "another spelling of the same address");
   assert.equal(stale({ map, addresses: asked("10.0.0.11 10.9.0.11 \n") }), undefined);
   assert.equal(stale({ map, addresses: asked("", 124) }), undefined, "the addresses are not known");

@@ -33,7 +33,8 @@ export function twoClusters(
   return [{
     rule: "S3",
     evidence: `two clusters serve at once: ${described.join("; ")}`,
-    unblock: "decide which cluster holds your data. Then " +
+    unblock: "if the config lists a host of another cluster, correct its line under `nodes:`. " +
+      "Otherwise decide which cluster holds your data, and " +
       `${movingDataAside("each node of the other cluster")}`,
     reason: { kind: "twoClusters", clusters: [...ids.keys()], nodes: [...ids.values()] },
   }];

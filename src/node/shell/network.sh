@@ -56,7 +56,7 @@ quorate_ports_free() {
 	quorate_listening "$@" && quorate_stopped "$unit" "$preflight_process" "$dir" 2>/dev/null || return 0
 	for port; do
 		quorate_listening "$port" || continue
-		quorate_refuse "port $port of $node is in use by another program than $called" "end that program: \`ss -ltnp\` on $node names it"
+		quorate_refuse "port $port of $node is in use, but not by this cluster's $called" "check that $node is the right host; \`ss -ltnp\` there names the program"
 		return
 	done
 }

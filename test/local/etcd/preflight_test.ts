@@ -170,10 +170,10 @@ Deno.test("S12: what is known to fail is reported without a test start", async (
   const { port } = taken.addr;
   for (
     const [of, told] of [
-      [{ port }, `port ${port} of n1 is in use by another program than etcd`],
+      [{ port }, `port ${port} of n1 is in use, but not by this cluster's etcd`],
       [
         { port, warns: "# Warning: kv.service changed on disk\n# Run 'systemctl daemon-reload'\n" },
-        `port ${port} of n1 is in use by another program than etcd`,
+        `port ${port} of n1 is in use, but not by this cluster's etcd`,
       ],
       [{ peers: "http://127.0.0.1:1" }, "n1 reaches no member at its peer URL: http://127.0.0.1:1"],
       [

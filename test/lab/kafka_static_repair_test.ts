@@ -59,6 +59,8 @@ furtherTest("a static voter is repaired after a confirmation", async (test) => {
 
   const moved = site.config(MOVED, { options: { ids: { n1: "3001", n2: "3002", n3: "3003" } } });
   await test.step("a bare host takes the id of a lost one, and the others get its address", async () => {
+    const advice = await site.prints(moved, 3, "apply");
+    assert.match(advice.replaceAll(/\s+/g, " "), /Or power off n3 for good/);
     await lab.kill("n3");
     await site.leader(["n1", "n2"]);
     await site.refuses(site.config(MOVED), "S22", /n4 needs the node\.id of n3/);

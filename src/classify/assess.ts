@@ -8,6 +8,7 @@ import type { Assessment, Availability } from "../model/assessment.ts";
 import { causesIn } from "../model/causes.ts";
 import type { Change, Verdict } from "../model/change.ts";
 import { loggedDamageText, logsDamage } from "../model/member_process.ts";
+import { memberOn, neverStarted, type Observation } from "../model/observation.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import {
   distinct,
@@ -92,9 +93,18 @@ export function knownCauses({ seen }: Input, [problem]: readonly Problem[]): Pic
   const known = causesIn({ nodes });
   // A fault of the host can make a start fail with the same error as damage. The comparison with a healthy peer finds that fault.
   const suspects = Object.values(nodes).filter((facts) => seen.state !== "held" || logsDamage(facts));
-  const evidence = known?.evidence ?? loggedDamageText(suspects);
+  const evidence = known?.evidence ?? failedJoinText(seen, problem) ?? loggedDamageText(suspects);
   if (evidence === undefined) return {};
   return { causes: [{ evidence, certainty: "probable", ...known && { unblock: known.cure } }] };
+}
+
+/** Explains the foreign data on a node whose member is registered, but has never joined. */
+function failedJoinText(seen: Observation, { reason }: Problem): string | undefined {
+  if (reason?.kind !== "foreignData" || seen.nodes[reason.node]?.latch !== "none") return undefined;
+  const member = memberOn(seen, reason.node);
+  if (member === undefined || !neverStarted(member)) return undefined;
+  return `${reason.node} was added to this cluster, but has never joined it. ` +
+    "It was started with the settings for a new cluster, or with earlier data";
 }
 
 /** The problems that exist whatever the verdict is. A run reports them after each check, for the alerts. */

@@ -1,6 +1,6 @@
 /** Tests the first screen of `status` for members that have their data but do not form a cluster. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess, knownCauses } from "../../../src/classify/assess.ts";
 import { withTestedCauses } from "../../../src/classify/tested_causes.ts";
 import type { NodeFacts, RecordedMember } from "../../../src/model/node.ts";
 import type { Problem } from "../../../src/model/problem.ts";
@@ -158,4 +158,17 @@ Deno.test("a tested fault of a majority hides `recover`, also if no list of memb
   const unlisted = (node: string): Facts => ({ ...leaderless(node), latch: "none" });
   const blocked = { nodes: ["n1", "n2", "n3"], evidence: "the port is blocked", unblock: "open it" };
   assert.doesNotMatch(screenOf(unlisted, { unmet: [blocked] }), /recover/);
+});
+
+Deno.test("a failed join is the cause of foreign data only if the member has never started", () => {
+  const reason = { kind: "foreignData", node: "n3", cluster: "other", own: clusterId } as const;
+  const causeWith = (name: string): string | undefined => {
+    const seen = cluster(target(THREE), THREE, {
+      members: { n3: { name } },
+      nodes: { n3: { latch: "none" } },
+    });
+    return knownCauses(input(target(THREE), seen), [{ evidence: "", reason }]).causes?.[0]?.evidence;
+  };
+  assert.match(causeWith("") ?? "", /never joined it.*settings for a new cluster/);
+  assert.equal(causeWith("n3"), undefined);
 });

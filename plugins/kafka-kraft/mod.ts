@@ -24,6 +24,7 @@ import protocolShell from "./protocol.sh" with { type: "text" };
 import { controllerOutlook, joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import brokersShell from "./recovery/brokers.sh" with { type: "text" };
 import { controllerConsequences } from "./recovery/brokers.ts";
+import firstSnapshotShell from "./recovery/first_snapshot.sh" with { type: "text" };
 import loadShell from "./recovery/load.sh" with { type: "text" };
 import { controllerLoad } from "./recovery/recovery.ts";
 import { damageTestsOf, fatalLine } from "./recovery/damage.ts";
@@ -68,6 +69,7 @@ const shell = [
   votersBatchShell,
   brokersShell,
   loadShell,
+  firstSnapshotShell,
   surveyShell,
   stepsShell,
   usersShell,

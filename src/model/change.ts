@@ -140,6 +140,7 @@ export interface VersionChange {
 export interface Beginning {
   readonly node: HostNode;
   readonly others: readonly HostNode[];
+  /** The ids of the earlier clusters. If the new cluster is a copy, the list also has `copy-of:ID`. */
   readonly former: readonly string[];
   /** 128 random bits in hex, which give the new cluster its own id. */
   readonly token: string;

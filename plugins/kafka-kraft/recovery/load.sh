@@ -4,7 +4,7 @@
 # ADVICE: starts the only voter of that copy, waits until it commits a record, and prints where the old log has ended.
 # ADVICE is added to the error if this quorum cannot be recovered.
 # Reads: dir, unit (from the caller); kafka_old_end (from kafka_make_only_voter).
-# Reads: kafka_home (from plugins/kafka-kraft/security/security.ts); kafka_java (from kafka_tool_user).
+# Reads: kafka_home (from plugins/kafka-kraft/security/security.ts).
 # Reads: kafka_listener (from kafka_bash); kafka_refusal (from kafka_commits); quorate_test_dir (from quorate_test_folder).
 kafka_load() {
 	load_advice=$1
@@ -14,32 +14,47 @@ kafka_load() {
 	load_ids=$(kafka_disk_id "$dir") || return
 	# A member is NODE_ID:DIRECTORY_ID.
 	load_member=${load_ids#* }
-	load_start_script=$(kafka_find_tool "$kafka_home" kafka-server-start) || return
+	kafka_copy_for_load kafka_data_files "$load_member" || return
+	kafka_make_only_voter "$unit" "$kafka_home" "$quorate_test_dir/data/log" "$load_member" "$kafka_listener" 127.0.0.1 9093 0 || return
 
-	# This copies the data into the test folder, and opens that as descriptor 6.
-	quorate_test_copy kafka_data_files 65536 || return
+	# kafka_commits keeps its state between the polls in these variables.
+	commit_deadline='' commit_failed_connections=0
+	kafka_run_copy kafka_commits || return
+	if [ -n "$kafka_refusal" ]; then
+		quorate_fail "Kafka has opened a copy of the log, but the query has failed: $kafka_refusal"
+		return
+	fi
+	echo "Kafka serves the copy, whose log ends at epoch ${kafka_old_end% *}, offset ${kafka_old_end#* }"
+}
+
+# LISTFN MEMBER [KEY=VALUE…]: copies the files that LISTFN prints into the test folder, and writes the properties of that copy,
+# with these further lines.
+# Reads: kafka_home (from plugins/kafka-kraft/security/security.ts); unit (from the caller).
+kafka_copy_for_load() {
+	load_list_files=$1 load_node_id=${2%%:*}
+	shift 2
+	# This opens the test folder as descriptor 6.
+	quorate_test_copy "$load_list_files" 65536 || return
 	load_copy=/proc/self/fd/6/data
-	kafka_load_properties "${load_member%%:*}" >"$load_copy/properties" || return
+	{ kafka_load_properties "$load_node_id" && printf '%s\n' "$@"; } >"$load_copy/properties" || return
 	kafka_tool_user "$unit" "$kafka_home" || return
 	# Kafka's user can reach the copy by its path, and no other user can.
 	chmod 700 "$load_copy" || return
 	quorate_give "$load_copy" || return
 	chmod 711 /proc/self/fd/6/ || return
 	cd / || return
-	kafka_make_only_voter "$unit" "$kafka_home" "$quorate_test_dir/data/log" "$load_member" "$kafka_listener" 127.0.0.1 9093 0 || return
+}
 
+# READYFN: runs a controller on that copy, until READYFN succeeds for its process id.
+# Reads: dir, unit (from the caller); kafka_home (from plugins/kafka-kraft/security/security.ts); kafka_java (from kafka_tool_user).
+kafka_run_copy() {
+	load_is_ready=$1
+	load_start_script=$(kafka_find_tool "$kafka_home" kafka-server-start) || return
 	# The copy needs the plugins in the last CLASSPATH that the unit sets.
 	load_class_path=$(kafka_start_text "$unit" | grep -oE "CLASSPATH=[\"']?/[^ \"';]*" | sed -n '$s|^[^/]*||p')
-	# kafka_commits keeps its state between the polls in these variables.
-	commit_deadline='' commit_failed_connections=0
-	quorate_test_run kafka_commits . 'Exception: ' "$(kafka_memory_option "$dir")" \
+	quorate_test_run "$load_is_ready" . 'Exception: ' "$(kafka_memory_option "$dir")" \
 		env ${kafka_java:+"JAVA_HOME=$kafka_java"} ${load_class_path:+"CLASSPATH=$load_class_path"} LOG_DIR=/proc/self/cwd \
-		KAFKA_HEAP_OPTS="$(kafka_copy_heap "$unit" "$dir")" "$load_start_script" /proc/self/cwd/properties || return
-	if [ -n "$kafka_refusal" ]; then
-		quorate_fail "Kafka has opened a copy of the log, but the query has failed: $kafka_refusal"
-		return
-	fi
-	echo "Kafka serves the copy, whose log ends at epoch ${kafka_old_end% *}, offset ${kafka_old_end#* }"
+		KAFKA_HEAP_OPTS="$(kafka_copy_heap "$unit" "$dir")" "$load_start_script" /proc/self/cwd/properties
 }
 
 # NODE_ID: prints the properties of the copy. It has the node's own security settings, but does not verify host names, because no

@@ -16,7 +16,7 @@ import { hasAutoJoin } from "../adopt/auto_join.ts";
 import { isBroker } from "../broker/broker.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
-import type { KafkaKraftOptions } from "../options.ts";
+import { endpoint, type KafkaKraftOptions } from "../options.ts";
 
 /**
  * The releases on which a recovery is allowed. test/lab/kafka_recovery_test.ts must pass with each, because
@@ -37,6 +37,26 @@ function prepare({ node, former }: Changes["recover"], context: Context) {
     sh`kafka_prepare_recovery ${[unit, dataDir, home, listener, node.address, port, lastRecoveryEpoch]}`,
     `copy the metadata log of ${node.name}, make ${node.name} the only voter in the copy, and verify its checksums`,
   );
+}
+
+/** Only a copy of a cluster needs this step, because its original may still serve; see first_snapshot.sh. */
+function addFirstSnapshot(change: Changes["recover"], context: Context) {
+  const { unit, dataDir, port } = context.options;
+  const { node, former } = change;
+  const addSnapshot = sh`kafka_add_first_snapshot ${endpoint(node.address, port)}`;
+  return q.given(former.some((id) => id.startsWith("copy-of:")), () => [
+    q.step(
+      `first-snapshot:${node.name}`,
+      q.run(sh`quorate_load_copy ${[context.service, unit, dataDir]} ${addSnapshot}`),
+      {
+        title: `write a snapshot without the original's voters on ${node.name}`,
+        on: q.node(node),
+        effect: q.nothing,
+        idempotent: true,
+        timeoutMs: prepare(change, context).timeoutMs,
+      },
+    ),
+  ]);
 }
 
 function checkLog(change: Changes["recover"], context: Context) {
@@ -72,7 +92,7 @@ export const recoveryPhases = {
     (change: Changes["recover"], context: Context) => ({
       whose: change.memberId,
       unit: [],
-      steps: [prepare(change, context)],
+      steps: [prepare(change, context), ...addFirstSnapshot(change, context)],
     }),
   ),
   checkLog,

@@ -87,7 +87,8 @@ const {
 
   checkLog,            // checks that the quorum is dynamic, and has no broker (`check-log`)
   fenceAll,            // fences every reachable node, the others first (`fence`)
-  prepareData,         // builds the data of the new cluster beside the old data (`ready`)
+  prepareData,         // builds the data of the new cluster beside the old data (`ready`,
+                       // `first-snapshot`)
   activate,            // puts the new data in place (`succeed`)
   startAlone,          // starts the only voter, and waits until it serves (`start`, `wait-quorum`)
   refuseRecovery,      // changes nothing: Kafka has no official recovery (`refuse`)

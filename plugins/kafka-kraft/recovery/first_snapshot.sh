@@ -4,6 +4,13 @@
 # reaches the record of the recovery, those are the original's, so it would register there (seen with Kafka 4.4.0). If the leader
 # has a snapshot from after the recovery, the controller starts from that snapshot, and never reads the old voters.
 
+# NODE: refuses if this host could not write that snapshot.
+kafka_needs_private_network() {
+	if quorate_can_confine; then return 0; fi
+	quorate_refuse "$1 cannot run Kafka in a private network, so the copy's controllers would contact the original" \
+		"make the copy on a host with nsenter, network namespaces, and systemd 240 or later"
+}
+
 # ENDPOINT: adds such a snapshot to the data that kafka_prepare_recovery has built. Kafka writes it on a copy of that data, in a
 # private network. ENDPOINT is the HOST:PORT of this controller, which a leader records among the voters.
 # Reads: dir (from the caller); kafka_listener (from kafka_bash); quorate_next (from quorate_next).

@@ -39,12 +39,19 @@ function prepare({ node, former }: Changes["recover"], context: Context) {
   );
 }
 
+/** Whether this recovery makes a copy of a cluster. A later recovery of that copy only inherits the marker. */
+function makesCopy({ node, former }: Changes["recover"], { seen }: Context): boolean {
+  const latch = seen.nodes[node.name]?.latch;
+  const inherited = typeof latch === "object" ? latch.former ?? [] : [];
+  return former.some((id) => id.startsWith("copy-of:") && !inherited.includes(id));
+}
+
 /** Only a copy of a cluster needs this step, because its original may still serve; see first_snapshot.sh. */
 function addFirstSnapshot(change: Changes["recover"], context: Context) {
   const { unit, dataDir, port } = context.options;
-  const { node, former } = change;
+  const { node } = change;
   const addSnapshot = sh`kafka_add_first_snapshot ${endpoint(node.address, port)}`;
-  return q.given(former.some((id) => id.startsWith("copy-of:")), () => [
+  return q.given(makesCopy(change, context), () => [
     q.step(
       `first-snapshot:${node.name}`,
       q.run(sh`quorate_load_copy ${[context.service, unit, dataDir]} ${addSnapshot}`),
@@ -62,10 +69,11 @@ function addFirstSnapshot(change: Changes["recover"], context: Context) {
 function checkLog(change: Changes["recover"], context: Context) {
   const { unit, dataDir, home } = context.options;
   const node = change.node;
+  const checkHost = makesCopy(change, context) ? sh`kafka_needs_private_network ${node.name} && ` : sh``;
   return q.given(!change.decided, () => [
     q.step(
       `check-log:${node.name}`,
-      q.run(sh`kafka_needs_dedicated_voters ${[unit, home, dataDir, BRING_BACK]}`),
+      q.run(sh`${checkHost}kafka_needs_dedicated_voters ${[unit, home, dataDir, BRING_BACK]}`),
       {
         title: `check in the log of ${node.name} that the quorum is dynamic, and that no voter is a broker`,
         on: q.node(node),

@@ -43,9 +43,10 @@ export function judgeSuccession(old: OldCluster, { gone, token }: Wishes): Linea
   }
   const unfenced = voters.filter((host) => !givenUp.includes(host));
   // The new cluster may replace the one on its hosts, and still be only a copy of the snapshot's cluster.
-  const isCopyOfOther = old.getsForeignData === true && givenUp.length === 0;
+  // Giving up a dead host of the cluster on these hosts says nothing about the snapshot's cluster.
+  const isCopyOfOther = old.getsForeignData === true && (ownHosts.length > 0 || givenUp.length === 0);
   const copyName = old.copyName ?? (isCopyOfOther ? copy.copyName : undefined);
-  return { kind: "successor", oldId, copyName, givenUp, unfenced };
+  return { kind: "successor", oldId, copyName, givenUp, unfenced, ...isCopyOfOther && { isCopyOfOther } };
 }
 
 /** The former clusters for the new cluster's latch. `former`: those that the nodes and the manager's memory show. */

@@ -54,7 +54,7 @@ export async function findSnapshots(
   const isHeld = owner?.copyName !== undefined && owner.copyName !== policy.confirmedCopy;
   const backups = backupsOf(chosen, dir, cli.ssh, isHeld);
   const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
-  const { own, others } = await allSnapshots(dir, name, backup === false ? undefined : backup.dir);
+  const { own, others } = await allSnapshots(dir, name, backup === false ? undefined : backup.dir, isHeld);
   const isSelected = ({ path, unfinished }: SnapshotKept): boolean =>
     !unfinished && (snapshot === undefined || [snapshot, `${snapshot}.snapshot`].includes(basename(path)));
   // A restore from a local file must not wait for copy targets, which may be unreachable.

@@ -52,6 +52,8 @@ export type Lineage =
       readonly kind: "successor";
       readonly givenUp: readonly OldHost[];
       readonly unfenced: readonly OldHost[];
+      /** Set if the snapshot is of another cluster than the one that is replaced. */
+      readonly isCopyOfOther?: true;
     }
     | {
       readonly kind: "copy";

@@ -18,7 +18,9 @@ export function successionLines(target: Target, succession: Lineage): readonly L
   const isHeld = copyName !== undefined && copyName !== target.policy.confirmedCopy;
   return [
     ...succession.kind === "copy" ? copyLines(succession) : successorLines(target, succession),
-    ...isHeld && succession.kind === "successor" ? row("only a copy", STAYS_COPY) : [],
+    ...isHeld && succession.kind === "successor" && succession.isCopyOfOther
+      ? row("only a copy", STAYS_COPY)
+      : [],
     ...isHeld ? row("not used", HELD) : [],
   ];
 }

@@ -49,8 +49,13 @@ export async function allSnapshots(
   dir: string,
   service: string,
   backupDir?: string,
+  isUnconfirmedCopy = false,
 ): Promise<{ readonly own: readonly SnapshotKept[]; readonly others: readonly SnapshotKept[] }> {
-  const ownFolders = [snapshotsDir(dir, service, backupDir), snapshotsDir(dir, service)];
+  // An unconfirmed copy writes nothing to `backupDir`, so the snapshots there are not its own.
+  const ownFolders = [
+    snapshotsDir(dir, service, isUnconfirmedCopy ? undefined : backupDir),
+    snapshotsDir(dir, service),
+  ];
   const read = async (isOwn: boolean): Promise<readonly SnapshotKept[]> => {
     const folders = snapshotFolders(dir, service, backupDir).filter((one) =>
       ownFolders.includes(one) === isOwn

@@ -12,7 +12,14 @@ import type { Observation } from "../../model/observation.ts";
 import { judgeSuccession } from "../../classify/lineage.ts";
 import type { Lineage } from "../../model/old_cluster.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
-import { endpointOf, type OwnedState, releaseHosts, statesOf, stateWithHost } from "../own_state/owner.ts";
+import {
+  endpointOf,
+  type OwnedState,
+  ownerRecord,
+  releaseHosts,
+  statesOf,
+  stateWithHost,
+} from "../own_state/owner.ts";
 import { newState, unrecordedState } from "../own_state/separation.ts";
 import { recomposed } from "../recompose.ts";
 import { findOldCluster, type FoundCluster } from "./old_cluster.ts";
@@ -44,6 +51,12 @@ export function inStateOfGoneHosts(run: Composition, gone: readonly string[]): C
   if (origin === undefined || state === undefined) return run;
   return recomposed(run, origin, { state: { ...state, isProven: true } });
 }
+
+/** A cluster that gets another cluster's data is a copy from the start of that restore. */
+const asCopy = (state: OwnedState, copyName: string | undefined): OwnedState =>
+  copyName === undefined || state.owner === undefined
+    ? state
+    : { ...state, owner: { ...state.owner, copyName } };
 
 export class SuccessionOfCluster implements SuccessionJudge {
   readonly #token: string;
@@ -87,7 +100,10 @@ export class SuccessionOfCluster implements SuccessionJudge {
   /** Moves the run to the state directory of its new cluster. */
   async inOwnState(): Promise<Composition> {
     const { run, origin } = this;
-    if (origin.state.isProven && goneOutside(run, this.wishes.gone).length === 0) return run;
+    const { gone, snapshot } = this.wishes;
+    const hasOwnData =
+      snapshot?.some((member) => run.target.nodes.some((node) => run.service.claims(member, node))) ?? true;
+    if (origin.state.isProven && hasOwnData && goneOutside(run, gone).length === 0) return run;
     const seen = await viewOf({ ...run, service: withoutElectionWait(run.service) }).observe();
     const succession = await this.judge(seen);
     const state = "kind" in succession ? await this.#stateFor(succession) : origin.state;
@@ -101,8 +117,9 @@ export class SuccessionOfCluster implements SuccessionJudge {
     // A successor keeps its predecessor's state directory. Releases before 0.6.0 recorded no hosts, so a directory
     // without an owner is assumed to be the predecessor's.
     if (succession.kind === "successor") {
-      return this.#last?.old.state ??
-        (isTaken ? newState(origin, copyName) : unrecordedState(origin.state.dir, copyName));
+      const inherited = this.#last?.old.state;
+      if (inherited !== undefined) return asCopy(inherited, copyName);
+      return isTaken ? newState(origin, copyName) : unrecordedState(origin.state.dir, copyName);
     }
     const hasMemory = await run.outside.store.readMemory().then(
       ({ clusterId }) => clusterId !== undefined,
@@ -124,6 +141,10 @@ export class SuccessionOfCluster implements SuccessionJudge {
       host.clusterId === clusterId ? { ...host, givenUp: permitted.includes(host.address) } : host
     );
     await record.write(hosts);
+    const { owner } = asCopy(state, succession.copyName);
+    if (succession.isCopyOfOther && owner !== undefined) {
+      await ownerRecord(state.dir, this.run.service.name).write(owner);
+    }
     const { root, chosen } = this.origin;
     const members = chosen.config.nodes.filter(({ name }) =>
       this.run.target.desired.some((node) => node.name === name)

@@ -66,6 +66,9 @@ async function stateBesideOriginal(
   const { state, chosen } = origin;
   const clusterId = state.owner?.clusterId;
   if (clusterId === undefined || shownClusters(seen).length > 0 || hasFileOf(state, chosen)) return undefined;
+  // If the recorded config is gone, this may be the same config at a new path, with SSH names that do not work yet.
+  const isAnyReached = Object.values(seen.nodes).some(({ reached }) => reached);
+  if (!isAnyReached && !existsSync(state.owner?.config ?? "")) return undefined;
   const members = unlistedHosts(run).filter((host) =>
     host.clusterId === clusterId && host.removed === undefined
   );

@@ -134,6 +134,24 @@ besideProduction("a cluster whose hosts boot during a run does not take over the
   assert.equal(ownerRecord(site.root, "kv").read().value?.clusterId, "production");
 });
 
+besideProduction("a moved config whose nodes are unreachable keeps its state", async (site) => {
+  site.hosts[STAGING] = unreachable;
+  assert.equal((await inOwnState(site.runOf("/moved.yaml", STAGING), true)).stateDir, site.root);
+});
+
+besideProduction("staging is a copy from the start of a restore of production's snapshot", async (site) => {
+  site.hosts[STAGING] = serving("staging", STAGING);
+  await site.apply("/staging.yaml", STAGING);
+  site.hosts[STAGING] = stopped(serving("staging", STAGING));
+  const run = site.runOf("/staging.yaml", STAGING);
+  assert.ok(!isUnconfirmedCopy(run.target));
+  const wishes = { gone: [], snapshot: [memberAt(PRODUCTION)] };
+  const restoring = await new SuccessionOfCluster(run, run.origin ?? assert.fail(), wishes).inOwnState();
+  assert.ok(isUnconfirmedCopy(restoring.target));
+  await site.restore("/staging.yaml", PRODUCTION);
+  assert.ok(isUnconfirmedCopy(site.runOf("/staging.yaml", STAGING).target), "also after an interruption");
+});
+
 const restores = [
   { snapshot: "production's", takenOn: PRODUCTION, isCopy: true },
   { snapshot: "production's", takenOn: PRODUCTION, appliedAs: "/staging.yaml", isCopy: true },

@@ -206,3 +206,24 @@ for (const { when, old, gone = [], result } of successions) {
     assert.equal([found.kind, ...givenUp].join(" "), result);
   });
 }
+
+Deno.test("a cluster that gets another cluster's snapshot is a copy, even if it gives up one of its own hosts", () => {
+  const dead = {
+    name: "n3",
+    addresses: ["192.0.2.3"],
+    state: "silent",
+    isVoter: true,
+    isRecorded: true,
+  } as const;
+  const old = {
+    clusterId: "staging",
+    copyName: undefined,
+    ownHosts: ["n1", "n2"],
+    renumbered: [],
+    hasClones: false,
+    getsForeignData: true,
+    outside: [dead],
+  };
+  const found = judgeSuccession(old, { gone: ["n3"], token: "token" });
+  assert.ok("kind" in found && found.copyName !== undefined);
+});

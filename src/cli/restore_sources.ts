@@ -19,7 +19,7 @@ import { allSnapshots, type SnapshotKept } from "../state/snapshots.ts";
 import { type Cli, EXIT, Exit, say } from "./cli.ts";
 import type { RecoveryFlags } from "./recovery_confirmation.ts";
 import { hasFileOf, statesOf } from "../manager/own_state/owner.ts";
-import type { Place } from "../manager/own_state/separation.ts";
+import type { PresumedState } from "../manager/own_state/separation.ts";
 import { defaultSnapshots, type MeantCluster } from "./default_snapshots.ts";
 
 export type RestoreFlags = RecoveryFlags & CommandFlags["restore"] & {
@@ -43,7 +43,7 @@ interface Candidate {
 export async function findSnapshots(
   cli: Cli,
   flags: RestoreFlags,
-  place: Place,
+  place: PresumedState,
   readSnapshot: SnapshotReader,
   rollback: Rollback | undefined,
 ): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] }> {
@@ -102,7 +102,10 @@ export async function findSnapshots(
 }
 
 /** The cluster of the state directory. Undefined if that directory is only presumed. */
-function meantCluster({ root, chosen, state }: Place, isUnconfirmedCopy: boolean): MeantCluster | undefined {
+function meantCluster(
+  { root, chosen, state }: PresumedState,
+  isUnconfirmedCopy: boolean,
+): MeantCluster | undefined {
   if (!state.isProven && !hasFileOf(state, chosen)) return undefined;
   const ids = statesOf(root, chosen).flatMap(({ owner }) => owner?.clusterId ?? []);
   return { isUnconfirmedCopy, otherIds: ids.filter((id) => id !== state.owner?.clusterId) };

@@ -83,13 +83,18 @@ async function stateBesideOriginal(
 }
 
 /** The name for a copy that has none in its latches, such as clones that serve under the original's id. */
-const nameByDirectory = (place: Place): string => newCopyName(newState(place, undefined).dir.slice(-8));
+const nameByDirectory = (place: PresumedState): string =>
+  newCopyName(newState(place, undefined).dir.slice(-8));
 
 /** A config, and the state directory that is presumed for it. */
-export type Place = Pick<RunIngredients, "root" | "chosen" | "state">;
+export type PresumedState = Pick<RunIngredients, "root" | "chosen" | "state">;
 
 /** The directory for the cluster in `seen`. */
-export function stateFor(place: Place, candidates: readonly Candidate[], seen: Observation): OwnedState {
+export function stateFor(
+  place: PresumedState,
+  candidates: readonly Candidate[],
+  seen: Observation,
+): OwnedState {
   const { chosen, state: presumed } = place;
   // If the nodes show no cluster, keep the presumed directory. After a disaster all hosts are new, and its memory must
   // still forbid a bootstrap (S1).
@@ -107,7 +112,7 @@ export function stateFor(place: Place, candidates: readonly Candidate[], seen: O
 
 /** A new state directory for another cluster with the same service name. `copyName` is set if that cluster is a copy. */
 export function newState(
-  { root, chosen: { config, service } }: Place,
+  { root, chosen: { config, service } }: PresumedState,
   copyName: string | undefined,
 ): OwnedState {
   const members = config.nodes.filter(({ name }) => service.members.some((member) => member.name === name));

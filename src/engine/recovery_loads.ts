@@ -28,7 +28,12 @@ export async function loadDisks(
       if (event.event === "stepDone") loads.set(name, lastLine(event.output ?? ""));
       if (event.event !== "stepFailed" || name === chosen) return execution.emit(event);
       const why = lastLine(event.failure.output ?? event.failure.what);
-      execution.emit({ event: "stepSkipped", step: event.step, why: "the copy did not load" });
+      execution.emit({
+        event: "stepSkipped",
+        step: event.step,
+        why: "the copy did not load",
+        unfinished: true,
+      });
       execution.emit({
         event: "warned",
         text: `it is unknown whether ${name} has later writes than ${chosen}: ${why}`,

@@ -43,6 +43,7 @@ const orCorrect = (settings: readonly Fact[]): string =>
   settings.length === 0 ? "" : `, or correct ${placesOf(settings)}`;
 
 const missingUser: Test = (failure) => {
+  if (failure.host.pid !== undefined) return undefined;
   const user = failure.facts.find(({ topic, value }) => topic === "account" && value === MISSING)?.name;
   // systemd accepts a numeric user without an account.
   if (user === undefined || /^\d+$/.test(user)) return undefined;
@@ -111,12 +112,12 @@ const namedSetting: Test = (failure) => {
   };
 };
 
-/** A member that cannot listen may keep running, and try again. */
-const WHILE_RUNNING: readonly Test[] = [takenPort, foreignAddress];
-const AFTER_EXIT: readonly Test[] = [missingUser, ...WHILE_RUNNING, closedFile, absentFile, namedSetting];
+/** A member that cannot listen may keep running, and try again. The journal may lack the error about the user. */
+const ALWAYS: readonly Test[] = [missingUser, takenPort, foreignAddress];
+const AFTER_EXIT: readonly Test[] = [...ALWAYS, closedFile, absentFile, namedSetting];
 
 /** The first requirement that the host does not meet, if any. */
 export function startObstacleOf(failure: Failure): StartObstacle | undefined {
-  const tests = failure.fatal === undefined ? WHILE_RUNNING : AFTER_EXIT;
+  const tests = failure.fatal === undefined ? ALWAYS : AFTER_EXIT;
   return tests.values().map((test) => test(failure)).find(Boolean);
 }

@@ -11,7 +11,9 @@ import { survivorsOf } from "../../playbook/survey/survivors.ts";
 import { recoveryNotNeeded } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
-import type { Input } from "../input.ts";
+import { quorumOf } from "../../model/quorum.ts";
+import { votersOf } from "../../model/voters.ts";
+import { type Input, isDesired } from "../input.ts";
 import { neverHadQuorum } from "../never_formed.ts";
 import { afterStopOf } from "../recovery.ts";
 import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
@@ -43,6 +45,14 @@ export function hasMajorityWithData(input: Input): boolean {
     reportsDamage(input.seen.nodes[node]) || hasMoved(seen.nodes[node]);
   const presumed = Object.entries(surveyOf(input, {})).filter(([node]) => !isExcluded(node));
   const { current } = survivorsOf(input.target, seen, Object.fromEntries(presumed), input.memory);
+  // Before adoption, the check may show no list of voters. The config's members then stand for them.
+  if (votersOf(seen).length === 0) {
+    const { desired } = input.target;
+    const holders = current.filter(({ node }) =>
+      isDesired(input, node.name) && seen.nodes[node.name]?.possibleCopy === undefined
+    );
+    return holders.length >= quorumOf(desired.length, 0).needed;
+  }
   return recoveryNotNeeded(seen, current, { gone: [], known: input.memory }, false)?.reason?.kind ===
     "enoughData";
 }

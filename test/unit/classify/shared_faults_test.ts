@@ -172,3 +172,9 @@ Deno.test("a failed join is the cause of foreign data only if the member has nev
   assert.match(causeWith("") ?? "", /never joined it.*settings for a new cluster/);
   assert.equal(causeWith("n3"), undefined);
 });
+
+Deno.test("before adoption, a majority of the config's members with data is offered no new cluster", () => {
+  const unadopted = (node: string): Facts => ({ ...leaderless(node, { members: undefined }), latch: "none" });
+  assert.doesNotMatch(screenOf(unadopted), /recover|restore/);
+  assert.match(screenOf((node) => node === "n1" ? unadopted(node) : unreachable), /quorate recover/);
+});

@@ -7,6 +7,7 @@ import { isIP } from "node:net";
 import type { Observation } from "../../model/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { quote } from "../../playbook/dsl/render.ts";
+import { hasLostAddress } from "../diagnosis/lost_address.ts";
 import type { Search } from "./peers.ts";
 import { type ProbedHost, probeHosts } from "./probe.ts";
 
@@ -22,8 +23,9 @@ export function withNewAddresses(
   seen: Observation,
 ): Promise<readonly ProbedHost[]> {
   return Promise.all(hosts.map(async (host, index) => {
-    const former = seen.nodes[names[index] ?? ""]?.staleAddress ?? "";
-    if (isIP(former) === 0) return host;
+    const name = names[index] ?? "";
+    const former = seen.nodes[name]?.staleAddress ?? "";
+    if (isIP(former) === 0 || !hasLostAddress(seen, name)) return host;
     const probe = { name: "moved", probe: `ask route 5 ip -o route get ${quote(former)}` };
     const [probed] = await probeHosts(fleet, [probe], login, [host]);
     const route = probed?.answers.get(probe.name)?.route?.out ?? "";

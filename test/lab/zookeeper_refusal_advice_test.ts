@@ -130,6 +130,11 @@ furtherTest(
       site,
       /Set policy.paused: true, and stop ZooKeeper on all of n1, n2, n3. Leave only these/,
     );
+    const { out } = await site.quorate("status");
+    assert.match(
+      out.replaceAll(/\s+/g, " "),
+      /If (it is|they are) gone for good, keep the lost hosts powered off/,
+    );
     await set(site, "policy", { paused: true });
     for (const host of left) await lab.must(host, "systemctl stop zookeeper");
     const [line] = /4lw\S+=\S+/.exec(advice) ?? assert.fail(advice);

@@ -81,7 +81,7 @@ container_has_exited() {
 	! container_daemon_stopped && [ -z "$(container_pid 2>/dev/null || echo unknown)" ]
 }
 
-# UNIT: fails if the runtime would restart the container by itself, and cannot be told to remove it now.
+# UNIT: fails if the runtime would restart the container automatically, and cannot remove it now.
 # Reads: container_restart, container_runtime (from container_read).
 sv_can_fence() {
 	if container_is "$1" && [ -n "$container_restart" ]; then

@@ -46,7 +46,7 @@ Deno.test("a missing file is named with its setting, also if systemd's error doe
   assert.equal(await next("kv[7]: ERROR out of memory", answers), UNEXPLAINED);
 });
 
-Deno.test("nobody is told to restore a single file of the data", async () => {
+Deno.test("the advice is never to restore a single file of the data", async () => {
   const files = "@@ named\n/srv/kv/1.wal|missing|";
   assert.equal(await next("kv[7]: ERROR no such file /srv/kv/1.wal", { files }), UNEXPLAINED);
 });

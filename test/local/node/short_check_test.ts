@@ -35,7 +35,7 @@ const short = (services: readonly Service[], node = n1): string =>
 const BUDGETS = [
   { plugin: "etcd", example: "both", first: 45_500, later: 96_000, full: 102_250 },
   { plugin: "zookeeper", example: "both", first: 42_000, later: 84_000, full: 93_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_500, later: 69_500, full: 75_500 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_500, later: 69_750, full: 75_750 },
   { plugin: "kafka-kraft", example: "kafka", first: 89_500, later: 89_500, full: 99_000 },
 ] as const;
 

@@ -99,7 +99,7 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
       await mg.configure(config);
       await mg.run(`quorate schedule install --with watch --every 10s -c ${CONFIG}`);
       await mg.awaits("ls /srv/copies/metadata/*.json");
-      backup = (await mg.run(`ls ${SNAPSHOTS}/metadata/*.snapshot`)).trim();
+      backup = (await mg.run(`ls ${SNAPSHOTS}/metadata/backup-*.snapshot`)).trim();
       copy = (await mg.run("ls /srv/copies/metadata/*.age")).trim();
       await ctl("n1", "put key later");
       await repairs("n2");

@@ -79,7 +79,7 @@ for (const call of ["Deno.exit(0)", "process.exit(1)"]) {
 emptyFolder.test("a pass completes although async calls of its playbook fail", async ({ execute, write, dir }) => {
   await using server = monitor();
   await write("quorate.yaml", withPlaybook(configOf(server.url, dir)));
-  await write("playbook.ts", `${PLAYBOOK}Deno.readTextFile("gone");\nfetch("http://127.0.0.1:2/chat");`);
+  await write("playbook.ts", `${PLAYBOOK}Promise.reject(new Error());\nfetch("http://127.0.0.1:2/chat");`);
   const { code, err } = await execute("apply");
   assert.match(err, /warning: an async call in \S+playbook\.ts:2 failed/);
   assert.match(err, /warning: an async call probably in a playbook or plugin failed/);

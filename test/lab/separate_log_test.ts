@@ -1,5 +1,6 @@
-/** etcd with its write-ahead log outside the data directory. */
+/** etcd with its write-ahead log outside its usual directory. */
 import assert from "node:assert/strict";
+import { begin, TheirEtcd } from "./adopt_etcd.ts";
 import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
@@ -23,4 +24,40 @@ furtherTest("a cluster with a separate log is formed, and recovered from one hos
     assert.match((await site.etcdctl(host, "get witness")).out, /kept/);
   }
   await lab.must("n3", "ls /srv/log/n3.quorate-*/*.wal");
+});
+
+furtherTest("a log that overlaps the data directory is moved as the adoption advises", async () => {
+  await using site = await TheirEtcd.up(
+    "walmove",
+    "3.5",
+    (lab, host) => `--endpoints=http://${lab.address(host)}:2379`,
+    undefined,
+    { hosts: 3 },
+  );
+  const log = "/var/lib/etcd/default/log";
+  const url = (host: string, port: number): string => `http://${site.address(host)}:${port}`;
+  for (const host of THREE) {
+    await site.lab.must(host, "cat >/etc/default/etcd", {
+      stdin: `ETCD_NAME=${host}
+ETCD_LISTEN_PEER_URLS=${url(host, 2380)}
+ETCD_INITIAL_ADVERTISE_PEER_URLS=${url(host, 2380)}
+ETCD_LISTEN_CLIENT_URLS=${url(host, 2379)}
+ETCD_ADVERTISE_CLIENT_URLS=${url(host, 2379)}
+ETCD_INITIAL_CLUSTER=${THREE.map((peer) => `${peer}=${url(peer, 2380)}`).join()}
+${host === "n1" ? `ETCD_WAL_DIR=${log}` : ""}
+`,
+    });
+  }
+  await begin(site, "etcd");
+
+  const { out, err } = await site.quorate("init", "--from", "n1", "-v", "-");
+  const advice = (err + out).replaceAll(/[\s#]+/g, " ");
+  const procedure = /stop etcd, and move the log to (\S+)\. Then remove the wal-dir setting, and start etcd/;
+  const [, target] = procedure.exec(advice) ?? assert.fail(advice);
+  await site.lab.must(
+    "n1",
+    `systemctl stop etcd && mv ${log} ${target} && sed -i /^ETCD_WAL_DIR=/d /etc/default/etcd && systemctl start etcd`,
+  );
+  await site.mustBe(...THREE);
+  await site.adopted();
 });

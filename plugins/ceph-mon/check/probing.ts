@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, movingDataAside, outputOf, type Problem } from "quorate";
+import { type Asks, outputOf, type Problem } from "quorate";
 import { placeOf } from "../options.ts";
 import { keyCommand } from "../settings/cephx.ts";
 import { ipsOf } from "../settings/public_network.ts";
@@ -37,13 +37,14 @@ export function loopbackProblem(asks: Asks, status: MonitorStatus | undefined): 
   };
 }
 
-function loopbackAdvice({ epoch }: MonitorStatus, isInMonmap: boolean): string {
+function loopbackAdvice({ epoch, hasSeedMap }: MonitorStatus, isInMonmap: boolean): string {
   const correct = "set public_addr in Ceph's config file to the host's own address";
   if (!isInMonmap) return `${correct}, and restart the monitor`;
-  if (epoch !== 0n) return "give the monitor the host's own address in the monitor map";
+  const hasNeverJoined = epoch === 0n && hasSeedMap === true;
+  if (!hasNeverJoined) return "give the monitor the host's own address in the monitor map";
   // The first monmap is fixed when the store is created, so a restart does not help.
-  return `${correct}. The monitor has never been in a quorum, so ${movingDataAside("that host")}. ` +
-    "Then create its store again with `ceph-mon --mkfs`, and start it";
+  return `${correct}. The monitor also needs a new store, because its store keeps the loopback address. ` +
+    'It has never been in a quorum; see "Manual Deployment" in the documentation of Ceph';
 }
 
 function keyRejected(asks: Asks, { name }: MonitorStatus): CurableProblem | undefined {

@@ -3,8 +3,9 @@
  *
  * @module
  */
-import { commonOptions, type FoundHost, isPath, type SetupProblem, type WrittenOptions } from "quorate";
+import { commonOptions, type FoundHost, type SetupProblem, type WrittenOptions } from "quorate";
 import { etcdOptions } from "../options_spec.ts";
+import { isSeparateLog, movingLogBack } from "../settings/nested_data.ts";
 import type { FoundEtcd } from "./discovery.ts";
 import type { Scheme } from "./tls.ts";
 
@@ -49,18 +50,18 @@ function logOf({ etcd }: MemberHost): string | undefined {
   return !wal || wal === `${etcd?.dataDir}/member/wal` ? undefined : wal;
 }
 
-const isSeparate = (log: string, { etcd }: MemberHost): boolean =>
-  isPath(log) && !`${log}/`.startsWith(`${etcd?.dataDir}/`) && !`${etcd?.dataDir}/`.startsWith(`${log}/`);
+/** A placeholder for messages. It overlaps no absolute path. */
+const UNKNOWN_DATA_DIR = "DATA_DIR";
 
-/** Quorate renames the data and the log one after the other, so neither may contain the other. */
+/** Reports a log directory that `options.walDir` cannot name. */
 export function unsupportedLog(host: MemberHost): readonly SetupProblem[] {
   const log = logOf(host);
-  return log === undefined || isSeparate(log, host) ? [] : [{
+  const dataDir = host.etcd?.dataDir ?? UNKNOWN_DATA_DIR;
+  return log === undefined || isSeparateLog(log, dataDir) ? [] : [{
     kind: "readOnly",
     evidence:
       `the write-ahead log directory of ${host.name} (${log}) is a relative path, or overlaps the data directory`,
-    unblock:
-      `to let Quorate make changes, stop etcd, and move the log to ${host.etcd?.dataDir}/member/wal. Then remove the wal-dir setting, and start etcd`,
+    unblock: `to let Quorate make changes, ${movingLogBack(dataDir)}`,
     effect: { does: "restarts", nodes: [host.name] },
   }];
 }
@@ -78,7 +79,7 @@ const VALID_NAME = new RegExp(etcdOptions.memberName.pattern);
 export function hostOptions(hosts: readonly MemberHost[]): ReturnType<typeof commonOptions> {
   const walDir = (host: MemberHost): string | undefined => {
     const log = logOf(host);
-    return log && isSeparate(log, host) ? log : undefined;
+    return log && isSeparateLog(log, host.etcd?.dataDir ?? UNKNOWN_DATA_DIR) ? log : undefined;
   };
   const memberName = ({ member }: MemberHost): string | undefined => {
     if (member === undefined || !VALID_NAME.test(member.name)) return undefined;

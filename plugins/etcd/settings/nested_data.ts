@@ -9,11 +9,19 @@
  *
  * @module
  */
-import type { Change, HostNode, Observation, Problem, Refusal } from "quorate";
+import { type Change, type HostNode, isPath, type Observation, type Problem, type Refusal } from "quorate";
 import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import type { EtcdOptions } from "../options.ts";
 import { inEffect } from "./effective.ts";
 import { type EtcdSettings, NESTED } from "./sources.ts";
+
+/** Quorate renames the data and the log one after the other, so neither may contain the other. */
+export const isSeparateLog = (log: string, dataDir: string): boolean =>
+  isPath(log) && !`${log}/`.startsWith(`${dataDir}/`) && !`${dataDir}/`.startsWith(`${log}/`);
+
+/** The procedure for a log that `options.walDir` cannot name. test/lab/separate_log_test.ts follows it. */
+export const movingLogBack = (dataDir: string): string =>
+  `stop etcd, and move the log to ${dataDir}/member/wal. Then remove the wal-dir setting, and start etcd`;
 
 /** What an operator must correct before the data directory can be renamed. */
 export function layoutProblem(
@@ -32,12 +40,20 @@ export function layoutProblem(
   const own = walDir ?? `${dataDir}/member/wal`;
   const setting = inEffect(settings, "ETCD_WAL_DIR");
   const log = setting?.value.replace(/\/+$/, "") ?? own;
-  return log === own ? undefined : {
-    evidence: `${setting?.name} puts the write-ahead log in ${log}, but Quorate expects it in ${own}`,
-    unblock:
-      `set options.walDir: ${log} in the config. Alternatively, stop etcd, move ${log} to ${own} if that log is in use, and remove the setting. Then start etcd if it was running before. Do this ${ONE_AT_A_TIME}`,
-    effect: { does: "stops", otherwise: `set options.walDir: ${log} in the config` },
-    kind: "logElsewhere",
+  if (log === own) return undefined;
+  const kind = "logElsewhere";
+  const evidence = `${setting?.name} puts the write-ahead log in ${log}, but Quorate expects it in ${own}`;
+  const ifUnused = "correct that setting if the log is not there";
+  if (isSeparateLog(log, dataDir)) {
+    return { kind, evidence, unblock: `set options.walDir: ${log} in the config, or ${ifUnused}` };
+  }
+  return {
+    kind,
+    evidence,
+    unblock: `${ifUnused}. Otherwise ${
+      movingLogBack(dataDir)
+    } if it was running before. Do this ${ONE_AT_A_TIME}`,
+    effect: { does: "stops", otherwise: ifUnused },
   };
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readEtcd } from "../../../plugins/etcd/check/read.ts";
-import { unmovableData } from "../../../plugins/etcd/settings/nested_data.ts";
+import { layoutProblem, unmovableData } from "../../../plugins/etcd/settings/nested_data.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
 import { askScript, checkScript, withoutElectionWait } from "../../../src/node/check.ts";
@@ -316,4 +316,13 @@ Deno.test("a member whose log is outside its data directory is reported, and not
   assert.equal(refused("/wal/", { case: "add", node: n1 }), undefined, "200c7f0 did that, too");
   assert.equal(refused(`${options.dataDir}/member/wal/`, { case: "add", node: n1 }), undefined);
   assert.equal(refused("", { case: "add", node: n1 }), undefined);
+});
+
+Deno.test("the advice moves only a log that walDir cannot name, and only to etcd's default directory", () => {
+  const advice = (log: string): string =>
+    layoutProblem({ ETCD_WAL_DIR: log }, { ...options, dataDir: "/data", walDir: "/other" })?.unblock ?? "";
+  assert.match(advice("/wal"), /^set options\.walDir: \/wal /);
+  assert.doesNotMatch(advice("/wal"), /stop etcd/);
+  assert.match(advice("/data/log"), /move the log to \/data\/member\/wal\./);
+  assert.doesNotMatch(advice("/data/log"), /walDir/);
 });

@@ -41,17 +41,16 @@ export function hooksState(
 }
 
 function describe(hook: FailedHook, service: string, nowMs: number): { evidence: string; unblock: string } {
-  const apply = `quorate apply ${service}`;
-  const dismiss = `dismiss it with \`${apply} --dismiss-hooks\``;
+  const dismiss = `dismiss it with \`quorate apply ${service} --dismiss-hooks\``;
   if (hook.hook === "afterStart") {
     return {
       evidence: drainedText(hook),
       unblock:
-        `\`${apply}\` repeats the hook when ${hook.node} is healthy. If you have enabled ${hook.node} by hand, ${dismiss}`,
+        `\`quorate apply ${service}\` repeats the hook when ${hook.node} is healthy. If you have enabled ${hook.node} by hand, ${dismiss}`,
     };
   }
   return {
     evidence: `the hook ${hookText(hook)} did not succeed ${spanText(nowMs - hook.atMs)} ago: ${hook.why}`,
-    unblock: `run it again with \`${apply} --retry\`, or ${dismiss}`,
+    unblock: `run it again with \`quorate apply ${service} --retry\`, or ${dismiss}`,
   };
 }

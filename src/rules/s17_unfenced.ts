@@ -32,5 +32,5 @@ export const notReplaced = (member: Member, why: string): Refusal => ({
   unblock: "if the config is wrong, correct it. To remove that member anyway, add its host under `nodes:` " +
     "with a name of its own (not to `members:`)",
   reason: { kind: "cannotFence", member: member.id },
-  remedies: [{ do: "set", key: "policy.removeUnfenced", value: true }],
+  preconditions: [{ kind: "configured", key: "nodes" }],
 });

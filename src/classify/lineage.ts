@@ -38,13 +38,14 @@ export function judgeSuccession(old: OldCluster, { gone, token }: Wishes): Linea
   const givenUp = outside.filter((host) =>
     isGoneByAddress(host) || (gone.includes(host.name) && !old.hasClones)
   );
-  if (ownHosts.length + renumbered.length + givenUp.length === 0) {
+  const hasOldHosts = ownHosts.length + renumbered.length > 0;
+  if (!hasOldHosts && givenUp.length === 0) {
     return { ...copy, why: voters.length === 0 ? "unknown" : "silent" };
   }
   const unfenced = voters.filter((host) => !givenUp.includes(host));
   // The new cluster may replace the one on its hosts, and still be only a copy of the snapshot's cluster.
   // Giving up a dead host of the cluster on these hosts says nothing about the snapshot's cluster.
-  const isCopyOfOther = old.getsForeignData === true && (ownHosts.length > 0 || givenUp.length === 0);
+  const isCopyOfOther = old.getsForeignData === true && hasOldHosts;
   const copyName = old.copyName ?? (isCopyOfOther ? copy.copyName : undefined);
   return { kind: "successor", oldId, copyName, givenUp, unfenced, ...isCopyOfOther && { isCopyOfOther } };
 }

@@ -224,6 +224,8 @@ Deno.test("a cluster that gets another cluster's snapshot is a copy, even if it 
     getsForeignData: true,
     outside: [dead],
   };
-  const found = judgeSuccession(old, { gone: ["n3"], token: "token" });
-  assert.ok("kind" in found && found.copyName !== undefined);
+  for (const cluster of [old, { ...old, ownHosts: [], renumbered: old.ownHosts }]) {
+    const found = judgeSuccession(cluster, { gone: ["n3"], token: "token" });
+    assert.ok("kind" in found && found.copyName !== undefined);
+  }
 });

@@ -18,7 +18,7 @@ import type { HashedPrefix } from "../state/snapshot_file.ts";
 import { allSnapshots, type SnapshotKept } from "../state/snapshots.ts";
 import { type Cli, EXIT, Exit, say } from "./cli.ts";
 import type { RecoveryFlags } from "./recovery_confirmation.ts";
-import { hasFileOf, statesOf } from "../manager/own_state/owner.ts";
+import { copyNameOf, hasFileOf, statesOf } from "../manager/own_state/owner.ts";
 import type { PresumedState } from "../manager/own_state/separation.ts";
 import { defaultSnapshots, type MeantCluster } from "./default_snapshots.ts";
 
@@ -51,7 +51,8 @@ export async function findSnapshots(
   const { name, policy, policy: { backup } } = chosen.service;
   const { snapshot, identity } = flags;
   const nowMs = Date.now();
-  const isHeld = owner?.copyName !== undefined && owner.copyName !== policy.confirmedCopy;
+  const copyName = copyNameOf(owner);
+  const isHeld = copyName !== undefined && copyName !== policy.confirmedCopy;
   const backups = backupsOf(chosen, dir, cli.ssh, isHeld);
   const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
   const { own, others } = await allSnapshots(dir, name, backup === false ? undefined : backup.dir, isHeld);

@@ -32,7 +32,7 @@ import { defaultInventory } from "../model/inventory.ts";
 import { publisher } from "./publisher.ts";
 import { snapshotFolders } from "../state/cluster_dirs.ts";
 import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
-import { findState, type OwnedState } from "./own_state/owner.ts";
+import { copyNameOf, findState, type OwnedState } from "./own_state/owner.ts";
 
 export interface Composed extends AsyncDisposable {
   /**
@@ -136,7 +136,7 @@ export function compose(
           targetOf,
           request,
         );
-        const recordedCopyName = state.owner?.copyName;
+        const recordedCopyName = copyNameOf(state.owner);
         const { servesElsewhere } = state;
         const target = {
           ...configured,

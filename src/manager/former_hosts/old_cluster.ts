@@ -14,7 +14,14 @@ import type { OldCluster, OldHost } from "../../model/old_cluster.ts";
 import { hasPlaceholder } from "../../model/roster.ts";
 import { clusterIdsOn, likeliestCluster } from "../../model/cluster_ids.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
-import { endpointOf, hasFileOf, type OwnedState, statesOf, stateWithHost } from "../own_state/owner.ts";
+import {
+  copyNameOf,
+  endpointOf,
+  hasFileOf,
+  type OwnedState,
+  statesOf,
+  stateWithHost,
+} from "../own_state/owner.ts";
 import { checkRecordedHost } from "./admission.ts";
 import { locationOf } from "./location.ts";
 import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
@@ -95,7 +102,7 @@ export async function findOldCluster(
   return {
     clusterId,
     state,
-    copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ?? state?.owner?.copyName,
+    copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ?? copyNameOf(state?.owner),
     ownHosts: ownHosts.map(({ name }) => name),
     renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
     hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),

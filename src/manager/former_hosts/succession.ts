@@ -56,7 +56,7 @@ export function inStateOfGoneHosts(run: Composition, gone: readonly string[]): C
 const asCopy = (state: OwnedState, copyName: string | undefined): OwnedState =>
   copyName === undefined || state.owner === undefined
     ? state
-    : { ...state, owner: { ...state.owner, copyName } };
+    : { ...state, owner: { ...state.owner, pendingCopyName: copyName } };
 
 export class SuccessionOfCluster implements SuccessionJudge {
   readonly #token: string;

@@ -31,6 +31,8 @@ const ownerSchema = v.object({
   hosts: v.array(hostSchema),
   /** Set if the cluster is a copy. */
   copyName: v.exactOptional(v.string()),
+  /** Set while a restore turns the cluster into a copy. The next quorum's latches show whether that has happened. */
+  pendingCopyName: v.exactOptional(v.string()),
 });
 
 type StateOwner = Readonly<v.InferOutput<typeof ownerSchema>>;
@@ -52,6 +54,10 @@ export interface OwnedState {
 
 export const ownerRecord = (dir: string, service: string): ReturnType<typeof storedRecord<StateOwner>> =>
   storedRecord<StateOwner>(servicePaths(dir, service).owner, ownerSchema);
+
+/** The name of the copy, if the recorded cluster is a copy or is becoming one. */
+export const copyNameOf = (owner: StateOwner | undefined): string | undefined =>
+  owner?.pendingCopyName ?? owner?.copyName;
 
 /** A node's SSH endpoint, as `HOST[:PORT][ via JUMP]`. */
 export const endpointOf = ({ host, ssh: { port, jump } }: Pick<NodeConfig, "host" | "ssh">): string =>

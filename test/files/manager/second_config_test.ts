@@ -173,6 +173,18 @@ for (const { snapshot, takenOn, appliedAs, isCopy } of restores) {
   });
 }
 
+besideProduction("a cluster that serves again after an abandoned restore is no copy", async (site) => {
+  const isCopy = () => isUnconfirmedCopy(site.runOf("/staging.yaml", STAGING).target);
+  const healthy = site.hosts[STAGING] = serving("staging", STAGING);
+  await site.apply("/staging.yaml", STAGING);
+  site.hosts[STAGING] = stopped(healthy);
+  await site.restore("/staging.yaml", PRODUCTION);
+  assert.ok(isCopy());
+  site.hosts[STAGING] = healthy;
+  await site.apply("/staging.yaml", STAGING);
+  assert.ok(!isCopy());
+});
+
 besideProduction(
   "a host that was given up joins the run on its return, and the next recovery names it",
   async (site) => {

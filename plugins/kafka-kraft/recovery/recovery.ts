@@ -51,10 +51,11 @@ function addFirstSnapshot(change: Changes["recover"], context: Context) {
   const { unit, dataDir, port } = context.options;
   const { node } = change;
   const addSnapshot = sh`kafka_add_first_snapshot ${endpoint(node.address, port)}`;
+  const onCopyOfData = sh`quorate_load_copy ${[context.service, unit, dataDir]} ${addSnapshot}`;
   return q.given(makesCopy(change, context), () => [
     q.step(
       `first-snapshot:${node.name}`,
-      q.run(sh`quorate_load_copy ${[context.service, unit, dataDir]} ${addSnapshot}`),
+      q.run(sh`kafka_needs_private_network ${node.name} && ${onCopyOfData}`),
       {
         title: `write a snapshot without the original's voters on ${node.name}`,
         on: q.node(node),

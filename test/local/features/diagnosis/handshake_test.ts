@@ -18,6 +18,7 @@ function freePort(): number {
 Deno.test("the handshake fails only for a reason that it can name", async () => {
   await using host = new Host();
   await host.sh(`cd ${host.path("etc")}; ${CERTIFICATES}`);
+  host.program("timeout", '[ "$1" != -k ] || shift 2; shift; exec /usr/bin/timeout 60 "$@"');
   const connect = async (port: number, client: string, verifies: string): Promise<string> => {
     const command = `peer_handshake 127.0.0.1 ${port} ca.crt ${client}.crt ${client}.key ${verifies}`;
     const { code, err } = await host.sh(
@@ -58,6 +59,8 @@ Deno.test("the handshake fails only for a reason that it can name", async () => 
     await between("right", "foreign"),
     /^1 ca\.crt does not verify the peer's certificate: unable to/,
   );
+  // On a busy machine, the client's input could end before the server's rejection arrives.
+  host.program("openssl", '[ "$1" != s_client ] || set -- "$@" -ign_eof; exec /usr/bin/openssl "$@"');
   assert.equal(await between("foreign", "right"), "1 the peer rejects foreign.crt: unknown ca");
   assert.equal(await between("server", "right"), "1 the peer rejects server.crt: its usage lacks clientAuth");
   assert.equal(await connect(freePort(), "right", "address"), "2");

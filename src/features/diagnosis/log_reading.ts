@@ -3,32 +3,34 @@
  *
  * @module
  */
+import { statOf } from "./file_facts.ts";
 import { type Gathered, sectionsOf } from "./gather.ts";
 import type { LogEntry } from "./log_entries.ts";
 
 /** Lines that are older than this, counted from the end of their log, are assumed to belong to another incident. */
 const WINDOW_MS = 600_000;
+/** The times of a log file and of its lines are both read in whole seconds. */
+const ROUNDING_MS = 2_000;
+/** A process has passed the point where the previous one failed once it has run this much longer. */
+const OUTLIVED_BY_MS = 30_000;
 /**
  * Matches the address of Quorate's own checks, which connect over loopback from an ephemeral port. An unhealthy member
  * logs an error for each of them.
  */
 const OWN_REQUEST = /(127\.0\.0\.1|\[::1\]|0:0:0:0:0:0:0:1\]?):[3-6]\d{4}\b/;
 
-export const allLines = (host: Gathered): readonly LogEntry[] =>
-  readLogs(host, Infinity, (journal) => journal);
+export const allLines = (host: Gathered): readonly LogEntry[] => readLogs(host, Infinity, () => undefined);
 
 /** The lines of the last start and of the present incident, without those that Quorate's own checks have caused. */
 export function recentLines(host: Gathered): readonly LogEntry[] {
-  // In a crash loop, the last start may not have failed yet, so the one before it counts too.
-  const starts = /^(NRestarts=[1-9]|SubState=auto-restart)/m.test(host.asks.state?.out ?? "") ? 2 : 1;
-  const lines = readLogs(host, WINDOW_MS, (journal) => lastStarts(journal, starts));
+  const lines = readLogs(host, WINDOW_MS, (journal) => relevantStart(host, journal));
   return lines.filter((line, index) => !isAboutOwnRequest(line, lines[index - 1]));
 }
 
 function readLogs(
   { asks }: Gathered,
   windowMs: number,
-  selectFromJournal: (journal: readonly LogEntry[]) => readonly LogEntry[],
+  startIn: (journal: readonly LogEntry[]) => LogEntry | undefined,
 ): readonly LogEntry[] {
   const sections = sectionsOf(asks, "logs");
   const marks: JournalMarks = {
@@ -36,6 +38,15 @@ function readLogs(
     omitted: new Map(
       sections.get("omitted")?.map((line) => [line.split(" ")[0], Number(line.split(" ")[1])]),
     ),
+  };
+  const journal = readJournal(sections.get("journal") ?? [], marks, windowMs);
+  const start = startIn(journal);
+  const files = (sections.get("paths") ?? []).map(statOf);
+  // The time zone of a log file is unknown, so its lines are dated from its last write.
+  const windowOf = (file: string): number => {
+    const writtenMs = files.find(({ path }) => path === file)?.writtenMs;
+    if (!writtenMs || start?.timeMs === undefined) return windowMs;
+    return Math.min(windowMs, writtenMs - start.timeMs + ROUNDING_MS);
   };
   return [...sections].flatMap(([source, lines]): readonly LogEntry[] => {
     switch (source) {
@@ -46,11 +57,11 @@ function readLogs(
       case "supervisor":
         return lines.map((text) => ({ from: "supervisor", text, isUrgent: true }));
       case "journal":
-        return selectFromJournal(readJournal(lines, marks, windowMs));
+        return start === undefined ? journal : journal.slice(journal.indexOf(start));
       case "kernel":
         return readJournal(lines, marks, windowMs).map((entry) => ({ ...entry, from: "kernel" }));
       default:
-        return readLogFile(lines, windowMs);
+        return readLogFile(lines, windowOf(source));
     }
   });
 }
@@ -85,6 +96,7 @@ function readJournal(
 const LEADING_TIME = /^\[?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)/;
 
 function readLogFile(lines: readonly string[], windowMs: number): readonly LogEntry[] {
+  if (windowMs <= 0) return [];
   const times = lines.map((line) => Date.parse(LEADING_TIME.exec(line)?.[1] ?? ""));
   const endMs = times.findLast((ms) => ms > 0) ?? 0;
   const firstRecent = times.findIndex((ms) => ms > endMs - windowMs);
@@ -97,15 +109,32 @@ function readLogFile(lines: readonly string[], windowMs: number): readonly LogEn
 }
 
 /**
- * The journal entries since the last `count` starts of the unit. For a unit of the type `simple`, systemd may log only
- * "Started".
+ * Matches systemd's messages about a start. For a unit of the type `simple`, it may log only "Started". Without its
+ * environment file, such a unit logs only the error.
  */
-function lastStarts(journal: readonly LogEntry[], count: number): readonly LogEntry[] {
-  const positionsOf = (word: string): readonly number[] =>
-    journal.flatMap(({ from, text }, index) => from === "supervisor" && text.startsWith(word) ? index : []);
-  const starting = positionsOf("Starting ");
-  const starts = starting.length > 0 ? starting : positionsOf("Started ");
-  return journal.slice(starts.at(-count) ?? 0);
+const START_EVENT = /^Start(ing|ed) |^Failed to start |: Failed to load environment files/;
+
+/** The first entry of each start of the unit. */
+function startsIn(journal: readonly LogEntry[]): readonly LogEntry[] {
+  const events = journal.filter(({ from, text }) => from === "supervisor" && START_EVENT.test(text));
+  return events.filter(({ text }, index) => {
+    if (text.startsWith("Starting ")) return true;
+    return !text.startsWith("Failed to start ") && !events[index - 1]?.text.startsWith("Starting ");
+  });
+}
+
+/** The start from which errors are quoted. The faults of earlier starts may have been fixed. */
+function relevantStart(
+  { asks, facts, pid, nowMs }: Gathered,
+  journal: readonly LogEntry[],
+): LogEntry | undefined {
+  const [last, previous] = startsIn(journal).toReversed();
+  if (!/^(NRestarts=[1-9]|SubState=auto-restart)/m.test(asks.state?.out ?? "")) return last;
+  // In a crash loop, the last start may not have failed yet, so the one before it counts too.
+  if (pid === undefined || facts.activity?.crashLoop !== undefined) return previous;
+  if (last?.timeMs === undefined || previous?.timeMs === undefined) return previous;
+  const hasOutlivedPrevious = nowMs - last.timeMs > last.timeMs - previous.timeMs + OUTLIVED_BY_MS;
+  return hasOutlivedPrevious ? last : previous;
 }
 
 function isAboutOwnRequest({ text }: LogEntry, previous: LogEntry | undefined): boolean {

@@ -71,6 +71,8 @@ const NO_ANSWER =
  */
 const SIDE_EFFECT =
   /slow ops|took too long|not running|closed the socket|interrupted|exiting JVM|assign global_id|trying again in/i;
+/** ZooKeeper logs this for Quorate's test of a TLS port. A peer without TLS causes the same line, so it is not dropped. */
+const PORT_TEST = /Blocked insecure connection attempt/;
 const RECOMMENDATION = /\b(recommended|deprecated)\b/i;
 const OBJECTION = /mismatch|reject|wrong|unknown|unexpected|\bbad\b|\bnot\b/i;
 const ADDRESS = /(?<![\w-])[a-z][\w.-]*:\d{2,5}\b|\]:\d{2,5}\b|\b\d+(\.\d+){3}\b/;
@@ -95,7 +97,7 @@ export function kindOf(
     (count > 1 && (TROUBLE.test(entry.text) || OBJECTION.test(entry.text)));
   if (!isError(entry) && (!isRecent || !objects || RECOMMENDATION.test(text))) return "vague";
   if (CERTIFICATE.test(text)) return "specific";
-  if (SIDE_EFFECT.test(text)) return "vague";
+  if (SIDE_EFFECT.test(text) || PORT_TEST.test(text)) return "vague";
   if (NO_ANSWER.test(text)) return ADDRESS.test(text) ? "connection" : "vague";
   if (FILE.test(text)) return "specific";
   return isRecent || entry.thrown !== undefined ? "other" : "vague";

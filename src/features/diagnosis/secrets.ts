@@ -27,6 +27,7 @@ const PUBLIC: readonly (readonly [name: RegExp, form: RegExp])[] = [
   [/client[._-]?auth$/i, /^(required|requested|need|want|none)$/i],
   [/class([._]name)?$/i, /^([a-z]\w*\.)+[A-Z][\w$]*$/],
   [/super[._]users$/i, /^(User:[\w.@=, -]+(; ?|$))+$/],
+  [/^namespace$/, /^kube-system$/],
   [/(cluster|directory)[._]id$/i, /^[\w-]+$/],
   [
     /(voters|servers|listeners|urls|initial[_-]cluster|^server\.\d+)$/i,

@@ -7,6 +7,9 @@
 import { type Certificates, type Leaf, sh } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 
+/** `--peer-cert-allowed-cn` and `--peer-cert-allowed-hostname`, as flags or as variables. */
+const ALLOWED_PEERS = /(--|ETCD_)peer.cert.allowed.(cn|hostname)$/i;
+
 export function etcdCertificates(options: EtcdOptions): Certificates | undefined {
   if (options.tls === undefined) return undefined;
   const { ca, cert, key, peerCa = ca, peerCert = cert, peerKey = key } = options.tls;
@@ -19,7 +22,14 @@ export function etcdCertificates(options: EtcdOptions): Certificates | undefined
   const isInUse = ({ use }: Leaf): boolean => use === "peer" ? forPeers : forClients;
   const ports = [
     { port: options.clientPort, presents: server, accepts: client, http: true },
-    { port: options.peerPort, presents: peer, accepts: peer, http: true, verifies: "address" },
+    {
+      port: options.peerPort,
+      presents: peer,
+      accepts: peer,
+      http: true,
+      verifies: "address",
+      restrictedBy: ALLOWED_PEERS,
+    },
   ] as const;
   return {
     issue,

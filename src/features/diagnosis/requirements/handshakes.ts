@@ -9,6 +9,7 @@ import { askerOf } from "../../../engine/facts/port_probe.ts";
 import type { ServiceRun } from "../../../engine/outside.ts";
 import { hostAndPort } from "../../../model/endpoint.ts";
 import type { Path } from "../../../model/network.ts";
+import type { NodeFacts } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { Problem } from "../../../model/problem.ts";
 import { shortened } from "../../../node/last_error.ts";
@@ -23,6 +24,8 @@ const REJECTED = 1;
 
 interface FailedHandshake extends Pick<Path, "from" | "to"> {
   readonly why: string;
+  /** The settings with which the peer restricts the certificates that it accepts. */
+  readonly restrictions?: readonly string[];
 }
 
 /** Tests the handshakes between members. `isTested` selects the pairs of nodes. */
@@ -42,9 +45,12 @@ export async function testHandshakes(
       ...own.map(({ command }, index) => `ask tls.${index} 0 ${command} &`),
       "wait",
     ]);
-    return own.flatMap(({ to }, index): readonly FailedHandshake[] => {
+    return own.flatMap(({ to, port }, index): readonly FailedHandshake[] => {
       const asked = asks[`tls.${index}`];
-      return asked?.code === REJECTED ? [{ from, to, why: shortened(lastErrorOf(asked) ?? "") }] : [];
+      if (asked?.code !== REJECTED) return [];
+      const tls = tlsPortsOn(run, to).find((candidate) => candidate.port === port);
+      const restrictions = restrictionsOf(tls, seen.nodes[to]?.settings);
+      return [{ from, to, why: shortened(lastErrorOf(asked) ?? ""), restrictions }];
     });
   });
   return (await Promise.all(results)).flat();
@@ -65,6 +71,13 @@ function tlsPortsOn({ service, target }: ServiceRun, name: string): readonly Tls
   return (node && placedOn(service, node).certificates?.ports) ?? [];
 }
 
+/** The names of those settings that restrict the certificates on this port. */
+export function restrictionsOf(tls: TlsPort | undefined, settings: NodeFacts["settings"]): readonly string[] {
+  const names = Object.entries(settings ?? {}).filter(([, value]) => value !== "")
+    .flatMap(([key]) => tls?.restrictedBy?.exec(key)?.[0] ?? []);
+  return [...new Set(names)];
+}
+
 /** What the members need, by the reason that OpenSSL or handshake.sh gives. */
 const NEEDED: readonly (readonly [why: RegExp, needed: string])[] = [
   [/not for the address|(address|hostname) mismatch/i, "certificates for their own addresses"],
@@ -73,9 +86,11 @@ const NEEDED: readonly (readonly [why: RegExp, needed: string])[] = [
   [/issuer|unknown.ca|self.signed/i, "certificates from a CA that all members trust"],
 ];
 
-const neededAfter = (why: string): string =>
+const neededAfter = ({ why, restrictions = [] }: FailedHandshake): string =>
   NEEDED.find(([reason]) => reason.test(why))?.[1] ??
-    "credentials that the others accept, or correct the settings that restrict them";
+    `credentials that the others accept, or correct ${
+      restrictions.join(" or ") || "the settings that restrict them"
+    }`;
 
 /** Combines the failed handshakes into one cause, which quotes only the first failure. */
 export function handshakeProblems(failures: readonly FailedHandshake[]): readonly Problem[] {
@@ -89,7 +104,7 @@ export function handshakeProblems(failures: readonly FailedHandshake[]): readonl
     evidence: `the TLS handshake or the login from ${first.from} to ${first.to} fails${
       others.length === 0 ? "" : alike
     }: ${first.why}`,
-    unblock: `give ${nodes.join(", ")} ${neededAfter(first.why)}, and restart there`,
+    unblock: `give ${nodes.join(", ")} ${neededAfter(first)}, and restart there`,
     preconditions: nodes.map((node) => ({ kind: "certificateValid", node })),
     effect: { does: "restarts", nodes },
   }];

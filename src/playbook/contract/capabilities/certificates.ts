@@ -53,6 +53,8 @@ export interface TlsPort {
   readonly accepts: Leaf;
   /** The members that connect to it require their peer's address in the certificate, or else the name of that address. */
   readonly verifies?: "address" | "addressOrItsName";
+  /** Matches the names of the settings that make it reject a valid certificate. This only affects the advice. */
+  readonly restrictedBy?: RegExp;
   /** It answers HTTP requests. */
   readonly http?: true;
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { causesIn } from "../model/causes.ts";
 import { findCause } from "../model/diagnosis.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -46,7 +47,7 @@ export function notFormed({ seen, target }: Input): Refusal {
       ? `if this cluster is meant to be new, create the member on ${
         missing.join(", ")
       } as that on ${first} was created`
-      : findCause(first),
+      : causesIn(seen)?.cure ?? findCause(first),
     preconditions: [{ kind: "membersConnected", nodes: hosts.map(({ node }) => node) }],
     loses: lacksMembers ? FORMER_CLUSTER : null,
   };

@@ -129,7 +129,7 @@ export interface ServiceView {
    * member now, but its data could not be read.
    */
   readonly alwaysAlone?: true | "unknown";
-  /** The member has never been in a quorum, so its cluster id may be provisional. This only affects the advice of S3. */
+  /** The member has never been in a quorum, so its cluster id may be provisional. This permits no action. */
   readonly neverJoined?: true;
   /** The error, if a query failed. */
   readonly trouble: string | undefined;

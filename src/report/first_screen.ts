@@ -24,7 +24,7 @@ import { wrap, wrapAroundCommands } from "./wrap.ts";
 
 /** What a command has found out about one service. */
 export interface ScreenInput {
-  readonly seen: Pick<Observation, "service" | "quorum"> & { readonly state?: Observation["state"] };
+  readonly seen: Pick<Observation, "service" | "quorum"> & Partial<Pick<Observation, "state" | "nodes">>;
   readonly assessment: Pick<Assessment, "availability" | "problems" | "ways" | "causes">;
   readonly diagnoses?: readonly Diagnosis[] | undefined;
 }
@@ -61,7 +61,7 @@ export function screenBody(assessed: ScreenInput, options: ScreenOptions = {}): 
 
 /** Whether clients get service. */
 export function availabilityLine(
-  { seen: { quorum, state }, assessment }: ScreenInput,
+  { seen: { quorum, state, nodes }, assessment }: ScreenInput,
   { widerSearch }: Invocation = {},
 ): Line {
   const voters = `${quorum.healthy} of ${quorum.voters} voters healthy`;
@@ -75,12 +75,18 @@ export function availabilityLine(
       return [["red", "refuses writes"], `, with ${voters}.`];
     case "notServing":
       if (widerSearch !== undefined) return [["red", "not serving"], " on the hosts that were checked."];
-      return [["red", "not serving"], state === "lost" ? ", because the quorum is lost." : "."];
+      return [["red", "not serving"], state === "lost" ? `, because ${noQuorumText(nodes)}.` : "."];
     case "notCreated":
       return [["cyan", "no cluster yet"], "."];
     case "unknown":
       return [["yellow", "state unknown"], ". Quorate cannot confirm that clients get service."];
   }
+}
+
+/** A latch proves that there was a quorum. Data does not, because a member stores its ids before the first election. */
+function noQuorumText(nodes: Observation["nodes"] = {}): string {
+  const hadQuorum = Object.values(nodes).some(({ latch }) => typeof latch === "object");
+  return hadQuorum ? "the quorum is lost" : "it has no quorum";
 }
 
 const marginText = ({ margin, unproven }: Quorum): string =>

@@ -64,11 +64,14 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
     ...coldStartNotices(asks, settings, (quorum?.voters ?? storedMembers)?.length, options),
     ...missingList(asks, settings, options),
   ];
+  // Each election raises the epoch, and each leader begins with a record in the log.
+  const neverJoined = view?.term === 0n && view.local === "no" && isBlank(asks);
   return {
     view: view &&
       {
         ...view,
         ...accessOf(asks, answers, unsupported),
+        ...neverJoined && { neverJoined },
         durable: view.linearizable,
         trouble,
         version: versionIn(asks.arguments) ?? versionIn(asks.jar),

@@ -243,6 +243,7 @@ function viewOf(
     version: versionOf(asks.srvr),
     alarms: [],
     pristine: "no",
+    ...hasNeverJoined(asks) && { neverJoined: true },
     trouble: isIncomplete
       ? "it serves without the znode /quorate. Run `get /quorate` on the other servers. If they have the znode, this server did not " +
         "get all data from the leader: run `quorate rebuild SERVICE NODE` for this server. If no server has the znode, it " +
@@ -251,6 +252,10 @@ function viewOf(
       : sessionTrouble,
   };
 }
+
+/** The server has accepted no leader's epoch, and has no transaction. The data of a standalone server also has epoch 0. */
+const hasNeverJoined = (asks: Asks): boolean =>
+  isNotServing(asks.srvr) && outputOf(asks.epochs) === "0 0\n" && outputOf(asks["log-range"]) === "0 0 0\n";
 
 /** Opening a session is a write, which is answered only after a majority has stored it. */
 function linearizableOf(asks: Asks, session: ClientSession | undefined, hasLocalSessions: boolean): Tri {

@@ -196,10 +196,7 @@ function forLostQuorum(
     return [start?.action.kind === "bringBack" ? start : addition, ...attempts.map(asLastResort)];
   }
   if (start === undefined) return attempts;
-  if (hasMajorityWithData(input)) {
-    // If the plugin knows the cause, offer no new cluster, because it would have the same fault.
-    return causesIn(input.seen) === undefined ? [start, ...attempts.map(asLastResort)] : [start];
-  }
+  if (hasMajorityWithData(input)) return [start, ...attempts.map(asLastResort)];
   // Check whether the members' data is intact, because neither waiting nor a restart repairs damaged data.
   const { nodes } = input.seen;
   const isUnexplained = start.action.kind === "enableElection" && !start.action.isExplained;

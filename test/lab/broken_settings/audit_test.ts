@@ -37,7 +37,7 @@ async function checkAudit(site: Site, lab: Lab): Promise<void> {
 
   assert.notEqual(code, 0);
   const titles = [before, after].map((states) =>
-    states.includes("serves") ? /^\S+: serving, with [12] of/m : /^\S+: not serving/m
+    states.includes("serves") ? /^\S+: serving, with [12] of/m : /^\S+: (not serving|no cluster yet)/m
   );
   assert.ok(titles.some((title) => title.test(screen)), "the title says whether the cluster serves");
   if (errorLogs.length === 0) return;

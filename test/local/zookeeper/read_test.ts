@@ -309,3 +309,12 @@ Deno.test("only a ZooKeeper server's own answer proves that it has no leader", (
   assert.deepEqual([view?.leaderless, view?.local], ["no", "unknown"]);
   assert.match(view?.toQuery ?? "", /--option clientPort=2281/);
 });
+
+Deno.test("a server has never joined only if it has epoch 0 and no transaction", () => {
+  const neverJoined = (epochs: string, range: Asked) =>
+    sight("no-quorum", { epochs: said(epochs), "log-range": range }).view?.neverJoined;
+  assert.equal(neverJoined("0 0\n", said("0 0 0\n")), true);
+  assert.equal(neverJoined("1 0\n", said("0 0 0\n")), undefined);
+  assert.equal(neverJoined("0 0\n", said("1 7 0\n")), undefined);
+  assert.equal(neverJoined("0 0\n", said("", 1)), undefined);
+});

@@ -178,3 +178,32 @@ Deno.test("before adoption, a majority of the config's members with data is offe
   assert.doesNotMatch(screenOf(unadopted), /recover|restore/);
   assert.match(screenOf((node) => node === "n1" ? unadopted(node) : unreachable), /quorate recover/);
 });
+
+const curable = [{
+  code: "unit",
+  certainty: "probable",
+  text: "a wrong id",
+  cure: "correct the id",
+}] as const;
+
+Deno.test("the verbose screen offers a new cluster also if the plugin knows the cause", () => {
+  const explained = (node: string): Facts => ({ ...leaderless(node), notices: curable });
+  assert.doesNotMatch(screenOf(explained), /recover|restore/);
+  assert.match(screenOf(explained, { verbose: true }), /quorate recover/);
+});
+
+Deno.test("a cluster that has never had a quorum gets the fix that its plugin knows", () => {
+  const screen = screenOf((node) => ({
+    ...leaderless(node, { neverJoined: true }),
+    latch: "none",
+    notices: curable,
+  }));
+  assert.match(screen, /no cluster yet[^]*^Next .*correct the id/m);
+});
+
+Deno.test("the screen calls a quorum lost only if a latch proves that there was one", () => {
+  assert.match(screenOf(leaderless), /the quorum is lost/);
+  const screen = screenOf((node) => node === "n1" ? { ...leaderless(node), latch: "none" } : bare);
+  assert.match(screen, /because it has no quorum/);
+  assert.doesNotMatch(screen, /(is|has) lost/);
+});

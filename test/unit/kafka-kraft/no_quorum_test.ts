@@ -111,3 +111,12 @@ Deno.test("the error in the start of a broker is the fatal one", () => {
   ];
   assert.deepEqual(fatalLine(log.join("\n")), { line: cause, damaged: false });
 });
+
+Deno.test("a controller has never joined only if it has epoch 0 and no log", () => {
+  const { lost } = captured;
+  const disk = ok(`${lost.disk.out.trim()} blank`);
+  const quorum = ok(lost.quorum.out.trim().replace("ffffffff00000004", "ffffffff00000000"));
+  assert.equal(read(lost, [], { disk, quorum }).view?.neverJoined, true);
+  assert.equal(read(lost, [], { disk }).view?.neverJoined, undefined);
+  assert.equal(read(lost, [], { quorum }).view?.neverJoined, undefined);
+});

@@ -41,7 +41,8 @@ for (const [when, nodes] of Object.entries(lost)) {
   Deno.test(`a slow synchronization ${when} gets a fix, and no advice to recover`, () => {
     const seen = cluster(t, "", { nodes: { ...nodes, n3: unreachable }, state: "lost" });
     const i = input(t, seen);
-    assert.deepEqual(wayOut(i, classify(i)).ways.map(({ text }) => text), ["on n1: raise initLimit"]);
+    const ways = wayOut(i, classify(i)).ways.filter(({ isLastResort }) => !isLastResort);
+    assert.deepEqual(ways.map(({ text }) => text), ["on n1: raise initLimit"]);
   });
 }
 

@@ -1,6 +1,6 @@
 /** An operator follows the printed procedure that finishes an interrupted change of a static list. */
 import assert from "node:assert/strict";
-import { zkServe } from "../../lab/mod.ts";
+import { until, zkServe } from "../../lab/mod.ts";
 import { furtherTest } from "./scope.ts";
 import { editLog, OPTIONS, THREE } from "./zookeeper_field_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
@@ -19,12 +19,16 @@ furtherTest("a diverged server that an old list needs is rebuilt as the refusal 
   await zkServe(lab, ...THREE);
   await site.shell(["n1"], "create /value before", "create /later x");
   // Server 1 has the lowest id, so it does not win the election after its restart.
-  await editLog(lab, "n1", "alter", "/value");
+  await editLog(lab, "n1", "drop", "/value");
   await lab.must("n1", "systemctl start zookeeper");
   await zkServe(lab, ...THREE);
-  assert.equal(await site.driver.get("n1", "/value"), "BEFORE");
 
-  const advice = (await site.prints(config, 3, "rebuild coordination n1")).replaceAll(/\s+/g, " ");
+  // A check finds the missing znode only if it counts on two servers at the same zxid.
+  let advice = "";
+  await until("the refusal has the procedure", async () => {
+    advice = (await site.prints(config, 3, "rebuild coordination n1")).replaceAll(/\s+/g, " ");
+    return PROCEDURE.test(advice);
+  }, 120_000).catch((error: Error) => assert.fail(`${error.message}: ${advice}`));
   const [, diverged = "", outdated = "", list = ""] = PROCEDURE.exec(advice) ?? assert.fail(advice);
   const hosts = outdated.split(", ");
   const lines = list.match(/server\.\d+=[^`]+/g) ?? assert.fail(advice);

@@ -24,7 +24,7 @@ const STRIP = `
   dpkg -L $(cat /tmp/required) systemd dbus openssh-server | sed -n 's:.*/s\\{0,1\\}bin/::p' | sort -u >/tmp/keep
   cd /usr
   ls -d bin/* sbin/* | awk -F/ 'NR == FNR { keep[$1]; next } !($2 in keep)' /tmp/keep - | xargs rm
-  rm -rf /usr/lib/node_modules /usr/share/nodejs /usr/share/node_modules
+  rm -rf /usr/lib/node_modules /usr/share/nodejs /usr/share/node_modules /usr/share/fish
   hash -r
   for gone in deno node npm npx python3 curl wget ssh scp; do ! command -v $gone || exit 1; done
   [ -z "$(find / -xdev \\( -name 'deno*' -o -name 'node_modules' -o -name 'denort*' \\) ! -path '/proc/*' | tee /dev/stderr)" ]`;

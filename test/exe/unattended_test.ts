@@ -100,7 +100,10 @@ systemctl enable -q --now etcd`,
     const said = await must(
       `${init} --spare ${at("n4")} ${flags} ${zones} --reboot-window 'Sun 02:00-05:00 Europe/Berlin'`,
     );
-    assert.match(said, /would only latch[^]*spares +n4[^]*quorate-etcd\.key is the private key/);
+    assert.match(
+      said,
+      /would only record the identity[^]*spares +n4[^]*quorate-etcd\.key is the private key/,
+    );
     await must("quorate apply");
     await lab.must("n4", "ls /srv/copies/etcd/*.snapshot.zst.age");
   });

@@ -168,6 +168,7 @@ reservation_restore() (
 	cd / || exit
 	rm -rf --one-file-system /var/lib/quorate/quorate-check "/var/lib/quorate/.trial/$unit" || exit
 	rm -f -- "/etc/systemd/system/$unit.d"/*quorate* "/run/systemd/system/$unit.d"/*quorate* || exit
+	sv_unguard "$unit" || exit
 	if [ ! -e "$record/had-drop-ins" ]; then rmdir -- "/etc/systemd/system/$unit.d" 2>/dev/null; fi
 	rmdir -- "/run/systemd/system/$unit.d" /var/lib/quorate/.trial 2>/dev/null
 	sv_reset "$unit"

@@ -53,12 +53,6 @@ interface Check extends Pick<TestSite, "run" | "hosts"> {
   invokeIn(folder: string): TestSite["invoke"];
 }
 
-/**
- * The state directory of the check itself, which stores nothing. The runs of its scenarios get temporary state
- * directories.
- */
-const NO_STATE = "/dev/null";
-
 /** Runs `quorate check --on`. `chosen` is the author's service, or a sample service that uses the file. */
 export async function checkOnHosts(
   cli: Cli,
@@ -75,7 +69,9 @@ export async function checkOnHosts(
     : await testService(cli, flags, chosen, nodes);
   // Look for secrets next to the author's config, because the test cluster's config is in a temporary folder.
   const withSecrets: Cli = { ...cli, secretsFolder: dirname(chosen.config.path) };
-  const [run] = resources.use(compose([subject], NO_STATE, withSecrets, viaSsh(cli, flags))).runs();
+  // The check must not use the state of a real service. The runs of its scenarios get another temporary directory.
+  const state = resources.use(temporaryFolder());
+  const [run] = resources.use(compose([subject], state.path, withSecrets, viaSsh(cli, flags))).runs();
   if (run === undefined) throw new TypeError("Cannot check on hosts: the config has no service");
   if (flags.answers) return await showAnswers(cli, flags, run, nodes);
   if (run.service.supervisor !== undefined) {

@@ -169,6 +169,11 @@ export class Lab extends Faults implements AsyncDisposable {
     this.#system = system;
   }
 
+  /** The root folder of the Debian system that the hosts are built from. */
+  get systemFolder(): string {
+    return this.#system.folder;
+  }
+
   /** The hosts, in the order in which they were added. */
   get hosts(): readonly LabHost[] {
     return [...this.all.values()].filter(({ name }) => !this.#apart.has(name)).map(({ name, address }) => ({

@@ -9,8 +9,7 @@ import { ceph, keysIn, mustBeInQuorum, nameOn, quorumOf, withHostNames } from ".
 import type { Running } from "../../lab/mod.ts";
 import { type Answer, clientFile, Driver, hostsRunning, type Judge, type Serving } from "./driver.ts";
 
-/** Use Debian's own Python, because Ceph's Python packages are installed for it. */
-const CLIENT = ["/usr/bin/python3", "-B", clientFile("ceph.py")];
+const CLIENT_SOURCE = Deno.readTextFileSync(clientFile("ceph.py"));
 
 interface MonitorMap {
   readonly fsid: string;
@@ -29,6 +28,11 @@ export class CephDriver extends Driver implements Judge {
   readonly resumeMs = 90_000;
   override readonly lagMs = 60_000;
   readonly #names = new Map<string, string>();
+
+  /** The client uses Python and librados of the hosts' release, because an older Ceph cannot decode newer keys. */
+  get #client(): readonly string[] {
+    return ["chroot", this.lab.systemFolder, "/usr/bin/python3", "-B", "-c", CLIENT_SOURCE];
+  }
 
   /** The name under which `ask` has last seen this host's monitor in the quorum. */
   monitorName(host: string): string {
@@ -52,7 +56,7 @@ export class CephDriver extends Driver implements Judge {
     ...words: readonly number[]
   ): Promise<string | undefined> {
     const login = await this.login(host).catch(() => undefined);
-    return login && await this.session([...CLIENT, ...login]).ask(verb, this.address(host), ...words);
+    return login && await this.session([...this.#client, ...login]).ask(verb, this.address(host), ...words);
   }
 
   async ask(host: string): Promise<Answer | undefined> {
@@ -108,6 +112,6 @@ export class CephDriver extends Driver implements Judge {
 
   protected async startWriter(pauseMs: number, member: string): Promise<Running> {
     const addresses = this.lab.hosts.map(({ name }) => this.address(name));
-    return this.spawn([...CLIENT, ...await this.login(member), "write", `${pauseMs}`, ...addresses]);
+    return this.spawn([...this.#client, ...await this.login(member), "write", `${pauseMs}`, ...addresses]);
   }
 }

@@ -98,7 +98,7 @@ Deno.test("a cluster that has never had a quorum has not lost one", () => {
   const screen = beside(blank);
   assert.match(screen, /^kv: no cluster yet\.[^]*create the member on n2, n3/);
   assert.doesNotMatch(screen, /recover|quorum is lost/);
-  assert.doesNotMatch(beside(unreachable), /never had/, "a host that cannot be read may have a history");
+  assert.doesNotMatch(beside(unreachable), /no cluster yet/, "a host that cannot be read may have a history");
 });
 
 const running = { run: "9@1", workBytes: 0 };

@@ -47,12 +47,13 @@ export function layoutProblem(
   if (isSeparateLog(log, dataDir)) {
     return { kind, evidence, unblock: `set options.walDir: ${log} in the config, or ${ifUnused}` };
   }
+  const inConfig = walDir === undefined ? "" : ". Remove options.walDir once no member has a separate log";
   return {
     kind,
     evidence,
     unblock: `${ifUnused}. Otherwise ${
       movingLogBack(dataDir)
-    } if it was running before. Do this ${ONE_AT_A_TIME}`,
+    } if it was running before. Do this ${ONE_AT_A_TIME}${inConfig}`,
     effect: { does: "stops", otherwise: ifUnused },
   };
 }

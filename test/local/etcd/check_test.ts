@@ -324,5 +324,5 @@ Deno.test("the advice moves only a log that walDir cannot name, and only to etcd
   assert.match(advice("/wal"), /^set options\.walDir: \/wal /);
   assert.doesNotMatch(advice("/wal"), /stop etcd/);
   assert.match(advice("/data/log"), /move the log to \/data\/member\/wal\./);
-  assert.doesNotMatch(advice("/data/log"), /walDir/);
+  assert.match(advice("/data/log"), /Remove options\.walDir/);
 });

@@ -36,7 +36,7 @@ furtherTest("the advice for a monitor that was created with the wrong fsid works
     await createWrongly("n3");
     assert.match(await refusal(config), /move all its data aside, and run `quorate rebuild storage n3/);
     await moveAside("n3");
-    await site.prints(config, 0, "rebuild", "storage", "n3", "--yes");
+    await site.prints(config, 0, "rebuild", "storage", "n3");
     await site.mustBe(...THREE);
     assert.ok((await site.noted("n3")).has("before"));
   });

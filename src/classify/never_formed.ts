@@ -49,6 +49,6 @@ export function notFormed({ seen, target }: Input): Refusal {
       } as that on ${first} was created`
       : causesIn(seen)?.cure ?? findCause(first),
     preconditions: [{ kind: "membersConnected", nodes: hosts.map(({ node }) => node) }],
-    loses: lacksMembers ? FORMER_CLUSTER : null,
+    loses: FORMER_CLUSTER,
   };
 }

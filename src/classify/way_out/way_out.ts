@@ -14,6 +14,7 @@ import { quorate } from "../../model/remedy.ts";
 import { type ClosedWay, type Rung, rungs, type WayOut } from "../../model/way.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
+import { neverHadQuorum } from "../never_formed.ts";
 import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { FORMER_CLUSTER, lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
@@ -168,6 +169,11 @@ function withoutQuorum(input: Input, refusal: Refusal, copies: Copies): readonly
         loses: FORMER_CLUSTER,
       }];
     }
+  }
+  // Members that were wiped and started again also look new, so a snapshot may have their data.
+  if (neverHadQuorum(input)) {
+    const fromSnapshot = restores(input, copies).filter(isOpen);
+    return [own, ...copies.hasSnapshot === false ? fromSnapshot.map(asLastResort) : fromSnapshot];
   }
   if (isAboutOwnData(input, refusal)) {
     const claim = claimData(input);

@@ -82,6 +82,8 @@ export interface WayBack extends Pick<Way, "rung" | "text" | "preconditions"> {
   readonly loses?: string;
   /** What to run on the management node, in this order, once the preconditions are met. */
   readonly commands: readonly string[];
+  /** A cheaper way is expected to work, so only `--verbose` shows this one. */
+  readonly isLastResort?: true;
 }
 
 /** A service that is down now. */

@@ -22,7 +22,10 @@ export interface AssessmentJson {
   /** The causes of the problems. Omitted if no cause is known. */
   readonly causes?: readonly ProblemJson[];
   readonly warnings: readonly ProblemJson[];
-  readonly ways: readonly Pick<Way, "rung" | "text" | "preconditions" | "remedies" | "command" | "loses">[];
+  readonly ways: readonly Pick<
+    Way,
+    "rung" | "text" | "preconditions" | "remedies" | "command" | "loses" | "isLastResort"
+  >[];
 }
 
 const problemJson = (problem: Problem, invocation: Invocation): ProblemJson => ({
@@ -44,12 +47,13 @@ export const assessmentJson = (
   warnings: warnings.filter(({ actionable }) => actionable !== false).map((warning) =>
     problemJson(warning, invocation)
   ),
-  ways: ways.map(({ rung, text, preconditions, remedies, command, loses }) => ({
+  ways: ways.map(({ rung, text, preconditions, remedies, command, loses, isLastResort }) => ({
     rung,
     text: withSearch(text, invocation),
     preconditions,
     remedies,
     ...command && { command },
     loses,
+    ...isLastResort && { isLastResort },
   })),
 });

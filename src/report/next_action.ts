@@ -62,6 +62,7 @@ export const wayBack = (service: string, way: Way, invocation: Invocation): WayB
   ...way.loses !== null && { loses: way.loses },
   preconditions: way.preconditions,
   commands: commandsOf(service, way, invocation),
+  ...way.isLastResort && { isLastResort: true },
 });
 
 /** What the operator does by hand, if anything, and the commands that follow. */

@@ -35,7 +35,7 @@ const unit = (lines: string): string =>
 const filtered = (ports: string, target: string, decidingLine: RegExp): Row => [
   `iptables-nft -A INPUT ! -i lo -p tcp -m multiport --dports ${ports} -j ${target}`,
   decidingLine,
-  new RegExp(`open .*${ports.split(",")[0]}`, "i"),
+  new RegExp(`open ${ports.split(",").map((port) => `(?=.*${port})`).join("")}`, "i"),
 ];
 const RESET = "REJECT --reject-with tcp-reset";
 

@@ -42,8 +42,8 @@ const ADVICE: Readonly<Record<PathFault, (cells: readonly PathCell[]) => string>
 };
 
 /**
- * Reports only the first kind of fault that occurs, because it may cause the others. Client ports are ignored, because
- * a member that is blocked for clients still votes.
+ * Reports only the first kind of fault that occurs, because it may cause the others. A client port is no cause, because a
+ * member that is blocked for clients still votes.
  */
 export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Problem[] {
   const cells = matrix.cells.map((cell) => ({
@@ -56,6 +56,7 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Pr
   const findings = pathFindings({ ...matrix, cells }).filter((finding) => finding.fault === fault);
   const misdirected = fault === "name" ? [] : faulty.filter((cell) => leadsElsewhere(cell, seen));
   const toRestart = misdirected.length > 0 ? misdirected.map(({ from }) => from) : faulty.map(({ to }) => to);
+  const advice = ADVICE[fault](faulty) + (fault === "blocked" ? clientPortsNote(matrix) : "");
   return [{
     nodes: endsOf(faulty),
     certainty: "proven",
@@ -63,7 +64,7 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Pr
       ...findings.slice(0, MOST_FINDINGS).map(({ measured }) => measured),
       ...findings.length > MOST_FINDINGS ? ["further paths fail likewise"] : [],
     ].join("; "),
-    unblock: misdirected.length > 0 ? addressAdvice(misdirected) : ADVICE[fault](faulty),
+    unblock: misdirected.length > 0 ? addressAdvice(misdirected) : advice,
     preconditions: faulty.flatMap((cell) =>
       failedPorts(cell).map((port) => ({ kind: "portOpen", node: cell.to, from: cell.from, port } as const))
     ),
@@ -73,6 +74,13 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Pr
 }
 
 const MOST_FINDINGS = 2;
+
+function clientPortsNote({ cells }: PathMatrix): string {
+  const blocked = cells.flatMap(({ ports }) => ports)
+    .filter(({ use, state }) => use !== "peer" && state === "blocked");
+  if (blocked.length === 0) return "";
+  return `. The client port ${listOf(blocked, ({ port }) => port)} is blocked too`;
+}
 
 /**
  * Whether the member uses an address that its peer's host does not have. Behind NAT that is correct, so the advice

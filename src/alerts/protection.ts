@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { existsSync } from "node:fs";
 import { dirname } from "node:path";
+import { pathExists } from "../state/path_exists.ts";
 import { metricsFailure } from "./metrics_failure.ts";
 import { openSentRecord } from "./sent_record.ts";
 import { broken, notConfigured, type ProtectionState, unknown, working } from "../model/protection.ts";
@@ -38,7 +38,7 @@ export async function metricsState({ config }: AlertedRun, { dir }: Sources): Pr
     ]);
   // systemd makes a folder writable for a service only if it exists when the service starts.
   const reinstall = "`quorate schedule install` lets the scheduler write there, and restarts it";
-  if (!existsSync(folder)) {
+  if (!pathExists(folder)) {
     return unwritten(
       `${folder}, the folder of metrics.textfile, does not exist`,
       "run `quorate schedule install`, which creates it; without an installed scheduler, create it by hand",
@@ -50,7 +50,7 @@ export async function metricsState({ config }: AlertedRun, { dir }: Sources): Pr
       `make ${folder} writable; ${reinstall}`,
     );
   }
-  return existsSync(textfile)
+  return pathExists(textfile)
     ? working(`written to ${textfile}`)
     : unknown(`no run has written ${textfile} yet`);
 }

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { LoadedFile } from "../alerts/config_incidents.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
@@ -13,6 +12,7 @@ import { clock } from "../manager/compose.ts";
 import type { Event } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
+import { pathExists } from "../state/path_exists.ts";
 import { statePaths } from "../state/paths.ts";
 import type { ReadFile, ReadFiles } from "./config.ts";
 import type { Reporter } from "./reporter.ts";
@@ -61,7 +61,7 @@ export class ConfigSignals {
     const { cwd, dir, textfile, warn } = this.options;
     const files = this.read.files.map((file) => loadedFile(file, cwd, textfile));
     const hasDestination = files.some(({ alerts, metrics }) => (alerts ?? metrics) !== undefined);
-    if (!hasDestination && !existsSync(statePaths(dir).configs)) return [];
+    if (!hasDestination && !pathExists(statePaths(dir).configs)) return [];
     await clock.sleep(CHECK_MS, AbortSignal.any([this.#allChecked.signal, ...ended ? [ended] : []]));
     const { reportConfig } = await import("../alerts/config_notifier.ts");
     const occasion = {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { writeAll } from "./atomic_write.ts";
+import { pathExists } from "./path_exists.ts";
 import { reasonOf } from "./state_error.ts";
 
 /** The size of the test write: about as much as one change writes to the journal and the memory. */
@@ -25,7 +25,7 @@ async function testWrite(dir: string): Promise<string | undefined> {
   let folder = dir;
   const name = `.probe-${crypto.randomUUID()}`;
   try {
-    while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
+    while (!pathExists(folder) && folder !== dirname(folder)) folder = dirname(folder);
     using file = await Deno.open(join(folder, name), { write: true, createNew: true, mode: 0o600 });
     await Deno.remove(join(folder, name));
     await writeAll(file, new Uint8Array(PROBE_BYTES));

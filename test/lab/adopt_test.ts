@@ -134,7 +134,10 @@ systemctl daemon-reload`,
     await site.lab.each(hosts, "systemctl stop kv; rm -rf /srv/kv/data/*");
     const gone = await site.quorate(...forget);
     assert.equal(gone.code, 0, gone.err);
-    assert.match(gone.out, /deleted: latch, started and intent .* on .*n5.*; this manager's memory/);
+    assert.match(
+      gone.out,
+      /deleted: the files latch, started and intent .* on .*n5.*; this manager's memory/,
+    );
     for (const host of hosts) await site.lab.must(host, "! test -e /var/lib/quorate/etcd/latch");
     assert.match((await site.quorate(...forget)).out, /^there is no record of cluster/);
     const { services: [now] } = JSON.parse((await site.quorate("status", "-o", "json")).out);

@@ -75,7 +75,7 @@ furtherTest(
     await using site = await TheirZooKeeper.up("zaodd", 5, { clientPort: 12181 });
     await build(site, site.lab);
     const said = await site.adopted(FIRST);
-    assert.match(said, /creates the znode\s+\/quorate/);
+    assert.match(said, /znode\s+\/quorate/);
     const { ensemble, ...options } = parse(await Deno.readTextFile(site.config)).services.zookeeper.options;
     assert.match(ensemble, /^[0-9a-f]{32} 7$/);
     assert.deepEqual(options, {

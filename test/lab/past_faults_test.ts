@@ -37,7 +37,7 @@ furtherTest("etcd: a crash loop and the certificates of another host are detecte
     await lab.each(["n2", "n3"], `echo ${copies} | base64 -d | tar -C /etc/etcd/tls -x`);
     await lab.each(THREE, "systemctl kill -s KILL etcd; systemctl restart --no-block etcd");
     const shown = await status();
-    assert.equal(shown.match(/subject of \/etc\/etcd\/tls\/peer\.crt is .*, not /g)?.length, 2, shown);
+    assert.match(shown, /^Cause .*certificate is for n1,.* not for the address of that peer/m);
   });
 });
 

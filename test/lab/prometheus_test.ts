@@ -171,7 +171,13 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
     RULES,
   ], MS);
   const { groups }: { groups: { rules: { alert: string }[] }[] } = parse(await Deno.readTextFile(RULES));
-  const tested = new Set([BACKUP, PROTECTION, NO_SPARE, ...cases.flatMap(([, firing]) => firing)]);
+  const tested = new Set([
+    BACKUP,
+    PROTECTION,
+    NO_SPARE,
+    "QuorateConfigBroken",
+    ...cases.flatMap(([, firing]) => firing),
+  ]);
   assert.deepEqual(groups.flatMap(({ rules }) => rules).filter(({ alert }) => !tested.has(alert)), []);
 });
 

@@ -41,7 +41,7 @@ export function notFormed({ seen, target }: Input): Refusal {
     nodes: lacksMembers ? missing : started,
     reason: { kind: "notThisService", nodes: started },
     certainty: "proven",
-    evidence: `no disk has data from a quorum: the service runs on ${started.join(", ")}` +
+    evidence: `no member has data from a quorum: the service runs on ${started.join(", ")}` +
       (missing.length === 0 ? "" : `, and has no data on ${missing.join(", ")}`),
     unblock: lacksMembers
       ? `if this cluster is meant to be new, create the member on ${

@@ -9,7 +9,7 @@ for (const release of rotating(["20.2", "16.2"])) {
   furtherTest(`Ceph ${release}: a monitor with a bad store gets a new one`, async (test) => {
     await using site = await FieldMonitors.field("ceph-store", 3, RELEASES[release]);
     const { lab } = site;
-    // Use old keys, because the writing client is from Ceph 16 and does not know the newer key types.
+    // Use old keys, as in a cluster that was upgraded to Ceph 20.
     await site.takeOver({ oldKeys: release === "20.2" }, "touch done systemd");
     const aside = (host: string) => lab.must(host, `ls -d ${dataOf(host)}.quorate-*/store.db | tail -n 1`);
 

@@ -120,11 +120,14 @@ look_errors() {
 # a second. So a process that its supervisor has restarted within 30 s must last another second.
 # Reads: begun, pid (from the caller).
 look_same_process() {
-	[ -n "$pid" ] && [ -s activity.out ] && read -r line <activity.out || return 0
+	[ -n "$pid" ] || return 0
+	# This is empty if the process exited at the start of the check. Its successor may then have given the answers.
+	line=''
+	[ ! -s activity.out ] || read -r line <activity.out
 	# shellcheck disable=SC2086
 	set -- ${line##*) }
 	# The arguments are now the fields after the name in /proc/PID/stat. The 20th is the start time, in hundredths of a second.
-	if [ $# -ge 20 ] && [ $((${begun%.*} - ${20} / 100)) -lt 30 ] && [ ! -e running-log.code ]; then
+	if [ $# -ge 20 ] && [ $((${begun%.*} - ${20} / 100)) -lt 30 ]; then
 		while read -r line; do case $line in NRestarts=[1-9]*) sleep 1 ;; esac; done <unit.out
 	fi
 	[ ! -e "/proc/$pid" ] || return 0

@@ -138,6 +138,21 @@ onHost.test("a process that was started by hand is found, and handed to the plug
   assert.equal(asks.said?.out, `${pid} metadata etcd.service ${host.path("data")}\n`);
 });
 
+onHost.test("answers do not count if the unit's process had exited before they were given", async (host) => {
+  const pid = Number((await host.sh("echo $$")).out);
+  host.unit({ LoadState: "loaded", ActiveState: "active", NRestarts: "1", MainPID: `${pid}` });
+  assert.equal((await look(host)).asks.exited?.out, "yes");
+});
+
+onHost.test("a restarted process must outlast its answers, also if the plugin has read its errors", async (host) => {
+  await using crashing = new Deno.Command("/bin/sleep", { args: ["600"] }).spawn();
+  const { pid } = crashing;
+  host.unit({ LoadState: "loaded", ActiveState: "active", NRestarts: "1", MainPID: `${pid}` });
+  // The process crashes while the check waits.
+  host.program("sleep", `kill -9 ${pid}; while [ -e /proc/${pid} ]; do /bin/sleep 0.1; done\n`);
+  assert.equal((await look(host, { check: () => "look_errors" })).asks.exited?.out, "yes");
+});
+
 onHost.test("the check returns each answer byte for byte", async (host) => {
   const file = host.write("hostile", `"},]\\u0000 '$(id)' \x01\x1b \r\n\n{"quorate":1,\n end`);
   const { asks } = await look(host, {

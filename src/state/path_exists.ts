@@ -10,3 +10,13 @@ export function pathExists(path: string): boolean {
     return false;
   }
 }
+
+/** Whether the path certainly does not exist. A lookup that fails for another reason, such as a permission, proves nothing. */
+export function isKnownAbsent(path: string): boolean {
+  try {
+    Deno.statSync(path);
+    return false;
+  } catch (error) {
+    return error instanceof Deno.errors.NotFound || error instanceof Deno.errors.NotADirectory;
+  }
+}

@@ -12,7 +12,7 @@ import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
 import { latchedCopyName, newCopyName } from "../../model/unconfirmed_copy.ts";
 import { newClusterDir } from "../../state/cluster_dirs.ts";
-import { pathExists } from "../../state/path_exists.ts";
+import { isKnownAbsent } from "../../state/path_exists.ts";
 import { fileStore } from "../../state/store.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import { type HostLocation, locateRecordedHost } from "../former_hosts/location.ts";
@@ -68,7 +68,7 @@ async function stateBesideOriginal(
   if (clusterId === undefined || shownClusters(seen).length > 0 || hasFileOf(state, chosen)) return undefined;
   // If the recorded config is gone, this may be the same config at a new path, with SSH names that do not work yet.
   const isAnyReached = Object.values(seen.nodes).some(({ reached }) => reached);
-  if (!isAnyReached && !pathExists(state.owner?.config ?? "")) return undefined;
+  if (!isAnyReached && isKnownAbsent(state.owner?.config ?? "")) return undefined;
   const members = unlistedHosts(run).filter((host) =>
     host.clusterId === clusterId && host.removed === undefined
   );
@@ -154,10 +154,10 @@ function relationTo({ state, replaced, locations }: Candidate, chosen: Chosen, s
   const machines = usedNodes(seen).flatMap(({ machine }) => [machine?.id, machine?.placeholderId])
     .filter((id) => id !== undefined);
   if (owner.hosts.some(({ machine = "" }) => machines.includes(machine))) {
-    // Clones may keep their machine ids. So if the original's config file still exists, treat a different config as
-    // describing clones.
+    // Clones may keep their machine ids. So if the original's config file may still exist, treat a different config
+    // as describing clones.
     const hasOtherConfig = owner.config !== undefined && !hasFileOf(state, chosen) &&
-      pathExists(owner.config);
+      !isKnownAbsent(owner.config);
     return hasOtherConfig ? "clone" : "same";
   }
   // A recorded member on another machine means a clone. If all members are new, another manager has simply replaced the

@@ -164,6 +164,15 @@ for (const { cluster, hosts = "xyz", seen, isCopy, evidence } of ownState) {
   });
 }
 
+withProduction("a config that cannot be looked up does not count as moved", async (root) => {
+  // The lookup fails, but not because the file is missing.
+  const original = `${root}/${"x".repeat(300)}/production.yaml`;
+  await applied(root, configOf(original, "abc"), serving(clusterId, "abc"));
+  const clones = await applied(root, configOf("/staging.yaml", "xyz"), serving(clusterId, "abc"));
+  assert.notEqual(clones.dir, root);
+  assert.equal(clones.isCopy, true);
+});
+
 withProduction("findState() takes the owner from the hosts that 0.6.0 has recorded", async (root) => {
   await ownerRecord(root, "kv").write(undefined);
   const known = { labels: {}, ssh: {}, unit: "etcd", dataDir: "/data", clusterId, desired: [], members: [] };

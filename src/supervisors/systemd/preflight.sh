@@ -142,7 +142,7 @@ quorate_trial_unit() {
 # Reads: trial_dir (from quorate_trial).
 quorate_trial_network() {
 	cat >"$trial_dir/network" <<-end && { ip -o addr show 2>/dev/null || echo; } | while read -r _ _ family address _; do
-		[ ! /proc/self/ns/net -ef /proc/1/ns/net ] || exit 1
+		if [ /proc/self/ns/net -ef /proc/1/ns/net ]; then echo quorate-shared-network; exit 1; fi
 		for of in ipv4 ipv6; do echo 1 >"/proc/sys/net/\$of/ip_nonlocal_bind"; done 2>/dev/null
 		{ [ -s '$trial_dir/addresses' ] && ip -force -batch '$trial_dir/addresses' 2>/dev/null; } || echo quorate-unaddressed
 		exit 0
@@ -259,6 +259,8 @@ $trial_said"
 	*"open /tmp/"* | *"open /var/tmp/"*) return 1 ;;
 	# A container may not give addresses to a network.
 	*quorate-unaddressed*"annot assign requested address"*) return 1 ;;
+	# In a container without CAP_NET_ADMIN, a recent systemd ignores PrivateNetwork=.
+	*quorate-shared-network*) quorate_cannot="systemd gives a unit no private network there" && return 1 ;;
 	# EXIT_NAMESPACE
 	*"quorate-ended exit-code 226"*) quorate_cannot="systemd cannot mount anything for a unit there" && return 1 ;;
 	esac

@@ -99,10 +99,14 @@ export async function findOldCluster(
   const removed = known.filter(({ address }) =>
     [...voters, ...nodes].every((other) => other.address !== address)
   );
+  // An abandoned restore of foreign data has left a pending name. It does not apply if the cluster keeps its own data.
+  const keepsOwnData = shownId !== undefined && shownId === state?.owner?.clusterId &&
+    (evidence.snapshot === undefined || listsOwnHost(run, voters, evidence.snapshot));
+  const recordedCopyName = keepsOwnData ? state?.owner?.copyName : copyNameOf(state?.owner);
   return {
     clusterId,
     state,
-    copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ?? copyNameOf(state?.owner),
+    copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ?? recordedCopyName,
     ownHosts: ownHosts.map(({ name }) => name),
     renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
     hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),
@@ -160,20 +164,29 @@ function recordOf(
  * recorded cluster has those hosts.
  */
 function getsForeignData(
-  { service, target }: Composition,
+  run: Composition,
   { root, chosen }: RunIngredients,
   state: OwnedState | undefined,
   voters: readonly OldVoter[],
   { snapshot = [] }: Evidence,
 ): boolean {
   const inSnapshot = snapshot.flatMap(asVoter).map(({ address }) => address);
-  const hasOwnHost = voters.some(({ address }) => inSnapshot.includes(address)) ||
-    snapshot.some((member) => target.nodes.some((node) => service.claims(member, node)));
-  if (inSnapshot.length === 0 || hasOwnHost) return false;
+  if (inSnapshot.length === 0 || listsOwnHost(run, voters, snapshot)) return false;
   if (state === undefined) return true;
   const others = statesOf(root, chosen).filter(({ dir }) => dir !== state.dir);
   const isNewConfig = state.owner?.config !== undefined && !hasFileOf(state, chosen);
   return isNewConfig || stateWithHost(others, inSnapshot) !== undefined;
+}
+
+/** Whether a member of the snapshot is a voter of the cluster on the nodes, or one of these nodes. */
+function listsOwnHost(
+  { service, target }: Composition,
+  voters: readonly OldVoter[],
+  snapshot: readonly RecordedMember[],
+): boolean {
+  const inSnapshot = snapshot.flatMap(asVoter).map(({ address }) => address);
+  return voters.some(({ address }) => inSnapshot.includes(address)) ||
+    snapshot.some((member) => target.nodes.some((node) => service.claims(member, node)));
 }
 
 function votersOf(

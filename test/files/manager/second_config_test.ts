@@ -185,6 +185,16 @@ besideProduction("a cluster that serves again after an abandoned restore is no c
   assert.ok(!isCopy());
 });
 
+besideProduction("after an abandoned restore, only the foreign snapshot makes a copy", async (site) => {
+  site.hosts[STAGING] = serving("staging", STAGING);
+  await site.apply("/staging.yaml", STAGING);
+  site.hosts[STAGING] = stopped(serving("staging", STAGING));
+  const { copyName } = await site.restore("/staging.yaml", PRODUCTION);
+  assert.notEqual(copyName, undefined);
+  assert.equal((await site.restore("/staging.yaml", PRODUCTION)).copyName, copyName);
+  assert.equal((await site.restore("/staging.yaml", STAGING)).copyName, undefined);
+});
+
 besideProduction(
   "a host that was given up joins the run on its return, and the next recovery names it",
   async (site) => {

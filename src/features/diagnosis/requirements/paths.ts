@@ -79,7 +79,9 @@ function clientPortsNote({ cells }: PathMatrix): string {
   const blocked = cells.flatMap(({ ports }) => ports)
     .filter(({ use, state }) => use !== "peer" && state === "blocked");
   if (blocked.length === 0) return "";
-  return `. The client port ${listOf(blocked, ({ port }) => port)} is blocked too`;
+  const ports = listOf(blocked, ({ port }) => port);
+  const isOne = blocked.every(({ port }) => port === blocked[0]?.port);
+  return isOne ? `. The client port ${ports} is blocked too` : `. The client ports ${ports} are blocked too`;
 }
 
 /**

@@ -28,7 +28,7 @@ export class FieldMonitors extends TheirMonitors {
   static async field(
     name: string,
     hosts: number,
-    options: Pick<LabOptions, "base"> = {},
+    options: Pick<LabOptions, "base" | "netAdmin"> = {},
   ): Promise<FieldMonitors> {
     return new FieldMonitors(await labUp({ name, hosts, ceph: true, ...options }));
   }

@@ -7,7 +7,8 @@ import { furtherTest, rotating } from "./scope.ts";
 
 for (const release of rotating(["20.2", "16.2"])) {
   furtherTest(`Ceph ${release}: a monitor with a bad store gets a new one`, async (test) => {
-    await using site = await FieldMonitors.field("ceph-store", 3, RELEASES[release]);
+    // Without `netAdmin`, the systemd of Ceph 20's hosts gives the test start of a rebuild no private network.
+    await using site = await FieldMonitors.field("ceph-store", 3, { ...RELEASES[release], netAdmin: true });
     const { lab } = site;
     // Use old keys, as in a cluster that was upgraded to Ceph 20.
     await site.takeOver({ oldKeys: release === "20.2" }, "touch done systemd");

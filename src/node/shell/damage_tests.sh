@@ -163,7 +163,7 @@ quorate_test_run() {
 # PORT: starts the unit of a preflight (src/supervisors/systemd/preflight.sh). It refuses unless the unit's process listens on PORT,
 # and still runs a second later. If the host cannot isolate that unit, the service was never started, so this only warns.
 # Reads: called (from ceph_starts_empty or kafka_starts_empty); node, unit (from the caller).
-# Reads: trial_dir, trial_unit (from quorate_trial); quorate_cannot, trial_said (from quorate_trial_tells).
+# Reads: trial_dir, trial_unit (from quorate_trial); trial_said, trial_why (from quorate_trial_tells).
 quorate_preflight_listens() {
 	preflight_port=$1
 	quorate_trial_start
@@ -178,6 +178,7 @@ quorate_preflight_listens() {
 
 	# This sets trial_said to the unit's output.
 	quorate_trial_tells 1 .
+	case $trial_said in *quorate-shared-network*) quorate_cannot=$trial_why ;; esac
 	if [ -n "$quorate_cannot" ]; then
 		quorate_warn "$unit cannot be tested: $quorate_cannot"
 		return

@@ -260,7 +260,7 @@ $trial_said"
 	# A container may not give addresses to a network.
 	*quorate-unaddressed*"annot assign requested address"*) return 1 ;;
 	# In a container without CAP_NET_ADMIN, a recent systemd ignores PrivateNetwork=.
-	*quorate-shared-network*) quorate_cannot="systemd gives a unit no private network there" && return 1 ;;
+	*quorate-shared-network*) trial_why="systemd gives a unit no private network there" && return 1 ;;
 	# EXIT_NAMESPACE
 	*"quorate-ended exit-code 226"*) quorate_cannot="systemd cannot mount anything for a unit there" && return 1 ;;
 	esac

@@ -140,6 +140,7 @@ Deno.test("S12: a test start that could not run is no reason to refuse", async (
       [{ code: 1, says: reached("mkdir /wal: read-only file system") }, /is not known/],
       [{ code: 1, says: `quorate-unaddressed\n${reached(UNBOUND)}` }, /is not known/],
       [{ code: 1 }, /is not known/],
+      [{ shown: FLAGGED, code: 1, says: "quorate-shared-network\n" }, /is not known: .*no private network/],
       [{ code: 1, says: reached("no /run/kv/conf"), text: "RuntimeDirectory=kv\n" }, /is not known/],
     ] as const
   ) {

@@ -21,7 +21,12 @@ export const testNeeding = (need: string, isMet: () => boolean): Test => (name, 
 export const rootTest: Test = testNeeding("root", () => Deno.uid() === 0);
 
 /** In most containers, not even root may mount. */
-export const mountTest: Test = testNeeding(
-  "root with the right to mount",
-  () => new Deno.Command("sh", { args: ["-c", "unshare -m mount -t tmpfs none /tmp"] }).outputSync().success,
-);
+const MOUNT_RIGHT = "root with the right to mount";
+const canMount = (): boolean =>
+  new Deno.Command("sh", { args: ["-c", "unshare -m mount -t tmpfs none /tmp"] }).outputSync().success;
+
+export const mountTest: Test = testNeeding(MOUNT_RIGHT, canMount);
+
+export async function mountStep(test: Deno.TestContext, name: string, fn: Body): Promise<void> {
+  await test.step({ ...needing(MOUNT_RIGHT, canMount(), name), fn });
+}

@@ -113,7 +113,7 @@ export const releaseStages = (): readonly (readonly Job[])[] =>
 
 /** The gate's job that runs the local test files again as root, if root makes a difference to them. */
 export const AS_ROOT = "local tests as root";
-const DEPENDS_ON_ROOT = /\b(rootTest|mountTest|needing|testNeeding)\b|Deno\.uid\(\)/;
+const DEPENDS_ON_ROOT = /\b(rootTest|mountTest|mountStep|needing|testNeeding)\b|Deno\.uid\(\)/;
 
 function defaultRunOfGate(): readonly Job[] {
   const all = selected([]).filter(({ name }) => !searchFiles.includes(name));

@@ -10,6 +10,7 @@ import { Buffer } from "node:buffer";
 import { dirname } from "node:path";
 import { must } from "../../scripts/compile/process.ts";
 import { furtherStep } from "../lab/scope.ts";
+import { mountStep } from "../needs.ts";
 import { apart, root, run, scratch } from "./kit.ts";
 
 const EXECUTABLE = "/usr/local/bin/quorate";
@@ -65,7 +66,7 @@ Deno.test("a plain deno compile gives a Quorate that knows that it is standalone
     assert.match(out, /^quorate \S+ \(Deno [\d.]+, deno compile\)\n$/);
   });
 
-  await test.step("schedule install starts the executable without Deno's arguments", async () => {
+  await mountStep(test, "schedule install starts the executable without Deno's arguments", async () => {
     const { out, err } = await apart(
       `mount -t tmpfs none /run; mkdir -p /run/systemd/system
       ${quorate} init /run/quorate.yaml -q

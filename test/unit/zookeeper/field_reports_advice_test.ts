@@ -1,5 +1,7 @@
 /** What the rules advise for the causes that the ZooKeeper plugin names. */
 import assert from "node:assert/strict";
+import { assess } from "../../../src/classify/assess.ts";
+import { assessmentJson } from "../../../src/report/assessment_json.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { wayOut } from "../../../src/classify/way_out/way_out.ts";
 import type { NodeFacts, Notice } from "../../../src/model/node.ts";
@@ -45,6 +47,13 @@ for (const [when, nodes] of Object.entries(lost)) {
     assert.deepEqual(ways.map(({ text }) => text), ["on n1: raise initLimit"]);
   });
 }
+
+Deno.test("the JSON marks a recovery as the last resort while a fix is known", () => {
+  const nodes = { ...lost["after the loss of the leader"], n3: unreachable };
+  const { ways } = assessmentJson(assess(input(t, cluster(t, "", { nodes, state: "lost" }))));
+  const [fix, ...recoveries] = ways.map(({ isLastResort }) => isLastResort);
+  assert.deepEqual([fix, new Set(recoveries)], [undefined, new Set([true])]);
+});
 
 Deno.test("a forced recovery first says that the known cause may cost the quorum again", () => {
   const nodes = { ...lost["after the loss of the leader"], n3: unreachable };

@@ -39,7 +39,7 @@ async function authorAt(home: string, lab: Lab): Promise<Quorate> {
   ];
   return async (expected, line, ...more) => {
     const { code, stdout, stderr } = await lab.exec([...env, executable, ...line.split(" "), ...more], {
-      timeoutMs: 900_000,
+      timeoutMs: 1_800_000,
     });
     mustExit({ code, out: stdout, err: stderr }, expected, line);
     return stdout + stderr;

@@ -110,7 +110,7 @@ export async function confirmAndRun(
   }
   const { how, snapshot } = await prepare(presumed, origin.chosen);
   const { gone: named = [], from } = flags;
-  const succession = new SuccessionOfCluster(presumed, origin, { gone: named, snapshot: snapshot?.members });
+  const succession = new SuccessionOfCluster(presumed, origin, { gone: named, snapshot });
   const run = await succession.inOwnState();
   const known = await run.outside.store.readMemory();
   const judge: RecoveryMethod["judge"] = (seen, surveyed, gone = named) =>

@@ -37,10 +37,10 @@ interface OldVoter {
   readonly machine?: string | undefined;
 }
 
-interface Evidence {
+export interface Evidence {
   readonly seen: Observation;
-  /** The member list in the snapshot of a restore. */
-  readonly snapshot: readonly RecordedMember[] | undefined;
+  /** The snapshot of a restore. An archive that an operator has made may list no members. */
+  readonly snapshot: { readonly members?: readonly RecordedMember[] | undefined } | undefined;
   /** The values of `--gone` that are not nodes of the config. */
   readonly gone: readonly string[];
 }
@@ -99,14 +99,13 @@ export async function findOldCluster(
   const removed = known.filter(({ address }) =>
     [...voters, ...nodes].every((other) => other.address !== address)
   );
-  // An abandoned restore of foreign data has left a pending name. It does not apply if the cluster keeps its own data.
   const keepsOwnData = shownId !== undefined && shownId === state?.owner?.clusterId &&
     (evidence.snapshot === undefined || listsOwnHost(run, voters, evidence.snapshot));
-  const recordedCopyName = keepsOwnData ? state?.owner?.copyName : copyNameOf(state?.owner);
   return {
     clusterId,
     state,
-    copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ?? recordedCopyName,
+    copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ??
+      recordedCopyName(origin, state, keepsOwnData),
     ownHosts: ownHosts.map(({ name }) => name),
     renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
     hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),
@@ -124,18 +123,32 @@ export async function findOldCluster(
 }
 
 /**
+ * The copy's name in the manager's records. An unfinished restore of foreign data has left a pending name, which applies
+ * unless the cluster is known to keep its own data.
+ */
+function recordedCopyName(
+  { state: presumed }: RunIngredients,
+  state: OwnedState | undefined,
+  keepsOwnData: boolean,
+): string | undefined {
+  // The cluster that such a restore has started has no record yet, and a member that was joining it has no latch.
+  if (state === undefined) return presumed.isProven ? presumed.owner?.pendingCopyName : undefined;
+  return keepsOwnData ? state.owner?.copyName : copyNameOf(state.owner);
+}
+
+/**
  * The cluster whose data or latches the nodes have, unless it was replaced already, or `--gone` names the hosts of
  * another cluster. The nodes may still hold an earlier test restore.
  */
 function meantClusterOnNodes({ root, chosen }: RunIngredients, evidence: Evidence): string | undefined {
-  const { seen, snapshot = [], gone } = evidence;
+  const { seen, snapshot, gone } = evidence;
   const replaced = formerClusters(seen.nodes);
   const all = Object.values(seen.nodes).filter(({ data }) => data.state !== "pristine");
   const shownId = likeliestCluster(all, all.flatMap(clusterIdsOn).filter((id) => !replaced.has(id)));
   const isGone = ({ address }: OldVoter): boolean => gone.includes(address);
   if (shownId === undefined || votersOnNodes(seen, shownId).some(isGone)) return shownId;
   const namedId = stateWithHost(statesOf(root, chosen), gone)?.owner?.clusterId;
-  const namesOther = namedId === undefined ? snapshot.flatMap(asVoter).some(isGone) : namedId !== shownId;
+  const namesOther = namedId === undefined ? votersIn(snapshot).some(isGone) : namedId !== shownId;
   return namesOther ? undefined : shownId;
 }
 
@@ -150,12 +163,12 @@ function recordOf(
 ): OwnedState | undefined {
   const states = [presumed, ...statesOf(root, chosen)].filter(({ owner }) => owner?.clusterId !== undefined);
   if (shownId !== undefined) return states.find(({ owner }) => owner?.clusterId === shownId);
-  const inSnapshot = (snapshot ?? []).flatMap(({ peerUrls }) => hostIn(peerUrls) ?? []);
+  const inSnapshot = (snapshot?.members ?? []).flatMap(({ peerUrls }) => hostIn(peerUrls) ?? []);
   const byAddress = stateWithHost(states, gone);
   if (byAddress !== undefined || inSnapshot.some((address) => gone.includes(address))) return byAddress;
   const byName = states.find(({ owner }) => owner?.hosts.some(({ name }) => gone.includes(name)));
   return states.find(({ isProven }) => isProven) ?? stateWithHost(states, inSnapshot) ?? byName ??
-    (snapshot === undefined ? states[0] : undefined);
+    (snapshot?.members === undefined ? states[0] : undefined);
 }
 
 /**
@@ -168,9 +181,9 @@ function getsForeignData(
   { root, chosen }: RunIngredients,
   state: OwnedState | undefined,
   voters: readonly OldVoter[],
-  { snapshot = [] }: Evidence,
+  { snapshot }: Evidence,
 ): boolean {
-  const inSnapshot = snapshot.flatMap(asVoter).map(({ address }) => address);
+  const inSnapshot = votersIn(snapshot).map(({ address }) => address);
   if (inSnapshot.length === 0 || listsOwnHost(run, voters, snapshot)) return false;
   if (state === undefined) return true;
   const others = statesOf(root, chosen).filter(({ dir }) => dir !== state.dir);
@@ -182,11 +195,11 @@ function getsForeignData(
 function listsOwnHost(
   { service, target }: Composition,
   voters: readonly OldVoter[],
-  snapshot: readonly RecordedMember[],
+  snapshot: Evidence["snapshot"],
 ): boolean {
-  const inSnapshot = snapshot.flatMap(asVoter).map(({ address }) => address);
+  const inSnapshot = votersIn(snapshot).map(({ address }) => address);
   return voters.some(({ address }) => inSnapshot.includes(address)) ||
-    snapshot.some((member) => target.nodes.some((node) => service.claims(member, node)));
+    (snapshot?.members ?? []).some((member) => target.nodes.some((node) => service.claims(member, node)));
 }
 
 function votersOf(
@@ -197,7 +210,7 @@ function votersOf(
   const recorded: readonly OldVoter[] = state?.owner?.hosts ?? [];
   const listed = shownId === undefined ? [] : votersOnNodes(seen, shownId);
   if (listed.length === 0) {
-    return recorded.length > 0 || shownId !== undefined ? recorded : (snapshot ?? []).flatMap(asVoter);
+    return recorded.length > 0 || shownId !== undefined ? recorded : votersIn(snapshot);
   }
   // Use the voters from both the nodes and the record. Either may be newer, and a voter that only one of them lists may
   // still serve.
@@ -225,6 +238,9 @@ function votersOnNodes({ nodes, members }: Observation, clusterId: string): read
     ...[...members, ...holders.flatMap(({ storedMembers = [] }) => storedMembers)].flatMap(asVoter),
   ];
 }
+
+const votersIn = (snapshot: Evidence["snapshot"]): readonly OldVoter[] =>
+  (snapshot?.members ?? []).flatMap(asVoter);
 
 function asVoter({ id, name, role, peerUrls }: RecordedMember): readonly OldVoter[] {
   const address = hostIn(peerUrls);

@@ -7,7 +7,6 @@
 import { viewOf } from "../../engine/facts/view.ts";
 import type { SuccessionJudge } from "../../engine/recovery_proposal.ts";
 import { withoutElectionWait } from "../../node/check.ts";
-import type { RecordedMember } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { judgeSuccession } from "../../classify/lineage.ts";
 import type { Lineage } from "../../model/old_cluster.ts";
@@ -22,7 +21,7 @@ import {
 } from "../own_state/owner.ts";
 import { newState, unrecordedState } from "../own_state/separation.ts";
 import { recomposed } from "../recompose.ts";
-import { findOldCluster, type FoundCluster } from "./old_cluster.ts";
+import { type Evidence, findOldCluster, type FoundCluster } from "./old_cluster.ts";
 import { hostsRecord } from "./record.ts";
 
 /** The old hosts are asked again if their answers are older than this, as after a prompt. */
@@ -31,8 +30,7 @@ const ANSWERS_MS = 60_000;
 interface Wishes {
   /** The values of `--gone`. */
   readonly gone: readonly string[];
-  /** The member list in the snapshot of a restore. */
-  readonly snapshot: readonly RecordedMember[] | undefined;
+  readonly snapshot: Evidence["snapshot"];
 }
 
 /** The values of `--gone` that are not nodes of the config. */
@@ -52,11 +50,15 @@ export function inStateOfGoneHosts(run: Composition, gone: readonly string[]): C
   return recomposed(run, origin, { state: { ...state, isProven: true } });
 }
 
-/** A cluster that gets another cluster's data is a copy from the start of that restore. */
-const asCopy = (state: OwnedState, copyName: string | undefined): OwnedState =>
-  copyName === undefined || state.owner === undefined
-    ? state
-    : { ...state, owner: { ...state.owner, pendingCopyName: copyName } };
+/**
+ * A cluster that gets another cluster's data is a copy from the start of that restore. Without `copyName`, this drops the
+ * name that an abandoned restore has left.
+ */
+function withPendingCopyName(state: OwnedState, copyName: string | undefined): OwnedState {
+  if (state.owner === undefined) return state;
+  const { pendingCopyName: _earlier, ...owner } = state.owner;
+  return { ...state, owner: { ...owner, ...copyName !== undefined && { pendingCopyName: copyName } } };
+}
 
 export class SuccessionOfCluster implements SuccessionJudge {
   readonly #token: string;
@@ -102,8 +104,11 @@ export class SuccessionOfCluster implements SuccessionJudge {
     const { run, origin } = this;
     const { gone, snapshot } = this.wishes;
     const hasOwnData =
-      snapshot?.some((member) => run.target.nodes.some((node) => run.service.claims(member, node))) ?? true;
-    if (origin.state.isProven && hasOwnData && goneOutside(run, gone).length === 0) return run;
+      snapshot?.members?.some((member) =>
+        run.target.nodes.some((node) => run.service.claims(member, node))
+      ) ?? true;
+    const isSettled = origin.state.isProven && origin.state.owner?.pendingCopyName === undefined;
+    if (isSettled && hasOwnData && goneOutside(run, gone).length === 0) return run;
     const seen = await viewOf({ ...run, service: withoutElectionWait(run.service) }).observe();
     const succession = await this.judge(seen);
     const state = "kind" in succession ? await this.#stateFor(succession) : origin.state;
@@ -118,7 +123,7 @@ export class SuccessionOfCluster implements SuccessionJudge {
     // without an owner is assumed to be the predecessor's.
     if (succession.kind === "successor") {
       const inherited = this.#last?.old.state;
-      if (inherited !== undefined) return asCopy(inherited, copyName);
+      if (inherited !== undefined) return withPendingCopyName(inherited, copyName);
       return isTaken ? newState(origin, copyName) : unrecordedState(origin.state.dir, copyName);
     }
     const hasMemory = await run.outside.store.readMemory().then(
@@ -141,7 +146,7 @@ export class SuccessionOfCluster implements SuccessionJudge {
       host.clusterId === clusterId ? { ...host, givenUp: permitted.includes(host.address) } : host
     );
     await record.write(hosts);
-    const { owner } = asCopy(state, succession.copyName);
+    const { owner } = withPendingCopyName(state, succession.copyName);
     if (succession.isCopyOfOther && owner !== undefined) {
       await ownerRecord(state.dir, this.run.service.name).write(owner);
     }

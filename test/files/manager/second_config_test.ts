@@ -75,7 +75,7 @@ class Site {
     const run = this.runOf(path, STAGING);
     const succession = new SuccessionOfCluster(run, run.origin ?? assert.fail(), {
       gone,
-      snapshot: [memberAt(takenOn)],
+      snapshot: { members: [memberAt(takenOn)] },
     });
     const lineage = await succession.judge(await viewOf(run).observe());
     assert.ok("kind" in lineage);
@@ -145,7 +145,7 @@ besideProduction("staging is a copy from the start of a restore of production's 
   site.hosts[STAGING] = stopped(serving("staging", STAGING));
   const run = site.runOf("/staging.yaml", STAGING);
   assert.ok(!isUnconfirmedCopy(run.target));
-  const wishes = { gone: [], snapshot: [memberAt(PRODUCTION)] };
+  const wishes = { gone: [], snapshot: { members: [memberAt(PRODUCTION)] } };
   const restoring = await new SuccessionOfCluster(run, run.origin ?? assert.fail(), wishes).inOwnState();
   assert.ok(isUnconfirmedCopy(restoring.target));
   await site.restore("/staging.yaml", PRODUCTION);
@@ -194,6 +194,46 @@ besideProduction("after an abandoned restore, only the foreign snapshot makes a 
   assert.equal((await site.restore("/staging.yaml", PRODUCTION)).copyName, copyName);
   assert.equal((await site.restore("/staging.yaml", STAGING)).copyName, undefined);
 });
+
+const afterInterruption = [
+  { next: "a recovery", snapshot: undefined, isCopy: false },
+  { next: "a restore of an own snapshot", snapshot: { members: [memberAt(STAGING)] }, isCopy: false },
+  { next: "a restore of an archive without members", snapshot: {}, isCopy: true },
+  {
+    next: "a recovery from the restored data, which has no latch yet,",
+    snapshot: undefined,
+    facts: stopped({ ...serving("restored", STAGING), latch: "none" }),
+    isCopy: true,
+  },
+];
+
+for (const { next, snapshot, facts, isCopy } of afterInterruption) {
+  besideProduction(
+    `after an unfinished foreign restore, ${next} makes ${isCopy ? "a" : "no"} copy`,
+    async (site) => {
+      site.hosts[STAGING] = serving("staging", STAGING);
+      await site.apply("/staging.yaml", STAGING);
+      site.hosts[STAGING] = stopped(serving("staging", STAGING));
+      const pending = await site.restore("/staging.yaml", PRODUCTION);
+      if (facts !== undefined) site.hosts[STAGING] = facts;
+
+      const presumed = site.runOf("/staging.yaml", STAGING);
+      const succession = new SuccessionOfCluster(presumed, presumed.origin ?? assert.fail(), {
+        gone: [],
+        snapshot,
+      });
+      const run = await succession.inOwnState();
+      const lineage = await succession.judge(await viewOf(run).observe());
+      assert.ok("kind" in lineage);
+      assert.equal(lineage.copyName, isCopy ? pending.copyName : undefined);
+      assert.equal(
+        isUnconfirmedCopy(run.target),
+        isCopy,
+        "decides about the lease and the hooks of this run",
+      );
+    },
+  );
+}
 
 besideProduction(
   "a host that was given up joins the run on its return, and the next recovery names it",

@@ -45,7 +45,7 @@ export class Process {
       return await this.#recording(await this.#withFiles(() => withFormerHosts(own)), wallMs, work);
     }
 
-    const snapshot = command === "restore" ? this.site.world.restored?.config : undefined;
+    const snapshot = command === "restore" ? { members: this.site.world.restored?.config } : undefined;
     const succession = new SuccessionOfCluster(presumed, presumed.origin, {
       gone,
       snapshot,

@@ -428,8 +428,7 @@ class Played {
    */
   #judgeSmooth(manager: SimulatedManager, outcome: Outcome, failedOn: string | undefined): void {
     if (outcome === "failed" && this.#wantsBroken(manager, failedOn)) return;
-    // The other members may have ignored the new member for a while. The default of `policy.restartAfter` outlasts that
-    // delay, but a shorter value need not.
+    // The other members may have ignored the new member for longer than `policy.restartAfter`.
     const joiner = outcome === "failed" ? this.#world.hosts.get(failedOn ?? "") : undefined;
     if (joiner !== undefined && this.#world.cluster.wasIgnored?.(joiner)) return;
     const { refusals } = this.#last;

@@ -49,3 +49,26 @@ export class Monitors extends Managed {
     return this.driver.writer(300, host);
   }
 }
+
+/**
+ * For tests that add a monitor at the address of a removed one. The other monitors may reject it until it has tried to connect
+ * as often as its predecessor did (docs/ceph-mon.md), so these monitors retry every 50 ms instead of every 15 s.
+ */
+export class RetryingMonitors extends Monitors {
+  static override async up(
+    name: string,
+    hosts: number,
+    options: Pick<LabOptions, "base"> = {},
+  ): Promise<Monitors> {
+    const site = new RetryingMonitors(await labUp({ name, hosts, ceph: true, ...options }));
+    await site.prepare();
+    return site;
+  }
+
+  override async prepare(): Promise<void> {
+    await this.lab.each(
+      this.lab.hosts.map(({ name }) => name),
+      `echo 'CEPH_ARGS="--ms-initial-backoff=0.05 --ms-max-backoff=0.05"' >>/etc/default/ceph`,
+    );
+  }
+}

@@ -27,7 +27,7 @@ const SILENT_EACH = 4;
 /** The minimum number of steps in the last of several changes. */
 const SHORTEST = 4;
 
-/** A run reaches any of its steps within this time. The join of a Ceph monitor that has just left can take two minutes. */
+/** A run reaches any of its steps within this time. */
 const REACHES_STEP_MS = 300_000;
 
 /** The point at which a run was killed. */

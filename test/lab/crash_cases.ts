@@ -14,7 +14,7 @@ import { Crash, type Goal, type Leg } from "./crash.ts";
 import { ControllersWithBroker } from "./kafka_load.ts";
 import { DATA as ETCD_DATA, Site } from "./kit.ts";
 import type { Managed } from "./managed.ts";
-import { Monitors } from "./ceph_kit.ts";
+import { RetryingMonitors } from "./ceph_kit.ts";
 import { DATA as ZOOKEEPER_DATA, Ensemble } from "./zookeeper_kit.ts";
 
 /** What the test cases need to know about one service. */
@@ -85,7 +85,7 @@ async (name, hosts) => {
 };
 
 const cephMon: Up = async (name, hosts) => {
-  const site = await Monitors.up(name, hosts);
+  const site = await RetryingMonitors.up(name, hosts);
   return {
     site,
     bare:

@@ -9,7 +9,7 @@ import { Monitors } from "../../lab/ceph_kit.ts";
 import { cephOptions } from "../../sim/subject.ts";
 import type { Adapter } from "../adapter.ts";
 
-export const cephAdapter = (hosts: Pick<LabOptions, "base"> = {}): Adapter => ({
+export const cephAdapter = (hosts: Pick<LabOptions, "base"> = {}, monitors = Monitors): Adapter => ({
   name: hosts.base === undefined ? "Ceph" : `Ceph of ${hosts.base}`,
   lacks: {
     certs: [78, "has no signer"],
@@ -30,5 +30,5 @@ export const cephAdapter = (hosts: Pick<LabOptions, "base"> = {}): Adapter => ({
   keepsIds: true,
   scenarios: {},
   simulator: { plugin: cephMon, options: cephOptions, versions: ["16.2.15", "18.2.7", "20.2.4"] },
-  up: (count) => Monitors.up(`ceph${Deno.pid}`, count, hosts),
+  up: (count) => monitors.up(`ceph${Deno.pid}`, count, hosts),
 });

@@ -140,6 +140,8 @@ function mustBeCases(scene: Scene, done: readonly string[], expected: readonly s
   if (expected.includes("bootstrap") && scene.suite.adapter.growsFromOne) incidental.push("add");
   // A member that keeps running without its vote loses its latch in a change of its own.
   if (scene.suite.adapter.mustBeReleased) incidental.push("retire");
+  // A replacement does not wait for the slow host of a dead member. That host is then retired in a change of its own.
+  if (scene.bed.isReal && scene.down.size > 0 && expected.includes("replace")) incidental.push("retire");
   // Where Quorate issues the certificates, a host gets its own before it joins.
   if (scene.suite.adapter.tls?.isAlwaysIssued) incidental.push("certificates");
   if (scene.suite.adapter.hasTasks) incidental.push("task");

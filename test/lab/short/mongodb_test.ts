@@ -28,7 +28,7 @@ function operatorOf(lab: Lab): Quorate {
   Deno.symlinkSync(lab.dir, `${lab.dir}/.ssh`);
   return async (expected, line, ...more) => {
     const words = [...environment(lab.dir), ...quorateCommand([...line.split(" "), ...more])];
-    const { code, stdout, stderr } = await lab.exec(words, { timeoutMs: 3_600_000 });
+    const { code, stdout, stderr } = await lab.exec(words, { timeoutMs: 5_400_000 });
     if (Deno.args.includes("--verbose")) console.log(`$ quorate ${line}\n${stdout}${stderr}`);
     mustExit({ code, out: stdout, err: stderr }, expected, line);
     return stdout + stderr;

@@ -107,11 +107,14 @@ export class SuccessionOfCluster implements SuccessionJudge {
       snapshot?.members?.some((member) =>
         run.target.nodes.some((node) => run.service.claims(member, node))
       ) ?? true;
-    const isSettled = origin.state.isProven && origin.state.owner?.pendingCopyName === undefined;
-    if (isSettled && hasOwnData && goneOutside(run, gone).length === 0) return run;
+    const keepsState = origin.state.isProven && hasOwnData && goneOutside(run, gone).length === 0;
+    if (keepsState && origin.state.owner?.pendingCopyName === undefined) return run;
     const seen = await viewOf({ ...run, service: withoutElectionWait(run.service) }).observe();
     const succession = await this.judge(seen);
-    const state = "kind" in succession ? await this.#stateFor(succession) : origin.state;
+    let { state } = origin;
+    if ("kind" in succession) {
+      state = keepsState ? withPendingCopyName(state, succession.copyName) : await this.#stateFor(succession);
+    }
     return recomposed(run, origin, { state: { ...state, isProven: true } });
   }
 
@@ -147,7 +150,8 @@ export class SuccessionOfCluster implements SuccessionJudge {
     );
     await record.write(hosts);
     const { owner } = withPendingCopyName(state, succession.copyName);
-    if (succession.isCopyOfOther && owner !== undefined) {
+    const hadPendingName = state.owner?.pendingCopyName !== undefined;
+    if ((succession.isCopyOfOther || hadPendingName) && owner !== undefined) {
       await ownerRecord(state.dir, this.run.service.name).write(owner);
     }
     const { root, chosen } = this.origin;

@@ -99,10 +99,16 @@ class Site {
   }
 }
 
-function besideProduction(title: string, test: (site: Site) => void | Promise<void>): void {
+/** `first` runs before production is recorded, so a cluster that it records gets the state directory itself. */
+function besideProduction(
+  title: string,
+  test: (site: Site) => void | Promise<void>,
+  first?: (site: Site) => Promise<void>,
+): void {
   Deno.test(title, async () => {
     const site = new Site();
     try {
+      await first?.(site);
       await site.apply("/production.yaml", PRODUCTION);
       await test(site);
     } finally {
@@ -211,8 +217,6 @@ for (const { next, snapshot, facts, isCopy } of afterInterruption) {
   besideProduction(
     `after an unfinished foreign restore, ${next} makes ${isCopy ? "a" : "no"} copy`,
     async (site) => {
-      site.hosts[STAGING] = serving("staging", STAGING);
-      await site.apply("/staging.yaml", STAGING);
       site.hosts[STAGING] = stopped(serving("staging", STAGING));
       const pending = await site.restore("/staging.yaml", PRODUCTION);
       if (facts !== undefined) site.hosts[STAGING] = facts;
@@ -226,11 +230,22 @@ for (const { next, snapshot, facts, isCopy } of afterInterruption) {
       const lineage = await succession.judge(await viewOf(run).observe());
       assert.ok("kind" in lineage);
       assert.equal(lineage.copyName, isCopy ? pending.copyName : undefined);
+      assert.equal(run.stateDir, site.root);
       assert.equal(
         isUnconfirmedCopy(run.target),
         isCopy,
         "decides about the lease and the hooks of this run",
       );
+      await succession.record(lineage);
+      assert.equal(
+        isUnconfirmedCopy(site.runOf("/staging.yaml", STAGING).target),
+        isCopy,
+        "after an interruption",
+      );
+    },
+    async (site) => {
+      site.hosts[STAGING] = serving("staging", STAGING);
+      await site.apply("/staging.yaml", STAGING);
     },
   );
 }

@@ -137,7 +137,11 @@ export const staticZooKeeper: Adapter = {
       withSite(Ensemble, async (site, s) => {
         const text = await site.lab.must(s.host("follower"), `cat ${ZOO_CFG}`);
         assert.match(text, /^# the first\nserver\.\d+=\S+:2888:3888:participant$/m);
-        assert.match(text, new RegExp(`^server\\.\\d+=${site.address(s.host("spare"))}:2888:3888$`, "m"));
+        // A new line has the form of the operator's lines.
+        assert.match(
+          text,
+          new RegExp(`^server\\.\\d+=${site.address(s.host("spare"))}:2888:3888:participant$`, "m"),
+        );
       }),
       becomes("all", "remove"),
     )),

@@ -272,19 +272,13 @@ const LABS = [
   },
 ] as const;
 
-/** Runs the selected cases, on two labs at once: each of them waits a lot. A lab without a selected case does not start. */
+/**
+ * Runs the selected cases, on one lab at a time, so that the test runner's lanes limit the load. A lab without
+ * a selected case does not start.
+ */
 export async function everyDeath(up: Up, options: CrashOptions): Promise<void> {
   const needed = LABS.filter(({ cases }) => cases.some((name) => options.only?.includes(name) ?? true));
-  const ends = await Promise.allSettled(
-    needed.map(({ suffix, run }) =>
-      run(up, { ...options, name: `${options.name}-${suffix}` }).catch((error) => {
-        // Print the error now, because the other lab may continue for an hour.
-        console.error(String(error));
-        throw error;
-      })
-    ),
-  );
-  for (const end of ends) if (end.status === "rejected") throw end.reason;
+  for (const { suffix, run } of needed) await run(up, { ...options, name: `${options.name}-${suffix}` });
 }
 
 const CASES: readonly string[] = LABS.flatMap(({ cases }) => cases);

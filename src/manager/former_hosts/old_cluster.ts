@@ -9,7 +9,7 @@ import { endpointIn, hostAndPort } from "../../model/endpoint.ts";
 import { serves } from "../../model/member_lists.ts";
 import type { NodeConfig } from "../../config/config.ts";
 import type { NodeFacts, RecordedMember } from "../../model/node.ts";
-import { formerClusters, type Observation } from "../../model/observation.ts";
+import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
 import type { OldCluster, OldHost } from "../../model/old_cluster.ts";
 import { hasPlaceholder } from "../../model/roster.ts";
 import { clusterIdsOn, likeliestCluster } from "../../model/cluster_ids.ts";
@@ -101,15 +101,16 @@ export async function findOldCluster(
   );
   const keepsOwnData = shownId !== undefined && shownId === state?.owner?.clusterId &&
     (evidence.snapshot === undefined || listsOwnHost(run, voters, evidence.snapshot));
+  const inherited = state ?? stateOfPredecessor(origin, shownId, seen);
   return {
     clusterId,
-    state,
+    state: inherited,
     copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ??
-      recordedCopyName(origin, state, keepsOwnData),
+      recordedCopyName(origin, shownId, state, keepsOwnData),
     ownHosts: ownHosts.map(({ name }) => name),
     renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
     hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),
-    getsForeignData: getsForeignData(run, origin, state, voters, evidence),
+    getsForeignData: getsForeignData(run, origin, inherited, voters, evidence),
     outside: [
       ...asked.filter((one) => machineOf(one) === undefined).map(({ host }) => host),
       ...removed.map((host): OldHost => ({
@@ -128,12 +129,28 @@ export async function findOldCluster(
  */
 function recordedCopyName(
   { state: presumed }: RunIngredients,
+  shownId: string | undefined,
   state: OwnedState | undefined,
   keepsOwnData: boolean,
 ): string | undefined {
+  if (state !== undefined) return keepsOwnData ? state.owner?.copyName : copyNameOf(state.owner);
   // The cluster that such a restore has started has no record yet, and a member that was joining it has no latch.
-  if (state === undefined) return presumed.isProven ? presumed.owner?.pendingCopyName : undefined;
-  return keepsOwnData ? state.owner?.copyName : copyNameOf(state.owner);
+  return shownId !== undefined && presumed.isProven ? presumed.owner?.pendingCopyName : undefined;
+}
+
+/**
+ * The state directory of the cluster that an unfinished recovery has replaced on these nodes. The new cluster gets its own
+ * record only with its first quorum. A copy never gets its original's directory.
+ */
+function stateOfPredecessor(
+  { state: presumed }: RunIngredients,
+  shownId: string | undefined,
+  { nodes }: Observation,
+): OwnedState | undefined {
+  const recordedId = presumed.owner?.clusterId;
+  if (shownId === undefined || recordedId === undefined || !presumed.isProven) return undefined;
+  const isReplaced = formerClusters(nodes).has(recordedId) && !originalClusters(nodes).includes(recordedId);
+  return isReplaced ? presumed : undefined;
 }
 
 /**

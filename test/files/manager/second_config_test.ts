@@ -92,6 +92,7 @@ class Site {
         checks: {
           ...outside.checks,
           check: (_, { name, host }) => Promise.resolve({ ...sampleNode(name), ...this.hosts[host] }),
+          paths: (_, { paths }) => Promise.resolve({ blocked: [], closed: paths, untested: [], outside: [] }),
         },
       },
     });
@@ -201,6 +202,11 @@ besideProduction("after an abandoned restore, only the foreign snapshot makes a 
   assert.equal((await site.restore("/staging.yaml", STAGING)).copyName, undefined);
 });
 
+async function recordsStaging(site: Site): Promise<void> {
+  site.hosts[STAGING] = serving("staging", STAGING);
+  await site.apply("/staging.yaml", STAGING);
+}
+
 const afterInterruption = [
   { next: "a recovery", snapshot: undefined, isCopy: false },
   { next: "a restore of an own snapshot", snapshot: { members: [memberAt(STAGING)] }, isCopy: false },
@@ -243,12 +249,45 @@ for (const { next, snapshot, facts, isCopy } of afterInterruption) {
         "after an interruption",
       );
     },
-    async (site) => {
-      site.hosts[STAGING] = serving("staging", STAGING);
-      await site.apply("/staging.yaml", STAGING);
-    },
+    recordsStaging,
   );
 }
+
+const repeatedRestores = [
+  { snapshot: "production's", takenOn: PRODUCTION, isCopy: true },
+  { snapshot: "a former host's", takenOn: "192.0.2.3", isCopy: false },
+];
+
+for (const { snapshot, takenOn, isCopy } of repeatedRestores) {
+  const title =
+    `a restore of ${snapshot} snapshot keeps its state and name if it is repeated before a quorum`;
+  besideProduction(title, async (site) => {
+    site.hosts[STAGING] = stopped(serving("staging", STAGING));
+    const { copyName } = await site.restore("/staging.yaml", takenOn);
+    site.hosts[STAGING] = stopped(serving("restored", STAGING, withCopyName(["staging"], copyName)));
+
+    const presumed = site.runOf("/staging.yaml", STAGING);
+    const wishes = { gone: [], snapshot: { members: [memberAt(takenOn)] } };
+    const run = await new SuccessionOfCluster(presumed, presumed.origin ?? assert.fail(), wishes)
+      .inOwnState();
+    assert.equal(run.stateDir, site.root);
+    assert.equal(isUnconfirmedCopy(run.target), isCopy);
+    assert.equal((await site.restore("/staging.yaml", takenOn)).copyName, copyName);
+  }, recordsStaging);
+}
+
+besideProduction(
+  "the successor of an unknown cluster is no copy after an unfinished rehearsal",
+  async (site) => {
+    const lost = "192.0.2.3";
+    site.hosts[STAGING] = serving("staging", STAGING);
+    await site.apply("/earlier.yaml", STAGING);
+    site.hosts[STAGING] = stopped(serving("staging", STAGING));
+    assert.notEqual((await site.restore("/staging.yaml", lost)).copyName, undefined);
+    const { kind, copyName } = await site.restore("/staging.yaml", lost, [lost]);
+    assert.deepEqual([kind, copyName], ["successor", undefined]);
+  },
+);
 
 besideProduction(
   "a host that was given up joins the run on its return, and the next recovery names it",

@@ -220,7 +220,7 @@ function sharedName({ name, group, level, scope, files }: Job): string {
 
 const hasOnlyLongTests = (text: string): boolean =>
   /furtherTest\(|^conformsOnHosts\({ inTurn/m.test(text) &&
-  !/\bDeno\.test\b|\b(variants|releaseTest)[(<]/.test(text);
+  !/\b(Deno\.test|releaseTest)\b|\bvariants[(<]/.test(text);
 
 function filesIn(...folders: readonly string[]): readonly string[] {
   return folders.flatMap((folder) =>

@@ -27,6 +27,8 @@ Deno.test("the table of features has each case, and no other", () => {
 });
 
 const gate = releaseStages().flat();
+/** A kit's `test` method counts only at the start of a line, where it cannot be that of a regular expression. */
+const REGISTERS_TEST = /\b(Deno\.test|releaseTest)\(|^\w+\.test\(|\? releaseTest\b|usual:/m;
 
 /**
  * `name` is a lifecycle scenario (`life/…`), a job of the gate's second stage, or a test file without its
@@ -40,7 +42,7 @@ function isInGate(name: string): boolean {
   }
   if (gate.some((job) => `${job.name}/`.startsWith(`release/${name}/`))) return true;
   const file = `test/${name}_test.ts`;
-  const hasTestOfGate = (): boolean => /\b(Deno\.test|releaseTest|\w+\.test)\(|usual:/.test(textOf(file));
+  const hasTestOfGate = (): boolean => REGISTERS_TEST.test(textOf(file));
   return gate.some(({ files, scope }) => files.includes(file) && (scope === "--long" || hasTestOfGate()));
 }
 

@@ -131,7 +131,7 @@ function argumentsOrExit(): ReturnType<
     return parseArgs({ args: Deno.args, options, allowPositionals: true });
   } catch (error) {
     const known = Object.keys(options).map((flag) => `--${flag}`).join(", ");
-    return refuse(`${(error as Error).message.split(". ")[0]}. The flags are ${known}.`);
+    return refuse(`${(error as Error).message.split(/\.\s/)[0]}. The flags are ${known}.`);
   }
 }
 
@@ -198,7 +198,12 @@ function concludeGate(): void {
  * prefixes.
  */
 function isNamed(job: Job): boolean {
-  return names.length === 0 || names.some((name) => job.name.startsWith(name));
+  return names.length === 0 || names.some((name) => beginsWith(job, name));
+}
+
+function beginsWith(job: Job, name: string): boolean {
+  const path = job.name.replace(/^(default|release)\//, "");
+  return job.name.startsWith(name) || path.startsWith(name);
 }
 
 function usageMistake(): string | undefined {
@@ -211,7 +216,7 @@ function usageMistake(): string | undefined {
   }
   if (release || isSearch) {
     const jobs = release ? releaseStages().flat() : searchJobs();
-    const missing = names.find((name) => !jobs.some((job) => job.name.startsWith(name)));
+    const missing = names.find((name) => !jobs.some((job) => beginsWith(job, name)));
     if (missing !== undefined) {
       return `There is no job ${missing}. To see the jobs, replace the names with --list.`;
     }

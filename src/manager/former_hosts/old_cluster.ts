@@ -106,7 +106,7 @@ export async function findOldCluster(
     clusterId,
     state: inherited,
     copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ??
-      recordedCopyName(origin, shownId, state, keepsOwnData),
+      recordedCopyName(origin, shownId, inherited, keepsOwnData),
     ownHosts: ownHosts.map(({ name }) => name),
     renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
     hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),

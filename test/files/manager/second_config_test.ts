@@ -276,6 +276,13 @@ for (const { snapshot, takenOn, isCopy } of repeatedRestores) {
   }, recordsStaging);
 }
 
+besideProduction("a recorded copy stays a copy after a recovery whose latch has no name", async (site) => {
+  site.hosts[STAGING] = serving("staging", STAGING, withCopyName([], "name"));
+  await site.apply("/staging.yaml", STAGING);
+  site.hosts[STAGING] = stopped(serving("recovered", STAGING, ["staging"]));
+  assert.equal((await site.restore("/staging.yaml", "192.0.2.3")).copyName, "name");
+});
+
 besideProduction(
   "the successor of an unknown cluster is no copy after an unfinished rehearsal",
   async (site) => {

@@ -202,8 +202,7 @@ function isNamed(job: Job): boolean {
 }
 
 function beginsWith(job: Job, name: string): boolean {
-  const path = job.name.replace(/^(default|release)\//, "");
-  return job.name.startsWith(name) || path.startsWith(name);
+  return [job.name, ...job.files].some((path) => path.startsWith(name));
 }
 
 function usageMistake(): string | undefined {

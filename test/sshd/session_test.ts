@@ -81,6 +81,8 @@ bothClients.test("a slow host gets its former session limit back when it answers
   const { connection } = open;
   const start = (ms: number) => connection.exec("cat", { stdout() {}, stderr() {} }, ms);
   const eight = Array.from({ length: 8 }, (_, i) => i);
+  // Without root, sshd forks its worker only after the login. A finished command proves that the worker exists.
+  assert.ok(!isTrouble(await runScript(connection, "true", timeoutMs, manner)));
   sshd.signalSessions("SIGSTOP");
   const late = await Promise.allSettled(eight.map(() => start(100)));
   assert.ok(late.every(({ status }) => status === "rejected"));

@@ -66,7 +66,8 @@ async function givenBack(site: Monitors, hosts: readonly string[], config: strin
   const script = `systemctl stop ceph-mon@${host}; cd /srv && tar -x && dpkg -i debian/*.deb && rm -r debian`;
   await lab.must(host, script, { stdin: await Deno.readFile(`${lab.dir}/debian.tar`), timeoutMs: 300_000 });
   await until("the store is reported as too new, and not as damaged", async () => {
-    const { err } = await site.quorate(config, "apply");
+    const { code, err } = await site.quorate(config, "apply");
+    console.log(`with the former release on ${host}, apply exited with ${code}:\n${err}`);
     assert.doesNotMatch(err, /damaged|rebuild n\d —/);
     return /written by a newer Ceph/.test(err.replaceAll(/\s+/g, " "));
   }, 120_000);

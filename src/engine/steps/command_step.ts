@@ -10,7 +10,6 @@ import type { Observation } from "../../model/observation.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { changesMembership, isJoint, writesCertificates } from "../../playbook/dsl/effect_traits.ts";
-import { probeText } from "../../playbook/dsl/probe.ts";
 import type { Acting, Step } from "../../playbook/dsl/step.ts";
 import { type AppliedEffect, startsLearner } from "../facts/fact_cache.ts";
 import { followers } from "../facts/refresh_scope.ts";
@@ -19,7 +18,7 @@ import type { ServiceRun } from "../outside.ts";
 import { excerptOf, failureOf, outputOf, provisionFailure } from "./command_failure.ts";
 import { checkEffect, type SentCommand } from "./effect_check.ts";
 import { preflightRefusal, warningsOf } from "./failed_preflight.ts";
-import { guarded, prepare, type Ready, VERIFY_MS } from "./guard_and_rules.ts";
+import { guarded, prepare, type Ready } from "./guard_and_rules.ts";
 import { type InputCommand, shown } from "./piped_input.ts";
 import { progressOf } from "./progress.ts";
 import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot.ts";
@@ -34,6 +33,7 @@ import {
   type StepEnd,
   whyInterrupted,
 } from "./step_context.ts";
+import { verify } from "./verification.ts";
 
 /** S13: a step fails after this many lost replies. Until then, its guard decides whether the command is repeated. */
 const LOST_TRIES = 3;
@@ -361,29 +361,3 @@ const notesIn = (reply: Reply): string | undefined =>
   reply.kind === "exited"
     ? new TextDecoder().decode(reply.stdout).match(/(?<=^note: ).+/gm)?.join("\n")
     : undefined;
-
-/** Waits until the step's `verify` condition holds. Returns the failure of the step if it does not. */
-async function verify(
-  execution: Execution,
-  step: Step,
-  on: string,
-  text: string,
-): Promise<StepEnd | undefined> {
-  if (step.verify === undefined) return undefined;
-  const { clock } = execution.run.outside;
-  const until = clock.now() + VERIFY_MS;
-  // After a leadership transfer, the next step counts all votes. One check of all nodes serves both.
-  const first = step.effect.does === "movesLeaderFrom" ? "all" : undefined;
-  const seen = await execution.view.until(step.verify, () => clock.now() > until, first);
-  if (seen !== undefined) return undefined;
-  return {
-    kind: "failed",
-    failure: {
-      on,
-      command: text,
-      what: `the command succeeded, but Quorate could not confirm that ${probeText(step.verify)}`,
-      next: "see `quorate status`; the next run continues from the current state",
-      cause: "notVerified",
-    },
-  };
-}

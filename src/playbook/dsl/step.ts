@@ -92,7 +92,10 @@ export interface Retry {
   readonly everyMs: number;
   /** Only an error with this text is retried, such as etcd's "unhealthy cluster". If omitted, every error is retried. */
   readonly when?: string;
-  /** The step also waits up to `forMs` for a quorum. Other steps wait about 10 s, and an election may take longer. */
+  /**
+   * The step also waits up to `forMs` for a quorum, and for its `verify` condition. Other steps wait about 10 s, and an
+   * election may take longer.
+   */
   readonly unserved?: true;
 }
 

@@ -1,0 +1,45 @@
+/**
+ * Confirms the result of a step whose command has succeeded.
+ *
+ * @module
+ */
+import { probeText } from "../../playbook/dsl/probe.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+import { VERIFY_MS } from "./guard_and_rules.ts";
+import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
+
+/** Waits until the step's `verify` condition holds. Returns the end of the step if it does not. */
+export async function verify(
+  execution: Execution,
+  step: Step,
+  on: string,
+  text: string,
+): Promise<StepEnd | undefined> {
+  if (step.verify === undefined) return undefined;
+  const { clock } = execution.run.outside;
+  const startedAt = clock.now();
+  // The command itself may cause the election that the step expects, as the removal of Ceph's leader does.
+  const electionMs = step.retry?.unserved ? step.retry.forMs : 0;
+  let early: StepEnd | undefined;
+  const givesUp = (): boolean => {
+    const waitedMs = clock.now() - startedAt;
+    if (waitedMs <= VERIFY_MS) return false;
+    if (waitedMs > electionMs) return true;
+    early = earlyEnd(execution);
+    return early !== undefined;
+  };
+  // After a leadership transfer, the next step counts all votes. One check of all nodes serves both.
+  const first = step.effect.does === "movesLeaderFrom" ? "all" : undefined;
+  const seen = await execution.view.until(step.verify, givesUp, first);
+  if (seen !== undefined) return undefined;
+  return early ?? {
+    kind: "failed",
+    failure: {
+      on,
+      command: text,
+      what: `the command succeeded, but Quorate could not confirm that ${probeText(step.verify)}`,
+      next: "see `quorate status`; the next run continues from the current state",
+      cause: "notVerified",
+    },
+  };
+}

@@ -1,0 +1,53 @@
+/** Tests how long a step waits for the result of its command. */
+import assert from "node:assert/strict";
+import type { Retry, Service } from "../../../mod.ts";
+import { target } from "../core_samples.ts";
+import { fakeService } from "../fake_service.ts";
+import { ends, hosts, World } from "./world.ts";
+
+const usualRetry: Retry = { forMs: 60_000, everyMs: 1_000 };
+const duringElection: Retry = { ...usualRetry, unserved: true };
+
+/** A cluster in which the removal of n3 causes an election of this length. */
+function removalWithElection(electionMs: number, retry: Retry): World {
+  const steps: Service["steps"] = (change, context) =>
+    fakeService.steps(change, context).map((step) =>
+      step.effect.does === "removes" ? { ...step, retry } : step
+    );
+  const world = new World(target("n1 n2", hosts), "n1 n2 n3", { ...fakeService, steps });
+  let electedAt = 0;
+  world.onRun = (command) => {
+    if (!command.startsWith("remove")) return;
+    world.electing = true;
+    electedAt = world.now + electionMs;
+  };
+  world.onLook = () => {
+    if (world.now > electedAt) world.electing = false;
+  };
+  return world;
+}
+
+Deno.test("a step that expects an election confirms its result after that election", async () => {
+  const world = removalWithElection(25_000, duringElection);
+  await ends(world, "converged");
+  assert.deepEqual(world.told("stepFailed"), []);
+  assert.equal(world.log.filter((line) => line.includes("remove")).length, 1);
+});
+
+Deno.test("a step that expects no election does not wait for a long one", async () => {
+  const world = removalWithElection(25_000, usualRetry);
+  await ends(world, "failed");
+  assert.match(JSON.stringify(world.told("stepFailed")), /notVerified/);
+});
+
+Deno.test("an election that does not end is reported as a lost quorum", async () => {
+  await ends(removalWithElection(Infinity, duringElection), "quorumLost");
+});
+
+Deno.test("a step that expects an election still fails if its command has no effect", async () => {
+  const world = removalWithElection(0, duringElection);
+  const { members } = world;
+  world.onRun = () => void (world.members = members);
+  await ends(world, "failed");
+  assert.match(JSON.stringify(world.told("stepFailed")), /notVerified/);
+});

@@ -6,9 +6,9 @@
 import { probeText } from "../../playbook/dsl/probe.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { VERIFY_MS } from "./guard_and_rules.ts";
-import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
+import { type Execution, type StepEnd, whyInterrupted } from "./step_context.ts";
 
-/** Waits until the step's `verify` condition holds. Returns the end of the step if it does not. */
+/** Waits until the step's `verify` condition holds. Returns the failure of the step if it does not. */
 export async function verify(
   execution: Execution,
   step: Step,
@@ -20,19 +20,18 @@ export async function verify(
   const startedAt = clock.now();
   // The command itself may cause the election that the step expects, as the removal of Ceph's leader does.
   const electionMs = step.retry?.unserved ? step.retry.forMs : 0;
-  let early: StepEnd | undefined;
+  // A worse state does not end this wait, because the election looks like one. The run would then continue with a
+  // removal that S9 has not counted. The monitor still reports an outage, and starts the members that the quorum needs.
   const givesUp = (): boolean => {
     const waitedMs = clock.now() - startedAt;
     if (waitedMs <= VERIFY_MS) return false;
-    if (waitedMs > electionMs) return true;
-    early = earlyEnd(execution);
-    return early !== undefined;
+    return waitedMs > electionMs || whyInterrupted(execution) !== undefined;
   };
   // After a leadership transfer, the next step counts all votes. One check of all nodes serves both.
   const first = step.effect.does === "movesLeaderFrom" ? "all" : undefined;
   const seen = await execution.view.until(step.verify, givesUp, first);
   if (seen !== undefined) return undefined;
-  return early ?? {
+  return {
     kind: "failed",
     failure: {
       on,

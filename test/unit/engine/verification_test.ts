@@ -8,13 +8,13 @@ import { ends, hosts, World } from "./world.ts";
 const usualRetry: Retry = { forMs: 60_000, everyMs: 1_000 };
 const duringElection: Retry = { ...usualRetry, unserved: true };
 
-/** A cluster in which the removal of n3 causes an election of this length. */
-function removalWithElection(electionMs: number, retry: Retry): World {
+/** A cluster in which each removal causes an election of this length. */
+function removalWithElection(electionMs: number, retry: Retry, members = "n1 n2 n3"): World {
   const steps: Service["steps"] = (change, context) =>
     fakeService.steps(change, context).map((step) =>
       step.effect.does === "removes" ? { ...step, retry } : step
     );
-  const world = new World(target("n1 n2", hosts), "n1 n2 n3", { ...fakeService, steps });
+  const world = new World(target("n1 n2", hosts), members, { ...fakeService, steps });
   let electedAt = 0;
   world.onRun = (command) => {
     if (!command.startsWith("remove")) return;
@@ -28,9 +28,9 @@ function removalWithElection(electionMs: number, retry: Retry): World {
 }
 
 Deno.test("a step that expects an election confirms its result after that election", async () => {
-  const world = removalWithElection(25_000, duringElection);
+  const world = removalWithElection(50_000, duringElection);
   await ends(world, "converged");
-  assert.deepEqual(world.told("stepFailed"), []);
+  assert.match(JSON.stringify(world.told("stepDone")), /"id":"remove"/);
   assert.equal(world.log.filter((line) => line.includes("remove")).length, 1);
 });
 
@@ -38,6 +38,13 @@ Deno.test("a step that expects no election does not wait for a long one", async 
   const world = removalWithElection(25_000, usualRetry);
   await ends(world, "failed");
   assert.match(JSON.stringify(world.told("stepFailed")), /notVerified/);
+});
+
+Deno.test("S9 counts the removals that were confirmed after a long election", async () => {
+  const world = removalWithElection(30_000, duringElection, "n1 n2 n3 n4 n5");
+  await world.apply();
+  assert.equal(world.members.length, 3);
+  assert.match(JSON.stringify(world.told("refused")), /"S9"/);
 });
 
 Deno.test("an election that does not end is reported as a lost quorum", async () => {

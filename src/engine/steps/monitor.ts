@@ -1,7 +1,7 @@
 /**
  * Keeps checking the whole service while a run waits, and reports what it finds. A wait that polls ends as soon as the
- * service is worse than before. A command cannot be ended safely, so a lost quorum is repaired while the command is
- * still running.
+ * service is worse than before. A command cannot be ended safely, and its result must still be verified. So a lost
+ * quorum is repaired during the command and its verification.
  *  That repair only starts stopped members on their own data, and only on nodes that the change does not act on. A unit
  * with `Restart=always` may do the same at any time, so every rule already allows for it.
  *
@@ -188,7 +188,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
 
   /**
    * Starts these members in the background if the quorum has needed them for a while. That happens only during a
-   * command, because a polling wait ends at once, and the loop then starts them.
+   * command or its verification, because any other wait ends at once, and the loop then starts them.
    */
   #startBeside(nodes: readonly HostNode[], seen: Observation): void {
     if (nodes.length === 0) {

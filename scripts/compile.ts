@@ -70,7 +70,7 @@ async function make(machine: Machine, fallback: string | undefined): Promise<str
   cleanup.defer(() => rm(part, { force: true }));
   const why = fallback ?? await byDeno(machine, part);
   if (why !== undefined) {
-    const runtime = await npmRuntime(machine, `${root}node_modules/.cache/quorate`);
+    const runtime = await npmRuntime(machine);
     await selfExtracting(part, { version, machine, bundle: code, runtime });
     const wrong = isHere(machine) ? await smoke(part, version) : undefined;
     if (wrong !== undefined) {

@@ -5,7 +5,6 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
 import about from "../../deno.json" with { type: "json" };
 import { bundle } from "./bundle.ts";
 import { must } from "./process.ts";
@@ -28,8 +27,7 @@ const RECORD_DENIALS = `{
 async function buildExecutable(folder: string): Promise<void> {
   const machine = machines.find(isHere);
   if (machine === undefined) throw new Error(`There is no executable for ${Deno.build.target}`);
-  const downloads = fileURLToPath(new URL("../../node_modules/.cache/quorate", import.meta.url));
-  const runtime = await npmRuntime(machine, downloads);
+  const runtime = await npmRuntime(machine);
   const part = `${folder}/quorate.part`;
   await selfExtracting(part, { version: about.version, machine, bundle: `${folder}/bundle`, runtime });
 

@@ -5,6 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
+import { fileURLToPath } from "node:url";
 import { must } from "./process.ts";
 
 /** An architecture for which an executable is built. */
@@ -58,10 +59,11 @@ export const machines: readonly Machine[] = [
 export const isHere = (machine: Machine): boolean => machine.target === Deno.build.target;
 
 /**
- * Downloads npm's archive of the runtime, caches it in `folder`, and returns its path. Throws if its hash is
+ * Downloads npm's archive of the runtime, caches it in `node_modules`, and returns its path. Throws if its hash is
  * not the pinned one.
  */
-export async function npmRuntime(machine: Machine, folder: string): Promise<string> {
+export async function npmRuntime(machine: Machine): Promise<string> {
+  const folder = fileURLToPath(new URL("../../node_modules/.cache/quorate", import.meta.url));
   const path = `${folder}/${machine.npm.replace("@", "").replace("/", "-")}-${DENO}.tgz`;
   if (await isPinned(path, machine)) return path;
   await Deno.mkdir(folder, { recursive: true });

@@ -5,6 +5,7 @@
  * @module
  */
 import { must, sh } from "../../lab/process.ts";
+import { isHere, machines, npmRuntime } from "../compile/runtime.ts";
 
 export interface OrdinaryUser {
   /** The user's home folder. It is deleted when this process exits. */
@@ -49,6 +50,8 @@ async function prepare(): Promise<OrdinaryUser> {
   const home = Deno.makeTempDirSync({ prefix: "quorate-user-" });
   globalThis.addEventListener("unload", () => Deno.removeSync(home, { recursive: true }));
   const { npmCache } = JSON.parse(await must([Deno.execPath(), "info", "--json"]));
+  // The user cannot download the runtime, because `npx` has set npm's cache to a folder of root.
+  for (const machine of machines.filter(isHere)) await npmRuntime(machine);
   await sh(PREPARE, [home, Deno.execPath(), npmCache], { timeoutMs: 600_000 });
   const user = {
     home,

@@ -11,24 +11,12 @@ import { causesIn } from "../model/causes.ts";
 import { hasFailed } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
+import { electionLimitMs } from "../observe/election_limits.ts";
 import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { pollPause } from "./facts/poll_pause.ts";
 import type { View } from "./facts/view.ts";
-import type { ServiceRun } from "./outside.ts";
 
-const DEFAULT_ELECTION_MS = 5_000;
-/** The longest wait for an election. Any longer gap is an outage for clients, whatever the service's settings allow. */
-const LONGEST_ELECTION_MS = 30_000;
 const POLL_MS = 500;
-
-/** How long an election may take, by the settings of the slowest running member. */
-export function electionLimitMs({ service, target }: ServiceRun, seen: Observation): number {
-  const running = Object.values(seen.nodes).filter(({ process }) => process === "yes");
-  // A setting that is not a number gives NaN, and then the default applies.
-  const limits = running.map(({ settings = {} }) => service.electionMs?.(settings) || DEFAULT_ELECTION_MS);
-  // Wait at most a quarter of the deadline, so that the run still has time for a repair.
-  return Math.min(Math.max(0, ...limits), LONGEST_ELECTION_MS, target.policy.deadlineMs / 4);
-}
 
 /** If the quorum seems lost although a majority runs, checks again until that changes or the time for an election is over. */
 export async function afterElection(view: View, input: Input, stop?: AbortSignal): Promise<Observation> {

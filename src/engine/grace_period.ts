@@ -5,7 +5,7 @@
  * @module
  */
 import type { Policy } from "../model/observation.ts";
-import { ELECTION_GRACE_MS } from "../observe/baseline.ts";
+import { PLANNED_ELECTION_MS } from "../observe/election_limits.ts";
 import { pollPause } from "./facts/poll_pause.ts";
 import type { Clock } from "./outside.ts";
 
@@ -34,7 +34,7 @@ export class GracePeriod {
 
   /** The wait is still so short that a missing quorum may be an election. */
   get mayBeElection(): boolean {
-    return !this.#hasLasted(Math.max(ELECTION_GRACE_MS, this.electionMs));
+    return !this.#hasLasted(Math.max(PLANNED_ELECTION_MS, this.electionMs));
   }
 
   /** Returns the pause before the next check. The first call starts the period. */

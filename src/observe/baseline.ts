@@ -5,12 +5,7 @@
  * @module
  */
 import { type Member, memberOn, type Observation } from "../model/observation.ts";
-
-/**
- * For this long, members may fail their checks because of a planned election. Ceph's monitors are the slowest: they wait 10 s for
- * a member that has stopped, and elect for 5 s.
- */
-export const ELECTION_GRACE_MS = 20_000;
+import { PLANNED_ELECTION_MS } from "./election_limits.ts";
 
 /** How a service is worse than its baseline. */
 interface Deterioration {
@@ -65,7 +60,7 @@ export class Baseline {
       }
     }
     const failing = watched.filter((node) =>
-      nowMs - (this.#failingSince.get(node) ?? nowMs) >= ELECTION_GRACE_MS
+      nowMs - (this.#failingSince.get(node) ?? nowMs) >= PLANNED_ELECTION_MS
     );
     if (failing.length === 0) return undefined;
     const silent = failing.filter(isSilent);

@@ -6,7 +6,7 @@
  * @module
  */
 import { memberOn, voters } from "../model/observation.ts";
-import { ELECTION_GRACE_MS } from "../observe/baseline.ts";
+import { PLANNED_ELECTION_MS } from "../observe/election_limits.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { majorityWorks, not, probeText, running } from "../playbook/dsl/probe.ts";
 import { type Step, step, wait } from "../playbook/dsl/step.ts";
@@ -33,7 +33,7 @@ export function withStopConfirmation(
   const works = majorityWorks(service);
   const confirmation = step("wait-write", wait(works), {
     title: `wait until ${probeText(works)} without ${node.name}; otherwise start ${node.name} again`,
-    timeoutMs: ELECTION_GRACE_MS,
+    timeoutMs: PLANNED_ELECTION_MS,
   });
   const undo = {
     command: sh`${start.action.command} && quorate_start_dependents ${service.name}`,

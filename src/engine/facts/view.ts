@@ -11,6 +11,7 @@ import type { NodeFacts } from "../../model/node.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
 import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
+import { GUARD_ELECTION_MS } from "../../observe/election_limits.ts";
 import { rivalLeaders } from "../../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
@@ -32,11 +33,7 @@ const FRESH_MS = 5_000;
 export const JUST_NOW_MS = 2_000;
 /** A check that ended this recently is not repeated. */
 const AT_ONCE_MS = 100;
-/**
- * S24: an answer may be unknown for this long, as during an election, before the change stops. On a busy fleet one
- * check can take that long, so there is also a minimum number of checks.
- */
-const UNKNOWN_PATIENCE_MS = 8_000;
+/** S24: the minimum number of checks of an unknown answer. On a busy fleet, one check can take `GUARD_ELECTION_MS`. */
 const UNKNOWN_CHECKS = 3;
 const ANSWER_TIMEOUT_MS = 15_000;
 const POLL_MS = 100;
@@ -282,7 +279,7 @@ export class View {
         probe,
         await this.see(scopeOfProbe(probe, this.newest), FRESH_MS, true),
       );
-      const mayWait = round < UNKNOWN_CHECKS || clock.now() - since < UNKNOWN_PATIENCE_MS;
+      const mayWait = round < UNKNOWN_CHECKS || clock.now() - since < GUARD_ELECTION_MS;
       if (answer !== "unknown" || !mayWait) return answer;
       await clock.sleep(pollPause(clock.now() - since, POLL_MS));
       this.invalidate();

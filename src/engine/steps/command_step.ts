@@ -7,6 +7,7 @@
 import type { StepName } from "../../model/event.ts";
 import type { Reply, Session } from "../../model/fleet.ts";
 import type { Observation } from "../../model/observation.ts";
+import { expectedElectionMs } from "../../observe/election_limits.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { changesMembership, isJoint, writesCertificates } from "../../playbook/dsl/effect_traits.ts";
@@ -134,7 +135,7 @@ class CommandStep {
   async #onRefused(end: Extract<StepEnd, { kind: "refused" }>): Promise<AttemptEnd> {
     const { retry, effect } = this.step;
     const awaitsElection = end.refusal.rule === "S24" && retry?.unserved === true &&
-      this.#elapsedMs <= retry.forMs && whyInterrupted(this.execution) === undefined;
+      this.#elapsedMs <= expectedElectionMs(this.step) && whyInterrupted(this.execution) === undefined;
     if (awaitsElection) return await this.#retryAfter(retry.everyMs);
     return this.#sent !== undefined && changesMembership(effect) ? { ...end, sent: true } : end;
   }

@@ -7,6 +7,7 @@ import { memberById, type Observation } from "../../model/observation.ts";
 import { allPlain, type Objection, type Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
 import type { Tri } from "../../model/tri.ts";
+import { REBUILD_ELECTION_MS, STEP_ELECTION_MS } from "../../observe/election_limits.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import {
   changesMembership,
@@ -28,12 +29,6 @@ import { filledIn } from "./command_text.ts";
 import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
 import { foreignHost } from "../../rules/s33_own_hosts.ts";
 
-export const VERIFY_MS = 10_000;
-/**
- * How long the other members may not serve after a member has stopped. Ceph's monitors wait 10 s for the stopped
- * member, and then elect for 5 s.
- */
-const ELECTION_MS = 45_000;
 /** How long a transient refusal is retried. It is long enough for two checks to time out. */
 const RECHECK_MS = 30_000;
 const STRAY_PROCESS_CHECKS = 4;
@@ -136,7 +131,8 @@ export async function prepare(execution: Execution, step: Step, action: Acting):
     const objection = doubt ?? objectionTo(execution, effect, seen);
     if (objection?.passes) transientUntil ??= clock.now() + RECHECK_MS;
     const isTransient = objection?.passes === true && clock.now() < (transientUntil ?? 0);
-    const mayBeElection = discardsData && objection?.reason?.kind === "lastCopy" && elapsedMs() < ELECTION_MS;
+    const mayBeElection = discardsData && objection?.reason?.kind === "lastCopy" &&
+      elapsedMs() < REBUILD_ELECTION_MS;
     if ((isTransient || mayBeElection) && earlyEnd(execution) === undefined) {
       await pause(500);
       continue;
@@ -154,7 +150,7 @@ export async function prepare(execution: Execution, step: Step, action: Acting):
       return { kind: "ready", on, ...commands, source, seen };
     }
     // An election, or a member list that has just changed, settles within a few checks.
-    if (elapsedMs() > VERIFY_MS) return { kind: "refused", refusal: doubt ?? cannotResolve(step, on) };
+    if (elapsedMs() > STEP_ELECTION_MS) return { kind: "refused", refusal: doubt ?? cannotResolve(step, on) };
     await pause(200);
   }
 }

@@ -22,7 +22,8 @@ import {
   voters,
 } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { Baseline, ELECTION_GRACE_MS } from "../../observe/baseline.ts";
+import { Baseline } from "../../observe/baseline.ts";
+import { PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
@@ -152,7 +153,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     const quorumHasReturned = hasQuorum && this.#lostSince !== undefined;
     this.#lostSince = hasQuorum ? undefined : this.#lostSince ?? now;
     // An election that the change has caused is no outage.
-    const mayBePlannedElection = fault === undefined && now - (this.#lostSince ?? now) < ELECTION_GRACE_MS;
+    const mayBePlannedElection = fault === undefined && now - (this.#lostSince ?? now) < PLANNED_ELECTION_MS;
     const outage = verdict === undefined || mayBePlannedElection ? undefined : outageOf(seen, verdict);
 
     // If the quorum is lost although all other members run, the change is the likely cause. Only undoing it helps, and

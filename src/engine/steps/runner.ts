@@ -6,7 +6,7 @@
 import type { Failure } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Observation, stepContext } from "../../model/observation.ts";
-import { ELECTION_GRACE_MS } from "../../observe/baseline.ts";
+import { ELECTION_AFTER_UNDO_MS, PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import { STEP_CHECKS } from "../../plan/additions.ts";
 import { stepsFor } from "../../plan/requests.ts";
 import { viewOf } from "../facts/view.ts";
@@ -31,12 +31,6 @@ import { PreflightRenewal } from "./preflight_renewal.ts";
 import { followCatchUp, followCopies } from "./progress.ts";
 import { undo } from "./undo.ts";
 import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
-
-/**
- * How long to wait for writes to return after an undo. A voter that cannot follow the elected leader can disrupt
- * elections for minutes. Only an operator can fix that, using the diagnosis after the run, so the wait is short.
- */
-const WRITES_RETURN_MS = 2 * ELECTION_GRACE_MS;
 
 export type ChangeEnd =
   & {
@@ -217,10 +211,10 @@ class Runner {
       // A stalled learner may still catch up, so its join is not undone. Only the installation of a new binary is
       // rolled back.
       if (end.failure.stalled) undoable = undoable.filter(rollsBack);
-      await undo(execution, undoable, isOutage ? WRITES_RETURN_MS : undefined);
+      await undo(execution, undoable, isOutage ? ELECTION_AFTER_UNDO_MS : undefined);
     } else if (end.kind === "outdated" || end.kind === "interrupted") {
       // The run goes on to repair a new fault, so it waits for one election at most.
-      const outageMs = isOutage && end.kind === "outdated" ? ELECTION_GRACE_MS : undefined;
+      const outageMs = isOutage && end.kind === "outdated" ? PLANNED_ELECTION_MS : undefined;
       await undo(execution, undoable.filter((step) => step.undo?.until !== undefined), outageMs);
     }
   }

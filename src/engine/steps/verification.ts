@@ -3,9 +3,9 @@
  *
  * @module
  */
+import { expectedElectionMs, STEP_ELECTION_MS } from "../../observe/election_limits.ts";
 import { probeText } from "../../playbook/dsl/probe.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { VERIFY_MS } from "./guard_and_rules.ts";
 import { type Execution, type StepEnd, whyInterrupted } from "./step_context.ts";
 
 /** Waits until the step's `verify` condition holds. Returns the failure of the step if it does not. */
@@ -18,14 +18,12 @@ export async function verify(
   if (step.verify === undefined) return undefined;
   const { clock } = execution.run.outside;
   const startedAt = clock.now();
-  // The command itself may cause the election that the step expects, as the removal of Ceph's leader does.
-  const electionMs = step.retry?.unserved ? step.retry.forMs : 0;
   // A worse state does not end this wait, because the election looks like one. The run would then continue with a
   // removal that S9 has not counted. The monitor still reports an outage, and starts the members that the quorum needs.
   const givesUp = (): boolean => {
     const waitedMs = clock.now() - startedAt;
-    if (waitedMs <= VERIFY_MS) return false;
-    return waitedMs > electionMs || whyInterrupted(execution) !== undefined;
+    if (waitedMs <= STEP_ELECTION_MS) return false;
+    return waitedMs > expectedElectionMs(step) || whyInterrupted(execution) !== undefined;
   };
   // After a leadership transfer, the next step counts all votes. One check of all nodes serves both.
   const first = step.effect.does === "movesLeaderFrom" ? "all" : undefined;

@@ -6,7 +6,7 @@
 import { findCause } from "../../model/diagnosis.ts";
 import type { StepName } from "../../model/event.ts";
 import { memberById, memberOn, type Observation } from "../../model/observation.ts";
-import { ELECTION_GRACE_MS } from "../../observe/baseline.ts";
+import { PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import { evaluate } from "../../playbook/dsl/evaluate.ts";
 import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
@@ -54,7 +54,7 @@ async function requireCondition(
   let answer = await view.ask(action.hold);
   // A missing quorum may be an election. Ceph's monitors begin one 10 s after a member has stopped, in the middle of its repair.
   const mayBeElection = (): boolean =>
-    answer === "no" && action.hold.ask === "quorum" && clock.now() - startedAt < ELECTION_GRACE_MS;
+    answer === "no" && action.hold.ask === "quorum" && clock.now() - startedAt < PLANNED_ELECTION_MS;
   while (mayBeElection()) {
     const end = earlyEnd(execution);
     if (end !== undefined) return end;

@@ -4,23 +4,7 @@
  * @module
  */
 import { containerOption, issueOption, type OptionsSpec } from "quorate";
-
-/**
- * The ETCD_* variables that `options.env` must not set, because they follow from other options or from the
- * state of the cluster.
- */
-const OWN = [
-  "NAME",
-  "DATA_DIR",
-  "WAL_DIR",
-  "INITIAL_(?!ELECTION_TICK_ADVANCE$).*",
-  "LISTEN_(?:CLIENT|PEER)_URLS",
-  "ADVERTISE_CLIENT_URLS",
-  "DISCOVERY.*",
-  "FORCE_NEW_CLUSTER",
-  "(?:PEER_)?(?:CERT_FILE|KEY_FILE|CLIENT_CERT_AUTH)",
-  "PEER_TRUSTED_CA_FILE",
-];
+import { patternWithout } from "./settings/known_settings.ts";
 
 const VERSION = "^v?3\\.[0-9]+\\.[0-9]+$";
 /** Lines of sha256sum: one release archive, or packages. */
@@ -199,7 +183,7 @@ export const etcdOptions = {
   env: {
     kind: "map",
     doc: "More ETCD_* variables to keep in envFile.",
-    keys: `^ETCD_(?!(?:${OWN.join("|")})$)[A-Z0-9_]+$`,
+    keys: patternWithout("own"),
     example: "ETCD_QUOTA_BACKEND_BYTES; a variable is not allowed here if another option sets it",
     default: {},
   },

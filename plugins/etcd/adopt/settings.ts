@@ -7,12 +7,12 @@ import { type HostNode, mayBeSecret, type SetupProblem, type WrittenOptions } fr
 import { type EtcdOptions, peerUrl } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
 import { etcdDrift } from "../settings/drift.ts";
+import { hasTrait } from "../settings/known_settings.ts";
 import type { HostWithEtcd } from "./discovery.ts";
 import type { MemberHost } from "./host_options.ts";
 import type { Tls } from "./tls.ts";
 
 const ALLOWED_KEY = new RegExp(etcdOptions.env.keys);
-const NOT_KEPT = /^ETCD_(CONFIG_FILE|TRUSTED_CA_FILE|UNSUPPORTED_ARCH|PROXY.*|VERSION|(PEER_)?AUTO_TLS)$/;
 
 /** `options.env`: the settings that all members share, so that new members get them too. */
 export function sharedSettings(hosts: readonly HostWithEtcd[]): Pick<Tls, "env" | "problems"> {
@@ -23,7 +23,7 @@ export function sharedSettings(hosts: readonly HostWithEtcd[]): Pick<Tls, "env" 
   const isShared = (key: string): boolean => new Set(valuesOf(key)).size === 1 && valuesOf(key)[0] !== "";
 
   const allKeys = new Set(hosts.flatMap(({ etcd }) => Object.keys(etcd.settings)));
-  const keys = [...allKeys].filter((key) => ALLOWED_KEY.test(key) && !NOT_KEPT.test(key)).sort();
+  const keys = [...allKeys].filter((key) => ALLOWED_KEY.test(key) && !hasTrait(key, "notAdopted")).sort();
   const publicKeys = keys.filter((key) => !isSecret(key));
   return {
     env: Object.fromEntries(publicKeys.filter(isShared).map((key) => [key, valuesOf(key)[0] ?? ""])),

@@ -6,6 +6,7 @@
 import { type Asked, type Asks, environmentFilesOf, type NodeReading, outputOf } from "quorate";
 import { certificates } from "./check.ts";
 import { readEnvFile } from "../settings/envfile.ts";
+import { hasTrait } from "../settings/known_settings.ts";
 import { listOf, objectOf, parseJson, textOf } from "./json.ts";
 import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
@@ -17,7 +18,6 @@ import {
   IN_CONFIG,
   IN_LATER_FILE,
   IN_UNIT,
-  isOfFirstStart,
   keyOf,
   MOVES,
   NESTED,
@@ -51,7 +51,9 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
   // The flags and variables that the process got, or that the unit would pass to it.
   const passed = new Map(assignmentsIn(told));
   const withRunningValue = ([key, value]: Pair): readonly Pair[] => {
-    if (!isRunning || !key.startsWith("ETCD_") || isOfFirstStart(key) || key === FORCE) return [[key, value]];
+    if (!isRunning || !key.startsWith("ETCD_") || hasTrait(key, "firstStart") || key === FORCE) {
+      return [[key, value]];
+    }
     // The file may already have the variable's name in the next version, which is not running yet.
     const running = passed.get(key) ?? passed.get(otherName(key) ?? "");
     return running === undefined ? [] : [[key, running]];
@@ -128,10 +130,7 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
 });
 
 /** Settings that some rule judges, wherever they are set. */
-const isJudged = (key: string): boolean =>
-  isVersioned(key) || isOfFirstStart(key) ||
-  /^ETCD_(\w+_URLS|WAL_DIR|PRE_VOTE|PEER_(?:AUTO_TLS|CERT_FILE|TRUSTED_CA_FILE)|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/
-    .test(key);
+const isJudged = (key: string): boolean => isVersioned(key) || hasTrait(key, "judged");
 
 /** `--data-dir=/var/lib/etcd` or `ETCD_DATA_DIR=/var/lib/etcd` */
 const ASSIGNMENT = /^(--[a-z][a-z0-9-]*|ETCD_[A-Z0-9_]+)=(.*)$/;

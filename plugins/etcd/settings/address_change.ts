@@ -27,11 +27,12 @@ import {
 } from "quorate";
 import { type EtcdOptions, hostIn, isIp } from "../options.ts";
 import { inEffect, placeOf, type Setting } from "./effective.ts";
+import { settingsWith } from "./known_settings.ts";
 import { type EtcdSettings, OVERRULED, RESOLVED, STALE, UNREAD } from "./sources.ts";
 import { startOf } from "../versions/rules.ts";
 
-const LISTEN = ["PEER", "CLIENT", "CLIENT_HTTP", "METRICS"].map((name) => `ETCD_LISTEN_${name}_URLS`);
-const ADVERTISE = ["ETCD_ADVERTISE_CLIENT_URLS", "ETCD_INITIAL_ADVERTISE_PEER_URLS"];
+const LISTEN = settingsWith("listener");
+const ADVERTISE = settingsWith("advertised");
 
 const urlsOf = (setting: Setting | undefined): readonly string[] =>
   setting?.value.split(",").map((url) => url.trim()) ?? [];

@@ -10,7 +10,6 @@ import {
   type EtcdSettings,
   flagged,
   IN_UNIT,
-  isOfFirstStart,
   isOn,
   keyOf,
   overriding,
@@ -20,6 +19,7 @@ import {
   UNREAD,
 } from "./sources.ts";
 import { FORCE_OFF, isWritable } from "./force_new_cluster.ts";
+import { hasTrait } from "./known_settings.ts";
 import { namedForVersion, otherName } from "../versions/settings.ts";
 import {
   ADVERTISE_CLIENT,
@@ -113,12 +113,10 @@ export const inFile = (present: EtcdSettings): boolean => LISTEN_PEER in present
 const hasForeignList = (present: EtcdSettings): boolean =>
   Object.entries(present).some(([name, value]) => {
     const key = name.startsWith("--") ? keyOf(name) : name.replace(IN_UNIT, "");
-    if (value === "" || !isOfFirstStart(key)) return false;
+    if (value === "") return false;
     const unitListsOthers = name === IN_UNIT + INITIAL_CLUSTER && value.includes(",");
-    return unitListsOthers || !KNOWN_AT_FIRST_START.test(key);
+    return unitListsOthers || hasTrait(key, "mayListMembers");
   });
-const KNOWN_AT_FIRST_START =
-  /^ETCD_(INITIAL_(CLUSTER(_STATE|_TOKEN)?|ADVERTISE_PEER_URLS|ELECTION_TICK_ADVANCE)|DISCOVERY_FALLBACK)$/;
 
 /**
  * Resets the initial cluster state to `new`. With `existing` and a list of the other members, etcd starts on

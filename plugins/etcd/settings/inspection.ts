@@ -14,15 +14,11 @@ import {
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
+import { hasTrait } from "./known_settings.ts";
 import { flagOf, keyOf } from "./sources.ts";
 
-/**
- * Matches the settings that are not compared: flags, which are also reported as variables; the settings of a
- * first start, which every repair writes again; and the directories, which the node check has already
- * compared (S3).
- */
-const NOT_COMPARED =
-  /^(--|ETCD_(INITIAL_(CLUSTER.*|ADVERTISE_PEER_URLS)|DISCOVERY.*|FORCE_NEW_CLUSTER|DATA_DIR|WAL_DIR)$)/;
+/** Flags are not compared, because each is also reported as a variable. */
+const FLAG = /^--/;
 
 /** With a config file, etcd ignores all flags and variables. The file may be in a container. */
 const PRINT_RUNNING_SETTINGS = `etcd_given=$(quorate_filter_process "$pid" etcd_told) || exit
@@ -36,10 +32,11 @@ esac`;
 export const etcdEffective: EffectiveSettingsReader = {
   ask: () => askSettings("running", PRINT_RUNNING_SETTINGS),
   read({ running }) {
-    const settings = settingsOf(running, NOT_COMPARED);
+    const settings = settingsOf(running, FLAG);
     // Normalize the settings: an upgrade drops the prefix of some variables, and `false` is etcd's default
     // for a switch.
     const normalized = Object.entries(settings ?? {})
+      .filter(([key]) => !hasTrait(key, "notCompared"))
       .filter(([key, value]) => !(/(CERT_AUTH|AUTO_TLS)$/.test(key) && value === "false"))
       .map(([key, value]) => [
         key.startsWith("ETCD_EXPERIMENTAL_") ? otherName(key) ?? key : key,

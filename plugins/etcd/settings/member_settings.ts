@@ -24,6 +24,7 @@ import { isVersioned, namedForVersion, otherName } from "../versions/settings.ts
 import { ADVERTISE_CLIENT, LISTEN_CLIENT, LISTEN_PEER, ownSettings, sealed } from "./desired_settings.ts";
 import { inFile, keepingAddresses, sameSetting } from "./drift.ts";
 import { inEffect } from "./effective.ts";
+import { hasTrait, settingsWith } from "./known_settings.ts";
 import {
   arePeersNarrow,
   isLocalOnly,
@@ -42,7 +43,6 @@ export interface SettingsContext {
 }
 
 const ADVERTISE_PEER = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
-const MORE_LISTENERS = ["ETCD_LISTEN_METRICS_URLS", "ETCD_LISTEN_CLIENT_HTTP_URLS"];
 
 const includesIgnoringScheme = (urls: readonly string[], url: string): boolean =>
   urls.some((listed) => withScheme(listed, "http") === withScheme(url, "http"));
@@ -178,9 +178,9 @@ export function settingsToJoin(
 function lostWithFile(joiner: Joiner, nodeSettings: EtcdSettings, wanted: Settings): Settings {
   const mayCopy = (key: string): boolean =>
     new RegExp(etcdOptions.env.keys).test(key) && !isVersioned(key) &&
-    !/^ETCD_(\w*AUTO_TLS|CONFIG_FILE)$/.test(key) &&
+    !hasTrait(key, "notCopied") &&
     !((otherName(key) ?? key) in wanted) && nodeSettings[key] === undefined;
-  const listeners = MORE_LISTENERS.filter((key) =>
+  const listeners = settingsWith("listener").filter((key) =>
     mayCopy(key) && joiner.peers.every(({ settings }) => inEffect(settings, key) !== undefined)
   ).map((key) => [key, urlsLikePeers(joiner, key) ?? ""]).filter(([, value]) => value !== "");
   return { ...sharedSettings(joiner.peers, mayCopy), ...Object.fromEntries(listeners) };

@@ -88,9 +88,6 @@ export const overriding = (settings: EtcdSettings, key: string): string | undefi
 /** Prefix of a setting of etcd's config file, named as its variable (effective.ts). */
 export const IN_CONFIG = "config:";
 
-/** Whether the variable matters only for a start on an empty disk. */
-export const isOfFirstStart = (key: string): boolean => /^ETCD_(INITIAL_|DISCOVERY)/.test(key);
-
 /** Whether a boolean setting is true, as Go's `strconv.ParseBool` reads it. */
 export const isOn = (value: string | undefined): boolean => /^(1|t|T|true|True|TRUE)$/.test(value ?? "");
 

@@ -40,8 +40,13 @@ import { verify } from "./verification.ts";
 const LOST_TRIES = 3;
 const LOST_PAUSE_MS = 1_000;
 
-/** Repeats the preflights that have become too old. Returns the end of one that no longer passes. */
-type RenewPreflights = () => Promise<StepEnd | undefined>;
+/** The repetition of stale preflights before one step; see preflight_renewal.ts. */
+export interface Renewal {
+  /** How long the repeated preflights have taken. That time does not count as the step's. */
+  readonly spentMs: number;
+  /** Repeats the preflights if they are stale. Returns the end of one that no longer passes. */
+  renew(): Promise<StepEnd | undefined>;
+}
 
 type AttemptEnd = StepEnd | "tryAgain";
 
@@ -58,9 +63,9 @@ export function runCommandStep(
   step: Step,
   action: Acting,
   name: StepName,
-  renewPreflights?: RenewPreflights,
+  renewal?: Renewal,
 ): Promise<StepEnd> {
-  return new CommandStep(execution, step, action, name, renewPreflights).run();
+  return new CommandStep(execution, step, action, name, renewal).run();
 }
 
 class CommandStep {
@@ -74,7 +79,7 @@ class CommandStep {
     readonly step: Step,
     readonly action: Acting,
     readonly name: StepName,
-    readonly renewPreflights: RenewPreflights | undefined,
+    readonly renewal: Renewal | undefined,
   ) {
     this.#startedAt = execution.run.outside.clock.now();
   }
@@ -109,7 +114,7 @@ class CommandStep {
     if ("kind" in sessions) return sessions;
     const withoutLease = step.effect.does === "nothing" ? undefined : await leaseForbids(execution);
     if (withoutLease !== undefined) return withoutLease;
-    const failedPreflight = await this.renewPreflights?.();
+    const failedPreflight = await this.renewal?.renew();
     if (failedPreflight !== undefined) return failedPreflight;
 
     // The locks, the lease or the preflights took time, and a voter may have failed meanwhile. So the rules are asked again.
@@ -306,7 +311,7 @@ class CommandStep {
   }
 
   get #elapsedMs(): number {
-    return this.execution.run.outside.clock.now() - this.#startedAt;
+    return this.execution.run.outside.clock.now() - this.#startedAt - (this.renewal?.spentMs ?? 0);
   }
 }
 

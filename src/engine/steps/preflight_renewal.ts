@@ -1,23 +1,18 @@
 /**
  * S12: tracks the nodes that passed their preflight in this change. A long snapshot or an unresponsive host can delay the
- * membership change that depends on it. So a stale preflight is repeated right before that change, after all waits.
+ * membership change that depends on it. So a stale preflight is repeated once, right before that change.
  *
  * @module
  */
+import { memberOn } from "../../model/observation.ts";
 import { type Effect, preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing } from "../../playbook/dsl/step.ts";
-import { runCommandStep } from "./command_step.ts";
+import { type Renewal, runCommandStep } from "./command_step.ts";
 import type { NamedStep } from "./parallel_lanes.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 
-/** A preflight older than this is repeated. That takes half a second, and few changes are slow enough to need it. */
+/** A preflight older than this is repeated. */
 const MAX_AGE_MS = 5_000;
-
-/**
- * The maximum number of repeats. The rules are checked again after each preflight, and if that is always slow, the last
- * result counts regardless of its age.
- */
-const RENEWALS = 3;
 
 export class PreflightRenewal {
   readonly #passed = new Map<string, { readonly preflight: NamedStep; readonly at: number }>();
@@ -35,31 +30,33 @@ export class PreflightRenewal {
   }
 
   /**
-   * Returns a function to call right before each attempt of a step. If any preflight is too old, that function repeats
-   * all preflights, and returns the result of one that did not pass.
+   * The renewal for a step with this effect, if it needs one. It repeats the preflights at most once: the rules are
+   * checked again afterwards, and on slow hosts that check would make each further result stale too.
    */
-  renewal({ does }: Effect): () => Promise<StepEnd | undefined> {
-    let renewals = 0;
-    let currentUntil = -Infinity;
-    return async () => {
-      if (does !== "removes" && does !== "registersLearner") return undefined;
-      const passed = [...this.#passed.values()];
-      const ageMs = Math.max(0, ...passed.map(({ at }) => this.#now() - at));
-      // Stop renewing if another round, as slow as the last, would pass the deadline. Every later run would end the
-      // same way.
-      const isLast = renewals === RENEWALS ||
-        (renewals > 0 && this.#now() + 2 * ageMs > this.execution.deadlineAt);
-      const startedAt = this.#now();
-      if (ageMs <= MAX_AGE_MS || startedAt <= currentUntil || isLast) return undefined;
-      renewals++;
-      // The preflights are on different nodes, so repeat them in parallel. In sequence, they would make each other
-      // stale.
-      const ends = await Promise.all(passed.map(({ preflight }) => this.#repeat(preflight)));
-      // A slow round stays valid for as long as it took, because the first results of another round would be just as
-      // old by its end.
-      currentUntil = this.#now() + (this.#now() - startedAt);
-      return ends.find((end) => end?.kind === "failed") ?? ends.find((end) => end !== undefined);
+  renewalBefore({ does }: Effect): Renewal | undefined {
+    if (does !== "removes" && does !== "registersLearner") return undefined;
+    let hasRenewed = false;
+    const renewal = {
+      spentMs: 0,
+      renew: async (): Promise<StepEnd | undefined> => {
+        const startedAt = this.#now();
+        const needed = [...this.#passed].flatMap(([node, passed]) => this.#votes(node) ? [] : passed);
+        if (hasRenewed || needed.every(({ at }) => startedAt - at <= MAX_AGE_MS)) return undefined;
+        hasRenewed = true;
+        // The preflights are on different nodes, so repeat them in parallel. In sequence, they would make each other
+        // stale.
+        const ends = await Promise.all(needed.map(({ preflight }) => this.#repeat(preflight)));
+        renewal.spentMs = this.#now() - startedAt;
+        return ends.find((end) => end?.kind === "failed") ?? ends.find((end) => end !== undefined);
+      },
     };
+    return renewal;
+  }
+
+  /** Whether the node has a healthy voter. The change then does not depend on a first start there. */
+  #votes(node: string): boolean {
+    const member = memberOn(this.execution.view.newest, node);
+    return member?.role === "voter" && member.health === "healthy";
   }
 
   /** Repeats one preflight. Returns its result, or undefined if it passed. */

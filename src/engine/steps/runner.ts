@@ -159,7 +159,7 @@ class Runner {
     await this.#drains.after(named.step, end);
     if (action.do === "fetch") this.#downloadMs += clock.now() - startedAt;
     if (end.kind === "done" || end.kind === "failed") this.#acted ||= effect.does !== "nothing";
-    if (end.kind === "refused" && end.sent) this.#acted = true;
+    if ("sent" in end && end.sent) this.#acted = true;
     if (end.kind === "done") {
       this.#preflights.done(named);
       if (effect.does === "removes") this.#removed.push(effect.member);
@@ -277,8 +277,9 @@ async function runStep(
   const { clock } = execution.run.outside;
   const startedAt = clock.now();
   const { action } = step;
+  const renewal = preflights.renewalBefore(step.effect);
   const end = isActing(action)
-    ? await runCommandStep(execution, step, action, name, preflights.renewal(step.effect))
+    ? await runCommandStep(execution, step, action, name, renewal)
     : await runWaitStep(execution, step, action, name, next);
   const skipped = excused(step, end);
   if (skipped !== undefined) {
@@ -289,7 +290,8 @@ async function runStep(
   const failure = followsChange(step) && end.failure.cause !== "undeclaredEffect"
     ? { ...end.failure, next: step.afterChange ? NOT_REPEATED : REPEATED }
     : end.failure;
-  execution.emit({ event: "stepFailed", step: name, ms: clock.now() - startedAt, failure });
+  const ms = clock.now() - startedAt - (renewal?.spentMs ?? 0);
+  execution.emit({ event: "stepFailed", step: name, ms, failure });
   return { ...end, failure };
 }
 

@@ -126,8 +126,11 @@ export type StepEnd =
    */
   | { readonly kind: "refused"; readonly refusal: Refusal; readonly sent?: true }
   | { readonly kind: "yielded"; readonly holder: string }
-  /** Interrupted by SIGTERM or the deadline. The next run continues the change. */
-  | { readonly kind: "interrupted"; readonly why: string }
+  /**
+   * Interrupted by SIGTERM or the deadline. The next run continues the change. `sent`: the step's command has run, but
+   * its result is not confirmed.
+   */
+  | { readonly kind: "interrupted"; readonly why: string; readonly sent?: true }
   | { readonly kind: "failed"; readonly failure: Failure };
 
 /** The end of a step after which no further step begins. */

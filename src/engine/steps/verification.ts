@@ -8,7 +8,7 @@ import { probeText } from "../../playbook/dsl/probe.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { type Execution, type StepEnd, whyInterrupted } from "./step_context.ts";
 
-/** Waits until the step's `verify` condition holds. Returns the failure of the step if it does not. */
+/** Waits until the step's `verify` condition holds. Returns the end of the step if it does not. */
 export async function verify(
   execution: Execution,
   step: Step,
@@ -18,17 +18,21 @@ export async function verify(
   if (step.verify === undefined) return undefined;
   const { clock } = execution.run.outside;
   const startedAt = clock.now();
-  // A worse state does not end this wait, because the election looks like one. The run would then continue with a
-  // removal that S9 has not counted. The monitor still reports an outage, and starts the members that the quorum needs.
-  const givesUp = (): boolean => {
-    const waitedMs = clock.now() - startedAt;
-    if (waitedMs <= STEP_ELECTION_MS) return false;
-    return waitedMs > expectedElectionMs(step) || whyInterrupted(execution) !== undefined;
-  };
+  const limitMs = Math.max(STEP_ELECTION_MS, expectedElectionMs(step));
+  const waitedMs = (): number => clock.now() - startedAt;
+  // A worse state does not end this wait, because the election looks like one. The monitor still reports an outage, and
+  // starts the members that the quorum needs.
+  const givesUp = (): boolean =>
+    waitedMs() > limitMs || (waitedMs() > STEP_ELECTION_MS && whyInterrupted(execution) !== undefined);
   // After a leadership transfer, the next step counts all votes. One check of all nodes serves both.
   const first = step.effect.does === "movesLeaderFrom" ? "all" : undefined;
   const seen = await execution.view.until(step.verify, givesUp, first);
   if (seen !== undefined) return undefined;
+  const why = whyInterrupted(execution);
+  // The step still had time, so it has not failed.
+  if (why !== undefined && waitedMs() <= limitMs) {
+    return { kind: "interrupted", why: `${why} (not confirmed yet: ${probeText(step.verify)})`, sent: true };
+  }
   return {
     kind: "failed",
     failure: {

@@ -1,6 +1,6 @@
 /** After a slow operation, earlier preflights and rule checks are repeated before Quorate relies on them. */
 import assert from "node:assert/strict";
-import { node, nothing, preflightOn, recorded, run, sh, step } from "../../../mod.ts";
+import { node, nothing, preflightOn, recorded, type Retry, run, sh, step } from "../../../mod.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";
@@ -8,7 +8,7 @@ import { ends, hosts, World, world } from "./world.ts";
 /**
  * n3 is dead, and n4 replaces it after a preflight. `slowMs` pass between the preflight and the replacement.
  */
-function replacing(slowMs: number, options = {}): World {
+function replacing(slowMs: number, options = {}, retry?: Retry): World {
   const n4 = host("n4");
   const proves = [
     step("try", run(sh`try n4`), { on: node(n4), effect: preflightOn(n4, options), unless: recorded(n4) }),
@@ -16,7 +16,9 @@ function replacing(slowMs: number, options = {}): World {
   ];
   const steps: typeof fakeService.steps = (change, context) => [
     ...(change.case === "replace" ? proves : []),
-    ...fakeService.steps(change, context),
+    ...fakeService.steps(change, context).map((one) =>
+      retry && one.effect.does === "removes" ? { ...one, retry } : one
+    ),
   ];
   const w = new World(target("n1 n2 n4", hosts), "n1 n2 n3", { ...fakeService, steps });
   w.kill("n3");
@@ -43,7 +45,7 @@ Deno.test("S12: a costly preflight is not repeated", async () => {
   assert.deepEqual(matter(w), ["try n4", "slow", "remove a3", "register n4"]);
 });
 
-Deno.test("S12: where preflights and checks always take long, the last proof counts", async () => {
+Deno.test("S12: where preflights and checks always take long, the second result counts", async () => {
   const w = replacing(1_000);
   const { onRun } = w;
   w.onLook = () => w.now += 4_000;
@@ -52,8 +54,19 @@ Deno.test("S12: where preflights and checks always take long, the last proof cou
     if (command === "try n4") w.now += 2_500;
   };
   await ends(w, "converged");
-  const tries = matter(w).indexOf("remove a3") - 1;
-  assert.ok(tries > 1 && tries < 6, matter(w).join(", "));
+  assert.deepEqual(matter(w).slice(0, 4), ["try n4", "slow", "try n4", "remove a3"]);
+});
+
+Deno.test("S12: the time of a repeated preflight does not use up the retries of the removal", async () => {
+  const w = replacing(30_000, {}, { forMs: 20_000, everyMs: 1_000 });
+  const { onRun } = w;
+  w.onRun = (command) => {
+    onRun(command);
+    if (command === "try n4") w.now += 60_000;
+  };
+  w.luck = (command, times) => command === "remove a3" && times === 1 ? { says: "busy" } : undefined;
+  await w.apply();
+  assert.deepEqual(matter(w).slice(0, 5), ["try n4", "slow", "try n4", "remove a3", "remove a3"]);
 });
 
 Deno.test("S12: repeated preflights do not use up the deadline of a run whose checks are slow", async () => {
@@ -76,11 +89,11 @@ Deno.test("S12: a node that fails its repeated preflight does not join", async (
 });
 
 /**
- * n1, n2 and n4 each run a preflight of `ms` before n3 is replaced. Overlapping commands advance the clock
+ * These nodes each run a preflight of `ms` before n3 is replaced. Overlapping commands advance the clock
  * only once.
  */
-function withSlowPreflights(ms = 3_000) {
-  const preflights = ["n1", "n2", "n4"].map(host).map((n) =>
+function withSlowPreflights(ms = 3_000, nodes = ["n3", "n4", "n5"]) {
+  const preflights = nodes.map(host).map((n) =>
     step(`try:${n.name}`, run(sh`try ${n.name}`), { on: node(n), effect: preflightOn(n), idempotent: true })
   );
   const steps: typeof fakeService.steps = (change, context) => [
@@ -103,7 +116,13 @@ function withSlowPreflights(ms = 3_000) {
   };
   return { w, apply: () => w.apply(w.runWith({ fleet: { ...fleet, lock } })) };
 }
-const ROUND = ["try n1", "try n2", "try n4"];
+const ROUND = ["try n3", "try n4", "try n5"];
+
+Deno.test("S12: the preflight of a node that votes is not repeated", async () => {
+  const { w, apply } = withSlowPreflights(6_000, ["n4", "n1"]);
+  await apply();
+  assert.deepEqual(matter(w).slice(0, 4), ["try n4", "try n1", "try n4", "remove a3"]);
+});
 
 Deno.test("S12: the preflights of several nodes do not make each other stale", async () => {
   const { w, apply } = withSlowPreflights();

@@ -48,7 +48,7 @@ export class Observer {
     const tracked = await this.#positions.track(checked, state.stored.now);
     let { seen } = tracked;
     if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);
-    state.window.open(seen, state.stored.now, clock.wall());
+    await state.stored.write(state.window.open(seen, state.stored.now, clock.wall()));
     const counted = await this.#counter.count(seen, state.stored.now, {
       isWorking: state.end.hasActed,
       isUrgent: () => repairsDeadMember(this.classify(seen)),

@@ -105,6 +105,7 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
   warnOfStranding(state, change, seen);
   const cures = change.case === "task" && change.cures;
   const reportDone = reportStart(state, { ...namedChange(change), ...cures && { cures } }, steps);
+  await state.stored.write(state.window.begin(steps, seen, state.stored.now));
   const end = await execute(state, candidate);
   const hadActed = state.end.hasActed;
   state.end.hasActed ||= end.acted;

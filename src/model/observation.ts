@@ -87,6 +87,11 @@ export interface Target {
   readonly nodes: readonly HostNode[];
   /** By member id: why deleting the member's host from the config does not count as replacing the member (S17). */
   readonly notReplaced?: Readonly<Record<string, string>>;
+  /**
+   * The ids of members whose hosts were deleted from the config, if the run began without a quorum. It then cannot
+   * decide whether they are replaced (S17).
+   */
+  readonly undecidedMembers?: readonly string[];
   /** The recorded hosts outside the config that `apply` may change, now or as soon as they are reachable (S33). */
   readonly outsideHosts?: readonly OutsideHost[];
   /** The name of the copy, if the manager's record says that this cluster is a copy of another cluster (S33). */
@@ -178,6 +183,11 @@ export interface Memory {
   readonly reboot?: { readonly change: string; readonly boot: string; readonly atMs: number };
   /** The removals of the last run that removed a member, and the wall-clock time at which that run started (S9). */
   readonly removals?: Removals & { readonly sinceMs: number };
+  /**
+   * Set if a change has begun to remove a voter, and has not confirmed that. Once `member` is no longer in the member
+   * list, the other fields replace `removals`.
+   */
+  readonly unconfirmedRemoval?: Removals & { readonly sinceMs: number; readonly member: string };
   /**
    * By node: how long its member has been seen down, the wall-clock times of the first and the last check that saw it
    * down, and the number of long gaps between checks.

@@ -29,6 +29,7 @@ export function isMemory(value: unknown): value is Memory {
     isRecordOf(attempts, isAttempt),
     isNumbers(done),
     isNumbers(removals),
+    isNumbersExcept("member", value["unconfirmedRemoval"] ?? {}),
     Array.isArray(replaced),
     isRecordOf(down, isDowntime),
     isRecordOf(stalled, (stall) => isNumbersExcept("run", stall)),

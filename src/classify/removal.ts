@@ -10,7 +10,7 @@ import { unlessAccepted } from "../rules/accepted_risks.ts";
 import { inMaintenance } from "../rules/node_fit.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { removalLimitReached } from "../rules/s09_removal_limit.ts";
-import { cannotFence, notReplaced } from "../rules/s17_unfenced.ts";
+import { cannotFence, notReplaced, replacementUndecided } from "../rules/s17_unfenced.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { dueUnless, type Finding, hostNode, type Input } from "./input.ts";
 import { whyNotYetReplaced } from "./replaced_line.ts";
@@ -49,6 +49,9 @@ function cannotLeave(
   // A learner may leave during maintenance: it has no vote, and it would block every other join (S8).
   const maintenance = role === "voter" ? inMaintenance(node, seen.nodes[node]) : undefined;
   if (maintenance !== undefined) return maintenance;
+
+  const isUndecided = member.node === undefined && target.undecidedMembers?.includes(member.id);
+  if (isUndecided) return replacementUndecided(member);
 
   // A member that waits for its replacement is kept. Any other member may leave unless it cannot be fenced (S17).
   const reasonToKeep = member.node === undefined

@@ -170,7 +170,7 @@ export class Manager {
       if (isUnconfirmedCopy(own.target)) unconfirmedCopies.add(name);
       else unconfirmedCopies.delete(name);
       // An operator's command, such as `recover`, acts only on the hosts of the config.
-      const run = configs.length === 0 || stop.aborted ? own : await withFormerHosts(own);
+      const run = configs.length === 0 || stop.aborted ? own : await withFormerHosts(own, stop);
       const log = runLog(run, id, this.settings);
       const alerts = notifier && withInterimSignals(notifier, clock);
       const report = (happening: Happening): Event => {

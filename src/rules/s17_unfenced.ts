@@ -34,3 +34,16 @@ export const notReplaced = (member: Member, why: string): Refusal => ({
   reason: { kind: "cannotFence", member: member.id },
   preconditions: [{ kind: "configured", key: "nodes" }],
 });
+
+/**
+ * Postpones the removal of a member whose host was deleted from the config. Only a run that begins with a quorum can
+ * decide whether that edit is a replacement.
+ */
+export const replacementUndecided = (member: Member): Refusal => ({
+  rule: "S17",
+  evidence: `the config no longer has the host of member ${member.id}. This run began without a quorum, ` +
+    "so it has not checked that host",
+  unblock: "nothing to do: the next run continues",
+  reason: { kind: "cannotFence", member: member.id },
+  actionable: false,
+});

@@ -6,9 +6,11 @@
  */
 import { aliasOf, whyNotReplaced } from "../../classify/replaced_line.ts";
 import type { NodeConfig } from "../../config/config.ts";
+import { afterElection } from "../../engine/election.ts";
 import { viewOf } from "../../engine/facts/view.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
 import type { FormerHost, HostNode, NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { Observation, OutsideHost } from "../../model/observation.ts";
 import { differsByNode, optionsOn } from "../../playbook/contract/node_options.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { whyInOtherUse, whyNotPermitted } from "../../model/former_host.ts";
@@ -31,16 +33,26 @@ interface Admitted {
   readonly isProbablyGone?: boolean;
 }
 
-/** Checks the nodes of the config, and decides which of these former hosts the run may use. */
+/**
+ * Checks the nodes of the config, and decides which of these former hosts the run may use. With `stop`, it waits for an
+ * election: the replaced host may be the leader that has just died.
+ */
 export async function admit(
   run: Composition,
   origin: RunIngredients,
   hosts: readonly KnownHost[],
+  stop?: AbortSignal,
 ): Promise<Composition> {
-  const seen = await viewOf(run).observe(true);
-  if (seen.state !== "held" || seen.conflicts.length > 0 || run.service.newIds?.(seen) === undefined) {
-    return run;
+  const view = viewOf(run);
+  const memberIds = hosts.filter(({ removed }) => removed === undefined).map(({ memberId }) => memberId);
+  let seen = await view.observe(true);
+  if (stop !== undefined && memberIds.length > 0) {
+    seen = await afterElection(view, inputOf(run, seen, { attempts: {} }, true), stop);
   }
+  if (seen.state !== "held" || seen.conflicts.length > 0) {
+    return { ...run, target: { ...run.target, undecidedMembers: memberIds } };
+  }
+  if (run.service.newIds?.(seen) === undefined) return run;
 
   const notReplaced: Record<string, string> = {};
   const decide = async (known: KnownHost): Promise<readonly Admitted[]> => {
@@ -59,7 +71,11 @@ export async function admit(
   };
   const admitted = (await Promise.all(hosts.map(decide))).flat();
   const whole = admitted.length === 0 ? run : extended(run, origin, admitted);
-  return { ...whole, target: { ...whole.target, notReplaced } };
+  // The config may only spell the address of a host differently, such as a number in place of a name.
+  const isInConfig = ({ host }: OutsideHost): boolean =>
+    hosts.some((known) => known.host === host && memberOf(seen, known)?.node !== undefined);
+  const outsideHosts = (run.target.outsideHosts ?? []).filter((outside) => !isInConfig(outside));
+  return { ...whole, target: { ...whole.target, notReplaced, outsideHosts } };
 }
 
 /** Checks a recorded host, and changes nothing. It counts as unreachable unless it has the recorded machine id and latch. */

@@ -8,17 +8,22 @@ import type { Observation, OutsideHost } from "../../model/observation.ts";
 import type { Composition } from "../compose.ts";
 import { hostsRecord, isDue, type KnownHost, updatedHosts } from "./record.ts";
 
-/** The run with the former hosts that `apply` may retire. If there is none, this only reads one file. */
-export async function withFormerHosts(run: Composition): Promise<Composition> {
+/**
+ * The run with the former hosts that `apply` may retire. If there is none, this only reads one file. A caller that
+ * passes `stop` may wait for an election.
+ */
+export async function withFormerHosts(run: Composition, stop?: AbortSignal): Promise<Composition> {
   const { origin, request, outside } = run;
   const unlisted = unlistedHosts(run);
   if (origin === undefined || unlisted.length === 0) return run;
   const isOrdinary = request === undefined || request.do === "retry";
   const due = unlisted.filter((known) => isOrdinary && isDue(known, outside.clock.wall()));
-  const admitted = due.length === 0 ? run : await (await import("./admission.ts")).admit(run, origin, due);
   const clusterId = origin.state.owner?.clusterId;
   const outsideHosts = unlisted.flatMap((known) => asOutsideHost(known, clusterId) ?? []);
-  return { ...admitted, target: { ...admitted.target, outsideHosts } };
+  const described = { ...run, target: { ...run.target, outsideHosts } };
+  return due.length === 0
+    ? described
+    : await (await import("./admission.ts")).admit(described, origin, due, stop);
 }
 
 /** The recorded hosts that the config does not have. Empty if the config forbids all contact with them. */

@@ -130,10 +130,17 @@ export interface VoterAddress {
   readonly isDead?: boolean | undefined;
 }
 
+/** A removed voter whose process may still run, or may start again when its host boots. */
+export interface FormerVoter extends Pick<VoterAddress, "hosts"> {
+  readonly removedMs: number;
+}
+
 export interface ClientRecord {
   readonly clients: readonly Client[];
   /** The voters at the last check that found a quorum. */
   readonly voters: readonly VoterAddress[];
+  /** The connections from these hosts are not counted as clients. */
+  readonly formerVoters?: readonly FormerVoter[] | undefined;
   /** By node: its address in the config, and the IP addresses that it was seen to use. */
   readonly addresses: Readonly<Record<string, readonly string[]>>;
   /** By node: the checksum of the client configuration, if it has been tested since the voters last changed. */

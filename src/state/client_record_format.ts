@@ -13,8 +13,9 @@ const isTexts = (value: unknown): boolean => isListOf(value, (item) => typeof it
 /** Whether a value is a valid record of clients. Undefined is valid too, because the record is optional. */
 export function isClientRecord(value: unknown): boolean {
   if (value === undefined) return true;
-  const { clients, voters, addresses } = fieldsOf(value);
-  return isListOf(clients, isClient) && isListOf(voters, (voter) => isTexts(fieldsOf(voter).hosts)) &&
+  const { clients, voters, formerVoters = [], addresses } = fieldsOf(value);
+  const hasHosts = (voter: unknown): boolean => isTexts(fieldsOf(voter).hosts);
+  return isListOf(clients, isClient) && isListOf(voters, hasHosts) && isListOf(formerVoters, hasHosts) &&
     addresses instanceof Object && Object.values(addresses).every(isTexts);
 }
 

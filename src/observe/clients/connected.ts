@@ -49,7 +49,7 @@ function programs(cluster: ObservedTarget, { addresses }: ClientRecord): readonl
 
 function otherHosts(
   cluster: ObservedTarget,
-  { addresses, voters }: ClientRecord,
+  { addresses, voters, formerVoters = [] }: ClientRecord,
   hasLease: boolean,
 ): readonly Sighting[] {
   const { seen, target } = cluster;
@@ -62,7 +62,7 @@ function otherHosts(
     ...target.nodes.filter(({ name }) => !cannotTell(name)).flatMap((node) => hostsOfNode(node, addresses)),
     ...seen.members.flatMap((member) => addressOf(member, cluster, addresses).hosts),
     // Also exclude the previously recorded voters, because the connections of a dead member outlast its removal.
-    ...voters.flatMap(({ hosts }) => hosts),
+    ...[...voters, ...formerVoters].flatMap(({ hosts }) => hosts),
     ...hasLease ? Object.values(seen.nodes).flatMap(({ connections }) => connections?.logins ?? []) : [],
   ]);
   return seen.members.flatMap((member) =>

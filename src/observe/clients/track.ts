@@ -28,6 +28,7 @@ import {
 import { isDead } from "../../rules/s05_health.ts";
 import { clientName, connectedClients, type Sighting, wouldBeSeen } from "./connected.ts";
 import { configClients, type ConfigReadings, testedConfigs } from "./configs.ts";
+import { formerVotersAfter } from "./former_members.ts";
 import { listsAll, runningList } from "./running_list.ts";
 
 const REGULAR_AFTER_MS = 60_000;
@@ -104,6 +105,7 @@ export function trackClients(before: ClientRecord | undefined, check: ClientChec
   return {
     clients: nextClients({ ...record, addresses }, interval),
     voters: current,
+    formerVoters: formerVotersAfter({ ...record, addresses }, removed, check),
     addresses,
     testedConfigs: testedConfigs(hasSameVoters ? record.testedConfigs : undefined, seen, survey?.tested),
     returnedMs,

@@ -14,6 +14,8 @@ export const REMOTE = "192.0.2.1";
 export interface Scene {
   readonly members?: string;
   readonly desired?: string;
+  /** The nodes of the config. */
+  readonly nodes?: string;
   readonly dead?: string;
   /** The host of the dead member is unreachable. */
   readonly isOff?: true;
@@ -48,6 +50,7 @@ export class Manager {
     {
       members = "n1 n2 n3",
       desired = members,
+      nodes = ALL,
       dead = "",
       byChild,
       afterMs = 120_000,
@@ -62,7 +65,7 @@ export class Manager {
       afterRecovery,
     }: Scene,
   ) {
-    const wanted = target(desired, ALL);
+    const wanted = target(desired, nodes);
     const connectionsOn = (node: string): Connections => ({
       // The peers connect from addresses that the config does not have.
       own: [`10.1.0.${node[1]}`],
@@ -83,7 +86,7 @@ export class Manager {
       ...isLost && { state: "lost" },
       members: { [dead]: sick },
       nodes: Object.fromEntries(
-        ALL.split(" ").map((node) => [
+        nodes.split(" ").map((node) => [
           node,
           {
             connections: connectionsOn(node),

@@ -6,13 +6,31 @@ import { MOST_CLIENTS } from "../../../src/model/clients.ts";
 import type { Memory } from "../../../src/model/observation.ts";
 import { afterUpdate, trackClients } from "../../../src/observe/clients/track.ts";
 import { strandedBy, strandedByRecovery } from "../../../src/rules/clients/s31_last_address.ts";
-import { cluster, input, target } from "../core_samples.ts";
+import { cluster, host, input, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ALL, Manager, REMOTE, type Scene } from "./client_manager.ts";
 
 Deno.test("peers, managed hosts and a manager with a lease are no clients", () => {
   assert.deepEqual(new Manager().check({ from: [REMOTE] }).names, [REMOTE]);
   assert.deepEqual(new Manager({ publishes: false, hasLease: true }).check({ from: [REMOTE] }).names, []);
+});
+
+Deno.test("the host of a removed member is no client, until it is seen without that member's process", () => {
+  const manager = new Manager();
+  const formerAddress = host("n3").address;
+  const replaced = { members: "n1 n2 n4", nodes: "n1 n2 n4 n6", from: [formerAddress] };
+  manager.check({ dead: "n3", isOff: true });
+  manager.check({ ...replaced, from: [] });
+  assert.deepEqual(manager.check(replaced).names, []);
+
+  const beforeReturn = manager.record;
+  assert.deepEqual(manager.check({ ...replaced, afterMs: 31 * 86_400_000 }).names, []);
+  assert.deepEqual(manager.check(replaced).names, [formerAddress]);
+
+  manager.record = beforeReturn;
+  manager.wallMs = 0;
+  manager.check({ members: replaced.members, dead: "n3" });
+  assert.deepEqual(manager.check(replaced).names, [formerAddress]);
 });
 
 Deno.test("clients that come and go cause neither an alert nor a warning, and the record is bounded", () => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { problemsIn } from "../../model/readiness.ts";
+import { problemsIn, type ReadinessProblem } from "../../model/readiness.ts";
 import type { Protection, ProtectionName, ProtectionProblem } from "../../model/protection.ts";
 import { problemLine, readinessProblems } from "../readiness/problems.ts";
 import type { Span } from "../../report/lines.ts";
@@ -78,18 +78,27 @@ export function withProtectionNotices(
     if (code === "reach") return isReported(node);
     return code === "spare" && isReported(about);
   };
-  const lines = [...problems.map(lineOf), ...otherReadinessLines(checked, problems)];
   return [
-    ...lines.map((evidence): Warning => ({ code: "tool", nodes: [], evidence })),
+    ...problems.map(lineOf).map(warningOf),
+    ...otherReadinessWarnings(checked, problems),
     ...notices.filter((notice) => !isRepeated(notice)),
   ];
 }
 
+const warningOf = (evidence: string): Warning => ({ code: "tool", nodes: [], evidence });
+
+/**
+ * Whether the result is a limit of the service that concerns only `recover` or `restore`. No run depends on those, and
+ * the text would stand in every `status`, so only `--verbose` shows it. `init` and `audit` report it too.
+ */
+const isLimitOfRecovery = ({ result, neededFor }: ReadinessProblem): boolean =>
+  result === "unsupported" && neededFor.every((one) => one === "recover" || one === "restore");
+
 /** The results of the readiness checks that no protection reports. */
-function otherReadinessLines(
+function otherReadinessWarnings(
   { protections, readiness, seen }: CheckedService,
   reported: readonly ProtectionProblem[],
-): readonly string[] {
+): readonly Warning[] {
   if (readiness === undefined) return [];
   // While a member has a problem, the protections leave the results out.
   const areAllReported = protections?.some(({ name, state }) => name === "readiness" && state !== "unknown");
@@ -103,5 +112,10 @@ function otherReadinessLines(
     const isOnlyUnreachable = result === "unknown" && seen.nodes[node]?.reached === false;
     return !isOnlyUnreachable;
   });
-  return readinessProblems({ ...readiness, results }).map(problemLine);
+  const warningsOf = (results: readonly ReadinessProblem[]): readonly Warning[] =>
+    readinessProblems({ ...readiness, results }).map(problemLine).map(warningOf);
+  return [
+    ...warningsOf(results.filter((result) => !isLimitOfRecovery(result))),
+    ...warningsOf(results.filter(isLimitOfRecovery)).map((warning): Warning => ({ ...warning, minor: true })),
+  ];
 }

@@ -53,7 +53,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
     ],
     members: memberTable(checked, verbose),
     nodes: nodeTable(checked),
-    warnings: withProtectionNotices(checked, assessment.warnings.filter(({ minor }) => verbose || !minor)),
+    warnings: withProtectionNotices(checked, assessment.warnings).filter(({ minor }) => verbose || !minor),
     operation: [
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
       ...(target.policy.allow ? [["allowed", target.policy.allow.join(", ") || "nothing"] as const] : []),

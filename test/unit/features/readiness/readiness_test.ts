@@ -167,6 +167,14 @@ Deno.test("a release that recover does not support is reported, but needs no ope
     /^recover would be refused on n1, n2, n3: .* is verified only for/,
   );
   assert.equal(codeOf(seen, readiness), 0);
+  const checked = assessed({
+    plugin: "etcd",
+    target: kv.target,
+    seen,
+    verdict: { kind: "steady" },
+    readiness,
+  });
+  assert.deepEqual(withProtectionNotices(checked, []).map(({ minor }) => minor), [true]);
 });
 
 Deno.test("a spare cannot replace a lost host of three static ZooKeeper servers", async () => {

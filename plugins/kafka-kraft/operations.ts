@@ -132,6 +132,18 @@ const operations = {
   startNew: (node, context, change) => [startNew(node, context, change)],
 } satisfies q.Operations<Bound, Context>;
 
+/** The former member whose registration a change deletes. A removed controller registers again when its host boots. */
+function memberToUnregister(
+  change: ChangeOf<"remove" | "replace" | "retire">,
+  context: Context,
+): string | undefined {
+  if (change.case === "retire") return change.staleId;
+  // A successor with the same node id has registered under it.
+  const isInherited = change.case === "replace" &&
+    nodeIdOf(change.node, context) === nodeIdIn(change.member.id);
+  return isInherited ? undefined : change.member.id;
+}
+
 const standard = q.standardPhases(operations);
 
 /** The phases of KRaft controllers. */
@@ -145,13 +157,8 @@ export const kafkaKraftPhases = {
   ...staticPhases,
   checkAutoJoin: (change: ChangeOf<"remove" | "replace">, context: Context) =>
     checkAutoJoin(change.member, change.case === "remove" ? change.node : change.oldNode, context.seen),
-  unregister: (change: ChangeOf<"remove" | "replace">, context: Context) =>
-    // Keep the registration if the successor has the same node id, because the successor has registered under
-    // it.
-    given(
-      change.case === "remove" || nodeIdOf(change.node, context) !== nodeIdIn(change.member.id),
-      () => unregister(change.member, context),
-    ),
+  unregister: (change: ChangeOf<"remove" | "replace" | "retire">, context: Context) =>
+    given(memberToUnregister(change, context), (memberId) => unregister(memberId, context)),
   release: (change: ChangeOf<"retire">, context: Context) => [release(change.node, context)],
   /** A unit that runs `format` before each start has given the wiped disk new ids, before the start guard stopped it. */
   setAside: (change: ChangeOf<"retire" | "repairWiped" | "rebuild">, context: Context) => {

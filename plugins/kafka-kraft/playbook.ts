@@ -116,7 +116,7 @@ export default kafkaKraftTable({
   retire: {
     // A broker of this cluster has only lost its vote.
     broker: [release],
-    other: [fence, setAside],
+    other: [fence, unregister, setAside],
   },
 
   restart: [start, waitQuorum],

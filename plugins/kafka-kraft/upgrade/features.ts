@@ -125,20 +125,22 @@ export function featuresIn(
 }
 
 /**
- * Unregisters a removed controller. This follows the fence, because a running controller would register
- * again. If it fails, the removal is still complete, and `status` reports the leftover registration.
+ * Unregisters a former member. This follows the fence, because a running controller would register again. If it
+ * fails, the change is still complete, and `status` reports the leftover registration.
  */
-export const unregister = (member: q.Member, { seen }: Context) =>
-  q.given(
-    Object.values(seen.nodes).some((facts) =>
-      (detailsOf(facts).metadataLevel ?? 0) >= LEVEL_WITH_UNREGISTRATION
-    ),
-    () => [
-      step("unregister", run(sh`kafka_unregister ${q.derived("leader")} ${nodeIdIn(member.id)} || :`), {
-        title: `try to unregister controller ${nodeIdIn(member.id)}`,
-        on: q.anyVoter({ not: member.id }),
-        effect: q.nothing,
-        idempotent: true,
-      }),
-    ],
+export function unregister(memberId: string, { seen }: Context) {
+  const nodeId = nodeIdIn(memberId);
+  const isSupported = Object.values(seen.nodes).some((facts) =>
+    (detailsOf(facts).metadataLevel ?? 0) >= LEVEL_WITH_UNREGISTRATION
   );
+  // Kafka has one registration for each node id, so it belongs to any other member with that id.
+  const isInherited = seen.members.some(({ id }) => id !== memberId && nodeIdIn(id) === nodeId);
+  return q.given(isSupported && !isInherited, () => [
+    step("unregister", run(sh`kafka_unregister ${q.derived("leader")} ${nodeId} || :`), {
+      title: `try to unregister controller ${nodeId}`,
+      on: q.anyVoter({ not: memberId }),
+      effect: q.nothing,
+      idempotent: true,
+    }),
+  ]);
+}

@@ -388,3 +388,15 @@ Deno.test("a follower has no leader if the one that it names accepts no connecti
   assert.equal(leaderless("refused", { disk: diskOf(N2) }), "no", "it names itself");
   assert.equal(leaderless("refused", { quorum: ok("") }), "unknown");
 });
+
+Deno.test("a former member that has returned is unregistered, unless a member has its node id", () => {
+  const seen = observed();
+  const stepsFor = (staleId: string, metadataLevel = 33): readonly string[] => {
+    const nodes = { ...seen.nodes, n2: { ...seen.nodes.n2 ?? assert.fail(), details: { metadataLevel } } };
+    const context = { seen: { ...seen, nodes }, desired: [], backup: false, joinTimeoutMs: 1 };
+    return service.steps({ case: "retire", node: n4, staleId }, context).map(({ id }) => id);
+  };
+  assert.deepEqual(stepsFor(STRANGER), ["fence:n4", "unregister", "set-aside:n4"]);
+  assert.deepEqual(stepsFor("3003:BBBBBBBBBBBBBBBBBBBBBA"), ["fence:n4", "set-aside:n4"]);
+  assert.deepEqual(stepsFor(STRANGER, 30), ["fence:n4", "set-aside:n4"]);
+});

@@ -1,8 +1,11 @@
 /**
- * S20, one manager at a time. During a change, SSH sessions hold `flock` on a majority of the recorded nodes, of the
- * desired nodes, and of their union. A lock is released when its connection closes. Any two majorities share a node, so
- * two managers never both act; the loser yields without an error. The node that sorts first is locked first, so that one
- * of two simultaneous managers succeeds.
+ * S20, one manager at a time. During a change, SSH sessions hold `flock` on a majority of the voters, of the recorded
+ * nodes, of the desired nodes, and of the union of the last two. A lock is released when its connection closes. Any two
+ * majorities share a node, so two managers never both act; the loser yields without an error. The node that sorts first
+ * is locked first, so that one of two simultaneous managers succeeds.
+ *
+ * One learner that cannot be locked is not counted, or it would block its own removal. docs/design/engine.md shows that
+ * the locks still intersect.
  *
  * Facts from before the locks may show another manager's unfinished work. So each release writes its time into the lock
  * file. If every lock taken still has the line that the check found, and that line is older than the check, no manager
@@ -11,7 +14,7 @@
  * @module
  */
 import type { Reply, Session } from "../model/fleet.ts";
-import { memberOn, type Observation, type Target } from "../model/observation.ts";
+import { type Member, memberOn, type Observation, type Target, voters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
@@ -58,7 +61,8 @@ export function nodeLocks(
   let narrowedTo: readonly string[] | undefined;
   // Each node that must be locked forms its own group, so that the group's majority is that node.
   const groupsOf = (target: Target, seen: Observation): readonly LockGroup[] =>
-    (narrowedTo ?? every)?.map((name) => ({ name, nodes: [name], size: 1 })) ?? lockGroups(target, seen);
+    (narrowedTo ?? every)?.map((name) => ({ name, nodes: [name], size: 1, learners: [] })) ??
+      lockGroups(target, seen);
   const sessions = new Map<string, Session>();
   /**
    * The nodes whose lock was lost at some point. They no longer count, because another manager may have held a majority
@@ -145,6 +149,8 @@ interface LockGroup {
   readonly nodes: readonly string[];
   /** The size of the group. It includes members that are on no node of the config, although they cannot be locked. */
   readonly size: number;
+  /** The learners that `size` includes. */
+  readonly learners: readonly Member[];
 }
 
 /**
@@ -152,15 +158,20 @@ interface LockGroup {
  * same member list. So their majorities of that list share a node, and only one of them gets its lock.
  */
 function lockGroups(target: Target, seen: Observation): readonly LockGroup[] {
-  const recorded = seen.members.flatMap((member) => member.node === undefined ? [] : [member.node]);
   const desired = target.desired.map((node) => node.name);
-  const both = [...new Set([...recorded, ...desired])];
-  const unknown = target.policy.removeUnfenced ? 0 : seen.members.length - recorded.length;
+  function group(name: string, members: readonly Member[], moreNodes: readonly string[] = []): LockGroup {
+    const nodes = [...new Set([...members.flatMap(({ node }) => node ?? []), ...moreNodes])];
+    const outside = target.policy.removeUnfenced ? [] : members.filter(({ node }) => node === undefined);
+    const counted = [...outside, ...seen.members.filter(({ node }) => nodes.includes(node ?? ""))];
+    const learners = counted.filter(({ role }) => role === "learner");
+    return { name, nodes, size: nodes.length + outside.length, learners };
+  }
   return [
-    { name: "nodes in the member list", nodes: recorded, size: recorded.length + unknown },
-    { name: "nodes under `members:`", nodes: desired, size: desired.length },
-    { name: "nodes in the member list or under `members:`", nodes: both, size: both.length + unknown },
-  ].filter((group) => group.size > 0);
+    group("nodes in the member list", seen.members),
+    group("voters", voters(seen)),
+    group("nodes under `members:`", [], desired),
+    group("nodes in the member list or under `members:`", seen.members, desired),
+  ].filter(({ size }) => size > 0);
 }
 
 /** Why no run can lock a majority, if the check has reached too few nodes for that. It takes no lock. */
@@ -170,14 +181,20 @@ export function tooFewToLock(target: Target, seen: Observation): Refusal | undef
   return unmet && unreached(unmet.nodes.filter((node) => !reached.has(node)), seen, true);
 }
 
+/** The number of locks that the group needs. At least one is needed, also if a learner is its only node. */
+function neededIn({ size, learners }: LockGroup, held: ReadonlySet<string>): number {
+  const lacksLearner = learners.some(({ node }) => node === undefined || !held.has(node));
+  return quorumOf(lacksLearner ? Math.max(size - 1, 1) : size, 0).needed;
+}
+
 const hasMajority = (group: LockGroup, held: ReadonlySet<string>): boolean =>
-  group.nodes.filter((node) => held.has(node)).length >= quorumOf(group.size, 0).needed;
+  group.nodes.filter((node) => held.has(node)).length >= neededIn(group, held);
 
 const tooFew = (unmet: LockGroup, held: ReadonlySet<string>): Refusal => ({
   rule: "S20",
   evidence:
     `the lock is held on ${unmet.nodes.filter((node) => held.has(node)).length} of the ${unmet.size} ` +
-    `${unmet.name}, but ${quorumOf(unmet.size, 0).needed} are needed`,
+    `${unmet.name}, but ${neededIn(unmet, held)} are needed`,
   unblock: "check the network between this machine and the nodes; the next run continues",
   reason: { kind: "notLocked" },
 });

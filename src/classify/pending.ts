@@ -50,7 +50,9 @@ function evidenceFor(input: Input, change: Change): string {
     case "remove":
       if (change.why !== undefined) return `${memberText(change.member)} has to join again: ${change.why}`;
       if (isDesired(input, node)) return `${node} has to join again`;
-      return `${memberText(change.member)} is a member, but is not listed under \`members:\``;
+      return `${memberText(change.member)} is a ${
+        change.member.role === "learner" ? "learner" : "member"
+      }, but is not listed under \`members:\``;
     case "replace":
       if (change.dead) return `${memberText(change.member)} is down`;
       return `the config lists ${change.node.name} in place of ${memberText(change.member)}`;

@@ -35,13 +35,24 @@ function finishOrUndo(input: Input, member: Member): Finding {
   if (refusal !== undefined) {
     return graceIsOver(member, memory, target.policy.joinTimeoutMs, wallMs)
       ? removal(input, member)
-      : refused(refusal);
+      : refused(namingLearner(member, refusal));
   }
   const removedId = removedMemberOn(input, facts);
   if (removedId === undefined) return due({ case: "add", node });
   const why = `${node.name} cannot join on the data of the removed member ${removedId}. ` +
     `That data is set aside, and ${node.name} joins again`;
   return removal(input, member, why);
+}
+
+/** Says that an unreachable host has a learner, because its address may be wrong, and the host may not exist. */
+function namingLearner(member: Member, refusal: Refusal): Refusal {
+  if (member.role !== "learner" || refusal.reason?.kind !== "unreachable") return refusal;
+  const state = neverStarted(member) ? "has never started" : "has not finished its join";
+  return {
+    ...refusal,
+    evidence: `the learner ${member.id} ${state}, and blocks all other joins; ${refusal.evidence}`,
+    unblock: `${refusal.unblock}. To give up this join, remove ${member.node} from \`members:\``,
+  };
 }
 
 /**

@@ -215,7 +215,9 @@ export function unrelatedCluster(target: Target, seen: Observation): readonly Re
   // A learner or an observer can be registered for any host, so only voters count.
   const voterNodes = target.nodes.filter((node) => voters(seen).some((member) => member.node === node.name));
   const desired = voterNodes.filter((node) => target.desired.some((wanted) => wanted.name === node.name));
-  if (desired.length >= quorumOf(target.desired.length, 0).needed) return [];
+  // Nor does a learner count against the cluster: its unfinished join would otherwise block the adoption.
+  const settled = target.desired.filter(({ name }) => memberOn(seen, name)?.role !== "learner");
+  if (desired.length >= quorumOf(settled.length, 0).needed) return [];
   const nodes = voterNodes.map((node) => node.name);
   const names = nodes.join(", ");
   return [{

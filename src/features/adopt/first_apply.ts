@@ -23,8 +23,13 @@ export function firstApplyText(plan: ServicePlan): string {
     const end = flaw === undefined ? "" : `. But ${flaw.evidence}: see \`quorate plan\``;
     return `the first \`quorate apply\` would change the cluster: ${titles.join(", ")}${end}`;
   }
-  if (refusals.length > 0) return "the first `quorate apply` would be refused";
   const names = new Set(changes.flatMap(({ change }) => "node" in change ? change.node?.name ?? [] : []));
+  if (refusals.length > 0) {
+    const adoption = names.size === 0
+      ? ""
+      : ` after it has recorded the identity of ${[...names].join(", ")}`;
+    return `the first \`quorate apply\` would be refused${adoption}`;
+  }
   if (names.size === 0) return "the first `quorate apply` would change nothing";
   const keys = new Set(
     changes.flatMap(({ change }) => change.case === "repairConfig" ? Object.keys(change.settings) : []),

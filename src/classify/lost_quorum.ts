@@ -16,6 +16,7 @@ import { formerClusters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { unstartedVoters } from "../rules/recovery/s19_never_started.ts";
 import { unidentifiedCluster } from "../rules/s01_bootstrap.ts";
 import { unknownQuorum } from "../rules/s24_unknown_quorum.ts";
 import { startOrder } from "../rules/s27_start_order.ts";
@@ -137,9 +138,15 @@ function lostQuorumRefusal(
   const damage = loggedDamageText(running);
   // A member with damaged data may run and still be unable to vote.
   const although = damage === undefined ? `, although ${able} of ${reason.voters} members can run` : "";
+  const unstarted = unstartedVoters(input.target, seen).filter(({ name }) => reason.missing.includes(name));
   const evidence = [
     able < reason.needed ? `${ableText}, but ${needed}` : `the members have formed no quorum${although}`,
     ...[...count.unable, ...count.further].map(({ why }) => why),
+    ...unstarted.map(({ name, witnesses }) =>
+      `${name} was added as a voter, but never started, as far as ${witnesses.join(" and ")} ${
+        witnesses.length === 1 ? "knows" : "know"
+      }`
+    ),
     ...running.filter(hasMoved).map(movedText),
   ];
   if (damage !== undefined) evidence.push(damage);

@@ -9,6 +9,7 @@ import { duration } from "../model/duration.ts";
 import { type Observation, replacedClusters } from "../model/observation.ts";
 import type { Consequences } from "../playbook/contract/plugin.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
+import { quorumOf } from "../model/quorum.ts";
 import { droppedData, nodesAhead } from "../playbook/survey/lost_writes.ts";
 import type { FromDisk } from "../playbook/survey/source.ts";
 import type { Survivor } from "../playbook/survey/survivors.ts";
@@ -160,9 +161,12 @@ export function unreceivedWrites(
   }
   const own = chosenDisk({ node, survivors });
   const unread = voters.filter((voter) => !survivors.some((survivor) => survivor.node.name === voter));
+  // An acknowledged write is on a majority. So it is also on an intact disk, unless the other voters are a majority.
+  const intact = survivors.filter(({ node, gap }) => gap === undefined && voters.includes(node.name));
+  const mayHaveMore = unread.length > 0 && voters.length - intact.length >= quorumOf(voters.length, 0).needed;
   return `writes that were acknowledged and that ${node.name} never received` +
     (own === undefined ? "" : `, all after ${own.log.called ?? `index ${own.log.index}`}`) +
-    (unread.length === 0 ? "" : `: those that only ${unread.join(", ")} held`);
+    (mayHaveMore ? `: those that only ${unread.join(", ")} held` : "");
 }
 
 /**

@@ -4,7 +4,6 @@
  * @module
  */
 import { causesIn } from "../../model/causes.ts";
-import { logsDamage } from "../../model/member_process.ts";
 import { quorumOf } from "../../model/quorum.ts";
 import type { ReasonKind } from "../../model/reason.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -16,12 +15,12 @@ import { droppedData } from "../../playbook/survey/lost_writes.ts";
 import { mayBeBehind } from "../../playbook/survey/newer_snapshot.ts";
 import { isAhead } from "../../playbook/survey/survivors.ts";
 import type { MemberDatabase } from "../../rules/recovery/s19_member_database.ts";
+import { dispensableVoters, hasIntactData } from "../../rules/recovery/s19_never_started.ts";
 import type { Recovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
-import { nodeOfMember } from "../../rules/recovery/s19_stored_member_list.ts";
 import { divergedOnDisk } from "../../rules/s27_stored_histories.ts";
 import type { Input } from "../input.ts";
 import type { Copies } from "./copies.ts";
-import { failedAmong, ownErrorOf } from "./own_errors.ts";
+import { failedAmong } from "./own_errors.ts";
 
 export const UNKNOWN_LOSS = "unknown";
 export const FORMER_CLUSTER = "all data of the former cluster, if there was one";
@@ -46,15 +45,12 @@ export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target
   if (seen.state !== "lost" || causes !== undefined) return causes?.loses ?? UNKNOWN_LOSS;
   const listed = votersOf(seen);
   const voters = listed.length > 0 ? listed : target.desired.map(({ name }) => name);
-  const intact = voters.filter((node) => {
-    const facts = seen.nodes[node];
-    if (facts?.data.state !== "present" || ownErrorOf(facts) !== undefined || logsDamage(facts)) return false;
-    const { data: { identity }, latch } = facts;
-    return typeof identity === "object" &&
-      (typeof latch === "string" || latch.memberId === identity.memberId);
-  });
+  const intact = voters.filter((node) => hasIntactData(seen.nodes[node]));
   if (intact.length >= quorumOf(voters.length, 0).needed) return null;
-  const unread = voters.filter((node) => (seen.nodes[node]?.data.state ?? "unknown") === "unknown");
+  const dispensable = dispensableVoters(target, seen);
+  const unread = voters.filter((node) =>
+    (seen.nodes[node]?.data.state ?? "unknown") === "unknown" && !dispensable.includes(node)
+  );
   if (unread.length > 0) return `${UNKNOWN_LOSS} until the data on ${unread.join(", ")} can be read`;
   const failed = failedAmong(seen, voters).filter((node) => seen.nodes[node]?.data.state === "present");
   return failed.length === 0
@@ -103,9 +99,10 @@ export function lossOfRecovery(input: Input, copies: Copies, recovery: Recovery)
   const diskOf = (name: string) => recovery.survivors.find(({ node }) => node.name === name);
   const chosen = diskOf(recovery.node.name);
   const voters = recovery.voters.length > 0 ? recovery.voters : input.target.desired.map(({ name }) => name);
+  const dispensable = dispensableVoters(input.target, input.seen, copies.surveyed);
   const mayHaveMore = voters.filter((voter) => {
     const disk = diskOf(voter);
-    if (disk === undefined) return !hasNeverRun(input, voter);
+    if (disk === undefined) return !dispensable.includes(voter);
     return copies.surveyed !== undefined && chosen !== undefined && isAhead(disk.log, chosen.log);
   });
   const losses: string[] = [];
@@ -116,17 +113,6 @@ export function lossOfRecovery(input: Input, copies: Copies, recovery: Recovery)
   if (chosen?.gap) losses.push(`the damaged end of the log (${chosen.gap})`);
   // The ends of the logs are estimates until the service has loaded the data, so a loss is never ruled out.
   return losses.length === 0 ? NOT_ON_DISK : losses.join(", and ");
-}
-
-/** Whether the member's host has no data, and no member list has its name, which a member publishes at its first start. */
-function hasNeverRun({ seen, target }: Input, node: string): boolean {
-  const entries = Object.values(seen.nodes).flatMap(({ view, storedMembers }) =>
-    view?.members ?? storedMembers ?? []
-  )
-    .filter((member) => nodeOfMember(target, seen, member) === node);
-  const { data, latch } = seen.nodes[node] ?? {};
-  return entries.length > 0 && entries.every(({ name }) => name === "") && latch === "none" &&
-    data?.state === "empty";
 }
 
 export const lossOfDatabase = (input: Input, copies: Copies, { node, revision }: MemberDatabase): string =>

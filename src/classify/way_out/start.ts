@@ -10,10 +10,12 @@ import { formerClusters } from "../../model/observation.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { votersOf } from "../../model/voters.ts";
+import { dispensableVoters } from "../../rules/recovery/s19_never_started.ts";
 import { notAVoter } from "../../rules/recovery/s19_not_a_voter.ts";
 import type { Input } from "../input.ts";
 import { objectionsToRunning } from "../objections.ts";
 import type { CandidateWay } from "./candidate.ts";
+import type { Copies } from "./copies.ts";
 import { lossInSameCluster } from "./loss.ts";
 import { displacedMember, obstaclesOf } from "./obstacles.ts";
 
@@ -21,9 +23,13 @@ import { displacedMember, obstaclesOf } from "./obstacles.ts";
 export function startAgain(
   input: Input,
   { missing, needed, voters }: Reason<"quorumLost">,
+  copies: Copies,
 ): CandidateWay | undefined {
   const { seen, target } = input;
-  const members = memberNodes(input, missing);
+  const awaited = awaitedVoters(input, missing, copies);
+  const members = memberNodes(input, missing).filter(({ node }) =>
+    !missing.includes(node) || awaited.includes(node)
+  );
   const hasNoVote = (facts: NodeFacts): boolean =>
     missing.includes(facts.node) && displacedMember(facts) === undefined &&
     notAVoter(seen, facts.node, voters) !== undefined;
@@ -46,7 +52,7 @@ export function startAgain(
   if (votesToGain > 0) {
     const nodes = hindered.map(({ node }) => node);
     const objection = objectionToStart(input);
-    const unlistedUrls = urlsOutsideConfig(input, missing);
+    const unlistedUrls = urlsOutsideConfig(input, awaited);
     return {
       ...way,
       action: { kind: "bringBack", count: votesToGain, nodes, obstacles, unlistedUrls, objection },
@@ -61,6 +67,16 @@ export function startAgain(
     action: { kind: "enableElection", nodes, obstacles, isExplained },
     preconditions: [...way.preconditions, { kind: "membersConnected", nodes }],
   };
+}
+
+/** The missing voters that are worth bringing back. One that has never started may be at an address without a host. */
+export function awaitedVoters(
+  { target, seen }: Input,
+  missing: readonly string[],
+  { surveyed }: Copies,
+): readonly string[] {
+  const dispensable = dispensableVoters(target, seen, surveyed);
+  return missing.filter((name) => !dispensable.includes(name));
 }
 
 function memberNodes({ target, seen }: Input, missing: readonly string[]): readonly NodeFacts[] {

@@ -25,7 +25,7 @@ import { ownAdvice, sharedAdvice } from "./own_advice.ts";
 import { claimData, isAboutOwnData } from "./own_data.ts";
 import { failedAmong, startedBy, toWork } from "./own_errors.ts";
 import { restores } from "./restore.ts";
-import { addUnlistedVoters, startAgain } from "./start.ts";
+import { addUnlistedVoters, awaitedVoters, startAgain } from "./start.ts";
 import { startByHand } from "./start_by_hand.ts";
 import { isUseless } from "./useless_advice.ts";
 import { worded } from "./wording.ts";
@@ -158,7 +158,8 @@ function withoutQuorum(input: Input, refusal: Refusal, copies: Copies): readonly
   if (reason?.kind === "quorumUnknown") return [restoreView(input, own, reason.nodes)];
   if (reason?.kind === "quorumLost") {
     // A rule other than S19 knows why the quorum is lost, and has said what helps.
-    return forLostQuorum(input, reason, refusal.rule === "S19" ? startAgain(input, reason) : own, copies);
+    const start = refusal.rule === "S19" ? startAgain(input, reason, copies) : own;
+    return forLostQuorum(input, reason, start, copies);
   }
   if (reason?.kind === "vanished" && reason.cluster === undefined) {
     const failed = failedAmong(input.seen, input.target.desired.map(({ name }) => name));
@@ -197,7 +198,7 @@ function forLostQuorum(
   }
   const attempts = newClusters(input, copies, start !== undefined);
   // A voter that is not in the config may be running, so do not treat it as lost.
-  const addition = addUnlistedVoters(input, missing);
+  const addition = addUnlistedVoters(input, awaitedVoters(input, missing, copies));
   if (addition !== undefined) {
     return [start?.action.kind === "bringBack" ? start : addition, ...attempts.map(asLastResort)];
   }

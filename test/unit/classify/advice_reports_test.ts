@@ -163,7 +163,7 @@ Deno.test("a member that was added again is not started on the data of its remov
 Deno.test("a voter that was added since the latches counts for the quorum, and is named with its address", () => {
   const list = [
     ...three.split(" ").map((n) => recorded(id(n).memberId, n)),
-    recorded("a4", "n4", { name: "" }),
+    recorded("a4", "n4", { name: "fourth" }),
   ];
   const statusWith = (onN2: typeof list) =>
     outage((n) => n === "n3" ? unreachable : { ...leaderless(n), storedMembers: n === "n2" ? onN2 : list });
@@ -174,6 +174,11 @@ Deno.test("a voter that was added since the latches counts for the quorum, and i
   );
   assert.match(fix, /^bring n3 back: .*\. Also add the host of http:..10.0.0.4:2380 under `nodes:`/);
   assert.match(statusWith(list.slice(0, 3)).status, /2 of 3 members can run/, "one of the lists may be old");
+
+  const unnamed = [...list.slice(0, 3), recorded("a4", "n4", { name: "" })];
+  const unstarted = outage((n) => n === "n3" ? unreachable : { ...leaderless(n), storedMembers: unnamed });
+  assert.match(unstarted.status, /a4 was added as a voter, but never started, as far as n1 and n2 know/);
+  assert.equal(unstarted.fix, "bring n3 back: `quorate apply` does the rest");
 });
 
 // https://github.com/ceph/ceph-cookbook/issues/202

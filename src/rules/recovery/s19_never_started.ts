@@ -1,0 +1,69 @@
+/**
+ * S19: finds the voters of a lost cluster that were added, but seem never to have started.
+ *
+ * A member publishes its name at its first start. Without a quorum an empty name is no proof, because the members that
+ * Quorate can read may have missed that entry. So such a voter is only given up if no acknowledged write can depend on it.
+ *
+ * @module
+ */
+import { logsDamage, ownErrorOf } from "../../model/member_process.ts";
+import type { NodeFacts, RecordedMember } from "../../model/node.ts";
+import type { Observation, Target } from "../../model/observation.ts";
+import { quorumOf } from "../../model/quorum.ts";
+import { votersOf } from "../../model/voters.ts";
+import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import { nodeOfMember } from "./s19_stored_member_list.ts";
+
+interface UnstartedVoter {
+  /** The voter's node, or else its member id. */
+  readonly name: string;
+  /** The nodes whose member lists have it without a name. */
+  readonly witnesses: readonly string[];
+  /** Its disk was read as empty, or every majority includes a voter with an intact disk. */
+  readonly isDispensable: boolean;
+}
+
+const listOn = ({ view, storedMembers }: NodeFacts): readonly RecordedMember[] =>
+  view?.members ?? storedMembers ?? [];
+
+/** The voters that have no name in any member list, and of whose start no node has a trace. */
+export function unstartedVoters(
+  target: Target,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>> = {},
+): readonly UnstartedVoter[] {
+  const all = Object.values(seen.nodes);
+  const entries = all.flatMap(listOn);
+  const nameOf = (member: RecordedMember): string => nodeOfMember(target, seen, member) ?? member.id;
+  const listed = entries.filter(({ role }) => role === "voter").map(nameOf);
+  // If the lists differ, count every voter that any of them has. A larger cluster needs more intact disks.
+  const voters = [...new Set([...listed, ...votersOf(seen).filter((name) => name !== "")])];
+  const intact = voters.filter((name) => {
+    const survey = surveyed[name];
+    const isReadable = survey === undefined || (typeof survey.log === "object" && survey.gap === undefined);
+    return hasIntactData(seen.nodes[name]) && isReadable;
+  });
+  const meetsEveryMajority = voters.length - intact.length < quorumOf(voters.length, 0).needed;
+
+  return [...new Set(listed)].flatMap((name) => {
+    const isEntry = (member: RecordedMember): boolean => nameOf(member) === name;
+    const { data, latch } = seen.nodes[name] ?? {};
+    const hasRun = entries.filter(isEntry).some((member) => member.name !== "") ||
+      typeof latch === "object" || typeof data?.identity === "object";
+    if (hasRun) return [];
+    const witnesses = all.filter((facts) => listOn(facts).some(isEntry)).map(({ node }) => node);
+    const isEmpty = latch === "none" && data?.state === "empty";
+    return [{ name, witnesses, isDispensable: isEmpty || meetsEveryMajority }];
+  });
+}
+
+/** The names of the unstarted voters that nobody needs to bring back. */
+export const dispensableVoters = (...facts: Parameters<typeof unstartedVoters>): readonly string[] =>
+  unstartedVoters(...facts).filter(({ isDispensable }) => isDispensable).map(({ name }) => name);
+
+/** Whether the node has the data of its own member, and nothing suggests that it is damaged. */
+export function hasIntactData(facts: NodeFacts | undefined): boolean {
+  if (facts?.data.state !== "present" || ownErrorOf(facts) !== undefined || logsDamage(facts)) return false;
+  const { data: { identity }, latch } = facts;
+  return typeof identity === "object" && (typeof latch === "string" || latch.memberId === identity.memberId);
+}

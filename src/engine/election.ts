@@ -18,10 +18,9 @@ import type { View } from "./facts/view.ts";
 
 const POLL_MS = 500;
 
-/** If the quorum seems lost although a majority runs, checks again until that changes or the time for an election is over. */
+/** If no quorum is seen although a majority runs, checks again until that changes or the time for an election is over. */
 export async function afterElection(view: View, input: Input, stop?: AbortSignal): Promise<Observation> {
   let { seen } = input;
-  if (seen.state !== "lost") return seen;
   const { clock } = view.run.outside;
   const limitMs = electionLimitMs(view.run, seen);
   const startedAt = clock.now();

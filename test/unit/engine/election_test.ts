@@ -2,14 +2,15 @@
 import assert from "node:assert/strict";
 import { afterElection } from "../../../src/engine/election.ts";
 import type { View } from "../../../src/engine/facts/view.ts";
+import type { Observation } from "../../../src/model/observation.ts";
 import { cluster, down, input, target } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";
 const three = target(THREE);
 
 /** The members elect a leader after `electedAtMs` of a fake clock, and the service allows them 10 s. */
-async function check(electedAtMs: number, nodes = {}) {
-  const leaderless = cluster(three, THREE, { state: "lost", nodes });
+async function check(electedAtMs: number, nodes = {}, first: Observation["state"] = "lost") {
+  const leaderless = cluster(three, THREE, { state: first, nodes });
   let nowMs = 0;
   const clock = { now: () => nowMs, sleep: (ms: number) => Promise.resolve(nowMs += ms) };
   const view = {
@@ -32,4 +33,8 @@ Deno.test("afterElection() reports a loss if the election outlasts the timeout",
 
 Deno.test("afterElection() does not wait if no majority runs", async () => {
   assert.deepEqual(await check(1, { n1: down, n2: down }), { state: "lost", hasWaited: false });
+});
+
+Deno.test("afterElection() also waits while the followers of a dead leader have not noticed its death", async () => {
+  assert.equal((await check(10_000, {}, "unknown")).state, "held");
 });

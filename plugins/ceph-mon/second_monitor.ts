@@ -38,6 +38,7 @@ export const mustBeNoMember = (node: HostNode) =>
       "nothing to do: the next run checks again",
       { actionable: false },
     ),
+    { title: `check that the other monitors hold the quorum, and that ${node.name} is not a member` },
   );
 
 /** Resumes the join of the second monitor. As in every join, its unit is enabled only afterwards. */

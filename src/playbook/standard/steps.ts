@@ -128,6 +128,7 @@ export const mustBeEmpty = (node: HostNode, isBlank: boolean) =>
       "nothing to do: the next run checks again",
       { actionable: false },
     ),
+    { title: `check that ${node.name} still has no data` },
   );
 
 /** A wiped member may start under its old id only after the others have held the quorum without it. */
@@ -139,4 +140,5 @@ export const mustHaveQuorum = (node: HostNode) =>
       `the other members have no quorum without ${node.name}`,
       "bring the other members back first; the next run continues",
     ),
+    { title: `check that the other members hold the quorum without ${node.name}` },
   );

@@ -43,8 +43,11 @@ export async function awaitSettings(
   const planned = plannedSettings(service, change, seen);
   const records = stored.now.settings ?? {};
   const noted = started.map(({ name }): readonly [string, SettingsRecord] => {
-    const shown = expectedChanges(records[name], change, planned);
-    return [name, { ...records[name], awaited: { change: title, shown } }];
+    // A new or reinstalled host has no latch. The record then describes a process on another machine.
+    const isNewHost = seen.nodes[name]?.latch === "none" && seen.nodes[name].data.state !== "present";
+    const record = isNewHost ? undefined : records[name];
+    const shown = expectedChanges(record, change, planned);
+    return [name, { ...record, awaited: { change: title, shown } }];
   });
   await stored.write({ ...stored.now, settings: { ...records, ...Object.fromEntries(noted) } });
 }

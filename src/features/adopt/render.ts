@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { isIP } from "node:net";
 import { stringify, type ToStringOptions } from "yaml";
 import type { SetupProblem, WrittenOptions } from "../../playbook/contract/adopt.ts";
 import type { SshLogin } from "./probe.ts";
@@ -33,6 +34,13 @@ interface AdoptedConfig {
   readonly unconfirmed?: string | undefined;
 }
 
+const MIXED_HOSTS =
+  "# The member list has only addresses, so a host has a name here only if it was given with --from.";
+
+const mixesNamesAndAddresses = (nodes: readonly AdoptedNode[]): boolean =>
+  nodes.every(({ address }) => isIP(address) !== 0) &&
+  new Set(nodes.map(({ host }) => isIP(host) === 0)).size > 1;
+
 /** Renders the whole config file. */
 export function adoptedText(
   { from, login, nodes, service, plugin, options, nodeOptions, remarks, unconfirmed }: AdoptedConfig,
@@ -48,6 +56,7 @@ export function adoptedText(
     "version: 1",
     ...hasSsh ? [`ssh: ${flow(ssh)}`] : [],
     "",
+    ...mixesNamesAndAddresses(nodes) ? [MIXED_HOSTS] : [],
     "nodes:",
     ...nodes.map(nodeLine),
     "",

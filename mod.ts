@@ -258,6 +258,7 @@ export type {
   ConfigurationCapability,
   Drift,
   Forecast,
+  NeededSettings,
   PlannedStart,
 } from "./src/playbook/contract/capabilities/configuration.ts";
 export type {

@@ -7,6 +7,9 @@
 /** The key of zoo.cfg that lists the allowed "four-letter words", ZooKeeper's admin commands. The default is only `srvr`. */
 export const WORDS = "4lw.commands.whitelist";
 
+export const allowsConf = (words: string | undefined): boolean =>
+  (words ?? "").split(",").some((word) => ["conf", "*"].includes(word.trim()));
+
 /** Merges comma-separated lists of commands, and adds `srvr` and `conf`. It drops none, because monitoring may use them. */
 export function withConf(found: readonly (string | undefined)[]): string {
   const words = found.flatMap((list) => (list ?? "").split(",")).map((word) => word.trim());

@@ -36,6 +36,7 @@ import { readPeers, readZooKeeper } from "./check/read.ts";
 import { withPackageDefault } from "./check/package_default.ts";
 import { logSearch } from "./check/position.ts";
 import { restartPreflightOf } from "./preflight/preflight.ts";
+import { confNeededBy } from "./static/conf_word.ts";
 import { withPause } from "./static/pause.ts";
 import { listText, listToJoin } from "./static/server_list.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
@@ -183,6 +184,7 @@ export const zookeeper = definePlugin({
           ...(isElsewhere(options, nodes, node, member) ? { peerUrl: peerAddress(node, options) } : {}),
         };
       },
+      neededFirst: (change, seen) => confNeededBy(options, change, seen),
       outdated: (facts) => isStatic(options) && detailsOf(facts).restartDue !== undefined,
     },
     inspection: {

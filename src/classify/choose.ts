@@ -9,6 +9,7 @@ import { distinct, eachOf, plain, type Refusal } from "../model/refusal.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { due, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
 import { objectionsTo, policyObjections } from "./objections.ts";
+import { findSettingsNeededBy } from "./settings_drift.ts";
 
 /**
  * Returns the first change that the rules permit, or else all refusals. A finding of the kind `wait` blocks the
@@ -34,13 +35,21 @@ export function choose(input: Input, findings: readonly Finding[]): Verdict {
   return refusals.length === 0 ? { kind: "steady" } : { kind: "refused", refusals: distinct(refusals) };
 }
 
-/** Returns the change, or every objection to it. The policy is asked last, so that no operator approves an unsafe change. */
+/**
+ * Returns the change, or every objection to it. The policy is asked last, so that no operator approves an unsafe change.
+ * If a permitted change needs other settings first, their corrections take its place.
+ */
 function askRules(input: Input, change: Change): readonly Finding[] {
   const objections = objectionsTo(input, change);
   if (objections[0]?.passes) return objections.map((objection) => wait(objection.evidence, plain(objection)));
   if (objections.length > 0) return objections.map(plain).map(refused);
   const ofPolicy = policyObjections(input, change);
-  return ofPolicy.length > 0 ? ofPolicy.map(refused) : [due(change)];
+  if (ofPolicy.length > 0) return ofPolicy.map(refused);
+  const corrections = change.case === "repairConfig" ? [] : findSettingsNeededBy(input, change);
+  if (corrections.length === 0) return [due(change)];
+  return corrections.flatMap((finding) =>
+    finding.kind === "change" ? askRules(input, finding.change) : [finding]
+  );
 }
 
 const awaitsApproval = (finding: Finding): boolean =>

@@ -19,6 +19,7 @@ export interface Judge extends
     | "newIds"
     | "renaming"
     | "writes"
+    | "neededFirst"
     | "certificates"
     | "placeOn"
     | "withoutData"

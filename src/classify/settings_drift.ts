@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Changes } from "../model/change.ts";
+import type { Change, Changes } from "../model/change.ts";
 import { caseKey } from "../model/change_key.ts";
 import { hasCurrentHistory } from "../model/latch_history.ts";
 import { latchHolds, type Member } from "../model/observation.ts";
@@ -84,6 +84,16 @@ function correctableDrift(input: Input, member: Member): readonly MemberDrift[] 
   const isRunning = input.seen.nodes[member.node ?? ""]?.process === "yes";
   if (member.health !== "unhealthy" || input.mayWait || !isRunning) return [];
   return driftOf(input, member).filter(({ latchOnly }) => !latchOnly);
+}
+
+/** Finds the settings that the plugin needs on members before this change. The leader comes last (S11). */
+export function findSettingsNeededBy(input: Input, change: Change): readonly Finding[] {
+  return (input.judge.neededFirst?.(change, input.seen) ?? [])
+    .toSorted((one, other) => Number(one.member.leader) - Number(other.member.leader))
+    .flatMap((needed) => {
+      const node = hostNode(input, needed.member.node);
+      return node === undefined ? [] : correction(input, { ...needed, node, latchOnly: false });
+    });
 }
 
 export function correction(input: Input, drift: MemberDrift): Finding {

@@ -79,6 +79,8 @@ export interface Changes {
     readonly mayStop?: true;
     /** The restart is part of a repair, or must happen before a repair (S30). */
     readonly repairs?: true;
+    /** Set if another change needs these settings, and the config does not name them. */
+    readonly why?: string;
   };
   /** A member runs an earlier version than `version:` of the config asks for. */
   readonly upgrade: VersionChange;

@@ -74,6 +74,7 @@ function whyOf(change: Change): string {
     case "rebuild":
       return `the data on ${change.node.name} is set aside, and copied again from the other members`;
     case "repairConfig": {
+      if (change.why !== undefined) return change.why;
       const keys = [
         ...Object.keys(change.settings),
         ...(change.peerUrl === undefined ? [] : ["the peer URL"]),

@@ -4,7 +4,7 @@
  * @module
  */
 import { CHANGING_MEMBERS, type SetupProblem, type Wishes } from "quorate";
-import { withConf, WORDS } from "../manual_advice.ts";
+import { WORDS } from "../manual_advice.ts";
 import { SAMPLE } from "../settings/drift.ts";
 import {
   type FoundServer,
@@ -98,15 +98,6 @@ function noteServerList(notes: Notes, name: string | undefined, wishes: Wishes):
         : `leave reconfigEnabled off while ${wildcards} use a wildcard address in their own server.N lines. ` +
           "Otherwise ZooKeeper would give that address to all servers as the address of the leader",
       { ...OPTIONAL, ...wildcards === "" && RESTARTS },
-    );
-    notes.addWhere(
-      (zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""),
-      (names) =>
-        `${names} cannot be asked which list of servers is in use, and Quorate needs that list to change members`,
-      `allow the four-letter word conf: add settings: { ${WORDS}: "${
-        withConf(notes.servers.map(({ zk }) => zk.words))
-      }" } to the options in this config. An apply then sets it on one server at a time`,
-      OPTIONAL,
     );
     if (wishes.auth === undefined && name !== undefined && !notes.servers.some(({ zk }) => needsLogin(zk))) {
       notes.add(

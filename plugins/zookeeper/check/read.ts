@@ -109,6 +109,8 @@ export function readZooKeeper(
       noSuperUser: lacksSuperUser || undefined,
       loginError: asks.read?.code === NO_LOGIN ? lastLine(asks.read.err) : undefined,
       listVersion: ensemble?.version,
+      ...outputOf(asks.conf)?.includes("not in the whitelist") && { rejectsConf: true },
+      ...outputOf(asks.flags) !== undefined && { flags: outputOf(asks.flags)?.match(/.+/g) ?? [] },
       ...(name && (name.given ? { unnamed: true } : { highest: String(name.highest) })),
       ...lists?.details,
       ...ownLineDetails(asks),

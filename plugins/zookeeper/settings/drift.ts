@@ -4,7 +4,7 @@
  * @module
  */
 import type { Drift, HostNode, Member, NodeFacts, Observation } from "quorate";
-import { withConf, WORDS } from "../manual_advice.ts";
+import { allowsConf, withConf, WORDS } from "../manual_advice.ts";
 import { flagValue } from "./java_flags.ts";
 import { isStatic, peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { optionsForTlsRound } from "./quorum_tls.ts";
@@ -50,7 +50,7 @@ export const NO_NEW_FOLDERS = { "datadir.autocreate": "false" } as const;
  */
 function amendedSettings(options: ZooKeeperOptions): Readonly<Record<string, string>> {
   const words = options.settings[WORDS];
-  const lacksConf = isStatic(options) && words?.split(",").every((word) => word !== "conf" && word !== "*");
+  const lacksConf = isStatic(options) && words !== undefined && !allowsConf(words);
   return {
     ...(lacksConf ? { [WORDS]: withConf([words]) } : {}),
     ...(options.dataLogDir !== undefined && "datadir.autocreate" in options.settings ? NO_NEW_FOLDERS : {}),

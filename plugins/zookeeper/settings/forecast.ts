@@ -5,6 +5,7 @@
  */
 import type { Forecast, PlannedStart, Settings } from "quorate";
 import { detailsOf, type ZooKeeperDetails } from "../details.ts";
+import { allowsConf, WORDS } from "../manual_advice.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { listText, SERVERS } from "../static/server_list.ts";
 import { ownSettings } from "./drift.ts";
@@ -36,6 +37,8 @@ function detailsAfter(
   if (!isStatic(options)) return details;
 
   const list = listText(after.members);
+  const getsConf = change.case === "repairConfig" && allowsConf(change.settings[WORDS]);
+  if (getsConf) return { ...details, rejectsConf: undefined, written: list, running: list };
   const getsRecordedList = change.case === "repairConfig" && details.servers === list;
   if (getsRecordedList) return { ...details, written: list, running: list };
   if (change.case !== "repairCrashed" || details.written === undefined) return details;

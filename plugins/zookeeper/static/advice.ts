@@ -18,9 +18,8 @@ import { detailsOf } from "../details.ts";
 import { serverLine, type ZooKeeperOptions } from "../options.ts";
 import { isLost, restartsByHand } from "../restart_advice.ts";
 import { wordsByFlag } from "../settings/drift.ts";
-import { hasNoneToSpare } from "./pause.ts";
+import { ignoresItsWords } from "./conf_word.ts";
 import {
-  growsAgain,
   hasTheList,
   idsIn,
   knownLists,
@@ -157,29 +156,24 @@ export const confByHand = (options: ZooKeeperOptions, seen: Observation): Instru
   effect: restartsByHand(),
 });
 
-/**
- * The advice for allowing `conf`. Quorate can change that line of zoo.cfg only if it manages the members'
- * settings, and may restart their servers.
- */
-export function allowConf(options: ZooKeeperOptions, seen: Observation): Advice {
-  const words = wordsWithConf(options, seen);
-  const set = `set ${WORDS}: "${words}" under options.settings`;
-  const needsPause = !growsAgain(seen) && seen.quorum.healthy === seen.quorum.needed;
-  if (voters(seen).length === 1 && needsPause) {
-    return {
-      unblock: `${set}. Also ${confByHand(options, seen).unblock}`,
-      effect: restartsByHand(),
-      preconditions: [{ kind: "hostSetting", setting: WORDS, value: words }],
-    };
+/** The advice for a server that does not answer `conf`, where Quorate does not allow the word itself (`conf_word.ts`). */
+export function allowConf(options: ZooKeeperOptions, seen: Observation, silent: Member): Advice {
+  const facts = seen.nodes[silent.node ?? ""];
+  const preconditions = [{ kind: "hostSetting", setting: WORDS, value: wordsWithConf(options, seen) }] as const;
+  if (!detailsOf(facts).rejectsConf) {
+    const unblock = `the word is not rejected, so check the load on ${nameOf(silent)}; the next run asks again`;
+    return { unblock, preconditions: [{ kind: "serviceWorks", node: silent.node }] };
   }
-  const edits = [set];
-  if (!options.configureMembers) edits.push("set options.configureMembers: true");
-  if (hasNoneToSpare(seen) && needsPause && !options.allowPause) edits.push("set options.allowPause: true");
+  if (voters(seen).some(({ node = "" }) => ignoresItsWords(seen.nodes[node]))) {
+    const unblock = `${options.config} allows the word, but takes effect only with a restart`;
+    return { unblock, effect: restartsByHand(), preconditions };
+  }
+  if (options.configureMembers || voters(seen).length === 1) {
+    return { ...confByHand(options, seen), preconditions };
+  }
   return {
-    unblock: `allow the word conf: ${edits.join(", ")}, and apply. ` +
-      `Quorate restarts the servers one at a time${
-        hasNoneToSpare(seen) ? "; the service stops for a few seconds during each restart" : ""
-      }`,
-    remedies: [{ do: "set", key: `options.settings.${WORDS}`, value: words }],
+    unblock: "set options.configureMembers: true, and apply. Quorate then allows the word, and restarts " +
+      `the servers one at a time. If another tool writes zoo.cfg, add conf to ${WORDS} there instead`,
+    remedies: [{ do: "set", key: "options.configureMembers", value: true }],
   };
 }

@@ -41,6 +41,7 @@ import {
 } from "./server_list.ts";
 import { FORMER } from "../upgrade/interrupted.ts";
 import { finishByHand, nameOf, orPause } from "./advice.ts";
+import { confRestartsForbid, withConfAllowed } from "./conf_word.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
 import {
   earlyLatchForbids,
@@ -58,13 +59,13 @@ export function staticForbids(
   change: Change,
   observed: Observation,
 ): Objection | undefined {
-  const seen = withoutReinstalledHost(observed, change);
-  const refusal = forbids(options, nodes, change, seen);
+  const seen = withoutReinstalledHost(withConfAllowed(options, change, observed), change);
+  const judge = (given: ZooKeeperOptions): Objection | undefined =>
+    forbids(given, nodes, change, seen) ?? confRestartsForbid(given, change, seen);
+  const refusal = judge(options);
   if (refusal?.rule !== "S6" || options.allowPause) return refusal;
   // The pause is advised only if it lifts the refusal.
-  return forbids({ ...options, allowPause: true }, nodes, change, seen) === undefined
-    ? orPause(refusal)
-    : refusal;
+  return judge({ ...options, allowPause: true }) === undefined ? orPause(refusal) : refusal;
 }
 
 /**

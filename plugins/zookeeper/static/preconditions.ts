@@ -153,7 +153,7 @@ function listUnread(
         rule: "S22",
         evidence:
           `${member.node} does not answer the four-letter command 'conf', so it is unknown which list of servers it uses`,
-        ...allowConf(options, seen),
+        ...allowConf(options, seen, member),
         reason: { kind: "unsupported", what: "confNotAllowed", node: member.node },
       };
     }

@@ -160,6 +160,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     askPeers: () => "",
     readPeers: () => ({}),
     drift: () => ({ settings: {} }),
+    neededFirst: () => [],
     outdated: () => false,
     forecast: () => undefined,
     writes: () => ({}),

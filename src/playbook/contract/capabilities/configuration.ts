@@ -10,6 +10,11 @@ export interface ConfigurationCapability {
   /** Compares a member's settings with the config. If omitted, no setting is managed. */
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
   /**
+   * Settings that members need before this change can begin, although the config does not name them. Once the rules permit
+   * the change, Quorate first makes a `repairConfig` for each entry. `forbids` should judge the change as if that were done.
+   */
+  neededFirst?(change: Change, seen: Observation): readonly NeededSettings[];
+  /**
    * Whether the files have changed since the process was started, so that a restart may make it serve. Only asked while no
    * member serves. Default: never.
    */
@@ -70,6 +75,12 @@ export interface PlannedStart {
 export type Forecast =
   & Pick<NodeFacts, "settings" | "details">
   & Partial<Pick<Member, "peerUrls" | "clientUrls">>;
+
+/** Settings that one member needs for another change. `why` is shown in the plan. */
+export interface NeededSettings extends Pick<Drift, "settings" | "mayStop" | "repairs"> {
+  readonly member: Member;
+  readonly why: string;
+}
 
 /** What differs between a member's configuration on its node and what the config asks for. */
 export interface Drift {

@@ -6,7 +6,7 @@
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
-import { allObjections, eachOf, type Objection } from "../model/refusal.ts";
+import { allObjections, eachOf, type Objection, type Refusal } from "../model/refusal.ts";
 import { toRebuild } from "../model/request.ts";
 import { project } from "../playbook/projection.ts";
 import { heldByPerson } from "../rules/node_fit.ts";
@@ -18,7 +18,7 @@ import { findLostName, findNewName } from "./new_name.ts";
 import { nodeObjection, policyObjections } from "./objections.ts";
 import { findProvision } from "./provision.ts";
 import { holdsNothing } from "./rebuild.ts";
-import { hasPackageDefault, reinstallationOf } from "./reinstalled.ts";
+import { hasPackageDefault, reinstallationOf, reinstalledText } from "./reinstalled.ts";
 import { removal } from "./removal.ts";
 
 /** The change that has to precede the join of a reinstalled host, if there is one. */
@@ -61,13 +61,29 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
 
   const change = { ...found.change, diskMayReturn: true } as const;
   const objection = input.judge.forbids(change, input.seen) ?? objectionToJoin(input, member, node);
-  // The refusal also offers the alternative of confirming that the disk is gone, in which case the member keeps its id.
   if (objection !== undefined && !objection.passes) {
-    return refused(allObjections([dataFault(input, member, facts), objection]) ?? objection);
+    return refused(withoutNewId(input, member, facts, objection));
   }
   const [ofPolicy] = policyObjections(input, change);
   if (ofPolicy !== undefined) return refused(ofPolicy);
   return findNewName(input, node, member.id) ?? due(change);
+}
+
+/**
+ * The refusal if the plugin objects to the new id. `rebuild` would keep the old id, although the former disk may only be
+ * powered off. So it is offered (through `dataFault`) only in a set-up that the config cannot make fit for a new id.
+ */
+function withoutNewId(input: Input, member: Member, facts: NodeFacts, objection: Objection): Refusal {
+  const isLimit = ({ reason, remedies }: Objection): boolean =>
+    reason?.kind === "unsupported" && remedies === undefined;
+  if (eachOf(objection).some(isLimit)) {
+    return allObjections([dataFault(input, member, facts), objection]) ?? objection;
+  }
+  return {
+    ...objection,
+    nodes: [facts.node],
+    evidence: `${reinstalledText(member)}. Its removal for a new id is refused: ${objection.evidence}`,
+  };
 }
 
 /**

@@ -12,7 +12,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
 import { neverRan } from "./bootstrap.ts";
 import type { Input } from "./input.ts";
-import { reinstallationOf } from "./reinstalled.ts";
+import { compareWithRoster, reinstalledText } from "./reinstalled.ts";
 
 export function dataFault(input: Input, member: Member, facts: NodeFacts): Refusal {
   const { node, data } = facts;
@@ -29,8 +29,8 @@ export function dataFault(input: Input, member: Member, facts: NodeFacts): Refus
 function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
   const { target } = input;
   const { id } = member;
-  const reinstallation = reinstallationOf(input, member);
-  const byRoster = reinstallation && "why" in reinstallation ? reinstallation : undefined;
+  const byRoster = compareWithRoster(input, member);
+  if (byRoster === "reinstalled") return reinstalledHost(member, facts);
   const { node, data, volatile } = facts;
   const refusal = {
     rule: "S3",
@@ -66,6 +66,15 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
     : `${node} should hold the data of member ${id}, but holds that of member ${holds}`;
   return { ...refusal, evidence, reason: { kind: "wrongData", node, member: id, holds } };
 }
+
+/** The refusal for a reinstalled host whose member gets no new id. */
+const reinstalledHost = (member: Member, { node }: NodeFacts): Refusal => ({
+  rule: "S3",
+  evidence: reinstalledText(member),
+  unblock: `if the former disk of ${node} still exists, start the host from that disk, or erase it: ` +
+    "two disks must never vote as one member",
+  reason: { kind: "dataMissing", node, member: member.id },
+});
 
 /**
  * The refusal if the data disk was mounted over a running default instance of the package. That process still uses the

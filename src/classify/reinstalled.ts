@@ -13,28 +13,47 @@ import { canonicalIp } from "../playbook/formats/ip_address.ts";
 import { isDead } from "../rules/s05_health.ts";
 import type { Input } from "./input.ts";
 
-type Reinstallation =
-  /** The playbook's `repairWiped` is safe. */
-  | { readonly needs: "repair" }
-  /** The member needs a new id, because its old disk may return, and `repairWiped` would keep the old id. */
-  | { readonly needs: "newId" }
-  /**
-   * `operator`: an operator has to decide. `settings`: the disks can be compared only after `provision`, or an
-   * operator, has configured the host.
-   */
-  | { readonly needs: "operator" | "settings"; readonly why: string; readonly unblock?: string };
+/**
+ * Why the roster does not show a reinstallation. `operator`: an operator has to decide. `settings`: the disks can be
+ * compared only after `provision`, or an operator, has configured the host.
+ */
+interface Doubt {
+  readonly needs: "operator" | "settings";
+  readonly why: string;
+  readonly unblock: string;
+}
 
 /**
- * What the member of a reinstalled host needs. Undefined if the host has marks or data, or if the roster gives no
- * answer.
+ * What the member of a reinstalled host needs. `repair`: the playbook's `repairWiped` is safe. `newId`: its old disk may
+ * return, and `repairWiped` would keep the old id. Undefined if the host has marks or data, or if the roster gives no answer.
  */
-export function reinstallationOf({ seen, judge, target }: Input, member: Member): Reinstallation | undefined {
+export function reinstallationOf(
+  input: Input,
+  member: Member,
+): { readonly needs: "repair" | "newId" | Doubt["needs"] } | undefined {
+  const { seen, judge } = input;
+  const newIds = judge.newIds?.(seen);
+  if (newIds === undefined || seen.state !== "held" || !isDead(member)) return undefined;
+  const found = compareWithRoster(input, member);
+  if (found !== "reinstalled") return found;
+
+  // The former disk could return with the same name, and a new name would not use its mount point or link.
+  const machine = seen.nodes[member.node ?? ""]?.machine;
+  if (judge.renaming !== undefined && machine && !hasPlainDirectory(machine)) return { needs: "operator" };
+  // Disks from one image share their UUID, so a file system with the recorded UUID may still be a new disk, and the old
+  // disk may return.
+  return { needs: newIds === "always" ? "repair" : "newId" };
+}
+
+/** A host without data and marks counts as reinstalled if it lacks no disk that the roster records for its member. */
+export function compareWithRoster(
+  { seen, target }: Input,
+  member: Member,
+): "reinstalled" | Doubt | undefined {
   const node = target.nodes.find(({ name }) => name === member.node);
   const facts = node && seen.nodes[node.name];
   const machine = facts?.machine;
-  const newIds = judge.newIds?.(seen);
-  if (!node || !facts || !machine || newIds === undefined) return undefined;
-  if (seen.state !== "held" || !isDead(member) || !isUnused(facts)) return undefined;
+  if (!node || !facts || !machine || !isUnused(facts)) return undefined;
   // Latches differ after an interrupted run, and nothing shows which is the newest. So the member's entry in every
   // latch has to permit the repair.
   const entries = recordedEntries(seen).filter((entry) => entry.member === member.id);
@@ -48,32 +67,25 @@ export function reinstallationOf({ seen, judge, target }: Input, member: Member)
       unblock: `correct the host of ${node.name} under \`nodes:\``,
     };
   }
-  const [why] = entries.flatMap(({ disks }) =>
-    disks.flatMap((disk, at) => whyNotMounted(disk, machine.disks[at], machine, isSame) ?? [])
+  const host = { name: node.name, machine, isSame };
+  const [doubt] = entries.flatMap(({ disks }) =>
+    disks.flatMap((disk, at) => doubtAbout(disk, machine.disks[at], host) ?? [])
   );
-  if (why !== undefined) return { needs: "operator", why };
-  const otherDisks = entries.flatMap((entry) => entry.otherDisks ?? []);
-  const obstacle = otherDiskObstacle(otherDisks, node, machine, isSame);
-  if (obstacle !== undefined) return obstacle;
-
-  if (judge.renaming !== undefined && !hasPlainDirectory(machine)) {
-    return {
-      needs: "operator",
-      why:
-        "its former disk could return with the same name, and a new name would not use its mount point or link",
-    };
-  }
-  // Disks from one image share their UUID, so a file system with the recorded UUID may still be a new disk, and the old
-  // disk may return.
-  return { needs: newIds === "always" ? "repair" : "newId" };
+  return doubt ?? otherDiskDoubt(entries.flatMap((entry) => entry.otherDisks ?? []), host) ?? "reinstalled";
 }
 
-function otherDiskObstacle(
-  recorded: readonly MountedDisk[],
-  { name }: HostNode,
-  machine: Machine,
-  isSame: boolean,
-): Reinstallation | undefined {
+export const reinstalledText = ({ node, id }: Member): string =>
+  `${node} was reinstalled, and no longer has the data of member ${id}`;
+
+/** `isSame`: it is the machine that the roster records. */
+interface ComparedHost {
+  readonly name: string;
+  readonly machine: Machine;
+  readonly isSame: boolean;
+}
+
+function otherDiskDoubt(recorded: readonly MountedDisk[], host: ComparedHost): Doubt | undefined {
+  const { name, machine } = host;
   for (const disk of recorded) {
     const found = machine.otherDisks?.find(({ dataPath }) => dataPath === disk.dataPath);
     if (found === undefined) {
@@ -83,8 +95,8 @@ function otherDiskObstacle(
         unblock: `restore the service's settings and mounts on ${name}`,
       };
     }
-    const why = whyNotMounted(disk, found, machine, isSame);
-    if (why !== undefined) return { needs: "operator", why: `it also had data in ${disk.dataPath}; ${why}` };
+    const doubt = doubtAbout(disk, found, host);
+    if (doubt !== undefined) return { ...doubt, why: `it also had data in ${disk.dataPath}; ${doubt.why}` };
   }
   return undefined;
 }
@@ -114,24 +126,28 @@ function hasAddress({ address }: HostNode, { addresses }: NodeFacts): boolean {
   return addresses.named.length > 0 || addresses.isNameLoopback === true;
 }
 
-function whyNotMounted(
+function doubtAbout(
   recorded: MountedDisk,
   found: MountedDisk | undefined,
-  machine: Machine,
-  isSame: boolean,
-): string | undefined {
+  { name, machine, isSame }: ComparedHost,
+): Doubt | undefined {
+  const doubt = (why: string, unblock: string): Doubt => ({ needs: "operator", why, unblock });
   if (found === undefined || firstName(found.dataPath) !== firstName(recorded.dataPath)) {
-    return `the other members have recorded it in ${recorded.dataPath}`;
+    const why = `the other members have recorded it in ${recorded.dataPath}`;
+    return doubt(why, `correct the path of the data on ${name}, or in the config`);
   }
+  const mount = `mount the right disk on ${name}`;
   if (!isRoot(recorded) && recorded.mount !== found.mount) {
-    return `it was on a disk at ${pointOf(recorded.mount)}, which is not mounted`;
+    return doubt(`it was on a disk at ${pointOf(recorded.mount)}, which is not mounted`, mount);
   }
   if (isSame && isRoot(recorded) && !isRoot(found)) {
-    return `a file system is now mounted at ${pointOf(found.mount)}, and may hide the data`;
+    const point = pointOf(found.mount);
+    const why = `a file system is now mounted at ${point}, and may hide the data`;
+    return doubt(why, `unmount ${point} on ${name}, and look for the data there`);
   }
   const { fsUuid } = recorded;
   if (fsUuid === undefined || fsUuid === found.fsUuid || !machine.attached.includes(fsUuid)) return undefined;
-  return `its disk is attached, but not mounted there: the UUID is ${fsUuid}`;
+  return doubt(`its disk is attached, but not mounted there: the UUID is ${fsUuid}`, mount);
 }
 
 const isRoot = ({ mount }: MountedDisk): boolean => pointOf(mount) === "/";

@@ -19,14 +19,7 @@ import { serverLine, type ZooKeeperOptions } from "../options.ts";
 import { isLost, restartsByHand } from "../restart_advice.ts";
 import { wordsByFlag } from "../settings/drift.ts";
 import { ignoresItsWords } from "./conf_word.ts";
-import {
-  hasTheList,
-  idsIn,
-  knownLists,
-  runningLists,
-  shareQuorum,
-  withholdsList,
-} from "./server_list.ts";
+import { hasTheList, idsIn, knownLists, runningLists, shareQuorum, withholdsList } from "./server_list.ts";
 
 type Instruction = Pick<Refusal, "unblock" | "effect">;
 type Advice =
@@ -38,12 +31,15 @@ const CONF_WHILE_DIVERGED = "A server reports its list only if it allows `conf`,
 
 export const nameOf = (member: Member): string => member.node ?? `the host of server ${member.id}`;
 
+const ALLOW_PAUSE = "set options.allowPause: true. Quorate then restarts the servers anyway, and clients " +
+  "wait a few seconds during each restart";
+
 /** Extends a refusal with the hint that `options.allowPause` would lift it. */
 export const orPause = (refusal: Refusal): Refusal => ({
   ...refusal,
   evidence: `${refusal.evidence}, and options.allowPause is not set`,
-  unblock: "set options.allowPause: true, and apply. Quorate then restarts the servers anyway, and clients " +
-    `wait a few seconds for each server that is removed or added. Alternatively, ${refusal.unblock}`,
+  unblock: `${ALLOW_PAUSE}. Alternatively, ${refusal.unblock}`,
+  firstStep: ALLOW_PAUSE,
   remedies: [{ do: "set", key: "options.allowPause", value: true }],
 });
 
@@ -159,9 +155,15 @@ export const confByHand = (options: ZooKeeperOptions, seen: Observation): Instru
 /** The advice for a server that does not answer `conf`, where Quorate does not allow the word itself (`conf_word.ts`). */
 export function allowConf(options: ZooKeeperOptions, seen: Observation, silent: Member): Advice {
   const facts = seen.nodes[silent.node ?? ""];
-  const preconditions = [{ kind: "hostSetting", setting: WORDS, value: wordsWithConf(options, seen) }] as const;
+  const preconditions = [{
+    kind: "hostSetting",
+    setting: WORDS,
+    value: wordsWithConf(options, seen),
+  }] as const;
   if (!detailsOf(facts).rejectsConf) {
-    const unblock = `the word is not rejected, so check the load on ${nameOf(silent)}; the next run asks again`;
+    const unblock = `the word is not rejected, so check the load on ${
+      nameOf(silent)
+    }; the next run asks again`;
     return { unblock, preconditions: [{ kind: "serviceWorks", node: silent.node }] };
   }
   if (voters(seen).some(({ node = "" }) => ignoresItsWords(seen.nodes[node]))) {

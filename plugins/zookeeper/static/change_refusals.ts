@@ -193,7 +193,9 @@ function restartsForbid(
       });
     case "remove": {
       const refusal = leaves(change.member);
-      return change.member.health === "healthy" || refusal?.reason?.kind !== "serverNeeded"
+      // If the former disk may return, no other disk may get its id.
+      const mayKeepId = change.member.health !== "healthy" && !change.diskMayReturn;
+      return !mayKeepId || refusal?.reason?.kind !== "serverNeeded"
         ? refusal
         : { ...refusal, unblock: `${withoutDisk(change.member)}. Else ${refusal.unblock}` };
     }

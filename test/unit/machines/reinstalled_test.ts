@@ -194,6 +194,33 @@ Deno.test("classify() keeps a reinstalled member if the plugin would refuse a ne
   assert.equal(verdictOf(reinstalled(formed), "onJoin", { forbids }), "refused S3 S22");
 });
 
+function adviceOn(seen: Observation, more: Partial<Judge>): { problem: string; ways: readonly string[] } {
+  const base = input(target(THREE), seen);
+  const { problems, ways } = assess({ ...base, judge: { ...base.judge, ...more } });
+  return { problem: problems[0]?.evidence ?? "", ways: ways.map(({ text }) => text) };
+}
+
+Deno.test("assess() offers no rebuild for a reinstalled host if a line of the config permits a new id", () => {
+  const remedies = [{ do: "set", key: "options.allowPause", value: true }] as const;
+  const forbids: Judge["forbids"] = (change) =>
+    change.case === "remove" ? { ...objection, unblock: "allow a pause", remedies } : undefined;
+  const { problem, ways } = adviceOn(reinstalled(formed), { newIds: () => "onJoin", forbids });
+  assert.match(problem, /^n3 was reinstalled/);
+  assert.deepEqual(ways, ["allow a pause"]);
+});
+
+Deno.test("assess() advises a mount only if the roster records a disk that is missing", () => {
+  const onRoot = adviceOn(reinstalled(formed), {});
+  assert.match(onRoot.problem, /^n3 was reinstalled/);
+  assert.doesNotMatch(onRoot.ways.join(), /mount/);
+  const onDisk = adviceOn(
+    reinstalled(latched(unrecorded(THREE, [dataDisk])), { machine: machine("n3") }),
+    {},
+  );
+  assert.doesNotMatch(onDisk.problem, /reinstalled/);
+  assert.match(onDisk.ways[0] ?? "", /^mount the right disk on n3/);
+});
+
 Deno.test("classify() removes a reinstalled member that blocks the preparation of its host", () => {
   const forbids: Judge["forbids"] = (change) =>
     change.case === "repairWiped" ? { ...objection, needsRemovalFirst: true } : undefined;

@@ -157,7 +157,8 @@ function serversForbid(
   }
   // Each change of a static ensemble writes its list after the highest id, which an interrupted bootstrap may not
   // have recorded.
-  if (isStatic(options) && seen.state === "held" && !idsAreWritten(seen)) return noId(options, seen);
+  const knowsIds = idsAreWritten(seen) || plannedHighestId(options, seen) !== undefined;
+  if (isStatic(options) && seen.state === "held" && !knowsIds) return noId(options, seen);
   if (isStatic(options)) return staticForbids(options, nodes, change, seen);
   const joinRefusal = change.case === "replace" ? behindAnotherJoin(change.node, seen) : undefined;
   return joinRefusal ?? reconfigDisabled(seen) ?? missingSuperUserForbids(options, change, seen);

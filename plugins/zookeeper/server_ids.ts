@@ -12,14 +12,14 @@ export const idsAreWritten = (seen: Observation): boolean =>
   Object.values(seen.nodes).some((f) => detailsOf(f).highest !== undefined);
 
 /**
- * The highest id that the first latch writes into `/quorate` of an adopted dynamic ensemble, once a plan has latched a node. A real
+ * The highest id that the first latch writes into `/quorate` of an adopted ensemble, once a plan has latched a node. A real
  * check never finds a node that is both unnamed and latched.
  */
 export function plannedHighestId(options: ZooKeeperOptions, seen: Observation): string | undefined {
   const isLatched = Object.values(seen.nodes).some((facts) =>
     detailsOf(facts).unnamed && typeof facts.latch !== "string"
   );
-  return isLatched && !isStatic(options) ? options.ensemble?.split(" ")[1] : undefined;
+  return isLatched ? options.ensemble?.split(" ")[1] : undefined;
 }
 
 /** The refusal if all ids are used, or if `/quorate` does not record which ones are. */

@@ -5,9 +5,10 @@
  */
 import { adopt, type Adoption, type From, onlyLatches } from "../features/adopt/adopt.ts";
 import { beyondLatches, firstApplyText } from "../features/adopt/first_apply.ts";
+import { manualEvents } from "../features/adopt/manual_events.ts";
 import { namesakes } from "../features/adopt/names.ts";
 import { checkNotes } from "../features/adopt/notes.ts";
-import { remarkLines } from "../features/adopt/report.ts";
+import { manualEventLines, remarkLines } from "../features/adopt/report.ts";
 import { assessRemark } from "../classify/before_adoption.ts";
 import { examine } from "../features/audit/examine.ts";
 import { newestSnapshot } from "../features/backup/newest_snapshot.ts";
@@ -101,6 +102,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
       ? []
       : [[`\`quorate audit ${searchFlags(flags)} -v\` shows ${count(hidden, "more note")} on this config`]],
     ...isOutage ? [] : [firstApplyLine(adopted)],
+    ...manualEventLines(manualEvents(input)),
     ...ways.length === 0 || flags.unattended ? closing : [],
   ]);
   return code;

@@ -14,6 +14,7 @@ import type { Diagnosis } from "../../model/diagnosis.ts";
 import type { Problem } from "../../model/problem.ts";
 import { type Quorum, quorumOf } from "../../model/quorum.ts";
 import { withSearch } from "../../report/next_action.ts";
+import type { ManualEvents } from "./manual_events.ts";
 
 export interface UnmanagedCluster extends Unmanaged {
   readonly service?: string | undefined;
@@ -87,3 +88,16 @@ export const remarkLines = (remark: SetupProblem): readonly Line[] => wrappedRem
 /** Like `wrappedRemark`, but its advice uses commands that work without a config. */
 export const remarkLinesFor = (remark: SetupProblem, options: ScreenOptions): readonly Line[] =>
   wrappedRemark({ ...remark, unblock: withSearch(remark.unblock, options) }, options.columns);
+
+/** The events that will need an operator. Empty if there are none. */
+export function manualEventLines(all: readonly ManualEvents[]): readonly Line[] {
+  const lines = all.flatMap(({ events, cost, why, fix = "no line of the config changes that" }) => [
+    ...hang("  event   ", events.join("; "), "yellow"),
+    ...why === undefined ? [] : hang("  why     ", why, "bold"),
+    ...hang("  cost    ", cost, "bold"),
+    ...hang("  fix     ", fix, "bold"),
+  ]);
+  return lines.length === 0
+    ? []
+    : [blank, ["With this config, these events will need an operator:"], ...lines];
+}

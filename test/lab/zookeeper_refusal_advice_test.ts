@@ -50,14 +50,6 @@ async function advises(site: TheirZooKeeper, advice: RegExp): Promise<string> {
   return said;
 }
 
-/** Allows `conf` as the refusal says. */
-async function allowConf(site: TheirZooKeeper): Promise<void> {
-  const advice = /set 4lw.commands.whitelist: "([^"]+)" under options.settings, set options.allowPause: true/;
-  const [, words] = advice.exec(await advises(site, advice)) ?? [];
-  await set(site, "settings", { "4lw.commands.whitelist": words });
-  await set(site, "options", { allowPause: true });
-}
-
 furtherTest(
   "a host that is gone with its address is replaced, and does no harm when it returns",
   async (test) => {
@@ -71,10 +63,11 @@ furtherTest(
     await test.step("nothing is restarted before the operator allows the pause", async () => {
       const started = () => lab.each(["n1", "n3"], "systemctl show -p MainPID zookeeper");
       const before = await started();
-      await allowConf(site);
-      assert.deepEqual(await started(), before);
       await advises(site, /put another node in its place under `members:`/);
       await set(site, "members", ["n1", "n4", "n3"]);
+      await advises(site, /set options.allowPause: true/i);
+      assert.deepEqual(await started(), before);
+      await set(site, "options", { allowPause: true });
     });
 
     await test.step("the change is interrupted with two lists in use, and the lost host returns", async () => {

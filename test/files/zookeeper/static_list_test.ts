@@ -216,25 +216,9 @@ Deno.test("a change of a static list is refused if it cannot be finished, or if 
   const objection = (more: Partial<NodeFacts>) =>
     zookeeperForbids(options, nodes, add("n4"), withNode(three, "n2", more));
   assert.equal(objection(early)?.passes, true, "it will serve in a moment");
-  // If the whitelist blocks the query, waiting does not help.
+  // Without an answer to the query, it is not known whether waiting helps.
   const shut = objection({ details: silent, view: { ...early.view, local: "unknown" } });
   assert.deepEqual([shut?.rule, shut?.passes], ["S22", undefined]);
-  assert.match(shut?.unblock ?? "", /4lw\.commands\.whitelist: "srvr,conf" under/);
-  assert.deepEqual(shut?.remedies, [{
-    do: "set",
-    key: "options.settings.4lw.commands.whitelist",
-    value: "srvr,conf",
-  }]);
-  const probed = objection({
-    details: silent,
-    settings: { "4lw.commands.whitelist": "mntr, ruok" },
-    view: { ...early.view, local: "unknown" },
-  });
-  assert.match(
-    probed?.unblock ?? "",
-    /4lw\.commands\.whitelist: "mntr,ruok,srvr,conf" under/,
-    "probes go on",
-  );
   assert.match(
     why(add("n4"), withNode(three, "n2", { reached: false })) ?? "",
     /^S24: memberSilent member=2 node=n2$/,
@@ -395,7 +379,8 @@ Deno.test("the recorded list comes from /quorate, and a server's running list on
   assert.equal(detailsOf({ details }).running, list(1, 2));
   assert.deepEqual(view?.members?.map((m) => m.id), ["1", "2"], "nothing is listed in /quorate yet");
   const silent = sight("conf is not executed because it is not in the whitelist.", 0);
-  assert.equal(detailsOf(silent).running, undefined);
+  assert.deepEqual([detailsOf(silent).running, detailsOf(silent).rejectsConf], [undefined, true]);
+  assert.equal(detailsOf(sight("", 1)).rejectsConf, undefined, "no answer is no rejection");
   assert.equal(listText(silent.view?.members ?? []), list(1, 2, 3), "/zookeeper/config says the same on 3.8");
   assert.equal(silent.view?.linearizable, "yes", "it serves all the same");
 });

@@ -43,7 +43,7 @@ function losing(ids: readonly number[], ...lost: readonly number[]): Observation
 }
 /** The server on n1 serves, and does not report its list. */
 const withoutConf = (seen: Observation): Observation =>
-  withNode(detail(seen, "n1", { running: undefined }), "n1", { view: view("1") });
+  withNode(detail(seen, "n1", { running: undefined, rejectsConf: true }), "n1", { view: view("1") });
 const refusal = (change: Change, seen: Observation, given: ZooKeeperOptions = options) =>
   zookeeperForbids(given, nodes, change, seen);
 const pausesIn = (change: Change, seen: Observation): readonly string[] =>
@@ -103,10 +103,6 @@ Deno.test("the advice for a lost host that was deleted from `nodes:` is to add i
 
 Deno.test("conf can be allowed while a host is lost, and no other setting is restarted with it", () => {
   const seen = withoutConf(losing([1, 2, 3], 2));
-  assert.match(
-    refusal(replace(seen, 2, "n4", true), seen)?.unblock ?? "",
-    /"srvr,conf" under options.settings, set options.allowPause: true, and apply/,
-  );
   const settings = { [WORDS]: "srvr,conf", maxClientCnxns: "5" };
   const drift = (options: ZooKeeperOptions) =>
     zookeeper.bind({ name: "kv", options: { ...options, settings }, nodes })

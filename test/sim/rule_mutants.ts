@@ -391,7 +391,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S3",
     "a host whose recorded disk is not mounted counts as reinstalled",
     ["test/unit/machines"],
-    edit("src/classify/reinstalled.ts", 'if (why !== undefined) return { needs: "operator", why };', ""),
+    edit("src/classify/reinstalled.ts", "return doubt ?? otherDiskDoubt(", "return otherDiskDoubt("),
   ),
   beyond(
     "S3",

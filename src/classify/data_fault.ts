@@ -48,8 +48,10 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
     return { ...refusal, evidence, unblock: `${node} has to join as a new member`, preconditions: [] };
   }
   if (hasWrongPath(facts)) {
-    const unblock =
-      `correct the data directory under \`options:\`, or under \`nodeOptions:\` if only ${node} differs`;
+    const otherwise = input.judge.hasNodeOptions
+      ? `or under \`nodeOptions:\` if only ${node} differs`
+      : `or give ${node} the same directory as the other members, with any data that it has`;
+    const unblock = `correct the data directory under \`options:\`, ${otherwise}`;
     return { ...refusal, unblock, preconditions: [{ kind: "configured", key: "options" }] };
   }
   if (data.state === "blank") {

@@ -22,6 +22,7 @@ export interface Judge extends
     | "neededFirst"
     | "certificates"
     | "placeOn"
+    | "hasNodeOptions"
     | "withoutData"
     | "provision"
     | "installerIds"

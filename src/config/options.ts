@@ -5,6 +5,7 @@
  */
 import { posix } from "node:path";
 import * as v from "valibot";
+import { mayDiffer } from "../playbook/contract/node_options.ts";
 import type { Options, OptionSpec, OptionsSpec, OptionValue } from "../playbook/contract/options.ts";
 import { flag, integer, interval, path, setting, text } from "./value_types.ts";
 
@@ -35,9 +36,6 @@ export function nodeOptionsSchema(spec: OptionsSpec): v.GenericSchema<unknown, O
     `a map of the options that may differ between nodes: ${names}`,
   );
 }
-
-const mayDiffer = (option: OptionSpec): boolean =>
-  option.kind === "group" ? Object.values(option.options).some(mayDiffer) : option.perNode === true;
 
 function valueSchema(option: OptionSpec): OptionSchema {
   switch (option.kind) {

@@ -17,6 +17,7 @@ import { shortName } from "./names.ts";
 import { asNote } from "./notes.ts";
 import { OTHER_ADDRESS_ADVICE, type Search } from "./peers.ts";
 import type { ProbedHost } from "./probe.ts";
+import { acceptsNodeOptions } from "../../playbook/contract/node_options.ts";
 import { otherUnit, stoppedNote } from "./stopped_member.ts";
 import type { Adopter, Adopting, Refused } from "./types.ts";
 import { versionNotes } from "./versioned_paths.ts";
@@ -84,7 +85,9 @@ export async function chooseConfig(
       ...entries.flatMap(({ node, host }) => host.trouble ? uncheckedNote(node, host.trouble) : []),
       ...members.doubts ?? [],
       ...entries.flatMap(({ node, host }) => host.newAddress ? movedNote(node, host.newAddress) : []),
-      ...guesses.length === 0 ? [] : [stoppedNote(guesses.map(({ node }) => node).join(", "))],
+      ...guesses.length === 0
+        ? []
+        : [stoppedNote(guesses.map(({ node }) => node).join(", "), acceptsNodeOptions(plugin.options))],
     ],
     notes: [
       ...ownerProblems(seen).map(asNote),

@@ -54,12 +54,15 @@ export function guessedHosts(
 const stopsIn = ({ problems }: Discovered): readonly SetupProblem[] =>
   problems.filter(({ kind }) => kind === "stop");
 
-export const stoppedNote = (node: string): SetupProblem => ({
+export const stoppedNote = (node: string, hasNodeOptions: boolean): SetupProblem => ({
   kind: "note",
   evidence:
     `the member on ${node} is not running, and its set-up there is missing or unusable. The config gives it the options of the other members`,
   unblock:
-    `before any change, check that ${node} has no data of this service in another directory. If it has, set that directory under \`nodeOptions:\``,
+    `before any change, check that ${node} has no data of this service in another directory. If it has, ` +
+    (hasNodeOptions
+      ? "set that directory under `nodeOptions:`"
+      : "move it to the directory under `options:`"),
 });
 
 /**

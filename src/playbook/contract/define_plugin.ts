@@ -28,6 +28,7 @@ import { type Cases, stepsOf } from "../dsl/playbook.ts";
 import type { SnapshotSight } from "./snapshot.ts";
 import type { SnapshotBytes } from "../../model/store.ts";
 import type { DefragPolicy } from "../../model/defrag_thresholds.ts";
+import { acceptsNodeOptions } from "./node_options.ts";
 import { type BackupCommands, bindTask, type Task } from "../dsl/task.ts";
 import { BACKUP, backupFacts, type BackupSettings, backupSteps } from "../standard/backup.ts";
 import { areOptionsOf, type Options, type OptionsOf, type OptionsSpec } from "./options.ts";
@@ -193,6 +194,7 @@ function bind<S extends OptionsSpec, B>(
     plugin: plugin.name,
     name,
     hosts: namesOf(nodes),
+    hasNodeOptions: acceptsNodeOptions(plugin.options),
     ...playbook.hookNames && { hooks: playbook.hookNames },
     derived,
     lateShell: (late, seen, desired) =>

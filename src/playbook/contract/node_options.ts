@@ -4,7 +4,7 @@
  * @module
  */
 import type { WrittenOptions } from "./adopt.ts";
-import { isOptions, type Options, type OptionsSpec, type OptionValue } from "./options.ts";
+import { isOptions, type Options, type OptionSpec, type OptionsSpec, type OptionValue } from "./options.ts";
 
 /** Stands for the name of a node. */
 const NODE = "{node}";
@@ -14,6 +14,13 @@ export interface AllOptions {
   readonly options: Options;
   readonly nodeOptions?: Readonly<Record<string, Options>> | undefined;
 }
+
+/** Whether `nodeOptions:` accepts this option. */
+export const mayDiffer = (option: OptionSpec): boolean =>
+  option.kind === "group" ? acceptsNodeOptions(option.options) : option.perNode === true;
+
+/** Whether `nodeOptions:` accepts any option. Advice names that key only then. */
+export const acceptsNodeOptions = (spec: OptionsSpec): boolean => Object.values(spec).some(mayDiffer);
 
 /** Whether any option differs between nodes. */
 export const differsByNode = (spec: OptionsSpec, { options, nodeOptions }: AllOptions): boolean =>

@@ -146,6 +146,8 @@ export interface Service
     ReadinessCapability,
     RecoveryCapability,
     RunbookCapability {
+  /** The plugin has options that may differ between nodes, under `nodeOptions:`. */
+  readonly hasNodeOptions?: boolean;
   /** `provision:` of the config. */
   readonly provision?: Provision;
   /** The file or directory whose size a backup of this member has at most. If omitted, the plugin has no backups. */

@@ -1,14 +1,18 @@
 import assert from "node:assert/strict";
+import { etcd } from "../../../plugins/etcd/mod.ts";
+import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { cluster, input, place, sick, target } from "../core_samples.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3");
 /** Returns the advice for a dead member whose data is not found. */
-const advice = (n3: (now: NodeFacts) => Partial<NodeFacts>): string => {
+const advice = (n3: (now: NodeFacts) => Partial<NodeFacts>, hasNodeOptions = true): string => {
   const now = cluster(t, "n1 n2 n3").nodes.n3 ?? assert.fail();
   const nodes = { n3: { ...now, process: "no", ...n3(now) } } as const;
-  const verdict = classify(input(t, cluster(t, "n1 n2 n3", { nodes, members: { n3: sick } })));
+  const state = input(t, cluster(t, "n1 n2 n3", { nodes, members: { n3: sick } }));
+  const verdict = classify({ ...state, judge: { ...state.judge, hasNodeOptions } });
   return verdict.kind === "refused" ? verdict.refusals[0]?.unblock ?? "" : verdict.kind;
 };
 const unseen = { state: "unknown", identity: "none", place } as const;
@@ -24,6 +28,13 @@ Deno.test("a member whose data is not where the config says is no reason to moun
     advice(() => ({ data: unseen })),
     /^mount the right disk on n3, or correct the path of its data;/,
   );
+});
+
+Deno.test("the advice names `nodeOptions:` only if the plugin accepts that key", () => {
+  const hasNodeOptions = [etcd, kafkaKraft].map((plugin) => bound({ plugin }).service.hasNodeOptions);
+  assert.deepEqual(hasNodeOptions, [true, false]);
+  const text = advice(() => ({ data: unseen, latch: "none", started: "none" }), false);
+  assert.match(text, /^correct the data directory under `options:`, or give n3 the same directory/);
 });
 
 Deno.test("a joining node with a latch and no data gets advice", () => {

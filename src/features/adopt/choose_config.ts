@@ -17,7 +17,6 @@ import { shortName } from "./names.ts";
 import { asNote } from "./notes.ts";
 import { OTHER_ADDRESS_ADVICE, type Search } from "./peers.ts";
 import type { ProbedHost } from "./probe.ts";
-import { acceptsNodeOptions } from "../../playbook/contract/node_options.ts";
 import { otherUnit, stoppedNote } from "./stopped_member.ts";
 import type { Adopter, Adopting, Refused } from "./types.ts";
 import { versionNotes } from "./versioned_paths.ts";
@@ -85,9 +84,7 @@ export async function chooseConfig(
       ...entries.flatMap(({ node, host }) => host.trouble ? uncheckedNote(node, host.trouble) : []),
       ...members.doubts ?? [],
       ...entries.flatMap(({ node, host }) => host.newAddress ? movedNote(node, host.newAddress) : []),
-      ...guesses.length === 0
-        ? []
-        : [stoppedNote(guesses.map(({ node }) => node).join(", "), acceptsNodeOptions(plugin.options))],
+      ...guesses.length === 0 ? [] : [stoppedNote(guesses.map(({ node }) => node).join(", "))],
     ],
     notes: [
       ...ownerProblems(seen).map(asNote),

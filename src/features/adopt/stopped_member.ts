@@ -54,15 +54,12 @@ export function guessedHosts(
 const stopsIn = ({ problems }: Discovered): readonly SetupProblem[] =>
   problems.filter(({ kind }) => kind === "stop");
 
-export const stoppedNote = (node: string, hasNodeOptions: boolean): SetupProblem => ({
+export const stoppedNote = (node: string): SetupProblem => ({
   kind: "note",
   evidence:
     `the member on ${node} is not running, and its set-up there is missing or unusable. The config gives it the options of the other members`,
   unblock:
-    `before any change, check that ${node} has no data of this service in another directory. If it has, ` +
-    (hasNodeOptions
-      ? "set that directory under `nodeOptions:`"
-      : "move it to the directory under `options:`"),
+    `before any change, check that ${node} has no data of this service in another directory. If it has, the config and that host must name the same directory`,
 });
 
 /**

@@ -33,6 +33,8 @@ interface MonitorFacts {
   readonly hasFeatures: string;
   /** `mon_data_avail_crit` for the next start. Of a running monitor, it is read only while the disk is nearly full. */
   readonly leastFreePercent: string;
+  /** The addresses and host names in `mon_host`, separated by blanks. */
+  readonly monHosts: string;
   /** Why Ceph cannot read the node's config file. */
   readonly badConfig: string;
   /** The unknown files in a data directory that has no store. */

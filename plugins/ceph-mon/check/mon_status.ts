@@ -67,9 +67,13 @@ function clusterOf(fsid = "", created = ""): string | undefined {
   return /^[0-9a-f]{32}$/.test(id) && created !== "" ? `${id}T${createdAt}` : undefined;
 }
 
+/** The fsid in a cluster id, as Ceph prints it. */
+export const fsidOf = (clusterId: string): string =>
+  clusterId.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})T.*/, "$1-$2-$3-$4-$5");
+
 /** Explains why two cluster ids differ, if Ceph's own id of the cluster, the fsid, is the same in both. */
 export const compareClusterIds = (first: string, second: string): string | undefined =>
-  first.split("T")[0] === second.split("T")[0]
+  fsidOf(first) === fsidOf(second)
     ? "Both have the same fsid, but their monitor maps were created at different times, as after " +
       "`monmaptool --create` and `ceph-mon --inject-monmap` or `--mkfs`"
     : undefined;

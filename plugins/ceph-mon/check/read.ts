@@ -20,7 +20,7 @@ import { isLoginRefused, keyNotice } from "../settings/cephx.ts";
 import { skewNotices } from "./clock_skew.ts";
 import { damageIn, wrongBackendNotices } from "./damage.ts";
 import { staleAddressOf } from "../settings/public_network.ts";
-import { monHostNotices } from "../settings/mon_host.ts";
+import { fsidNotices, hostsInMonHost, monHostNotices } from "../settings/mon_host.ts";
 import { settingsIn } from "../settings/effective.ts";
 import {
   answersIn,
@@ -64,6 +64,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
   const version = versionIn(versionAnswer);
   const installed = versionIn(outputOf(asks.program)) ?? version;
   const upgrade = upgradeMarksIn(asks);
+  const disk = diskOf(asks.disk);
   const hasOtherStoreThanLatched = asks.other?.code === 0;
   const isUpgraded = upgrade.former !== undefined && version !== undefined && version === installed;
   const storedVersion = /^\d+$/m.exec(outputOf(asks["stored-version"]) ?? "")?.[0];
@@ -73,7 +74,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       ...accessOf(asks, id),
       ...(asks.proof && status && proofOf(asks.proof, status, node)),
     },
-    disk: diskOf(asks.disk),
+    disk,
     ...storedVersion !== undefined && { storedPositions: [{ [PAXOS_VERSION]: storedVersion }] },
     damage: damageIn(asks),
     staleAddress: staleAddressOf(own, details),
@@ -91,6 +92,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       minRelease: status?.minRelease,
       stretched: status?.stretched || undefined,
       trace: outputOf(asks.trace)?.trim(),
+      monHosts: hostsInMonHost(asks).join(" ") || undefined,
       keyRejected: isLoginRefused(asks.record) || undefined,
       isProxmox: asks.proxmox?.code === 0 || isTimedOut(asks.proxmox) || undefined,
       hasOsds: asks.osds?.code === 0 || undefined,
@@ -102,6 +104,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       ...wrongBackendNotices(asks, id),
       ...skewNotices(outputOf(asks.record) ?? ""),
       ...monHostNotices(asks, status),
+      ...fsidNotices(asks, typeof disk === "object" ? disk.clusterId : undefined),
       ...probingProblems(asks, status).map(({ evidence, unblock }) =>
         ({
           code: "network",

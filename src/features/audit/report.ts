@@ -129,11 +129,21 @@ function copyLines({ outage }: Audit, verbose: boolean): readonly Line[] {
   return [blank, ...verbose ? table : table.map((line) => cut(line, COLUMNS))];
 }
 
+/** What the predictions do not cover: ids that contradict each other, and another tool that manages the members. */
+export const notesOf = ({ assessment, otherOwner = [] }: Audit): readonly AuditFinding[] => [
+  ...assessment.warnings.filter(({ code, certainty }) => code === "identity" && certainty === "proven")
+    .map(({ evidence, nodes, unblock }) => ({
+      evidence: nodes.length === 0 ? evidence : `on ${nodes.join(", ")}, ${evidence}`,
+      ...unblock !== undefined && { unblock },
+    })),
+  ...otherOwner,
+];
+
 function predictionLines(audit: Audit, verbose: boolean): readonly Line[] {
-  const { management, otherOwner = [], rows } = audit;
+  const { management, rows } = audit;
   return [
     ...wrap(management).map((line) => [line]),
-    ...otherOwner.flatMap((
+    ...notesOf(audit).flatMap((
       note,
     ) => [...wrap(`Note: ${note.evidence}.`).map((line) => [line]), ...fixLines(note)]),
     blank,

@@ -15,7 +15,7 @@ import {
   withCode,
 } from "../../report/html.ts";
 import type { Invocation } from "../../report/next_action.ts";
-import { assessedIn, EVENTS, evidenceOf, headlines, OUTCOMES, tally } from "./report.ts";
+import { assessedIn, EVENTS, evidenceOf, headlines, notesOf, OUTCOMES, tally } from "./report.ts";
 
 function findingHtml(finding: AuditFinding): string {
   const fix = finding.unblock === undefined ? "" : `<p><b>Fix:</b> ${withCode(finding.unblock)}</p>`;
@@ -35,7 +35,7 @@ function rowHtml({ event, outcome, findings }: AuditRow, shown: readonly AuditFi
 }
 
 function rowsHtml(audit: Audit, isBrief: boolean): string {
-  const { management, otherOwner, next, assessment } = audit;
+  const { management, next, assessment } = audit;
   const rows = audit.rows.map((row) => {
     const shown = headlines(audit, row);
     return rowHtml(isBrief ? { ...row, findings: shown } : row, shown);
@@ -44,7 +44,7 @@ function rowsHtml(audit: Audit, isBrief: boolean): string {
   const showsNext = next !== undefined && assessment.problems.length === 0;
   return [
     `<p>${withCode(management)}</p>\n`,
-    findingsHtml(otherOwner),
+    findingsHtml(notesOf(audit)),
     ...rows,
     showsNext ? `<p><b>Next:</b> ${withCode(next)}</p>\n` : "",
   ].join("");

@@ -164,3 +164,13 @@ Deno.test("a power loss is dangerous if the members would find no quorum after i
   assert.equal(outcomes({ notices }, "powerLoss"), "dangerous");
   assert.equal(outcomes({ notices }, "processCrash"), "handled");
 });
+
+Deno.test("the audit shows ids that contradict each other, once for all nodes", () => {
+  const notice: Notice = { code: "identity", certainty: "proven", text: "the file has another id" };
+  const audits = [audit({ notices: [notice] })];
+  assert.equal(
+    JSON.stringify(auditText(audits, false)).match(/on n1, n2, [^"]*the file has another id/g)?.length,
+    1,
+  );
+  assert.match(auditPage(audits, "manager", "now", {}), /the file has another id/);
+});

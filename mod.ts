@@ -268,8 +268,10 @@ export type {
   InspectionCapability,
   Judgement,
   LogSearch,
+  NamedMember,
   NewClient,
   ServicePort,
+  ServingQuorum,
 } from "./src/playbook/contract/capabilities/inspection.ts";
 export type { MembershipCapability } from "./src/playbook/contract/capabilities/membership.ts";
 export type { Need, NodeTest, Outlook, TestOn } from "./src/playbook/contract/node_tests.ts";

@@ -5,6 +5,7 @@
  */
 import { definePlugin, type HostNode, type Objection, type Observation, sh } from "quorate";
 import { adoptMonitors } from "./adopt/adopt.ts";
+import { namedMonitors } from "./adopt/named_monitors.ts";
 import { mayNotCreate } from "./bootstrap.ts";
 import { askPeers, monitorCheck, rareFunctions } from "./check/check.ts";
 import { storeComparison } from "./check/comparison.ts";
@@ -99,6 +100,7 @@ export const cephMon = definePlugin({
         ports: () => portsOf(options),
         clientConfig,
         newClient,
+        namedMembers: namedMonitors(options),
         comparison: storeComparison,
         fatalLine,
         // The epoch is odd during an election, and even after it.

@@ -14,6 +14,7 @@ import { lateShell, probeShell } from "./runbook.ts";
 import { etcdDrift } from "./settings/drift.ts";
 import { etcdForecast } from "./settings/forecast.ts";
 import { etcdNewClient } from "./check/new_client.ts";
+import { namedMembers } from "./adopt/named_members.ts";
 import { etcdEffective, etcdSettingsTest } from "./settings/inspection.ts";
 import { lostSettings } from "./settings/member_settings.ts";
 import { lacksPreVote } from "./settings/pre_vote.ts";
@@ -159,6 +160,7 @@ export const etcd = definePlugin({
       inspection: {
         ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
         newClient: () => etcdNewClient(options),
+        namedMembers: namedMembers(options),
         comparison: etcdComparison(options),
         fatalLine: etcdFatalLine,
         elections: {

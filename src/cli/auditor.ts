@@ -7,13 +7,16 @@ import { resolve } from "node:path";
 import { auditOf, withPresentState } from "../features/audit/audit.ts";
 import { testHosts } from "../features/audit/host_tests.ts";
 import { managementOf } from "../features/audit/management.ts";
-import { examine } from "../features/audit/examine.ts";
+import { examine, reassess } from "../features/audit/examine.ts";
 import type { Invocation } from "../report/next_action.ts";
+import { findOtherQuorum } from "../engine/facts/other_quorums.ts";
 import { checkForReport } from "../engine/report_check.ts";
 import type { Composition } from "../manager/compose.ts";
 import { here } from "../manager/local_exec.ts";
 import type { Audit } from "../model/audit.ts";
-import type { Observation } from "../model/observation.ts";
+import type { Notice } from "../model/node.ts";
+import { isAdopted, type Observation } from "../model/observation.ts";
+import type { CheckResult } from "../model/plan.ts";
 import { asRunSeesIt, asScheduled } from "../manager/scheduled_runs.ts";
 import { protectionsOf } from "../manager/protections.ts";
 import { newestSnapshot } from "../features/backup/newest_snapshot.ts";
@@ -35,7 +38,7 @@ export function auditAll(
 ): Promise<readonly Audit[]> {
   const machine = localMachine(here);
   return Promise.all(runs.map(async (run) => {
-    const checked = await checkForReport(asRunSeesIt(run));
+    const checked = await withOtherQuorum(run, await checkForReport(asRunSeesIt(run)));
     const { seen } = checked;
     const [readiness, hosts] = await Promise.all([checkReadiness(run, seen), testHosts(run, seen)]);
     const protections = await protectionsOf(run, { dir, seen, readiness, machine });
@@ -52,6 +55,20 @@ export function auditAll(
       invocation,
     );
   }));
+}
+
+/** Warns of a second quorum beside a cluster that is already adopted. Before the adoption, the check itself refuses (S3). */
+async function withOtherQuorum(run: Composition, checked: CheckResult): Promise<CheckResult> {
+  const { seen } = checked;
+  const split = isAdopted(seen) ? await findOtherQuorum(run, seen) : undefined;
+  if (split === undefined) return checked;
+  const notice: Notice = {
+    code: "identity",
+    certainty: "proven",
+    text: `${split.evidence}. To fix that, ${split.unblock}`,
+  };
+  const warned = { ...checked, seen: { ...seen, notices: [notice, ...seen.notices ?? []] } };
+  return { ...warned, assessment: reassess(run, warned) };
 }
 
 /**

@@ -12,6 +12,7 @@ import { readYaml } from "../features/adopt/yaml.ts";
 import { type LoadedFiles, parseConfig } from "../config/read.ts";
 import { loadPluginFile } from "./plugin_file.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
+import { findOtherQuorum } from "../engine/facts/other_quorums.ts";
 import { inputOf } from "../engine/read_only_check.ts";
 import { checkForReport } from "../engine/report_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
@@ -127,8 +128,11 @@ export async function searchOf(
       ? own.outside.store
       : { ...own.outside.store, readMemory: () => Promise.resolve({ attempts: {} }) };
     const ask = askOn.bind(undefined, shared);
+    // A search checks several configs, so the members that only the settings name are asked once, at its end.
+    const { namedMembers: _named, ...withoutNamedMembers } = own.service;
     const run = {
       ...own,
+      service: withoutNamedMembers,
       outside: {
         ...own.outside,
         store,
@@ -155,7 +159,11 @@ export async function searchOf(
     );
     const sinceMs = previous?.sinceMs ?? checked.seen.at;
     outage = checked.seen.state === "lost" ? { text, checked, isPartial, sinceMs } : undefined;
-    checks.set(checked.seen, { run, checked, input: inputOf(run, checked.seen, checked.memory, false) });
+    checks.set(checked.seen, {
+      run: { ...run, service: own.service },
+      checked,
+      input: inputOf(run, checked.seen, checked.memory, false),
+    });
     return planService(run.service, run.target, checked);
   };
   const readiness: Adopting["readiness"] = async (_text, seen) => {
@@ -177,8 +185,9 @@ export async function searchOf(
     });
     return Object.fromEntries((await Promise.all(disks)).flat());
   };
+  const otherQuorum: Adopting["otherQuorum"] = (seen) => findOtherQuorum(checked({ seen }).run, seen);
   return {
-    outside: { plugins: adopters, fleet, plan, survey, readiness },
+    outside: { plugins: adopters, fleet, plan, survey, readiness, otherQuorum },
     from,
     wishes,
     checked,

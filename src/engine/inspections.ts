@@ -4,17 +4,19 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
+import { type Change, subjectOf } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { badOrder } from "../rules/order.ts";
+import { adopts } from "../rules/s03_other_quorum.ts";
 import { joinsTooEarly } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { backupsForbid } from "./facts/backups_check.ts";
 import { unresolvableAddress } from "./facts/dns_check.ts";
 import { afterOwnSteps } from "./facts/join_needs.ts";
+import { findOtherQuorum } from "./facts/other_quorums.ts";
 import { refuseWherever, testSettings } from "./facts/settings_preflight.ts";
 import type { ServiceRun } from "./outside.ts";
 import type { FailedPreflights } from "./steps/failed_preflight.ts";
@@ -70,6 +72,7 @@ export async function inspectChange(candidate: NextChange, inspector: Inspector)
 const PREREQUISITES: readonly Inspect[] = [
   inspectStepOrder,
   inspectBackups,
+  inspectAdoption,
   inspectAddresses,
   inspectNeeds,
   inspectSettings,
@@ -101,6 +104,18 @@ function inspectStepOrder({ run, seen, listedSteps, steps }: NextChange): Inspec
 async function inspectBackups({ run, change, seen }: NextChange): Promise<InspectionResult> {
   const refusal = await backupsForbid(run, change, seen);
   return refusal === undefined ? PASSED : { kind: "refused", refusal };
+}
+
+/** S3: no second quorum with the cluster's id may serve when the cluster is adopted. Repairs continue in any case. */
+async function inspectAdoption(
+  { run, change, seen, steps }: NextChange,
+  { unable }: Inspector,
+): Promise<InspectionResult> {
+  if (!adopts(change, steps, seen)) return PASSED;
+  unable.adoption ??= await findOtherQuorum(run, seen);
+  if (unable.adoption === undefined) return PASSED;
+  unable.refuse(change, subjectOf(change), unable.adoption);
+  return CLASSIFY_AGAIN;
 }
 
 /** S12: the other hosts must be able to resolve the address of a member. */

@@ -257,6 +257,10 @@ export interface Removals {
   readonly votersAtStart: number;
 }
 
+/** Whether any node has a latch. */
+export const isAdopted = ({ nodes }: Observation): boolean =>
+  Object.values(nodes).some(({ latch }) => typeof latch === "object");
+
 export const voters = (seen: Observation): readonly Member[] =>
   seen.members.filter((member) => member.role === "voter");
 export const memberOn = (seen: Observation, node: string): Member | undefined =>

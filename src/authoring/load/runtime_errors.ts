@@ -172,6 +172,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     newClient: () => undefined,
     fatalLine: () => undefined,
     logSearch: () => undefined,
+    namedMembers: () => [],
     exchanged: () => false,
     upgrades: () => [],
     backupData: () => undefined,
@@ -204,6 +205,10 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       ),
     }),
     ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
+    namedMembers: (node, seen) =>
+      (safe.namedMembers?.(node, seen) ?? []).map((named) =>
+        guard(named, { read: () => undefined }, "namedMembers.")
+      ),
     logSearch(recorded, current) {
       const search = safe.logSearch?.(recorded, current);
       return search && guard(search, { isInLog: () => "unknown" }, "logSearch.");

@@ -50,6 +50,8 @@ export const cannotStart = (node: string, evidence: string, unblock: string): Re
 export class FailedPreflights {
   readonly #nodes = new Map<string, Refusal>();
   readonly #changes = new Map<string, Refusal>();
+  /** Set once this run has refused to adopt the cluster (S3). */
+  adoption: Refusal | undefined;
 
   /** Records the refusal if it concerns a single node (S12). Returns whether it does. */
   note(change: Change, refusal: Refusal): boolean {

@@ -8,6 +8,7 @@ import { forCluster } from "../../playbook/checks/discovery.ts";
 import type { Wishes } from "../../playbook/contract/adopt.ts";
 import { chooseConfig, sortedByName } from "./choose_config.ts";
 import { findMembers } from "./find_members.ts";
+import { stop } from "./member_list.ts";
 import { serviceName } from "./names.ts";
 import { checkNotes, identityNotes } from "./notes.ts";
 import { managerProbe, otherManagers } from "./other_managers.ts";
@@ -55,6 +56,10 @@ async function adoptService(
   if ("kind" in config) return { ...config, hosts: sortedByName(members.hosts) };
 
   const { text, plan, unseen } = config;
+  const split = await outside.otherQuorum?.(plan.seen);
+  if (split !== undefined) {
+    return { ...stop(split.evidence, split.unblock), hosts: sortedByName(members.hosts) };
+  }
   const hasQuorum = plan.seen.state === "held";
   const doubts = [
     ...config.doubts,

@@ -7,6 +7,7 @@ import type { Fleet } from "../../model/fleet.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import type { Readiness } from "../../model/readiness.ts";
+import type { Refusal } from "../../model/refusal.ts";
 import type { Discovery, SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
@@ -31,6 +32,8 @@ export interface Adopting {
   plan(config: string, isPartial?: boolean): Promise<ServicePlan | Refused>;
   /** Reads the disks of the nodes that a plan has reached, as `recover` does. */
   survey(seen: Observation): Promise<Readonly<Record<string, Surveyed>>>;
+  /** Asks the members that only the settings name. Returns the problem if they serve a second cluster with the same id. */
+  otherQuorum?(seen: Observation): Promise<Refusal | undefined>;
   /** Runs the readiness checks with a config that `plan` has accepted. */
   readiness(config: string, seen: Observation): Promise<Readiness | undefined>;
 }

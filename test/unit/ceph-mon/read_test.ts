@@ -4,7 +4,8 @@ import { cephMon } from "../../../plugins/ceph-mon/mod.ts";
 import type { Asked, Asks, HostNode, RecordedMember } from "../../../mod.ts";
 import { clockNotices } from "../../../src/node/disk_and_clock.ts";
 import { observe } from "../../../src/observe/observe.ts";
-import { sampleNode } from "../../../src/plan/sample.ts";
+import { sampleNever, sampleNode } from "../../../src/plan/sample.ts";
+import { target } from "../core_samples.ts";
 import { detailsOf } from "../../../plugins/ceph-mon/details.ts";
 
 const host = (name: string, at: number): HostNode => ({
@@ -348,4 +349,33 @@ Deno.test("only the monitor's own state shows that it has no leader", () => {
     answers.map((status) => service.read({ status }, n1).view?.leaderless),
     ["yes", "yes", "yes", "no", "unknown"],
   );
+});
+
+Deno.test("an fsid in ceph.conf that differs from the store's is reported with both ids", () => {
+  const noticesFor = (fsid: string) =>
+    service.read({ disk: asked(`${CLUSTER} n2\n`), "mon-host": asked(`fsid = ${fsid}\n`) }, n2).notices
+      .filter(({ code }) => code === "identity").map(({ text }) => text);
+  const other = "00000000-1111-2222-3333-444444444444";
+  assert.match(noticesFor(other).join(), new RegExp(`${other}.*${FSID}`));
+  assert.deepEqual(noticesFor(FSID.toUpperCase()), []);
+});
+
+Deno.test("a monitor in mon_host counts as a second quorum only with the same fsid, at any creation time", () => {
+  const conf = `fsid = ${FSID}\nmon_host = [v2:10.0.0.19:3300,v1:10.0.0.19:6789] mon.example:6789\n`;
+  const { details } = service.read({ "mon-host": asked(conf) }, n2);
+  const seen = {
+    ...sampleNever(target("n2")),
+    clusterId: CLUSTER,
+    nodes: { n2: { ...sampleNode("n2"), details } },
+  };
+  const named = service.namedMembers?.(n2, seen) ?? [];
+  assert.deepEqual(named.map(({ host }) => host), ["10.0.0.19", "mon.example"]);
+  const leaderWith = (fsid: string) => {
+    const monmap = { fsid, created: "2020-01-01T00:00:00Z", mons: mons(["a"]) };
+    return named[0]?.read({ quorum: asked(JSON.stringify({ quorum: [0], quorum_leader_name: "a", monmap })) })
+      ?.leaderId;
+  };
+  assert.equal(leaderWith(FSID), "a");
+  assert.equal(leaderWith("00000000-1111-2222-3333-444444444444"), undefined);
+  assert.equal(named[0]?.read({ quorum: asked("", 124) }), undefined);
 });

@@ -1,4 +1,4 @@
-import type { Fingerprint, HostNode, NodeFacts, Notice } from "../../../model/node.ts";
+import type { Fingerprint, HostNode, NodeFacts, Notice, RecordedMember } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { ElectionTraits } from "../../../model/stability.ts";
 import type { Position } from "../../../model/position.ts";
@@ -33,6 +33,11 @@ export interface InspectionCapability {
   };
   /** The service's own client configuration, which this node may have. Its list counts for S31 without any connection. */
   newClient?(node: HostNode): NewClient | undefined;
+  /**
+   * The members that the settings on this node name, apart from the member list. Before an adoption, Quorate asks those
+   * that the list lacks whether they serve a second cluster with the same id (S3).
+   */
+  namedMembers?(node: HostNode, seen: Observation): readonly NamedMember[];
   /** Compares the members' data thoroughly (S27). If omitted, only the fingerprints of the ordinary check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;
@@ -75,6 +80,24 @@ export interface NewClient {
   readonly connect?: string;
   /** A file that lists only its own host is meant for the member there, and counts only while that member is healthy. */
   readonly mayBeLocal?: boolean;
+}
+
+/** A host that a member's settings name, and how that member's node asks it for its quorum. */
+export interface NamedMember {
+  readonly host: string;
+  /** The name of the setting in messages, such as `mon_host`. */
+  readonly setting: string;
+  /** Lines of `ask NAME SECONDS COMMAND…`. They may only read, and only from the service's port. */
+  readonly question: string;
+  /** Undefined unless the answer proves that a quorum serves there, and that the service gives it this cluster's id. */
+  read(asks: Asks): ServingQuorum | undefined;
+}
+
+/** A quorum, as one of its members reports it. */
+export interface ServingQuorum {
+  readonly clusterId: string;
+  readonly members: readonly RecordedMember[];
+  readonly leaderId: string;
 }
 
 /** Searches a voter's log for a position that was committed earlier. */

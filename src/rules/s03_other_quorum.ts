@@ -1,0 +1,67 @@
+/**
+ * S3: a cluster is not adopted while a second quorum with its id serves elsewhere. A member that was created again may
+ * have elected itself, and then looks like a healthy cluster of one. Its member list no longer leads to the real cluster,
+ * but its settings still do.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import {
+  formerClusters,
+  isAdopted,
+  memberText,
+  type Observation,
+  originalClusters,
+} from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import type { NamedMember, ServingQuorum } from "../playbook/contract/plugin.ts";
+import type { Step } from "../playbook/dsl/step.ts";
+
+/** The answer from a host that the settings on `node` name. */
+export interface NamedQuorum extends Pick<NamedMember, "host" | "setting">, ServingQuorum {
+  readonly node: string;
+}
+
+/** Whether the change would write the cluster's first latch. A repair does not count, because nothing may delay it. */
+export function adopts(change: Change, steps: readonly Step[], seen: Observation): boolean {
+  if (isAdopted(seen) || isRepair(change)) return false;
+  return steps.some(({ effect }) => effect.does === "latches");
+}
+
+function isRepair(change: Change): boolean {
+  if (change.case === "replace") return change.dead;
+  return ["restart", "repairCrashed", "repairWiped", "rebuild"].includes(change.case);
+}
+
+/** Refuses the adoption if one of these answers comes from a second quorum. */
+export function otherQuorumServes(seen: Observation, answers: readonly NamedQuorum[]): Refusal | undefined {
+  const explained = new Set([...formerClusters(seen.nodes), ...originalClusters(seen.nodes)]);
+  const other = answers.find((answer) => !explained.has(answer.clusterId) && hasForeignLeader(seen, answer));
+  if (other === undefined) return undefined;
+  const { host, setting, node } = other;
+  const own = seen.members.map(memberText).join(", ");
+  const theirs = other.members.map(({ name, id }) => name || id).join(", ");
+  return {
+    rule: "S3",
+    evidence: `two clusters serve with the same id, each with its own data. One runs on ${own}. ` +
+      `The other lists ${theirs}, and answers at ${host}, which ${setting} on ${node} names`,
+    unblock: "check with the service's own client which cluster has your data. " +
+      `If it is the one at ${host}, stop the service on ${own}, and run \`quorate audit --from ${host}\`. ` +
+      `Otherwise stop the other cluster, or remove its hosts from ${setting} if it has to keep running`,
+    reason: {
+      kind: "twoClusters",
+      clusters: [...new Set([seen.clusterId ?? other.clusterId, other.clusterId])],
+      nodes: [node],
+    },
+    preconditions: [{ kind: "serviceStopped", node: host }],
+  };
+}
+
+/**
+ * Whether a quorum's leader is not a member of this cluster. A setting may name one of this cluster's members by another
+ * address, and the two member lists may overlap, so neither the address nor the list would decide that.
+ */
+function hasForeignLeader(seen: Observation, { members, leaderId }: ServingQuorum): boolean {
+  const urls = members.find(({ id }) => id === leaderId)?.peerUrls ?? [];
+  return urls.length > 0 && !seen.members.some(({ peerUrls }) => peerUrls.some((url) => urls.includes(url)));
+}

@@ -21,7 +21,15 @@ etcd_stage() {
 	if [ -n "${quorate_log_dir-}" ]; then
 		etcd_log_folders "$etcd_stage_unit" || return
 	fi
+	etcd_guard_until_start "$etcd_stage_unit" || return
 	quorate_stage "$etcd_stage_service" "$etcd_stage_unit" "$etcd_stage_dir"
+}
+
+# UNIT: guards a unit that a boot would start before Quorate has configured it. With its own settings, etcd could create a cluster
+# at the address of the new member. The first start removes the guard.
+etcd_guard_until_start() {
+	if sv_has_guard "$1" || systemd_awaits_first_start "$1"; then return 0; fi
+	if sv_show 10 "$1" WantedBy RequiredBy BoundBy | grep -qE '^(Wanted|Required|Bound)By=.'; then systemd_guard_empty_disk "$1"; fi
 }
 
 # SERVICE UNIT DIR: starts a member of a new cluster. All members start at the same time, and none is ready before a majority runs.

@@ -51,7 +51,8 @@ etcd_once() {
 		! etcd_pick "$etcd_flags" "$etcd_key" || etcd_pair=--$(printf '%s\n' "${etcd_key#ETCD_}" | tr A-Z_ a-z-)=${etcd_pair#*=}
 		set -- "$@" "$etcd_pair"
 	done
-	container_amend "$etcd_unit" "/run/systemd/system/$etcd_unit.d/zz-quorate-join.conf" "$@"
+	etcd_drop_in=/run/systemd/system/$etcd_unit.d/zz-quorate-join.conf
+	systemd_hold_without "$etcd_unit" "$etcd_drop_in" && container_amend "$etcd_unit" "$etcd_drop_in" "$@"
 }
 
 # Reads: container_unit (from src/supervisors/container/mod.ts).

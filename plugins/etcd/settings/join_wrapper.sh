@@ -166,7 +166,7 @@ etcd_tell_cluster() (
 		etcd_pick "$etcd_flags" "$key" || etcd_value "$key"
 		if [ "$value" != "${pair#*=}" ]; then needs_wrapper=yes; fi
 	done
-	if [ -n "$needs_wrapper" ]; then etcd_once "$unit" "$@"; else etcd_once_over "$unit"; fi
+	if [ -n "$needs_wrapper" ]; then etcd_once "$unit" "$@"; else etcd_once_over "$unit" && systemd_end_hold "$unit"; fi
 )
 
 # UNIT FILE KEY=VALUE…: for a node whose settings an operator maintains. It writes only those that the unit would not give to etcd anyway.
@@ -226,7 +226,8 @@ etcd_write_first_variables() (
 )
 
 # UNIT KEY=VALUE…: gives these settings to the next start of UNIT only, through the wrapper. systemd must not retry a failed start,
-# because the retry would lack them. When that start ends, systemd runs the script `over`, which removes everything again.
+# because the retry would lack them. When that start ends, systemd runs the script `over`, which removes the wrapper again.
+# A boot removes it too, so the unit is held until the member has its data.
 # Reads: etcd_mounts (from etcd_stand_in); quorate_cannot (from quorate_can_bind).
 etcd_once() {
 	once_unit=$1
@@ -237,6 +238,7 @@ etcd_once() {
 		quorate_fail "$once_unit cannot be told for one start which cluster to join: $quorate_cannot"
 		return
 	fi
+	systemd_hold_without "$once_unit" "$once_drop_in" || return
 	etcd_stand_in "$once_dir" etcd "$@" || return
 	if ! etcd_write_once_files "$once_unit" "$once_dir" "$once_drop_in" "$etcd_mounts"; then
 		quorate_fail "cannot write $once_drop_in"

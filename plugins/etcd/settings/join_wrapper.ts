@@ -5,6 +5,7 @@
  * - The settings go into a file of Quorate (own_files.ts), or into the environment file of a node that has none. If the unit would
  *   override them, a drop-in in `/run` mounts a wrapper over etcd's binary. The wrapper adds the settings, and executes etcd.
  * - The drop-in deletes itself when that start ends, also after a failure.
+ * - Without that drop-in, the unit does not start on an empty disk (`systemd_hold_without`). Its own settings may name a new cluster.
  * - Before the new member gets a vote, it is restarted without the wrapper, which proves that its unit can start it.
  *
  * @module

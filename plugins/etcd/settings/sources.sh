@@ -209,6 +209,8 @@ etcd_set_keys() (
 	*" ETCD_NAME="*" ETCD_INITIAL_CLUSTER_STATE=existing "*) etcd_join "$@" ;;
 	# The settings that keep a formed member from starting on an empty disk.
 	" $keys_unit $keys_file ETCD_DATA_DIR="*" ETCD_INITIAL_CLUSTER="*" ETCD_INITIAL_CLUSTER_STATE=existing ") etcd_seal "$@" ;;
+	# The settings of a new cluster. An abandoned join may have left a hold.
+	*" ETCD_NAME="*" ETCD_INITIAL_CLUSTER_STATE=new "*) etcd_takes "$@" && etcd_write "$@" && systemd_end_hold "$keys_unit" ;;
 	*) etcd_takes "$@" && etcd_write "$@" ;;
 	esac
 )

@@ -12,14 +12,16 @@ import {
   allObjections,
   type Change,
   type HostNode,
+  minorOf,
   type Observation,
+  parseVersion,
   type Precondition,
   type Problem,
   type Refusal,
 } from "quorate";
 import { sharedAdvice } from "../certs/shared.ts";
 import { ownSettings } from "./desired_settings.ts";
-import { discoveryIn, placeOf } from "./effective.ts";
+import { discoveryIn, inEffect, placeOf } from "./effective.ts";
 import { type EtcdOptions, memberName, peerUrl } from "../options.ts";
 import { configFileOf, type EtcdSettings, flagged, flagOf } from "./sources.ts";
 import { detailsOf } from "../details.ts";
@@ -49,7 +51,7 @@ export function unwritableSettings(
       if (settings === undefined) return undefined;
       // With a signer, `apply` issues the certificates first.
       const isIssued = options.tls?.issue !== undefined && change.case !== "restore";
-      const why = sharedName(node, options, seen) ??
+      const why = sharedName(node, options, seen) ?? startsAsProxy(node, options, seen) ??
         (isIssued ? undefined : withoutCertificate(node, seen)) ??
         (change.case === "bootstrap" ? obstacleToBootstrap(node, options, settings) : undefined);
       if (why === undefined) return undefined;
@@ -79,6 +81,24 @@ function sharedName(
     evidence: `the members on ${name} and ${other} would both be called ${own}`,
     unblock: "put {node} into options.memberName, or give each node its own name under nodeOptions",
     preconditions: [{ kind: "configured", key: "options.memberName" }],
+  };
+}
+
+/** Up to 3.5, `proxy` decides what etcd becomes on an empty disk. A member with data ignores it. */
+function startsAsProxy(
+  { name }: HostNode,
+  options: EtcdOptions,
+  seen: Observation,
+): StartProblem | undefined {
+  const { settings = {}, installed } = seen.nodes[name] ?? {};
+  const proxy = inEffect(settings, "ETCD_PROXY");
+  const version = parseVersion(installed);
+  if (proxy === undefined || proxy.value === "off" || (version && minorOf(version) >= 306)) return undefined;
+  return {
+    what: "setting",
+    evidence: `on an empty disk, etcd on ${name} would start as a proxy and not as a member (${proxy.name})`,
+    unblock: `remove ${proxy.name} from ${placeOf(proxy, settings, options)} on ${name}`,
+    preconditions: [{ kind: "hostSetting", node: name, setting: proxy.name, value: null }],
   };
 }
 

@@ -18,9 +18,7 @@ sv_guard() (
 	elif ! systemd_read_guard_script "$quorate_name"; then
 		systemd_write_guard_script upgrade "$script" "$quorate_name" "$@" || exit
 	fi
-	# Since 231, `+` runs the command as root and outside the unit's sandbox.
-	version=$(systemctl --version) && version=${version#systemd } && version=${version%%[!0-9]*}
-	[ "${version:-0}" -ge 231 ] && as_root=+ || as_root=''
+	as_root=$(systemd_root_prefix)
 	text="$heading
 # Format 2
 # Without its data this member would vote under its former id, and acknowledged writes could be lost. \`quorate apply\` repairs
@@ -41,7 +39,13 @@ ExecStartPre=$as_root/bin/sh -c '/usr/bin/env -i PATH=/usr/bin:/bin timeout 30 s
 		quorate_knows "$quorate_name" DropInPaths '*/zz-quorate-guard.conf*'
 	else
 		systemd_write_drop_in "$drop" "$text" && systemd_reload
-	fi && systemd_end_first_start "$quorate_name"
+	fi && systemd_end_first_start "$quorate_name" && systemd_end_hold "$quorate_name"
+)
+
+# Prints the prefix that runs a command as root and outside the unit's sandbox. systemd has it since 231.
+systemd_root_prefix() (
+	version=$(systemctl --version) && version=${version#systemd } && version=${version%%[!0-9]*}
+	if [ "${version:-0}" -ge 231 ]; then echo +; fi
 )
 
 # calibrate|upgrade FILE UNIT DIR PATTERN [DIR PATTERN]: writes the script that finds and judges the directories of each start.
@@ -135,13 +139,48 @@ systemd_end_first_start() {
 	rmdir -- "${1%/*}" 2>/dev/null || :
 }
 
-# UNIT: a join has ended early. The guard takes over again, because a fence is removed before the next join writes its settings.
+# UNIT FILE: holds the unit: on an empty disk it starts only while FILE exists. That is for settings of a first start that are stored
+# under /run, because after a boot the unit would start with its own. The hold takes the place of the guard, and ends as soon as the
+# guard is back. The caller reloads systemd.
 # Reads: quorate_data_files, quorate_guarded_dir, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
 # Reads: quorate_name (from quorate_name).
-systemd_give_up_first_start() {
+systemd_hold_without() (
+	[ -n "${quorate_guarded_dir-}" ] && [ -w /etc/systemd/system ] || exit 0
 	quorate_name "$1"
-	[ -e "/etc/systemd/system/$quorate_name.d/zz-quorate-first.env" ] && [ -n "${quorate_guarded_dir-}" ] || return 0
+	drop=/etc/systemd/system/$quorate_name.d/zz-quorate-hold.conf
+	# A failed first start may have created other files, but no log.
+	dir=$quorate_guarded_dir files=${quorate_data_files-}
+	if [ -n "${quorate_log_dir-}" ]; then dir=$quorate_log_dir files=${quorate_log_files-}; fi
+	systemd_write_drop_in "$drop" "# This member is joining. Without Quorate's settings it could create a cluster of its own. \`quorate apply\` continues the join.
+# To start the member by hand instead, delete this file.
+[Service]
+ExecStartPre=$(systemd_root_prefix)/bin/sh -c 'set -- \"\$\$1\" \"\$\$2\"/$files; [ -e \"\$\$1\" ] || [ -e \"\$\$2\" ] || { echo \"this member has not joined yet, so it must not start: run quorate apply, or see \$\$0\" >&2; exit 1; }' $(quorate_unit_word "$drop") $(quorate_unit_word "$2") $(quorate_unit_word "$dir" | sed 's/\$/$$/g')"
+)
+
+# UNIT: removes its hold, if it has one.
+# Reads: quorate_name (from quorate_name).
+systemd_end_hold() {
+	quorate_name "$1"
+	systemd_remove_drop_in "/etc/systemd/system/$quorate_name.d/zz-quorate-hold.conf"
+}
+
+# UNIT: succeeds if the variables of a first start, or a hold, take the place of its guard.
+# Reads: quorate_name (from quorate_name).
+systemd_awaits_first_start() {
+	quorate_name "$1"
+	[ -e "/etc/systemd/system/$quorate_name.d/zz-quorate-first.env" ] || [ -e "/etc/systemd/system/$quorate_name.d/zz-quorate-hold.conf" ]
+}
+
+# UNIT: installs the guard although the disk may be empty.
+# Reads: quorate_data_files, quorate_guarded_dir, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
+systemd_guard_empty_disk() {
+	[ -n "${quorate_guarded_dir-}" ] || return 0
 	sv_guard "$1" "$quorate_guarded_dir" "${quorate_data_files-}" ${quorate_log_dir:+"$quorate_log_dir" "${quorate_log_files-}"}
+}
+
+# UNIT: a join has ended early. The guard takes over again, because a fence is removed before the next join writes its settings.
+systemd_give_up_first_start() {
+	if systemd_awaits_first_start "$1"; then systemd_guard_empty_disk "$1"; fi
 }
 
 # UNIT: it has a guard.

@@ -26,6 +26,14 @@ Deno.test("a node joins whatever form its settings have", () => {
   );
 });
 
+Deno.test("a node that would start as a proxy does not join, unless its release ignores that setting", () => {
+  const refusalOn = (installed: string, value: string) =>
+    unwritableSettings(options, add, seeing({ settings: { ETCD_PROXY: value }, installed }));
+  assert.match(refusalOn("3.5.30", "on")?.evidence ?? "", /would start as a proxy .*\(ETCD_PROXY\)/);
+  assert.equal(refusalOn("3.5.30", "off"), undefined);
+  assert.equal(refusalOn("3.6.17", "on"), undefined);
+});
+
 const bootstrap: Change = { case: "bootstrap", nodes: [n1], token: "t" };
 
 Deno.test("a bootstrap is refused if flags contradict it, or would repeat it at later starts", () => {

@@ -5,6 +5,7 @@
  */
 import { type Asked, type Asks, environmentFilesOf, type NodeReading, outputOf } from "quorate";
 import { certificates } from "./check.ts";
+import { bySection } from "../settings/config_file.ts";
 import { readEnvFile } from "../settings/envfile.ts";
 import { hasTrait } from "../settings/known_settings.ts";
 import { listOf, objectOf, parseJson, textOf } from "./json.ts";
@@ -72,7 +73,7 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
     ...[...next].filter(([key]) => key.startsWith("--") || key === "ETCD_CONFIG_FILE"),
     ...withPrefix(IN_UNIT, [...next].filter(isSetByUnit)),
     ...withPrefix(IN_LATER_FILE, Object.entries(laterFiles)),
-    ...withPrefix(IN_CONFIG, assignmentsIn(asks.config).filter(([key]) => isJudged(key))),
+    ...withPrefix(IN_CONFIG, bySection(assignmentsIn(asks.config)).filter(([key]) => isJudged(key))),
     ...findingsOf(asks, envFile, passed, isRunning ? movedDirectory(file, passed) : []),
   ]);
 }

@@ -72,6 +72,9 @@ const SETTINGS: Readonly<Record<string, readonly Trait[]>> = {
   ETCD_PEER_TRUSTED_CA_FILE: ["own", "judged"],
   ETCD_PEER_AUTO_TLS: ["notAdopted", "notCopied", "judged"],
 
+  // The headings of the two sections for TLS in a config file.
+  "ETCD_*_TRANSPORT_SECURITY": ["notCompared"],
+
   // Warnings and predictions depend on these.
   ETCD_PRE_VOTE: ["judged"],
   ETCD_QUOTA_BACKEND_BYTES: ["judged"],

@@ -119,7 +119,8 @@ etcd_unit_variables() {
 	printf %s "$assigned" | sed -nE '/^ETCD_DATA_DIR=/d;/^ETCD_[A-Z0-9_]*=./p'
 }
 
-# FILE: prints the settings of etcd's config file (YAML or JSON) as the variables with the same meaning. Sections are flattened.
+# FILE: prints the settings of etcd's config file (YAML or JSON) as the variables with the same meaning. Sections are flattened,
+# but the headings of those for TLS are printed too (config_file.ts).
 # A value has to be on the line of its key. Passwords stay on the node.
 # sed first splits a line that has several pairs. For each (`pair`), it turns `key: value` into `key=value`, and strips quotes,
 # brackets and comments. It then converts the key (`name`), and continues with what the hold space has left of the line (`rest`).
@@ -127,6 +128,7 @@ etcd_config_told() {
 	sed -nE 's/\r$//
 /^[[:space:]]*#/d
 s/[{,][[:space:]]*("[a-z][a-z0-9-]*"[[:space:]]*:|[a-z][a-z0-9-]*:[[:space:]])/\n\1/g
+s/(-security\S?\s*:)[^\n]*/\1 y/g
 :pair
 h
 s/\n.*//

@@ -32,6 +32,15 @@ peer-transport-security: { cert-file: /pki/peer.crt, auto-tls: false }
   });
 });
 
+Deno.test("the allowed names in a config file become the variables that etcd knows", () => {
+  const file =
+    "peer-transport-security: { allowed-cn: [a, b] }\nclient-transport-security: { allowed-hostname: [c] }";
+  assert.deepEqual(readConfigFile(file), {
+    ETCD_PEER_CERT_ALLOWED_CN: "a,b",
+    ETCD_CLIENT_CERT_ALLOWED_HOSTNAME: "c",
+  });
+});
+
 Deno.test("etcd's config file may be JSON or empty, and an unparsable file yields unknown settings", () => {
   assert.deepEqual(readConfigFile('{"name": "n1", "log-outputs": ["stderr"]}'), {
     ETCD_NAME: "n1",

@@ -7,6 +7,8 @@ import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { ignoredBy, rejectedBy } from "../../../../plugins/etcd/versions/settings.ts";
 import type { Change } from "../../../../src/model/change.ts";
 import { n1 } from "../../../unit/node/host.ts";
+import { assignmentsIn } from "../../../../plugins/etcd/check/read_settings.ts";
+import { bySection } from "../../../../plugins/etcd/settings/config_file.ts";
 import { EtcdHost, recorded } from "../host.ts";
 import { options } from "../../../unit/etcd/options.ts";
 import { member, seeing } from "../../../unit/etcd/sample_member.ts";
@@ -43,6 +45,30 @@ Deno.test("a config file is read in block style, flow style and JSON, without it
       "ETCD_LOG_OUTPUTS=/l",
       "ETCD_ENABLE_V2=true",
     ], text);
+  }
+});
+
+Deno.test("the files for peers and for clients in a config file are distinguished by their section", async () => {
+  await using host = new EtcdHost({});
+  const peers = { "cert-file": "/p", "client-cert-file": "/c" };
+  const file = {
+    "peer-transport-security": peers,
+    name: "n1",
+    "client-transport-security": { "cert-file": "/s" },
+  };
+  const block =
+    "peer-transport-security:\n  # client-transport-security:\n  cert-file: /p\n  client-cert-file: /c\n" +
+    "name: n1\nclient-transport-security: # for clients\n  cert-file: /s\n";
+  for (const text of [block, JSON.stringify(file), JSON.stringify(file, null, 2)]) {
+    const { code, out, err } = await host.sh(
+      `${etcdShell}\netcd_config_told ${host.write("etc/e.yaml", text)}\n`,
+    );
+    const files = bySection(assignmentsIn({ code, out, err })).filter(([key]) => key.endsWith("_FILE"));
+    assert.deepEqual(Object.fromEntries(files), {
+      ETCD_PEER_CERT_FILE: "/p",
+      ETCD_PEER_CLIENT_CERT_FILE: "/c",
+      ETCD_CERT_FILE: "/s",
+    }, text);
   }
 });
 

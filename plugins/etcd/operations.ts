@@ -5,6 +5,7 @@
  */
 import * as q from "quorate";
 import { derived, given, memberId, sh, text } from "quorate";
+import { checkAccepts } from "./certs/peer_trust.ts";
 import { type Bound, type Context, contextOf, layout } from "./context.ts";
 import { endpoints, etcdctl } from "./etcdctl.ts";
 import { NAMED } from "./late_values.ts";
@@ -89,6 +90,7 @@ export const operations = {
     q.waitInSync(node, context.joinTimeoutMs),
     ...restartWithoutWrapper(node, context),
     sealStep(node, context),
+    ...checkAccepts(node, context),
   ],
   promote: (node, context) => {
     // With passwords, a follower before 3.5.28 or of 3.6.0 to 3.6.5 cannot forward a promotion, and each attempt hangs.

@@ -82,7 +82,8 @@ export const withScheme = (url: string, to: string): string => url.replace(/^htt
 
 const authority = (address: string, port: number): string =>
   address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
-const optionsOn = (node: string, options: EtcdOptions): EtcdOptions => options[ON_NODE]?.(node) ?? options;
+export const optionsOn = (node: string, options: EtcdOptions): EtcdOptions =>
+  options[ON_NODE]?.(node) ?? options;
 export const clientUrl = (node: HostNode, options: EtcdOptions): string =>
   `${scheme(options)}://${authority(node.address, optionsOn(node.name, options).clientPort)}`;
 export function peerUrl(node: HostNode, options: EtcdOptions): string {

@@ -9,6 +9,7 @@ import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import joinWrapper from "./settings/join_wrapper.sh" with { type: "text" };
 import sources from "./settings/sources.sh" with { type: "text" };
 import knownObstacles from "./preflight/known_obstacles.sh" with { type: "text" };
+import peerTrust from "./certs/peer_trust.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
 import binaries from "./upgrade/binaries.sh" with { type: "text" };
@@ -34,6 +35,7 @@ export const etcdShell: string = [
   sources,
   joinWrapper,
   knownObstacles,
+  peerTrust,
   preflight,
   restartPreflight,
   steps,

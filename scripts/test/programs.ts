@@ -30,7 +30,7 @@ export const programs: readonly Program[] = [
     users: [
       "test/relay/",
       ...local("etcd/gateway", "etcd/preflight", "etcd/readiness", "features/certs/", "node/tls_chain"),
-      ...local("zookeeper/documented_commands", "zookeeper/steps"),
+      ...local("etcd/peer_trust", "zookeeper/documented_commands", "zookeeper/steps"),
     ],
   },
   { name: "systemd-analyze", debianPackage: "systemd", users: local("features/schedule/files") },

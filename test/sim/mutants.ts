@@ -36,8 +36,8 @@ export const playbookMutants: readonly Mutant[] = [
     edits: [
       edit(
         "plugins/etcd/preflight/preflight.ts",
-        "given(peers.length > 0,",
-        "given(peers.length > 99,",
+        'given(peers !== "",',
+        'given(peers === "never",',
       ),
     ],
   },

@@ -28,6 +28,10 @@ const FILES = {
   peerCa: "ETCD_PEER_TRUSTED_CA_FILE",
   peerCert: "ETCD_PEER_CERT_FILE",
   peerKey: "ETCD_PEER_KEY_FILE",
+  clientCert: "ETCD_CLIENT_CERT_FILE",
+  clientKey: "ETCD_CLIENT_KEY_FILE",
+  peerClientCert: "ETCD_PEER_CLIENT_CERT_FILE",
+  peerClientKey: "ETCD_PEER_CLIENT_KEY_FILE",
 } as const;
 
 /** Derives the TLS options from these hosts. */
@@ -101,24 +105,30 @@ export function tlsOf(
     ...hasOwnPeerAuth && { peerClientCertAuth: peerAuth },
     ...only !== "both" && { only },
   });
-  const candidate = (more: WrittenOptions, asPeer = false) =>
+  const candidate = (more: WrittenOptions, certs?: readonly string[], keys?: readonly string[]) =>
     commonOptions(running.map(({ name }, at) => {
       const { clientCertAuth, ...tls } = optionsAt(at);
-      const client = asPeer ? { clientCert: tls.peerCert, clientKey: tls.peerKey } : {};
+      const client = certs && keys && { clientCert: certs[at], clientKey: keys[at] };
       const written = { ...tls, ...(clientCertAuth ? {} : { clientCertAuth }), ...client };
       return { name, options: { ...auto, ...more, tls: written } };
     }));
-  const asPeer = optionsAt(0).peerCert === undefined ? [] : [candidate({}, true)];
+  // With a separate certificate for its own connections, etcd's other certificates may lack clientAuth.
+  const separate = (of: "client" | "peerClient") => {
+    const [certs, keys] = [path(`${of}Cert`), path(`${of}Key`)];
+    return certs && keys && only !== "peers" ? [candidate({}, certs, keys)] : [];
+  };
+  const asPeer = [...hasPeerCert ? [candidate({}, peerCert, peerKey)] : [], ...separate("peerClient")];
+  const asClient = [candidate({}), ...separate("client")];
   const trusted = clientAuth ? undefined : same(clientCa ?? []);
   return {
     on: (host) => optionsAt(running.findIndex(({ name }) => name === host)),
     autoTls,
     env: trusted === undefined ? {} : { ETCD_TRUSTED_CA_FILE: trusted },
-    // A server certificate may not be valid for client authentication, but a peer certificate always is. A
+    // A server certificate may not be valid for client authentication, but the one with which a member connects always is. A
     // peer certificate from another CA is the least likely to work.
     candidates: optionsAt(0).peerCa === undefined
-      ? ordered([candidate({}), ...asPeer, ...withEnv.map((envOption) => candidate(envOption))])
-      : [...ordered([candidate({}), ...withEnv.map((envOption) => candidate(envOption))]), ...asPeer],
+      ? ordered([...asClient, ...asPeer, ...withEnv.map((envOption) => candidate(envOption))])
+      : [...ordered([...asClient, ...withEnv.map((envOption) => candidate(envOption))]), ...asPeer],
     problems: [],
   };
 }

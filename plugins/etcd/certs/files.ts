@@ -6,6 +6,7 @@
  */
 import { type Certificates, type Leaf, sh } from "quorate";
 import type { EtcdOptions } from "../options.ts";
+import { configuredCaller } from "./peer_trust.ts";
 
 /** `--peer-cert-allowed-cn` and `--peer-cert-allowed-hostname`, as flags or as variables. */
 const ALLOWED_PEERS = /(--|ETCD_)peer.cert.allowed.(cn|hostname)$/i;
@@ -16,6 +17,7 @@ export function etcdCertificates(options: EtcdOptions): Certificates | undefined
   const { clientCert = cert, clientKey = key, issue } = options.tls;
   const server: Leaf = { use: "server", cert, key, ca };
   const peer: Leaf = { use: "peer", cert: peerCert, key: peerKey, ca: peerCa };
+  const caller: Leaf = { ...peer, ...configuredCaller(options) };
   const client: Leaf = { use: "client", cert: clientCert, key: clientKey, ca };
   const forClients = options.tls.only !== "peers";
   const forPeers = options.tls.only !== "clients";
@@ -25,7 +27,7 @@ export function etcdCertificates(options: EtcdOptions): Certificates | undefined
     {
       port: options.peerPort,
       presents: peer,
-      accepts: peer,
+      accepts: caller,
       http: true,
       verifies: "address",
       restrictedBy: ALLOWED_PEERS,
@@ -33,7 +35,7 @@ export function etcdCertificates(options: EtcdOptions): Certificates | undefined
   ] as const;
   return {
     issue,
-    leaves: [server, peer, client].filter(isInUse),
+    leaves: [server, peer, ...caller.cert === peer.cert ? [] : [caller], client].filter(isInUse),
     // Prints the path of the client certificate that the node's own credentials file may name.
     otherClient: options.ctlEnv === undefined || !forClients
       ? undefined

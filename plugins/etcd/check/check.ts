@@ -8,6 +8,7 @@
  * @module
  */
 import { type HostNode, quote, type RecordedMember, terse } from "quorate";
+import { configuredCaller } from "../certs/peer_trust.ts";
 import { gatewayShell } from "./gateway.ts";
 import { clientUrl, type EtcdOptions, isSelfSigned, peerUrl, tlsFor } from "../options.ts";
 import { flagOf } from "../settings/sources.ts";
@@ -111,11 +112,11 @@ export const askingShell = (options: EtcdOptions): string =>
 
 /** The certificates that the peer port accepts. */
 function peerCredentials(options: EtcdOptions): string {
-  const tls = tlsFor(options, "peers");
-  const files = tls === undefined ? ":" : [
-    `ETCDCTL_CACERT=${quote(tls.peerCa ?? tls.ca)}`,
-    `ETCDCTL_CERT=${quote(tls.peerCert ?? tls.cert)}`,
-    `ETCDCTL_KEY=${quote(tls.peerKey ?? tls.key)}`,
+  const caller = configuredCaller(options);
+  const files = caller === undefined ? ":" : [
+    `ETCDCTL_CACERT=${quote(caller.ca)}`,
+    `ETCDCTL_CERT=${quote(caller.cert)}`,
+    `ETCDCTL_KEY=${quote(caller.key)}`,
   ].join(" ");
   return `etcd_peer_credentials() {\n${files}\n}`;
 }

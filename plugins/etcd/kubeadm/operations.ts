@@ -30,6 +30,7 @@ import {
   step,
   waitInSync,
 } from "quorate";
+import { peerUrlsBeside } from "../certs/peer_trust.ts";
 import { type Bound, type Context, layout } from "../context.ts";
 import { clientUrl, peerUrl } from "../options.ts";
 import { operations as underSystemd } from "../operations.ts";
@@ -46,9 +47,7 @@ const RESTART_MS = 180_000;
 const LISTEN_MS = 30_000;
 
 function preflight(host: HostNode, { seen, options }: Context, change: ChangeOf<JoinCase>) {
-  const peers = seen.members.flatMap((member) =>
-    member.role === "voter" && member.health === "healthy" && member.node !== host.name ? member.peerUrls : []
-  );
+  const peers = peerUrlsBeside(host, seen);
   const { tls } = options;
   const files = tls === undefined
     ? []
@@ -59,10 +58,10 @@ function preflight(host: HostNode, { seen, options }: Context, change: ChangeOf<
     host.name,
     peerUrl(host, options),
     clientUrl(host, options),
-    peers.join(","),
+    peers,
     ...files,
   ];
-  return given(peers.length > 0, () => [
+  return given(peers !== "", () => [
     step(`try:${host.name}`, run(sh`etcd_pod_try ${words}`), {
       title: `check the kubelet, the certificates and the network of ${host.name}`,
       on: node(host),

@@ -45,39 +45,17 @@ etcd_data_there() {
 		quorate_refuse "$unit lets etcd on $node keep its data in $value, not in $dir" "name the same place in options.dataDir and in $unit"
 }
 
-# A member that joins asks another one for the member list, at its peer URL. Each checks the other's certificate.
-# Reads: peers (from the caller); quorate_peer (from quorate_reaches_one).
+# A member that joins asks another one for the member list, at its peer URL. It needs the trust of every member, because each may
+# lead later.
+# Reads: node, peer_cert, peers (from the caller).
 # shellcheck disable=SC2046 # Each URL is a word.
 etcd_reaches_one() {
-	quorate_reaches_one "member at its peer URL: $peers" members $(printf '%s\n' "$peers" | tr , ' ') || return
-	case $quorate_peer in https:*) etcd_url=$quorate_peer && etcd_trusted ;; esac
-}
-
-# The member at etcd_url and this node trust each other. With TLS 1.3, a client learns only from the reply that its certificate
-# was rejected.
-# Reads: etcd_url (from etcd_reaches_one); node (from etcd_pod_try or etcd_try).
-# Reads: peer, peer_ca, peer_cert, peer_key (from the caller); quorate_port (from quorate_endpoint).
-etcd_trusted() {
+	quorate_reaches_one "member at its peer URL: $peers" members $(printf '%s\n' "$peers" | tr ',|' '  ') || return
+	case $peers in *https:*) [ -n "$peer_cert" ] || return 0 ;; *) return 0 ;; esac
 	command -v openssl >/dev/null || { echo "no openssl on $node: it was not seen whether members trust its certificate"; return 0; }
-	[ -n "$peer_cert" ] || return 0
-	case $quorate_host in *:*) quorate_host="[$quorate_host]" ;; esac
-	# The peer port keeps the connection open for 5 s after its answer, so the client is ended then.
-	etcd_reply=$(printf 'GET /version HTTP/1.0\r\n\r\n' | (
-		read -r self _ </proc/self/stat && echo "$self"
-		quorate_exec_tls 5 "$peer_cert" "$peer_key" -connect "$quorate_host:$quorate_port" -quiet \
-			-partial_chain -verify_return_error -CAfile "$peer_ca" 2>&1
-	) | { read -r client && sed '/^HTTP\/1/q' && kill "$client" 2>/dev/null; } | tr -d '\000\r')
-	case $etcd_reply in *HTTP/1*) return 0 ;; esac
-	etcd_why=$(printf '%s\n' "$etcd_reply" | sed -nE 's/^verify error:num=[0-9]+://p;s/.*:(tls[^:]*|sslv3)? ?alert ([^:]*):.*/\2/p;s/^(Could not (open|read) .*)/\1/p' | head -n 1)
-	# A member that is busy, or has just gone, proves nothing.
-	[ -n "$etcd_why" ] || { echo "the member at $etcd_url did not answer $node: it was not seen whether it trusts $peer_cert"; return 0; }
-	quorate_refuse "$node and the member at $etcd_url do not trust each other ($etcd_why): $peer_cert is $(etcd_signer "$peer_cert"), and $peer_ca on $node holds the CA $(quorate_x509 -noout -subject -in "$peer_ca" 2>/dev/null | sed 's/^subject= *//')" \
-		"have $peer_cert on $node signed by the CA of the members, for the address in $peer, and put that CA into $peer_ca"
-}
-
-# FILE: prints "signed by" and the issuer of a certificate.
-etcd_signer() {
-	quorate_x509 -noout -issuer -in "$1" 2>/dev/null | sed 's/^issuer= */signed by /' | grep . || echo "no certificate"
+	for etcd_url in $(printf '%s\n' "$peers" | tr , ' '); do
+		etcd_trusted || return
+	done
 }
 
 # FILE URL: the certificate names the host of that URL, and has not expired. The test start reports an unreadable one.

@@ -27,6 +27,7 @@ import {
   step,
   type TestOn,
 } from "quorate";
+import { callerVariables, peerUrlsBeside } from "../certs/peer_trust.ts";
 import { readdress } from "../settings/address_change.ts";
 import { detailsOf } from "../details.ts";
 import { clientUrl, type EtcdOptions, memberName, peerUrl } from "../options.ts";
@@ -70,16 +71,15 @@ export const settingsAtStart = (node: HostNode, cluster: SettingsContext): Setti
 
 export function preflight(node: HostNode, context: Context, change: Change) {
   const { options, seen } = context;
-  const peers = seen.members.flatMap((member) =>
-    member.role === "voter" && member.health === "healthy" && member.node !== node.name ? member.peerUrls : []
-  );
+  const peers = peerUrlsBeside(node, seen);
   const version = versionToStart(node, context);
   const settings = [
     ...initialSettings(node, context, "new", clusterOfOne(node, context), version),
     ...settingWords(keptFiles(node, context)),
   ];
-  const command = sh`etcd_try ${options.unit} ${options.envFile} ${peers.join(",")} ${settings}`;
-  const test = given(peers.length > 0, () => [
+  const caller = callerVariables(node, context, settingsAtStart(node, context));
+  const command = sh`${caller}etcd_try ${options.unit} ${options.envFile} ${peers} ${settings}`;
+  const test = given(peers !== "", () => [
     step(`try:${node.name}`, run(command), {
       title: `check that etcd can start on ${node.name}`,
       on: onNode(node),

@@ -4,6 +4,7 @@
  * @module
  */
 import { type Command, type HostNode, memberOn, type Need, type Observation, sh, voters } from "quorate";
+import { callerOn, callerVariables, peerUrlsBeside, valueAfter } from "../certs/peer_trust.ts";
 import { sharedAdvice } from "../certs/shared.ts";
 import { ownEndpoint } from "../etcdctl.ts";
 import { clientUrl, type EtcdOptions, tlsFor, TRANSITION } from "../options.ts";
@@ -100,7 +101,15 @@ export function joinNeeds(
   const peerFiles = ["PEER_CERT", "PEER_KEY", "PEER_TRUSTED_CA"].map(file);
   const tls = tlsFor(options, "clients");
   const clientFiles = tls ? [tls.ca, tls.clientCert ?? tls.cert, tls.clientKey ?? tls.key] : [];
-  const files = new Set([...hasFiles ? clientFiles : [], file("CERT"), file("KEY"), ...peerFiles]);
+  const caller = hasFiles ? callerOn(seen.nodes[node.name], options, start) : undefined;
+  const callerFiles = caller === undefined ? [] : [caller.cert, caller.key];
+  const files = new Set([
+    ...hasFiles ? clientFiles : [],
+    file("CERT"),
+    file("KEY"),
+    ...peerFiles,
+    ...callerFiles,
+  ]);
   const paths = [...files].filter((path) => path.startsWith("/"));
   const login = [...clientFiles, ...options.ctlEnv === undefined ? [] : [options.ctlEnv]];
   const [voterUrl] = others.flatMap((member) =>
@@ -123,14 +132,23 @@ export function joinNeeds(
       sh`etcd_needs_names ${client} ${peer} ${file("CERT")} ${file("PEER_CERT")}`,
     );
   }
+  // etcd starts without its revocation list, but then closes every connection from a peer.
+  const crl = valueAfter(seen.nodes[node.name], options.container ? {} : start, "ETCD_PEER_CRL_FILE");
+  if (crl?.startsWith("/") && peer.startsWith("https:")) {
+    const advice = "copy that revocation list (peer-crl-file) from a member";
+    addForEveryStart("revocation-list", sh`quorate_needs_files ${advice} ${crl}`);
+  }
   // etcd allocates the first segment of its log at once: 62,500 KiB. No data is copied, hence 0 copies of /dev/null.
   addForEveryStart("log-room", sh`quorate_needs_room ${options.walDir ?? options.dataDir} 0 62500 /dev/null`);
   const runsOnHost = !options.container && options.manifest === undefined;
   if (runsOnHost) addForEveryStart("data-dir", sh`quorate_needs_data_dir ${options.user}`);
   addForEveryStart("ports", sh`etcd_needs_ports ${client} ${peer}`);
   if (others.length > 0) {
-    const peerUrls = others.flatMap((member) => member.peerUrls).join(",");
-    addForJoin("members", sh`etcd_needs_members ${peer} ${peerUrls} ${peerFiles}`);
+    const variables = callerVariables(node, { seen, nodes, options }, start);
+    addForJoin(
+      "members",
+      sh`${variables}etcd_needs_members ${peer} ${peerUrlsBeside(node, seen)} ${peerFiles}`,
+    );
   }
   if (hasClient && voterUrl !== undefined) {
     const origin = hasFiles ? "own" : "issued";

@@ -80,9 +80,10 @@ etcd_needs_names() {
 
 # PEER PEERS PEERCERT PEERKEY PEERCA: tests that this node reaches a member, and that they trust each other. Another
 # test reports missing files.
+# Reads: caller_cert, caller_key (from plugins/etcd/certs/peer_trust.ts).
 etcd_needs_members() {
 	peer=$1 peers=$2 peer_cert=$3 peer_key=$4 peer_ca=$5
-	[ -s "$3" ] && [ -s "$4" ] && [ -s "$5" ] || peer_cert=''
+	[ -s "${caller_cert:-$3}" ] && [ -s "${caller_key:-$4}" ] && [ -s "$5" ] || peer_cert=''
 	etcd_reaches_one
 }
 

@@ -8,7 +8,7 @@
  */
 
 /** How Quorate treats a setting. */
-export type Trait =
+type Trait =
   /** It follows from other options, or from the state of the cluster. So `options.env` must not set it. */
   | "own"
   /** Adoption does not write it into `options.env`. */
@@ -67,10 +67,13 @@ const SETTINGS: Readonly<Record<string, readonly Trait[]>> = {
 
   // TLS for peers.
   ETCD_PEER_CERT_FILE: ["own", "judged"],
-  ETCD_PEER_KEY_FILE: ["own"],
+  ETCD_PEER_KEY_FILE: ["own", "judged"],
   ETCD_PEER_CLIENT_CERT_AUTH: ["own"],
   ETCD_PEER_TRUSTED_CA_FILE: ["own", "judged"],
   ETCD_PEER_AUTO_TLS: ["notAdopted", "notCopied", "judged"],
+  ETCD_PEER_CLIENT_CERT_FILE: ["judged"],
+  ETCD_PEER_CLIENT_KEY_FILE: ["judged"],
+  ETCD_PEER_CRL_FILE: ["judged"],
 
   // The headings of the two sections for TLS in a config file.
   "ETCD_*_TRANSPORT_SECURITY": ["notCompared"],

@@ -26,6 +26,7 @@ import {
   sh,
   step,
 } from "quorate";
+import { configuredCaller } from "../certs/peer_trust.ts";
 import { type EtcdOptions, isSelfSigned, tlsFor, TRANSITION } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { inEffect } from "./effective.ts";
@@ -110,8 +111,10 @@ export function preflightTls(
     const switched = seen.members.flatMap((member) =>
       member.node === node.name ? [] : member.peerUrls.filter((url) => !isPlain(url))
     );
-    checks.push(usable("peer", peerCa, peerCert, peerKey));
-    if (switched.length > 0) checks.push(sh`etcd_tls_calls ${[peerCa, peerCert, peerKey, ...switched]}`);
+    const { cert = peerCert, key = peerKey } = configuredCaller(options) ?? {};
+    if (cert === peerCert) checks.push(usable("peer", peerCa, peerCert, peerKey));
+    else checks.push(usable("server", peerCa, peerCert, peerKey), usable("client", peerCa, cert, key));
+    if (switched.length > 0) checks.push(sh`etcd_tls_calls ${[peerCa, cert, key, ...switched]}`);
   }
   return given(options[TRANSITION] !== undefined && checks.length > 0 && checks, (all) => [
     step(`check-tls:${node.name}`, run(all.reduce((before, check) => sh`${before} && ${check}`)), {

@@ -58,7 +58,7 @@ async function pki() {
 /** Each command succeeds only if the server has accepted the client's certificate. */
 const checks: Readonly<Record<string, readonly [command: string, shell: string]>> = {
   "etcd's preflight": [
-    `quorate_endpoint "$at"; peer_ca=root.crt peer_cert=$pem peer_key=$pem
+    `etcd_url=https://$at peer_ca=root.crt peer_cert=$pem peer_key=$pem
     said=$(etcd_trusted) && [ -z "$said" ]`,
     etcdShell,
   ],

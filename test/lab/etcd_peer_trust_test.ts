@@ -1,11 +1,11 @@
 /** The settings that decide the trust between etcd's peers. docs/design/etcd.md has their table. */
 import assert from "node:assert/strict";
 import { sh } from "../../lab/process.ts";
-import { installTls } from "../../lab/mod.ts";
+import { type EtcdVersion, installTls } from "../../lab/mod.ts";
 import { TLS } from "../../lab/tls.ts";
 import { begin, TheirEtcd } from "./adopt_etcd.ts";
 import { DATA } from "./kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
 const DIR = "/etc/etcd/tls";
 const CRL = `${DIR}/revoked.crl`;
@@ -86,93 +86,97 @@ async function withConfigFile(site: TheirEtcd, host: string): Promise<void> {
   );
 }
 
-furtherTest(
-  "members with separate client certificates and restrictions are repaired and replaced",
-  async (test) => {
-    await using site = await TheirEtcd.up(
-      "etcd-trust",
-      "3.5",
-      (lab, host) => `--endpoints=http://${lab.address(host)}:2379`,
-      undefined,
-      { hosts: 4 },
+async function play(etcd: EtcdVersion, test: Deno.TestContext): Promise<void> {
+  await using site = await TheirEtcd.up(
+    "etcd-trust",
+    etcd,
+    (lab, host) => `--endpoints=http://${lab.address(host)}:2379`,
+    undefined,
+    { hosts: 4 },
+  );
+  const { lab } = site;
+  await installTls(lab);
+  for (const { name } of lab.hosts) {
+    await sign(site, name, "peer");
+    await sign(site, name, "caller");
+    await revoke(site, name);
+  }
+  await withVariables(site, "n1", { "cert-allowed-cn": ALLOWED });
+  await withVariables(site, "n2", { "cert-allowed-hostname": ALLOWED });
+  await withConfigFile(site, "n3");
+  await begin(site, "etcd");
+  await site.adopted();
+
+  async function repairs(host: string, ...members: readonly string[]): Promise<void> {
+    await lab.must(host, `systemctl stop etcd && find ${DATA} -mindepth 1 -delete`);
+    await site.becomes(...members);
+  }
+  async function refusesWith(reason: RegExp): Promise<void> {
+    const { err } = await site.exits(3, "apply -c", site.config);
+    assert.match(err.replaceAll(/\s+/g, " "), reason);
+    assert.equal((await site.driver.members("n1")).length, 3);
+  }
+
+  await test.step("a wiped member is repaired, with variables and with a config file", async () => {
+    for (const host of ["n1", "n2", "n3"]) await repairs(host, "n1", "n2", "n3");
+  });
+
+  await test.step("a new node that any one member would reject is refused before any change", async () => {
+    await site.edit("n1", "n2", "n3", "n4");
+    await lab.must("n4", `rm ${CRL}`);
+    await withVariables(site, "n4", { "cert-allowed-cn": ALLOWED });
+    await refusesWith(/revoked\.crl.*peer-crl-file/);
+    await revoke(site, "n4");
+
+    await sign(site, "n4", "caller", { name: "stranger.test" });
+    await refusesWith(/bad certificate.*caller\.crt.*peer-cert-allowed-cn/);
+
+    await sign(site, "n4", "caller");
+    await revoke(site, "n2", "n4");
+    await refusesWith(new RegExp(`${site.address("n2")}:2380 .*closed after the handshake.*peer-crl-file`));
+    await revoke(site, "n2");
+
+    await sign(site, "n4", "caller", { address: "192.0.2.1" });
+    await refusesWith(/closed after the handshake.*peer-skip-client-san-verification/);
+    await sign(site, "n4", "caller");
+  });
+
+  await test.step("a learner that rejects the voters' connections gets no vote until it accepts them", async () => {
+    await revoke(site, "n4", "n1", "n2", "n3");
+    const { code, err } = await site.quorate("apply", "-c", site.config);
+    assert.equal(code, 1, err);
+    assert.match(err.replaceAll(/\s+/g, " "), /cannot connect to the learner.*peer-crl-file/);
+    await site.mustBe("n1", "n2", "n3");
+    await revoke(site, "n4");
+    await site.becomes("n1", "n2", "n3", "n4");
+  });
+
+  await test.step("where all members skip the check of addresses, a certificate for another one is accepted", async () => {
+    await site.becomes("n1", "n2", "n4");
+    for (const host of ["n1", "n2", "n4"]) {
+      const skip = `ETCD_${etcd === "3.5" ? "EXPERIMENTAL_" : ""}PEER_SKIP_CLIENT_SAN_VERIFICATION=true`;
+      await lab.must(host, `echo ${skip} >>${ENV_FILE} && systemctl restart etcd`);
+    }
+    await sign(site, "n4", "caller", { address: "192.0.2.1" });
+    await repairs("n4", "n1", "n2", "n4");
+  });
+
+  await test.step("Quorate issues both certificates for a new host that has no settings", async () => {
+    await lab.must("n3", `rm ${ENV_FILE} ${DIR}/peer.* ${DIR}/caller.*`);
+    await sign(site, "n4", "caller");
+    const config = await Deno.readTextFile(site.config);
+    await Deno.writeTextFile(site.config, config.replace(/^( +)tls:\n/m, "$&$1  issue: { ca: tls }\n"));
+    await site.becomes("n1", "n2", "n3", "n4");
+    await lab.must(
+      "n3",
+      `grep -q caller.crt ${ENV_FILE} && openssl verify -CAfile ${TLS.ca} ${DIR}/caller.crt`,
     );
-    const { lab } = site;
-    await installTls(lab);
-    for (const { name } of lab.hosts) {
-      await sign(site, name, "peer");
-      await sign(site, name, "caller");
-      await revoke(site, name);
-    }
-    await withVariables(site, "n1", { "cert-allowed-cn": ALLOWED });
-    await withVariables(site, "n2", { "cert-allowed-hostname": ALLOWED });
-    await withConfigFile(site, "n3");
-    await begin(site, "etcd");
-    await site.adopted();
+  });
+}
 
-    async function repairs(host: string, ...members: readonly string[]): Promise<void> {
-      await lab.must(host, `systemctl stop etcd && find ${DATA} -mindepth 1 -delete`);
-      await site.becomes(...members);
-    }
-    async function refusesWith(reason: RegExp): Promise<void> {
-      const { err } = await site.exits(3, "apply -c", site.config);
-      assert.match(err.replaceAll(/\s+/g, " "), reason);
-      assert.equal((await site.driver.members("n1")).length, 3);
-    }
-
-    await test.step("a wiped member is repaired, with variables and with a config file", async () => {
-      for (const host of ["n1", "n2", "n3"]) await repairs(host, "n1", "n2", "n3");
-    });
-
-    await test.step("a new node that any one member would reject is refused before any change", async () => {
-      await site.edit("n1", "n2", "n3", "n4");
-      await lab.must("n4", `rm ${CRL}`);
-      await withVariables(site, "n4", { "cert-allowed-cn": ALLOWED });
-      await refusesWith(/revoked\.crl.*peer-crl-file/);
-      await revoke(site, "n4");
-
-      await sign(site, "n4", "caller", { name: "stranger.test" });
-      await refusesWith(/bad certificate.*caller\.crt.*peer-cert-allowed-cn/);
-
-      await sign(site, "n4", "caller");
-      await revoke(site, "n2", "n4");
-      await refusesWith(new RegExp(`${site.address("n2")}:2380 .*closed after the handshake.*peer-crl-file`));
-      await revoke(site, "n2");
-
-      await sign(site, "n4", "caller", { address: "192.0.2.1" });
-      await refusesWith(/closed after the handshake.*peer-skip-client-san-verification/);
-      await sign(site, "n4", "caller");
-    });
-
-    await test.step("a learner that rejects the voters' connections gets no vote until it accepts them", async () => {
-      await revoke(site, "n4", "n1", "n2", "n3");
-      const { code, err } = await site.quorate("apply", "-c", site.config);
-      assert.equal(code, 1, err);
-      assert.match(err.replaceAll(/\s+/g, " "), /cannot connect to the learner.*peer-crl-file/);
-      await site.mustBe("n1", "n2", "n3");
-      await revoke(site, "n4");
-      await site.becomes("n1", "n2", "n3", "n4");
-    });
-
-    await test.step("where all members skip the check of addresses, a certificate for another one is accepted", async () => {
-      await site.becomes("n1", "n2", "n4");
-      for (const host of ["n1", "n2", "n4"]) {
-        const skip = "ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true";
-        await lab.must(host, `echo ${skip} >>${ENV_FILE} && systemctl restart etcd`);
-      }
-      await sign(site, "n4", "caller", { address: "192.0.2.1" });
-      await repairs("n4", "n1", "n2", "n4");
-    });
-
-    await test.step("Quorate issues both certificates for a new host that has no settings", async () => {
-      await lab.must("n3", `rm ${ENV_FILE} ${DIR}/peer.* ${DIR}/caller.*`);
-      await sign(site, "n4", "caller");
-      const config = await Deno.readTextFile(site.config);
-      await Deno.writeTextFile(site.config, config.replace(/^( +)tls:\n/m, "$&$1  issue: { ca: tls }\n"));
-      await site.becomes("n1", "n2", "n3", "n4");
-      await lab.must(
-        "n3",
-        `grep -q caller.crt ${ENV_FILE} && openssl verify -CAfile ${TLS.ca} ${DIR}/caller.crt`,
-      );
-    });
-  },
-);
+for (const etcd of rotating(["3.7", "3.5"])) {
+  furtherTest(
+    `etcd ${etcd} with separate client certificates and restrictions is repaired and grows`,
+    (test) => play(etcd, test),
+  );
+}

@@ -7,6 +7,7 @@ import { type Binding, broughtVersions, bySetUp, definePlugin, type ServiceView,
 import { adoptEtcd } from "./adopt/adopt.ts";
 import { etcdAskPeers, etcdCheck, rareFunctions } from "./check/check.ts";
 import { etcdCertificates } from "./certs/files.ts";
+import { etcdHandshake } from "./certs/peer_trust.ts";
 import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { leaderUrl } from "./etcdctl.ts";
 import { derive } from "./late_values.ts";
@@ -159,6 +160,7 @@ export const etcd = definePlugin({
       },
       inspection: {
         ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
+        peerHandshake: etcdHandshake(options),
         newClient: () => etcdNewClient(options),
         namedMembers: namedMembers(options),
         comparison: etcdComparison(options),

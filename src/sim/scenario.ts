@@ -315,8 +315,9 @@ class Played {
     const { spares: configured = [], ...rest } = this.subject.target;
     const spares = this.#config.stillSpares(configured);
     const target: Target = { ...rest, desired, ...spares.length > 0 && { spares }, ...wanted, policy };
-    const named = [...desired, ...spares];
-    const run = new Run(world, manager, random, `${id}`, target, (host) => this.#mayTouch(host, named));
+    // The surroundings may still give this run another config file, so its desired nodes are read late.
+    const mayTouch = (host: Host): boolean => this.#mayTouch(host, [...target.desired, ...spares]);
+    const run = new Run(world, manager, random, `${id}`, target, mayTouch);
     const { history } = run;
     history.hadSpares = configured.length > 0;
     if (args !== APPLY) world.tell(manager.name, `quorate ${args.join(" ")}`);

@@ -37,6 +37,8 @@ interface MonitorFacts {
   readonly monHosts: string;
   /** Why Ceph cannot read the node's config file. */
   readonly badConfig: string;
+  /** `keyring` in ceph.conf, on a node without a store, if it names only files that do not exist. */
+  readonly lostKeyring: string;
   /** The unknown files in a data directory that has no store. */
   readonly strangers: string;
 }

@@ -11,7 +11,7 @@ import {
   type Objection,
   type Observation,
 } from "quorate";
-import { onlyKeyRejected, otherAuth } from "./settings/cephx.ts";
+import { lacksKeyring, onlyKeyRejected, otherAuth } from "./settings/cephx.ts";
 import { badAddress, lacksAddress } from "./settings/public_network.ts";
 import type { CephMonOptions } from "./options.ts";
 import { tooOld, unverified } from "./versions/rules.ts";
@@ -21,7 +21,13 @@ import { noSuchNode } from "./settings/monitor_names.ts";
 import { cannotRenameOnProxmox } from "./settings/proxmox.ts";
 import { besideOsds } from "./recovery/osds.ts";
 import { hasMoved } from "./settings/address_change.ts";
-import { hasBadConfig, hasNoLocation, holdsStrangers, noRoom } from "./preflight/known_obstacles.ts";
+import {
+  electsItself,
+  hasBadConfig,
+  hasNoLocation,
+  holdsStrangers,
+  noRoom,
+} from "./preflight/known_obstacles.ts";
 
 /** Why this change must not be made now, or undefined. */
 export function monitorForbids(
@@ -86,7 +92,9 @@ const cannotJoin = (node: HostNode, seen: Observation, options: CephMonOptions, 
     noRoom(node, seen),
     tooOld(node, seen),
     hasBadConfig(node, seen),
+    electsItself(node, seen, options),
     otherAuth(node, seen),
+    lacksKeyring(node, seen),
     holdsStrangers(node, seen, options),
   ]);
 

@@ -78,6 +78,10 @@ ceph_make() (
 		exit
 	fi
 	ceph_bare "$dir" || exit
+	# The map of a bootstrap has no addresses to add, and its monitors are meant to elect a leader among themselves.
+	if [ -n "$addresses" ]; then
+		ceph_override_initial_members "$id" || exit
+	fi
 
 	ceph_work || exit
 	printf %s "$map" | base64 -d >"$ceph_work/map" || exit
@@ -131,6 +135,8 @@ ceph_rejoin() (
 	id=$1 other=$2 addresses=$3
 	dir=/var/lib/ceph/mon/ceph-$id
 	quorate_is_first_call || exit 0
+	# Release 0.7.0 may have created this store.
+	ceph_override_initial_members "$id" || exit
 
 	known_monitors=''
 	if ceph_copy "$dir" && ceph_map_in_copy; then
@@ -175,10 +181,11 @@ ceph_relatch() (
 	sed "/^store=/d;\$a store=$ceph_store" "$latch" | quorate_replace "$latch" 644
 )
 
-# SERVICE ID: finishes a join once the monitor is in the quorum. It enables the unit, and deletes the mark `joining`.
+# SERVICE ID: finishes a join once the monitor is in the quorum. It enables the unit, and deletes its override and the mark `joining`.
 ceph_joined() (
 	service=$1 id=$2
 	[ -e "/var/lib/quorate/$service/joining" ] || exit 0
 	ceph_in_quorum "$id" || exit 0
+	ceph_end_override "$id" || exit
 	quorate_enable "ceph-mon@$id.service" && quorate_unmark "$service" joining
 )

@@ -18,6 +18,7 @@ import proof from "./check/proof.sh" with { type: "text" };
 import settings from "./settings/effective.sh" with { type: "text" };
 import newName from "./settings/new_name.sh" with { type: "text" };
 import commands from "./commands.sh" with { type: "text" };
+import firstStart from "./first_start.sh" with { type: "text" };
 import join from "./join.sh" with { type: "text" };
 import storeClone from "./store_clone.sh" with { type: "text" };
 import archive from "./tasks/archive.sh" with { type: "text" };
@@ -36,6 +37,7 @@ export const cephMonShell: string = [
   settings,
   comparison,
   commands,
+  firstStart,
   join,
   storeClone,
   archive,

@@ -84,7 +84,7 @@ ceph_look() {
 	# reading and proving are the process ids of background jobs, which are awaited at the end.
 	ceph_patience=4 reading='' proving=''
 	[ -z "$pid" ] || ask status 0 ceph_socket "$1" mon_status version =public_network =public_bind_addr =auth_supported \
-		=auth_cluster_required =auth_service_required
+		=auth_cluster_required =auth_service_required =ms_mon_cluster_mode
 	# $asked is the exit code of the last question. So the first branch is for a monitor that runs and has answered.
 	if [ -n "$pid" ] && [ "$asked" = 0 ]; then
 		# Empty if the monitor is outside the quorum.
@@ -169,6 +169,7 @@ ceph_look_stopped() {
 	ask proxmox 2 test -d /etc/pve
 	if [ ! -e "$dir/store.db/CURRENT" ]; then
 		ask strangers 0 ceph_strangers "$dir"
+		ask lost-keyring 0 ceph_lost_keyring "$1" "$dir"
 	elif [ -z "$pid" ] && { ! grep -qx Result=success unit.out || [ -e "/var/lib/quorate/$service/fenced" ]; }; then
 		# The store is scanned for damage only after a failure or a fence. A monitor that was stopped cleanly is simply
 		# started, because it may never read a corrupt block.

@@ -22,6 +22,24 @@ export function hasBadConfig({ name }: HostNode, seen: Observation): Objection |
   };
 }
 
+/** A new store elects itself if `mon_initial_members` has only its name. first_start.sh cannot override a flag of the unit. */
+export function electsItself(
+  node: HostNode,
+  seen: Observation,
+  options: CephMonOptions,
+): Objection | undefined {
+  const id = monitorOn(node, options);
+  if (seen.nodes[node.name]?.settings?.["mon_initial_members"] !== id) return undefined;
+  return {
+    rule: "S22",
+    evidence:
+      `the unit on ${node.name} has the flag --mon-initial-members ${id}, so a new monitor would start a cluster of its own`,
+    unblock: `remove that flag from ${placeOf(id).unit}; a cluster that has had a quorum does not need it`,
+    reason: { kind: "unsupported", what: "initialMembers", node: node.name },
+    preconditions: [{ kind: "hostSetting", node: node.name, file: placeOf(id).unit }],
+  };
+}
+
 /** Unknown files may be somebody's data, so no store is created beside them. */
 export function holdsStrangers(
   node: HostNode,

@@ -6,7 +6,7 @@
  */
 import type { Asked, HostNode, Notice, Objection, Observation } from "quorate";
 import { placeOf } from "../options.ts";
-import { AUTH, healthyNodes, itemsOf } from "./effective.ts";
+import { AUTH, healthyNodes, itemsOf, LINK_MODE } from "./effective.ts";
 import { detailsOf } from "../details.ts";
 
 /** The `ceph` program names errno 13 for a wrong key, and 95 if cephx is required and it has found no key. */
@@ -48,10 +48,10 @@ export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
   };
 }
 
-/** A monitor that shares no authentication method with the others never joins them, or rejects their clients. */
+/** A monitor that shares no authentication method or connection mode with the others never joins them, or rejects their clients. */
 export function otherAuth({ name }: HostNode, seen: Observation): Objection | undefined {
   const members = healthyNodes(seen).filter((facts) => facts.node !== name);
-  for (const setting of AUTH) {
+  for (const setting of [...AUTH, LINK_MODE]) {
     const own = itemsOf(seen.nodes[name]?.settings?.[setting]);
     const other = members.find((facts) => {
       const methods = itemsOf(facts.settings?.[setting]);
@@ -66,7 +66,7 @@ export function otherAuth({ name }: HostNode, seen: Observation): Objection | un
         }, but the monitor on ${other.node} ` +
         `runs with ${other.settings?.[setting]}`,
       unblock:
-        `in /etc/ceph/ceph.conf on ${name}, use the same auth_ settings as on ${other.node}; the next run continues`,
+        `in /etc/ceph/ceph.conf on ${name}, use the same ${setting} as on ${other.node}; the next run continues`,
       reason: { kind: "unsupported", what: "otherAuth", node: name, setting },
       preconditions: [{
         kind: "hostSetting",
@@ -78,4 +78,19 @@ export function otherAuth({ name }: HostNode, seen: Observation): Objection | un
     };
   }
   return undefined;
+}
+
+/** A monitor that finds no file for the setting `keyring` turns cephx off, and then cannot log in to the others. */
+export function lacksKeyring({ name }: HostNode, seen: Observation): Objection | undefined {
+  const files = detailsOf(seen.nodes[name]).lostKeyring;
+  const usesCephx = itemsOf(seen.nodes[name]?.settings?.["auth_cluster_required"]).includes("cephx");
+  if (files === undefined || !usesCephx) return undefined;
+  return {
+    rule: "S22",
+    evidence: `ceph.conf on ${name} sets keyring = ${files} for the monitor, but there is no such file`,
+    unblock:
+      `move that setting to the section [client] of /etc/ceph/ceph.conf on ${name}, or copy the file from a member`,
+    reason: { kind: "unsupported", what: "lostKeyring", node: name },
+    preconditions: [{ kind: "hostSetting", node: name, setting: "keyring", file: "/etc/ceph/ceph.conf" }],
+  };
 }

@@ -17,6 +17,8 @@ const FEATURE_BIT = /\(\d+\)/g;
 
 /** Ceph's settings for the methods of authentication between daemons, and for clients. */
 export const AUTH = ["auth_cluster_required", "auth_service_required"] as const;
+/** The setting that lists whether the monitors' connections may be plain (`crc`) or encrypted (`secure`). */
+export const LINK_MODE = "ms_mon_cluster_mode";
 
 /** `configured`: the answers of the admin socket to `config get`. A setting that is empty is left out. */
 export function settingsIn(
@@ -33,8 +35,12 @@ export function settingsIn(
   const supported = SUPPORTED_FEATURES.exec(outputOf(asks.features) ?? "")?.[1] ?? "";
   // The legacy setting `auth_supported` overrides the newer `auth_*_required` settings.
   const auth = AUTH.map((name) => [name, get("auth_supported") || get(name)] as const);
+  // This is empty unless a flag of the unit sets it (effective.sh).
+  const initialMembers = ["mon_initial_members", itemsOf(get("mon_initial_members")).join(",")] as const;
   return {
-    settings: Object.fromEntries(auth.filter(([, value]) => value !== "")),
+    settings: Object.fromEntries(
+      [...auth, [LINK_MODE, get(LINK_MODE)], initialMembers].filter(([, value]) => value !== ""),
+    ),
     details: {
       network: get("public_network") || undefined,
       storedNetworks: Object.fromEntries(
@@ -46,6 +52,7 @@ export function settingsIn(
       addresses: outputOf(asks.addresses)?.trim().split(/\s+/).join(" "),
       needsFeatures: status?.features.join(" "),
       hasFeatures: supported.replaceAll(FEATURE_BIT, "").replaceAll(",", " "),
+      lostKeyring: outputOf(asks["lost-keyring"])?.trim() || undefined,
       strangers: linesOf(outputOf(asks.strangers) ?? "").join(", ") || undefined,
       badConfig: /error reading config file\. (.+)/.exec(asks.settings?.err ?? "")?.[1],
     },

@@ -43,3 +43,14 @@ created 2026-12-23T16:11:10.262073+0000
 END
 `,
   );
+
+/** The environment file with which Quorate overrides `mon_initial_members`, relative to the host's folder. */
+export const overrideOf = (id: string): string => `units/ceph-mon@${id}.service.d/zz-quorate-join.env`;
+
+/** Lets the fake systemd report that file for the monitor's unit, as the real one does once it has the drop-in. */
+export const loadsOverride = (host: Host, id: string, more: Readonly<Record<string, string>> = {}) =>
+  host.unit({
+    LoadState: "loaded",
+    EnvironmentFiles: `${host.path(overrideOf(id))} (ignore_errors=no)`,
+    ...more,
+  });

@@ -110,7 +110,7 @@ Deno.test("the flags of a unit come from its command, the variables that this na
   });
   assert.equal(
     (await run(node, "ceph_flags ceph-mon@n4.service")).out,
-    `--conf /srv/b.conf\n--public-network ${STORAGE}\n--auth_cluster_required none\n-c /srv/a.conf\n`,
+    `--conf /srv/b.conf\n--public-network ${STORAGE}\n--mon-initial-members ,\n--auth_cluster_required none\n-c /srv/a.conf\n`,
   );
 });
 

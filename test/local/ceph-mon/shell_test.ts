@@ -1,12 +1,13 @@
 /** Tests the shell functions of the Ceph steps, and the files that they leave on a monitor's host. */
 import assert from "node:assert/strict";
 import { Host } from "../../unit/node/host.ts";
-import { list, run, store } from "./host.ts";
+import { list, loadsOverride, overrideOf, run, store } from "./host.ts";
 
 Deno.test("a wiped monitor that has a CRUSH location in the map is recreated", async () => {
   await using host = new Host();
   host.write("run/none", "");
   host.write("ceph/mon/ceph-n1/lost+found/x", "");
+  loadsOverride(host, "n1");
   list(host, "mon.n1; crush_location {datacenter=a}");
   host.program(
     "ceph-mon",
@@ -26,6 +27,7 @@ printf 'bWFw\\na2V5\\n' | ceph_make n1 '[v2:10.0.0.11:3300]'`,
 /** Runs `ceph_make` with this key. The stand-in for `ceph-mon --mkfs` needs a key file unless cephx is off, as Ceph's does. */
 function make(host: Host, key: string) {
   host.write("run/none", "");
+  loadsOverride(host, "n1");
   list(host, "mon.n1");
   host.program(
     "ceph-mon",
@@ -38,6 +40,27 @@ mkdir "$7/store.db" && echo MANIFEST >"$7/store.db/CURRENT"\n`,
 printf '%s\\n' bWFw '${key}' | ceph_make n1 '[v2:10.0.0.11:3300]'`,
   );
 }
+
+Deno.test("the override of mon_initial_members keeps the operator's present arguments, and is not added twice", async () => {
+  await using host = new Host();
+  const override = (more = "") => run(host, `ceph_override_initial_members n1${more}`);
+  for (const args of ["--debug-mon 5", "--log-file /var/log/$name.log"]) {
+    loadsOverride(host, "n1", { Environment: `"CEPH_ARGS=${args}"` });
+    assert.equal((await override()).code, 0);
+    assert.equal(
+      host.read(overrideOf("n1")),
+      `CEPH_ARGS="${args.replace("$", "\\$")} --mon-initial-members=,"\n`,
+    );
+  }
+  assert.equal((await override(" && ceph_end_override n1")).code, 0);
+  assert.deepEqual(host.list("units"), []);
+});
+
+Deno.test("no store is created if the unit does not get the override of mon_initial_members", async () => {
+  await using host = new Host();
+  const { code, err } = await run(host, "printf 'bWFw\\na2V5\\n' | ceph_make n1 '[v2:10.0.0.11:3300]'");
+  assert.deepEqual([code, /cannot override mon_initial_members/.test(err)], [1, true]);
+});
 
 Deno.test("monitors without cephx hand over no key, and a store is created without one", async () => {
   await using host = new Host();
@@ -236,6 +259,7 @@ ceph_is_spare n1 '[v2:10.0.0.11:3300]' 8`,
 
 Deno.test("ceph_rejoin requires a store that knows only the two monitors, and adds the joining one to its map", async () => {
   await using host = new Host();
+  loadsOverride(host, "n2");
   const rejoin = async (numbers: Readonly<Record<string, bigint>>, ...monitors: readonly string[]) => {
     store(host, "ceph/mon/ceph-n2", { "mkfs-monmap": 0n, ...numbers });
     list(host, monitors.map((name) => `mon.${name}`).join("\n1: [v2:10.0.0.12:3300/0] "));

@@ -47,6 +47,7 @@ const HARMS: Readonly<Record<ReasonKind, readonly [Harm, why: string] | undefine
   rolledBack: ["divergence", "old data and backups may have the only copy of the lost writes"],
   listsDiffer: ["divergence", "the lists may be those of two clusters"],
   twoLeaders: ["divergence", "either group may have writes that the other lacks"],
+  joinerServedAlone: ["divergence", "the same settings would start a second cluster again"],
   pathBlocked: ["network", "voters that cannot connect elect no leader"],
 
   unreadable: ["unknownState", "the data may be another cluster's, or in use"],

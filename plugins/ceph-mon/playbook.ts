@@ -4,6 +4,8 @@
  * voter.
  *
  * Quorate itself adds to these lists, in any playbook:
+ * - It records the earlier voters on a joining node (`witnesses`), until they confirm the join
+ *   (`confirm-join`).
  * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
  * - After `restartMember`, and after a task that interrupts a member, it waits (`wait-all`).
  * - If no write commits after the stop of `stopMember` (`wait-write`), it starts the member again.

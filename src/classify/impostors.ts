@@ -1,11 +1,14 @@
 /**
- * Finds impostors: a supervisor has started the service on a member's node without that member's data, and it runs as a cluster
+ * Finds impostors: the service was started without data, by a supervisor on a member's node or for a join, and it runs as a cluster
  * of its own. Its clients would see no data, so it is fenced before anything else is done (S3).
  *
  * @module
  */
 import { caseKey } from "../model/change_key.ts";
+import type { NodeFacts } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
 import { retryBackoff } from "../rules/retry_backoff.ts";
+import { setsOwnClusterAside } from "../rules/s03_joiner.ts";
 import { dueUnless, type Finding, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 
@@ -16,9 +19,22 @@ import { nodeObjection } from "./objections.ts";
 export const findImpostors = ({ target, seen, memory, wallMs }: Input): readonly Finding[] =>
   target.nodes.flatMap((node) => {
     const facts = seen.nodes[node.name];
-    if (facts?.impostor === undefined || (facts.impostor !== "empty" && seen.state !== "held")) return [];
-    if (facts.process === "no" && facts.unit.enabled === "disabled") return [];
+    if (facts === undefined || !isDue(facts, seen)) return [];
     const refusal = nodeObjection(node, facts) ??
       retryBackoff(memory, caseKey("retire", node.name), target.policy.repairTries, wallMs);
     return [dueUnless(refusal, { case: "retire", node, impostor: true })];
   });
+
+function isDue(facts: NodeFacts, seen: Observation): boolean {
+  const mayRun = facts.process !== "no" || facts.unit.enabled !== "disabled";
+  switch (facts.impostor) {
+    case "empty":
+      return mayRun;
+    case "unproven":
+      return mayRun && seen.state === "held";
+    case "joiner":
+      return facts.fenced !== "yes" || setsOwnClusterAside(facts, seen);
+    default:
+      return false;
+  }
+}

@@ -57,7 +57,7 @@ function evidenceFor(input: Input, change: Change): string {
       if (change.dead) return `${memberText(change.member)} is down`;
       return `the config lists ${change.node.name} in place of ${memberText(change.member)}`;
     case "retire":
-      if (change.impostor) return `${node} runs a cluster of its own in place of its member`;
+      if (change.impostor) return `${node} has started a cluster of its own`;
       if (change.staleId === "pristine") return `${node} is down: it has only the package's default instance`;
       if (originalOf(input.seen, change.node.name)) {
         return `${node} is a clone, with a copy of another member's data`;

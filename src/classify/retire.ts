@@ -34,6 +34,8 @@ function retirementOf(input: Input, node: HostNode): Finding | undefined {
   const facts = seen.nodes[node.name];
   // The node of a current member is repaired, not retired.
   if (!facts?.reached || memberOn(seen, node.name) !== undefined) return undefined;
+  // `findImpostors` sets such data aside, under a name that is never pruned.
+  if (facts.impostor === "joiner") return undefined;
   // A clone is left alone until the config asks for a member on it.
   const isWantedClone = isDesired(input, node.name) && originalOf(seen, node.name) !== undefined;
   const staleId = isWantedClone ? dataOwner(facts) : formerMemberId(input, facts);

@@ -124,8 +124,12 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   // A latch must list the current voters. Otherwise it would give the wrong cluster size during an outage.
   const isLatched = typeof facts.latch === "object" && latchHolds(facts.latch, member, input.seen) &&
     hasCurrentRoster(facts.latch, input.seen) && hasCurrentHistory(facts, input.seen);
+  // The change that writes the latch also confirms a join whose run was interrupted.
+  const confirmsJoin = facts.join !== undefined && member.health === "healthy";
   const firstStartDiffers = Object.keys(firstStart).length > 0;
-  const needsLatch = isStaying ? !isLatched || firstStartDiffers : firstStartDiffers && awaited;
+  const needsLatch = isStaying
+    ? !isLatched || firstStartDiffers || confirmsJoin
+    : firstStartDiffers && awaited;
   // A latch records where the data is, so the data has to be there (S3).
   if (needsLatch && facts.data.state === "present") {
     found.push({ member, node, settings: firstStart, latchOnly: true });

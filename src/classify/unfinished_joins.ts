@@ -28,6 +28,8 @@ function finishOrUndo(input: Input, member: Member): Finding {
   const facts = seen.nodes[node.name];
   // No write depends on a learner's data. So the learner is removed, its data is set aside, and it joins again.
   const hasBadData = facts?.data.state === "damaged" || facts?.impostor || member.diverged;
+  // Such a join is not repeated automatically, and its learner would block all other joins (S8).
+  if (facts?.join?.servedAlone && input.request?.do !== "retry") return removal(input, member);
   if (member.role === "learner" && hasBadData) return removal(input, member);
 
   const refusal = cannotContinue(node, facts) ?? unknownProcess(node, facts) ??

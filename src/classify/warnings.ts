@@ -20,7 +20,13 @@ export function warningsOf(
   policy: Policy,
   problems: readonly Problem[] = [],
 ): readonly Warning[] {
-  const nodes = Object.values(seen.nodes);
+  // A node that serves another cluster describes that cluster, so its advice would lead clients there.
+  const rivals = seen.conflicts.flatMap(({ reason }) =>
+    reason?.kind === "twoLeaders" || reason?.kind === "twoClusters" ? reason.nodes : []
+  );
+  const nodes = Object.values(seen.nodes).filter(({ node, impostor }) =>
+    impostor !== "joiner" && !rivals.includes(node)
+  );
   const all = [
     ...nodes.flatMap((facts) => nodeWarnings(facts, problems)),
     ...nodes.flatMap((facts) => oldData(facts, policy)),

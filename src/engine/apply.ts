@@ -196,6 +196,10 @@ class Loop {
       const why = `${change.case} of ${subjectOf(change)} was completed ${times} times, but is needed again`;
       return { outcome: "failed", why };
     }
+    // `--retry` permits one more join. It does not cover a node that has started its own cluster again in this run.
+    if (change.case === "retire" && change.impostor && this.state.request?.do === "retry") {
+      this.state.request = undefined;
+    }
     const provisioned = provisionedBy(change);
     if (provisioned !== undefined) unable.forget(provisioned);
     grace.reset();
@@ -278,11 +282,13 @@ class Loop {
 
 /**
  * Whether the verdict must wait until the cluster is stable. That applies to a report of success, and to every change
- * except the start of a stopped member, which cannot cost a vote.
+ * except the start of a stopped member and the fence of a second cluster, which cannot cost a vote.
  */
 function needsStableCluster(verdict: Verdict): boolean {
   if (verdict.kind !== "change") return verdict.kind === "steady";
-  return verdict.change.case !== "restart" && verdict.change.case !== "repairCrashed";
+  const { change } = verdict;
+  if (change.case === "retire") return !change.impostor;
+  return change.case !== "restart" && change.case !== "repairCrashed";
 }
 
 /**

@@ -111,6 +111,7 @@ const BY_REASON: Readonly<Record<ReasonKind, Certainty>> = {
   twoBootstraps: "proven",
   twoClusters: "proven",
   twoLeaders: "proven",
+  joinerServedAlone: "proven",
   undeclaredEffect: "proven",
   unreachable: "proven",
   unstable: "proven",

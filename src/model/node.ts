@@ -9,6 +9,7 @@ import type { Tri } from "./tri.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { Connections } from "./clients.ts";
 import type { Fingerprint, Identity, RecordedMember, ServiceView } from "./service_view.ts";
+import type { JoinRecord } from "./join_record.ts";
 import type { Notice } from "./notice.ts";
 import type { LatchHistory, Position } from "./position.ts";
 
@@ -293,9 +294,11 @@ export interface NodeFacts {
   readonly startsAtNewAddress?: true;
   /**
    * The service has started a cluster of its own, in place of the latched member or on a removed node. `empty`: that cluster began
-   * without data. `unproven`: an operator may have restored it.
+   * without data. `unproven`: an operator may have restored it. `joiner`: the node did so instead of joining.
    */
-  readonly impostor?: "empty" | "unproven";
+  readonly impostor?: "empty" | "unproven" | "joiner";
+  /** Set from the first start of a joining member until the earlier voters have confirmed the join. */
+  readonly join?: JoinRecord;
   /** The data that was set aside, the oldest first. */
   readonly aside: readonly Aside[];
   readonly latch: Latch | "none" | "unknown";

@@ -125,6 +125,7 @@ const IMPLIED = {
   latched: notForeign,
   twoClusters: noneForeign,
   twoLeaders: noneForeign,
+  joinerServedAlone: works,
   memberTwice: noneForeign,
   runs: stopped,
   answers: stopped,

@@ -72,8 +72,10 @@ export interface Reasons {
   readonly notThisService: { readonly nodes: readonly string[]; readonly cluster?: string | undefined };
   /** No host shows a trace of the cluster, although this manager has seen it running, or the config says that it exists. */
   readonly vanished: { readonly cluster?: string };
-  /** Members with one cluster id follow different leaders. `nodes`: those that do not follow the leader of the largest group. */
+  /** Members with one cluster id follow different leaders. `nodes`: those outside the group that the evidence favours, if any. */
   readonly twoLeaders: { readonly nodes: readonly string[] };
+  /** The member on this node was started to join the cluster, and has served without the earlier voters. */
+  readonly joinerServedAlone: { readonly node: string };
   readonly twoClusters: { readonly clusters: readonly string[]; readonly nodes: readonly string[] };
   /** Several nodes have the same member id. */
   readonly memberTwice: { readonly member: string; readonly nodes: readonly string[] };

@@ -51,6 +51,7 @@ look() {
 	[ ! -e "/var/lib/quorate/$service/dependents" ] || tell stopped-dependents yes
 	[ ! -e "/var/lib/quorate/$service/maintenance" ] || ask maintenance 0 look_mark "/var/lib/quorate/$service/maintenance"
 	[ ! -e "/var/lib/quorate/$service/accepted" ] || ask acceptance 0 look_mark "/var/lib/quorate/$service/accepted"
+	[ ! -e "/var/lib/quorate/$service/witnesses" ] || ask witnesses 0 look_mark "/var/lib/quorate/$service/witnesses"
 	pid='' name=''
 	[ -z "$main" ] || read -r name <"/proc/$main/comm"
 	# Usually the unit's main process is the member. Only otherwise is all of /proc searched.

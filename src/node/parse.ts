@@ -24,6 +24,7 @@ import { nextStartNotices, pathsToJudge, readMisplaced } from "./misplaced_data.
 import { guardNotices, lacksGuard } from "./guard.ts";
 import { hiddenUnitNotices } from "./hidden_unit.ts";
 import { readHostAddresses } from "./host_addresses.ts";
+import { readJoinRecord } from "./join_mark.ts";
 import { fatalLineOf, shortened, withExit, withoutExitLogs } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
 import { readTaskChecks } from "./task_checks.ts";
@@ -119,6 +120,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     installed: byPlugin.installed,
     ...readTaskChecks(asks),
     ...readAcceptance(asks.acceptance?.out),
+    ...readJoinRecord(asks.witnesses?.out),
     ...(asks.maintenance && { maintenanceMark: readMaintenance(asks.maintenance, document.timeMs) }),
     ...(asks["no-room"] && { noRoomIn: asks["no-room"].out }),
     ...(unwritable && { unwritable }),

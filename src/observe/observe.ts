@@ -15,6 +15,7 @@ import { foreignData, selfContradiction, withIdsCompared } from "../rules/s03_id
 import { latchedClusters, likeliestCluster } from "../model/cluster_ids.ts";
 import { leaderGroups } from "../rules/s03_leaders.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
+import { withOwnClusters } from "./joiners.ts";
 import { matchMembers } from "./match.ts";
 import { withMaintenance } from "./maintenance.ts";
 import { withCompleteIds } from "./partial_ids.ts";
@@ -49,7 +50,8 @@ export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">
 
 /** Builds the observation from the nodes' answers. Pure. */
 export function observe(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
-  const facts = withPossibleCopies(withCompleteIds(answers.facts, reader.completeId), answers.copies ?? {});
+  const identified = withCompleteIds(answers.facts, reader.completeId);
+  const facts = withPossibleCopies(withOwnClusters(identified), answers.copies ?? {});
   const views = sortViews(facts, answers.lastingLeaders ?? []);
   const servingId = views.trusted[0]?.identity?.clusterId;
   const hasQuorum = servingId !== undefined;
@@ -124,7 +126,9 @@ export function rivalLeaders({ nodes, conflicts }: Observation): readonly string
   if (conflicts.some(({ reason }) => reason?.kind === "twoClusters" || reason?.kind === "twoLeaders")) {
     return [];
   }
-  return leaderGroups(currentViews(nodes).filter(([, view]) => hasTrustedList(view))).map(({ key }) => key);
+  return leaderGroups(currentViews(nodes).filter(([, view]) => hasTrustedList(view)), nodes).map(({ key }) =>
+    key
+  );
 }
 
 /**

@@ -9,14 +9,13 @@ import { formerClusters, type Observation } from "../model/observation.ts";
 import { sameIdsOtherData, twoClusters } from "../rules/s03_identity.ts";
 import { leaderGroups, twoLeaders } from "../rules/s03_leaders.ts";
 import { isRunningCopy } from "../rules/s03_possible_copy.ts";
-import { latchedClusters } from "../model/cluster_ids.ts";
-
-type NodeView = readonly [node: string, view: ServiceView];
+import { isConfirmed, joinerServesAlone } from "../rules/s03_joiner.ts";
+import { type NodeView, sideOrder } from "./sides.ts";
 
 export interface SortedViews {
   /** The views of this cluster that have a trusted member list. Empty without a quorum. */
   readonly trusted: readonly ServiceView[];
-  /** The views of members that serve another cluster, follow another leader, or may be copies. */
+  /** The views of members that serve another cluster, follow another leader, may be copies, or have joined unconfirmed. */
   readonly rivals: ReadonlySet<ServiceView>;
   /** All views except those of rivals. */
   readonly accepted: readonly ServiceView[];
@@ -39,41 +38,38 @@ export function sortViews(facts: Observation["nodes"], lastingLeaders: readonly 
   const nodes = Object.values(facts);
   const current = currentViews(facts);
   const copies = nodes.filter(isRunningCopy).flatMap(({ view }) => view ?? []);
-  const serving = likeliestFirst(
-    current.filter(([, view]) => hasTrustedList(view) && !copies.includes(view)),
-    latchedClusters(nodes),
-  );
-  const clusterId = serving[0]?.[1].identity?.clusterId;
+  const claimed = current.filter(([, view]) => hasTrustedList(view) && !copies.includes(view));
+  const order = sideOrder(claimed, facts);
+  const serving = claimed.toSorted(order);
 
   const idConflicts = [...twoClusters(serving, nodes), ...sameIdsOtherData(serving, nodes)];
-  const groups = idConflicts.length > 0 ? [] : leaderGroups(serving, lastingLeaders);
-  const listConflicts = groups.length > 0 ? twoLeaders(groups) : listsDiffer(serving);
-
+  const groups = idConflicts.length > 0 ? [] : leaderGroups(serving, facts, lastingLeaders);
+  const [first] = serving;
   const withOtherLeader = groups.slice(1).flatMap((group) => group.nodes);
-  const isRival = ([node, view]: NodeView): boolean =>
-    view.identity?.clusterId !== clusterId || withOtherLeader.includes(node);
-  const rivals = new Set([...serving.filter(isRival).map(([, view]) => view), ...copies]);
-  const withoutRivals = (views: readonly NodeView[]): readonly ServiceView[] =>
-    views.map(([, view]) => view).filter((view) => !rivals.has(view));
-  return {
-    trusted: withoutRivals(serving),
-    rivals,
-    accepted: withoutRivals(current),
-    conflicts: [...idConflicts, ...listConflicts],
-  };
-}
-
-/**
- * Sorts the views so that the cluster with the most latches comes first, whatever the order of the nodes. A member that
- * has started alone on an empty disk may have the same cluster id, and comes after the others.
- */
-function likeliestFirst(views: readonly NodeView[], latchedIds: readonly string[]): readonly NodeView[] {
-  const latches = (view: ServiceView): number =>
-    latchedIds.filter((id) => id === view.identity?.clusterId).length;
-  const alone = (view: ServiceView): number => Number(view.alwaysAlone === true);
-  return views.toSorted(([, first], [, second]) =>
-    latches(second) - latches(first) || alone(first) - alone(second)
+  const otherSides = serving.filter(([node, view]) =>
+    view.identity?.clusterId !== first?.[1].identity?.clusterId || withOtherLeader.includes(node)
   );
+  // If nothing but the order of the nodes favours one side, neither side is taken for the cluster.
+  const isUndecided = first !== undefined && otherSides.some((other) => order(first, other) === 0);
+  const listConflicts = groups.length > 0 ? twoLeaders(groups, isUndecided) : listsDiffer(serving);
+
+  const ownSide = isUndecided ? [] : serving.filter((one) => !otherSides.includes(one));
+  const trusted = ownSide.filter(([node, view]) => {
+    const isJoiner = facts[node]?.join !== undefined;
+    return !isJoiner || isConfirmed(view, nodes);
+  }).map(([, view]) => view);
+  // Beside a quorum, a joiner that it does not confirm is unhealthy. Without one, the joiner's list is still evidence.
+  const doubted = trusted.length > 0 || isUndecided ? serving : otherSides;
+  const rivals = new Set([
+    ...doubted.map(([, view]) => view).filter((view) => !trusted.includes(view)),
+    ...copies,
+  ]);
+  return {
+    trusted,
+    rivals,
+    accepted: current.map(([, view]) => view).filter((view) => !rivals.has(view)),
+    conflicts: [...idConflicts, ...listConflicts, ...nodes.flatMap(joinerServesAlone)],
+  };
 }
 
 /** The view with the highest term, and then the highest index. */

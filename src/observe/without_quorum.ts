@@ -41,7 +41,7 @@ export function withoutQuorum(
     return voterNames(storedMembers.map((member) => ({ ...member, node: nodeOf.get(member.id) })));
   };
   const current = all.map((one): NodeFacts =>
-    isReplaced(one) || one.impostor === "empty" ? { ...one, process: "no", view: undefined } : one
+    isReplaced(one) || startedEmpty(one) ? { ...one, process: "no", view: undefined } : one
   );
   const unseen = possibleQuorum(Object.fromEntries(current.map((one) => [one.node, one])), [
     voterNames(members),
@@ -50,6 +50,8 @@ export function withoutQuorum(
   ]);
   return unseen.length === 0 ? { state: "lost" } : { state: "unknown", unseen };
 }
+
+const startedEmpty = ({ impostor }: NodeFacts): boolean => impostor === "empty" || impostor === "joiner";
 
 const voterNames = (members: readonly Pick<Member, "role" | "node" | "name" | "id">[]): readonly string[] =>
   members.filter(({ role }) => role === "voter").map(({ node, name, id }) => node ?? (name || id));

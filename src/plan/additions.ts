@@ -10,6 +10,7 @@ import type { ChangeToPlan } from "./change_to_plan.ts";
 import { withDamageTests } from "./damage_tests.ts";
 import { withFinalWait } from "./final_wait.ts";
 import { withHookSteps } from "./hook_steps.ts";
+import { withJoinRecord } from "./join_steps.ts";
 import { withKill } from "./kill_step.ts";
 import { loadSteps } from "./load_steps.ts";
 import { withMaintenanceMarks } from "./maintenance_steps.ts";
@@ -44,6 +45,11 @@ type Addition =
   );
 
 export const ADDITIONS: readonly Addition[] = [
+  {
+    insert: withJoinRecord,
+    text:
+      "It records the earlier voters on a joining node (`witnesses`), until they confirm the join (`confirm-join`).",
+  },
   {
     insert: withKill,
     text: "Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).",

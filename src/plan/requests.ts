@@ -18,6 +18,7 @@ import { restartStep, stopStep } from "../playbook/standard/steps.ts";
 import { node } from "../playbook/dsl/where.ts";
 import { withInsertions } from "./additions.ts";
 import { refusesAtOnce } from "./change_to_plan.ts";
+import { ownClusterSteps } from "./join_steps.ts";
 import { provisionSteps } from "./provision_steps.ts";
 
 export function stepsFor(
@@ -26,6 +27,9 @@ export function stepsFor(
   change: Change,
   context: StepContext,
 ): readonly Step[] {
+  // A playbook's case `retire` is written for former members, and would judge this data by its ids.
+  const ownCluster = ownClusterSteps(service, change, context.seen);
+  if (ownCluster !== undefined) return ownCluster;
   const steps = change.case === "task" && change.requested !== undefined
     ? requestedSteps(service, change, change.requested, context)
     : service.steps(change, context);

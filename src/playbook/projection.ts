@@ -63,10 +63,10 @@ export function project(seen: Observation, effect: Effect): Observation {
       return withNode(
         effect.rebuilds ? withoutCopy(seen, effect.whose) : seen,
         effect.node,
-        ({ impostor: _, ...facts }) => ({
+        ({ impostor, ...facts }) => ({
           ...facts,
           data: { state: "empty", identity: "none", place: facts.data.place },
-          ...(effect.rebuilds ? {} : { latch: "none", started: "none" }),
+          ...(effect.rebuilds || impostor === "joiner" ? {} : { latch: "none", started: "none" }),
         }),
       );
     case "prunes":
@@ -77,7 +77,11 @@ export function project(seen: Observation, effect: Effect): Observation {
     case "succeeds":
       return succeeded(seen, effect.node, effect.former);
     case "latches":
-      return withNode(seen, effect.node, (facts) => ({ ...facts, latch: latchOf(seen, facts) }));
+      return withNode(
+        seen,
+        effect.node,
+        ({ join: _confirmed, ...facts }) => ({ ...facts, latch: latchOf(seen, facts) }),
+      );
     case "unguards":
       return withNode(seen, effect.node, ({ strayGuards: _removed, ...facts }) => facts);
     case "unlatches":

@@ -64,6 +64,7 @@ export function availabilityLine(
   { seen: { quorum, state, nodes }, assessment }: ScreenInput,
   { widerSearch }: Invocation = {},
 ): Line {
+  if (assessment.problems.some(isSplit)) return [["red", "two clusters serve"], "."];
   const voters = `${quorum.healthy} of ${quorum.voters} voters healthy`;
   switch (assessment.availability) {
     case "serving":
@@ -82,6 +83,10 @@ export function availabilityLine(
       return [["yellow", "state unknown"], ". Quorate cannot confirm that clients get service."];
   }
 }
+
+/** Each side of a split has its own quorum, so no count of voters describes the service. */
+const isSplit = ({ reason }: Problem): boolean =>
+  reason?.kind === "twoLeaders" || (reason?.kind === "twoClusters" && reason.clusters.length > 1);
 
 /** A latch proves that there was a quorum. Data does not, because a member stores its ids before the first election. */
 function noQuorumText(nodes: Observation["nodes"] = {}): string {

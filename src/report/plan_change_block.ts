@@ -60,7 +60,7 @@ function whyOf(change: Change): string {
         ? `${memberText(change.member)} is down; ${change.node.name} takes its place`
         : `the config asks for ${change.node.name} instead of ${memberText(change.member)}`;
     case "retire":
-      if (change.impostor) return `${change.node.name} has lost its data, and started a separate cluster`;
+      if (change.impostor) return `${change.node.name} has started a cluster of its own`;
       if (change.staleId === "pristine") {
         return `${change.node.name} has only the package's unused default instance; it then joins again`;
       }

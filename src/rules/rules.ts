@@ -24,6 +24,7 @@ import { waitsForStability } from "./s30_unstable.ts";
 import { discardsAfterRollback } from "./s32_rollback.ts";
 import { unclearCluster } from "./unclear_cluster.ts";
 import { removesLastAddress } from "./clients/s31_last_address.ts";
+import { afterOwnCluster } from "./s03_joiner.ts";
 import { usesPossibleCopy } from "./s03_possible_copy.ts";
 
 export const rules: Rule[] = [
@@ -43,6 +44,7 @@ export const rules: Rule[] = [
   { about: "change", check: discardsAfterRollback, isFinal: true, only: ["loop"] },
   { about: "change", check: touchesForeignUnit, isFinal: true },
   { about: "change", check: usesPossibleCopy, isFinal: true },
+  { about: "change", check: afterOwnCluster, isFinal: true, only: ["loop"] },
   { about: "change", check: forbidsExpiredRestart, only: ["expiredRestart"] },
   { about: "change", check: forbidsHostWork, only: ["hostWork"] },
   { about: "change", check: ({ judge }, change) => judge.refused?.(change) },

@@ -8,6 +8,7 @@
  */
 import { movingDataAside } from "../model/manual_work.ts";
 import type { ServiceView } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /**
@@ -26,10 +27,14 @@ interface Following {
 }
 
 /**
- * Groups the members by leader and term, the largest group first. Empty unless they name different leaders. `keys`: the groups that
+ * Groups the members by leader and term, in the order of the views. Empty unless they name different leaders. `keys`: the groups that
  * the earlier checks have found; other groups are ignored.
  */
-export function leaderGroups(views: TrustedViews, keys?: readonly string[]): readonly Following[] {
+export function leaderGroups(
+  views: TrustedViews,
+  facts: Observation["nodes"],
+  keys?: readonly string[],
+): readonly Following[] {
   const withLeader = views.filter(([, view]) => view.leaderId !== undefined);
   if (withLeader.every(([, view]) => view.leaderId === withLeader[0]?.[1].leaderId)) return [];
   const groups = [...Map.groupBy(withLeader, ([, view]) => `${view.leaderId} ${view.term}`)]
@@ -37,27 +42,35 @@ export function leaderGroups(views: TrustedViews, keys?: readonly string[]): rea
     .map(([key, followers]) => ({
       key,
       leader: followers[0]?.[1].leaderId ?? "",
-      nodes: followers.map(([node]) => node),
+      nodes: [...new Set(followers.flatMap(([node, view]) => [node, ...quorumNodes(view, facts)]))],
     }));
-  if (groups.some(({ leader }) => leader !== groups[0]?.leader)) {
-    return groups.sort((a, b) => b.nodes.length - a.nodes.length);
-  }
-  return [];
+  return groups.some(({ leader }) => leader !== groups[0]?.leader) ? groups : [];
 }
 
-/** The refusal for groups that stayed the same through all checks. */
-export function twoLeaders(groups: readonly Following[]): readonly Refusal[] {
-  const [largest, ...others] = groups;
-  if (largest === undefined) return [];
+/** The nodes whose members are in the quorum of this view, for a service in which one member reads for all. */
+export const quorumNodes = (
+  { inQuorum = [], leaderId }: ServiceView,
+  facts: Observation["nodes"],
+): readonly string[] =>
+  Object.values(facts).filter(({ view }) =>
+    view?.leaderId === leaderId && inQuorum.includes(view?.identity?.memberId ?? "")
+  ).map(({ node }) => node);
+
+/** The refusal for groups that stayed the same through all checks. Unless it `isUndecided`, the evidence favours the first. */
+export function twoLeaders(groups: readonly Following[], isUndecided = false): readonly Refusal[] {
+  const [likeliest, ...others] = groups;
+  if (likeliest === undefined) return [];
   const described = groups.map(({ leader, nodes }) => `member ${leader} leads ${nodes.join(", ")}`);
-  const otherNodes = others.flatMap(({ nodes }) => nodes);
+  const doubted = (isUndecided ? groups : others).flatMap(({ nodes }) => nodes);
+  const giveUp = isUndecided
+    ? `Then, if no client needs the other one, ${movingDataAside("each of its nodes")}`
+    : `If it is that of ${likeliest.nodes.join(", ")}, and no client needs the other one on ` +
+      `${doubted.join(", ")}, ${movingDataAside(doubted.join(", "))}`;
   return [{
     rule: "S3",
     evidence: `two clusters serve at once, each with its own leader and data: ${described.join("; ")}`,
     unblock: "never give these members the same list while they have different data. " +
-      "Check with the service's own client which cluster has your data. " +
-      `If it is that of ${largest.nodes.join(", ")}, and no client needs the other one on ` +
-      `${otherNodes.join(", ")}, ${movingDataAside(otherNodes.join(", "))}`,
-    reason: { kind: "twoLeaders", nodes: otherNodes },
+      `Check with the service's own client which cluster has your data. ${giveUp}`,
+    reason: { kind: "twoLeaders", nodes: doubted },
   }];
 }

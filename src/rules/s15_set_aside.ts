@@ -50,6 +50,8 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
       "nothing to do: the next run stops the service first",
     );
   }
+  // The earlier voters hold the quorum without this node, so its cluster is not theirs.
+  if (facts.impostor === "joiner" && seen.state === "held") return undefined;
   if (typeof data.identity === "string") {
     return refuse(
       { kind: "unreadable", node, what: "owner" },

@@ -106,6 +106,11 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
       keys.forEach((key) => host.marks.delete(key));
       return ok;
     },
+    quorate_abandon_join: () => {
+      if (!host.marks.get("witnesses")?.has("servedAlone")) host.marks.delete("witnesses");
+      return ok;
+    },
+    quorate_keep_own_cluster: () => keepOwnCluster(world, host),
     quorate_forget: ([, , cluster]) => {
       if (!host.marks.has("latch")) return ok;
       if (host.marks.get("latch")?.get("clusterId") !== cluster) {
@@ -113,7 +118,7 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
       }
       if (host.process) return failed("the unit is not stopped");
       judge.forgets(world, host, cluster);
-      for (const mark of ["started", "intent", "latch", "guard"]) host.marks.delete(mark);
+      for (const mark of ["started", "intent", "witnesses", "latch", "guard"]) host.marks.delete(mark);
       return ok;
     },
     quorate_set_keys: ([, , ...lines]) => setKeys(host, lines),
@@ -186,7 +191,7 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
         "latch",
         new Map([...place(host), ...own, ...pairs(former === "" ? [] : [`former=${former}`])]),
       );
-      for (const mark of ["started", "intent"]) host.marks.delete(mark);
+      for (const mark of ["started", "intent", "witnesses"]) host.marks.delete(mark);
       await world.time.sleep(world.random.int(5, 50));
       const disk = host.volume.disk;
       if (disk !== undefined && disk.memberId !== whose) {
@@ -269,6 +274,7 @@ export async function startNew(world: World, host: Host): Promise<ShellResult> {
   if (host.volume.disk !== undefined) return failed("the data directory holds data");
   if (host.process) return failed(`${called} runs already`);
   host.marks.delete("guard");
+  host.marks.delete("witnesses");
   host.marks.set("started", place(host));
   await world.time.sleep(world.random.int(5, 40));
   judge.startsNew(world, host);
@@ -283,8 +289,33 @@ function setAside(world: World, host: Host, by: RunHistory): ShellResult {
   const { disk } = host.volume;
   if (disk === undefined) return ok;
   judge.setsAside(world, host, by);
+  if (disk === host.ownCluster?.disk) {
+    world.violate(
+      "the newest data of a cluster stays",
+      `${host.name} sets its own cluster aside, to be pruned`,
+    );
+  }
   if (host.process) world.end(host, "exit-code");
   putAside(world, host, disk);
+  return ok;
+}
+
+function keepOwnCluster(world: World, host: Host): ShellResult {
+  const { disk } = host.volume;
+  if (host.process) return failed("the unit is not stopped");
+  if (disk !== undefined && disk !== host.ownCluster?.disk) {
+    world.violate(
+      "data of a current member stays",
+      `${host.name} takes its data for that of a cluster of its own`,
+    );
+  }
+  world.tell(host.name, "sets the data of its own cluster aside");
+  if (disk !== undefined) host.keptClusters++;
+  erase(host.volume);
+  host.marks.set(
+    "witnesses",
+    new Map([...host.marks.get("witnesses") ?? [], ["keptIn", "data.own_cluster"]]),
+  );
   return ok;
 }
 

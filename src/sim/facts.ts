@@ -23,6 +23,8 @@ import { readMaintenance } from "../node/maintenance_mark.ts";
 import { noAnswer } from "./model.ts";
 import { readAcceptance } from "../node/acceptance_mark.ts";
 import { readHistory } from "../node/history_line.ts";
+import { readJoinRecord } from "../node/join_mark.ts";
+import { withOwnCluster } from "./faults/own_cluster.ts";
 import { readRoster } from "../node/roster_line.ts";
 
 /** The facts of one host, as its own node check would report them. */
@@ -90,12 +92,13 @@ export function factsOf(world: World, host: Host): NodeFacts {
     boot: String(host.boots),
     ...maintenanceOn(world, host),
     ...readAcceptance(textOf(host.marks.get("accepted"))),
+    ...readJoinRecord(textOf(host.marks.get("witnesses"))),
     ...storedPositionsOn(host),
     clockOffsetMs: host.clockMs,
     disk: { freeBytes: host.full ? 0 : 1e11, totalBytes: 2e11, readOnly: false },
     notices: [],
   };
-  return world.cluster.amend?.(host, facts) ?? facts;
+  return withOwnCluster(world, host, world.cluster.amend?.(host, facts) ?? facts);
 }
 
 const answerOf = (world: World, host: Host): ServiceView =>

@@ -5,6 +5,7 @@
  */
 import type { DataPlace, HostNode } from "../model/node.ts";
 import type { RunHistory } from "./checks/invariants.ts";
+import type { OwnCluster } from "./faults/own_cluster.ts";
 import type { Disk, Entry, SimulatedPeer } from "./peer.ts";
 
 /** A file system that a data directory can be on. */
@@ -87,6 +88,11 @@ export class Host {
   lastError: string | undefined;
   /** Since when a firewall has blocked all incoming connections except SSH. Outgoing connections still work. */
   closedSince: number | undefined;
+  /** The host's settings make an empty member start a cluster of its own (faults/own_cluster.ts). */
+  electsItself: "withSameId" | "withOtherId" | undefined;
+  ownCluster: OwnCluster | undefined;
+  /** How often the data of such a cluster was set aside. */
+  keptClusters = 0;
   fence = false;
   /** The content of the service's lock file. */
   lockLine = "";
@@ -151,6 +157,10 @@ export class Host {
   }
   /** Whether any process of the service is running. */
   get process(): boolean {
-    return this.peer !== undefined || this.unit.active === "activating";
+    return this.peer !== undefined || this.unit.active === "activating" || this.servesAlone;
+  }
+  get servesAlone(): boolean {
+    return this.ownCluster?.disk === this.volume.disk && this.ownCluster !== undefined &&
+      this.unit.active === "active";
   }
 }

@@ -70,7 +70,7 @@ export async function up(world: World, host: Host, env: ReadonlyMap<string, stri
 /** Whether the start is complete. With `Type=notify`, the member must know a leader; other units are up immediately. */
 function isUp(world: World, host: Host): boolean {
   world.cluster.catchUp(); // Heartbeats reach the member even if no client writes.
-  if (world.cluster.notifies && !host.peer?.ready) return false;
+  if (world.cluster.notifies && !host.peer?.ready && !host.servesAlone) return false;
   if (host.peer?.ready) host.unit = { ...host.unit, active: "active" };
   return true;
 }

@@ -6,6 +6,7 @@
 import type { HostNode, RecordedMember } from "../model/node.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { judgeBoot } from "./checks/copies.ts";
+import { startsOwnCluster } from "./faults/own_cluster.ts";
 import { Host } from "./host.ts";
 import type { Cluster, Feature, Model } from "./model.ts";
 import { type Entry, holds, type SimulatedPeer } from "./peer.ts";
@@ -226,7 +227,7 @@ export class World {
     const { turn } = host;
     this.time.after(Math.max(1_000, host.startedAt + host.limitMs - this.time.now), () => {
       this.cluster.catchUp();
-      if (host.turn !== turn || !host.up || host.peer?.ready) return;
+      if (host.turn !== turn || !host.up || host.peer?.ready || host.servesAlone) return;
       if (host.frozen || this.time.now - host.startedAt < host.limitMs) return this.#limit(host);
       this.tell(host.name, "its start is ended: it takes too long");
       this.lastFault = this.time.now;
@@ -266,8 +267,10 @@ export class World {
     if (this.staleAddressOn(host) !== undefined) return this.#exits(host, "cannot assign requested address");
     const damage = host.volume.disk?.damage;
     if (damage !== undefined) return this.#exits(host, damage.proof === "none" ? "panic" : DAMAGE_ERROR);
+    const wasEmpty = host.volume.disk === undefined || this.cluster.blank(host.volume.disk);
     const found = this.cluster.open(host);
     if (typeof found === "string") return this.#exits(host, found);
+    if (startsOwnCluster(this, host, found, wasEmpty)) return;
     this.tell(host.name, `runs as member ${found.memberId} of ${found.realm}`);
     judgeBoot(this, host, found);
     this.cluster.change(() => {

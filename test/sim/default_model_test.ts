@@ -134,7 +134,7 @@ Deno.test("a service without learners fits: a member votes by its start, and kee
   );
   const trace = await traceOf({ ...service, joinsAs: "voter" }, 20);
   assert.match(trace, / n4 joins: n1 n2 n3 n4\n/);
-  assert.match(trace, /repairWiped (n\d)\n.* stage:\1 .*\n.*\n.* runs as member/);
+  assert.match(trace, /repairWiped (n\d)\n.* stage:\1 .*\n.* witnesses:\1 .*\n.*\n.* runs as member/);
 });
 
 Deno.test("forget allows a new bootstrap, but only after the last disk is gone", async () => {

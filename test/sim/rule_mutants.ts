@@ -323,8 +323,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "data is deleted instead of set aside",
     ["test/local/node/fence_test.ts", "test/golden/plan_test.ts"],
     shared(
-      "sh`${setAsideCommand(whose, layout)} && quorate_unmark",
-      "sh`rm -rf -- ${layout.dataDir} && quorate_unmark",
+      "sh`${setAsideCommand(whose, layout)} && ${unmark}",
+      "sh`rm -rf -- ${layout.dataDir} && ${unmark}",
     ),
   ),
   mutant(
@@ -360,8 +360,8 @@ export const ruleMutants: readonly RuleMutant[] = [
       "...given(isOwnData, () => [setAside(node, member.id, layout)]), fenceForGood(node, seen, layout)",
     ),
     shared(
-      "sh`${setAsideCommand(whose, layout)} && quorate_unmark",
-      "sh`mv ${layout.dataDir} ${layout.dataDir}.old && quorate_unmark",
+      "sh`${setAsideCommand(whose, layout)} && ${unmark}",
+      "sh`mv ${layout.dataDir} ${layout.dataDir}.old && ${unmark}",
     ),
     rules("s15_set_aside")(
       "if (seen.members.some((member) => member.id === memberId)) {",

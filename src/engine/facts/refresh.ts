@@ -207,16 +207,12 @@ export class Refresher {
   }
 
   /**
-   * Builds an observation without the `silent` nodes. For some services one node reads the member list for all, so if
-   * that node is silent, another node reads the list.
+   * Builds an observation without the `silent` nodes. For some services one node reads the member list for its whole
+   * quorum. Another node reads the list if no such read counts, or if that node is in a quorum that has not read.
    */
   async #observeWithout(silent: ReadonlySet<string>): Promise<Observation> {
     const seen = this.current.without(silent, {});
-    if (seen.state === "held") return seen;
-    const readers = Object.values(seen.nodes).filter((facts) => facts.view?.couldRead === true).map((facts) =>
-      facts.node
-    );
-    const [node] = this.hosts(readers);
+    const [node] = this.hosts(furtherReaders(seen));
     if (node === undefined) return seen;
     await this.#startCheck(node, { reads: true });
     return this.current.without(silent, {});
@@ -238,4 +234,14 @@ export class Refresher {
     const replies = await outside.checks.peers(service, doubtful, from, maxAgeMs);
     doubtful.forEach((member) => answers.set(member.id, replies[member.id] ?? "unknown"));
   }
+}
+
+/** The nodes whose read could show a quorum that no other read has shown. A joiner's read would not count (S3). */
+function furtherReaders({ state, nodes }: Observation): readonly string[] {
+  const all = Object.values(nodes);
+  const covered = state === "held" ? all.flatMap(({ view }) => view?.inQuorum ?? []) : [];
+  return all.filter(({ view, join }) => {
+    const isCovered = covered.includes(view?.identity?.memberId ?? "");
+    return view?.couldRead === true && !isCovered && join === undefined;
+  }).map(({ node }) => node);
 }

@@ -364,7 +364,8 @@ export class View {
     if (state !== "held") return undefined;
     const readers = members.filter((member) =>
       member.role === "voter" && member.health === "healthy" && member.node !== undefined &&
-      facts[member.node]?.reached === true && facts[member.node]?.view?.couldRead !== true
+      facts[member.node]?.reached === true && facts[member.node]?.view?.couldRead !== true &&
+      facts[member.node]?.join === undefined
     );
     const fresh = readers.find((member) => this.#cache.knowsRecord(member.node ?? "", FRESH_MS));
     const requested = readers.find((member) => nodes.includes(member.node ?? ""));

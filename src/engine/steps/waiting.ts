@@ -15,6 +15,7 @@ import { memberOn, type Observation, type Policy } from "../../model/observation
 import type { Stall } from "../../model/proof.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
+import { runsOwnCluster, servedAloneText } from "../../rules/s03_joiner.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 
 /**
@@ -78,6 +79,8 @@ export class Waiting {
    */
   judge(seen: Observation, pending: readonly string[], working = pending): StepEnd | undefined {
     const { execution } = this;
+    const impostor = Object.values(seen.nodes).find(runsOwnCluster);
+    if (impostor !== undefined) return { kind: "outdated", why: servedAloneText(impostor.node) };
     const now = execution.run.outside.clock.now();
     const limitMs = execution.stallLimitMs ?? Infinity;
     this.lastSeen = [

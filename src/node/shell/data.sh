@@ -84,6 +84,41 @@ quorate_set_aside() (
 	quorate_rename_data_and_log "$dir" "$log" "$label"
 )
 
+# UNIT SERVICE PROCESS DIR: renames the data of a joiner's own cluster to DIR.quorate-TIME-own_cluster, and records that path in
+# the mark `witnesses`. Clients may have written to that cluster.
+# The name has no ids, so no release of Quorate prunes or restores the directory.
+# Reads: quorate_log_dir (from src/node/shell.ts).
+quorate_keep_own_cluster() (
+	unit=$1 service=$2 process=$3
+	mark=/var/lib/quorate/$service/witnesses
+	dir=$(quorate_real_path "$4") || exit
+	log=''
+	if [ -n "${quorate_log_dir-}" ]; then
+		log=$(quorate_real_path "$quorate_log_dir") || exit
+		quorate_put_empty "$log" || exit
+	fi
+	quorate_put_empty "$dir" || exit
+	if ! grep -qsx servedAlone=yes "$mark"; then
+		quorate_fail "nothing on this node says that it has served a cluster of its own"
+		exit
+	fi
+	# An earlier call has finished.
+	if grep -q '^keptIn=' "$mark"; then exit 0; fi
+
+	quorate_stopped "$unit" "$process" "$dir" || exit
+	if ! quorate_is_bare "$dir" || ! quorate_is_bare "${log:-$dir}"; then
+		quorate_rename_data_and_log "$dir" "$log" own_cluster || exit
+	fi
+	# The names sort by time. There is none if an operator has already moved the data.
+	kept=$dir
+	for path in "$dir"/.quorate-*-own_cluster "$dir".quorate-*-own_cluster; do
+		if [ -d "$path" ]; then kept=$path; fi
+	done
+	text=$(cat -- "$mark") || exit
+	quorate_replace "$mark" 644 "$text
+keptIn=$kept"
+)
+
 # DIR LOG LABEL: renames the log, and then the data, to names that end with quorate-TIME-LABEL. LOG is empty if the log is in DIR.
 quorate_rename_data_and_log() (
 	dir=$1 log=$2 label=$3

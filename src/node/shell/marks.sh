@@ -2,6 +2,7 @@
 #   intent    a bootstrap is about to start the service here
 #   started   the service was started here, so missing data is lost data
 #   latch     which member's data this node holds, and where that data is stored
+#   witnesses a member was started here to join a cluster, and these earlier voters have not confirmed that yet (join_mark.ts)
 #
 # IDFN is the name of a plugin's function that reads the ids from a data directory. It exits with 0 and prints "CLUSTER MEMBER",
 # with 1 if there is no data, and with 2 or 3 if it cannot read the ids.
@@ -42,6 +43,13 @@ quorate_unmark() (
 	cd "/var/lib/quorate/$service" 2>/dev/null || exit 0
 	rm -f -- "$@" && quorate_sync .
 )
+
+# SERVICE: deletes the record of a join that was given up. It stays if the node has served a cluster of its own, because no run
+# may then repeat the join automatically.
+quorate_abandon_join() {
+	if grep -qsx servedAlone=yes "/var/lib/quorate/$1/witnesses"; then return 0; fi
+	quorate_unmark "$1" witnesses
+}
 
 # SERVICE DIR MEMBER IDFN LINE…: writes the latch for the data of MEMBER in DIR. It also installs the start guard, and cleans up
 # after an interrupted fence.
@@ -110,7 +118,7 @@ quorate_forget() (
 	quorate_stopped "$unit" "$process" "$dir" || exit
 
 	quorate_unguard || exit
-	quorate_unmark "$service" started intent || exit
+	quorate_unmark "$service" started intent witnesses || exit
 	# The latch is deleted last, so that an interrupted call can be repeated.
 	quorate_unmark "$service" latch
 )
@@ -146,5 +154,7 @@ quorate_first() {
 	fi
 
 	quorate_unguard || return 1
+	# The first member of a cluster is no joiner, even if an earlier join on this node was abandoned.
+	quorate_unmark "$first_service" witnesses || return 1
 	quorate_mark_place "$first_service" started "$first_dir" || return 1
 }

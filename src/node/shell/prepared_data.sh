@@ -69,7 +69,7 @@ quorate_succeed() (
 	member=${member%% *}
 	quorate_mark_place "$service" latch "$dir" "clusterId=$cluster" "memberId=$member" "voters=$node" \
 		${former_clusters:+"former=$former_clusters"} || exit
-	quorate_unmark "$service" started intent || exit
+	quorate_unmark "$service" started intent witnesses || exit
 	quorate_set_aside "$dir" "$old_member" "$id_function" "$unit" "$process" || exit
 	quorate_move_in "$quorate_next" "$dir" || exit
 	quorate_drop_next

@@ -64,7 +64,8 @@ export function fenceFor(decider: HostNode, node: HostNode, layout: ServiceLayou
 
 /** S14, S15: renames the data directory. The node first checks again whose data it is, and that no process runs. */
 export function setAside(node: HostNode, whose: string, layout: ServiceLayout) {
-  const command = sh`${setAsideCommand(whose, layout)} && quorate_unmark ${layout.service} latch started`;
+  const unmark = sh`quorate_unmark ${layout.service} latch started && quorate_abandon_join ${layout.service}`;
+  const command = sh`${setAsideCommand(whose, layout)} && ${unmark}`;
   const owner = whose === "pristine" ? "the package's default" : `member ${whose}`;
   return step(`set-aside:${node.name}`, runProven(command), {
     title: `set the data of ${owner} on ${node.name} aside`,

@@ -80,7 +80,8 @@ export const known = (world: World): boolean =>
 export function begins(world: World, by: RunHistory, kind: Case, subject: string): void {
   // To start a member that has stopped takes no vote away, and must not wait.
   const isStart = kind === "restart" || kind === "repairCrashed";
-  if (!isStart && world.time.now - by.disturbed < by.target.policy.stabilizeMs) {
+  const ownCluster = kind === "retire" ? world.hosts.get(subject)?.ownCluster?.disk : undefined;
+  if (!isStart && ownCluster === undefined && world.time.now - by.disturbed < by.target.policy.stabilizeMs) {
     world.violate(
       "the cluster comes to rest between two changes",
       `${kind} begins ${world.time.now - by.disturbed} ms after`,
@@ -93,7 +94,8 @@ export function begins(world: World, by: RunHistory, kind: Case, subject: string
   by.initial = initialStateOf(world, by);
   // A host outside the config may be in another world.
   const retired = kind === "retire" ? world.hosts.get(subject)?.volume.disk : undefined;
-  by.fencesImpostor = retired?.pristine === true && world.cluster.isImpostor !== undefined;
+  const isOwnCluster = retired !== undefined && retired === ownCluster;
+  by.fencesImpostor = isOwnCluster || (retired?.pristine === true && world.cluster.isImpostor !== undefined);
   by.retires = by.fencesImpostor ? undefined : retired;
   by.snapshot = by.promoted = by.owesSnapshot = false;
   by.voters = Math.max(by.voters, votersOf(world.record() ?? []).length);

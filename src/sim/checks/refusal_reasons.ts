@@ -68,6 +68,7 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
     "memberTwice",
     "twoClusters",
     "twoLeaders",
+    "joinerServedAlone",
   ],
   S5: ["notServing"],
   S6: ["serverNeeded", "quorumAtRisk", "restartStopsAll", "listsApart"],
@@ -268,6 +269,8 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
           mark(at(node), "latch", "memberId") === reason.member ||
           (named !== undefined && truth.world.nodeOf(named)?.name === node);
       });
+    case "joinerServedAlone":
+      return at(reason.node)?.ownCluster !== undefined;
     case "twoLeaders":
       return truth.world.leaders().length > 1;
     case "twoClusters":

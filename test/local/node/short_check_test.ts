@@ -33,10 +33,10 @@ const short = (services: readonly Service[], node = n1): string =>
  * functions.
  */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 45_500, later: 96_000, full: 102_250 },
-  { plugin: "zookeeper", example: "both", first: 42_000, later: 84_000, full: 93_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_500, later: 69_750, full: 75_750 },
-  { plugin: "kafka-kraft", example: "kafka", first: 89_500, later: 89_500, full: 99_000 },
+  { plugin: "etcd", example: "both", first: 45_500, later: 96_500, full: 102_750 },
+  { plugin: "zookeeper", example: "both", first: 42_500, later: 84_500, full: 94_000 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_500, later: 70_750, full: 76_750 },
+  { plugin: "kafka-kraft", example: "kafka", first: 89_500, later: 89_500, full: 99_500 },
 ] as const;
 
 for (const { plugin, example, first, later, full } of BUDGETS) {

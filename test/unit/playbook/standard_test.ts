@@ -37,13 +37,16 @@ const ids = (...args: Parameters<typeof planned>) =>
   planned(...args).ids.filter((id) => !/snapshot|latch|wait-all/.test(id)).join(" ");
 
 Deno.test("a learner that no command registers is started, and promoted when it is in sync", () => {
-  assert.equal(ids("add", "n4"), "stage configure start-existing wait-in-sync promote");
+  assert.equal(
+    ids("add", "n4"),
+    "stage configure witnesses start-existing wait-in-sync promote confirm-join",
+  );
 });
 
 Deno.test("with removesDeadAfterSync, a dead member is removed right before the promotion, and a wiped one first", () => {
-  const learn = "stage configure start-existing wait-in-sync";
-  assert.equal(ids("replace", "n2", "of a dead one"), `${learn} remove fence set-aside promote`);
-  assert.equal(ids("repairWiped", "n2"), `fence must-be-empty remove ${learn} promote`);
+  const learn = "stage configure witnesses start-existing wait-in-sync";
+  assert.equal(ids("replace", "n2", "of a dead one"), `${learn} remove fence set-aside promote confirm-join`);
+  assert.equal(ids("repairWiped", "n2"), `fence must-be-empty remove ${learn} promote confirm-join`);
 });
 
 Deno.test("a node that shares its process only loses its vote, and is never fenced", () => {

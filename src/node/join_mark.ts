@@ -1,0 +1,40 @@
+/**
+ * The format of the mark `witnesses`, which holds a {@linkcode JoinRecord}. It has the lines `clusterId`, `witnesses` (member
+ * ids with commas between) and one `committed.COUNTER` for each counter. If the node serves a cluster of its own, the fence
+ * adds `servedAlone`, and data.sh adds `keptIn`.
+ *
+ * @module
+ */
+import type { JoinRecord } from "../model/join_record.ts";
+import type { NodeFacts } from "../model/node.ts";
+import { isCounter } from "../model/position.ts";
+
+export const JOIN_MARK = "witnesses";
+
+export const joinLines = (
+  { clusterId, witnesses, committed, servedAlone }: JoinRecord,
+): readonly string[] => [
+  `clusterId=${clusterId}`,
+  `witnesses=${witnesses.join(",")}`,
+  ...Object.entries(committed).map(([counter, value]) => `committed.${counter}=${value}`),
+  ...servedAlone ? ["servedAlone=yes"] : [],
+];
+
+/** Parses the mark. A mark that cannot be read counts as none, because it only ever permits Quorate to stop a member. */
+export function readJoinRecord(text = ""): Pick<NodeFacts, "join"> {
+  const valueOf = (key: string): string | undefined => new RegExp(`^${key}=(.+)\n`, "m").exec(text)?.[1];
+  const clusterId = valueOf("clusterId");
+  const witnesses = valueOf("witnesses")?.split(",");
+  if (clusterId === undefined || witnesses === undefined) return {};
+  const keptIn = valueOf("keptIn");
+  const counters = [...text.matchAll(/^committed\.(.+)=(.+)\n/gm)].filter(([, , value]) => isCounter(value));
+  return {
+    join: {
+      clusterId,
+      witnesses,
+      committed: Object.fromEntries(counters.map(([, counter, value]) => [counter, value])),
+      ...valueOf("servedAlone") !== undefined && { servedAlone: true },
+      ...keptIn !== undefined && { keptIn },
+    },
+  };
+}

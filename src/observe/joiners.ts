@@ -1,0 +1,40 @@
+/**
+ * Discards what a joiner reports if it has started a cluster of its own (S3). `src/rules/s03_joiner.ts` has the proof.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import { hasOwnCluster } from "../rules/s03_joiner.ts";
+
+export function withOwnClusters(facts: Observation["nodes"]): Observation["nodes"] {
+  if (Object.values(facts).every(({ join }) => join === undefined)) return facts;
+  const nodes = Object.values(facts).map(withoutVoidRecord);
+  return Object.fromEntries(
+    nodes.map((one) => [one.node, hasOwnCluster(one, nodes) ? asImpostor(one) : one]),
+  );
+}
+
+/** An earlier release does not delete the record when it makes the node the first member of another cluster. */
+function withoutVoidRecord(facts: NodeFacts): NodeFacts {
+  const { join, ...others } = facts;
+  const isOfOtherCluster = typeof facts.latch === "object" && facts.latch.clusterId !== join?.clusterId;
+  return isOfOtherCluster || typeof facts.intent === "object" ? others : facts;
+}
+
+/** The node then counts like one that has lost its data. Its ids and positions may equal those of the real member. */
+function asImpostor(facts: NodeFacts): NodeFacts {
+  const {
+    storedMembers: _list,
+    storedPositions: _positions,
+    storedFingerprints: _hashes,
+    logEnd: _end,
+    ...others
+  } = facts;
+  return {
+    ...others,
+    impostor: "joiner",
+    view: undefined,
+    data: { state: "blank", identity: "none", place: facts.data.place },
+  };
+}

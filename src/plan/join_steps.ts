@@ -1,0 +1,105 @@
+/**
+ * The steps that keep a joiner from serving a cluster of its own (`src/rules/s03_joiner.ts`). They record the earlier voters on the
+ * node, delete that record once those voters confirm the join, and stop a joiner that has elected itself.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { HostNode } from "../model/node.ts";
+import { type Observation, voters } from "../model/observation.ts";
+import { JOIN_MARK, joinLines } from "../node/join_mark.ts";
+import { readPosition } from "../observe/position.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { sh } from "../playbook/dsl/command.ts";
+import { configures, effect, setsAside } from "../playbook/dsl/effect.ts";
+import { all, healthy, voter } from "../playbook/dsl/probe.ts";
+import { given, run, type Step, step } from "../playbook/dsl/step.ts";
+import { node } from "../playbook/dsl/where.ts";
+import { setsOwnClusterAside } from "../rules/s03_joiner.ts";
+import { type ChangeToPlan, refusesAtOnce } from "./change_to_plan.ts";
+
+export function withJoinRecord(
+  steps: readonly Step[],
+  { service, change, context: { seen } }: ChangeToPlan,
+): readonly Step[] {
+  if (!("node" in change) || change.node === undefined || refusesAtOnce(steps)) return steps;
+  const host = change.node;
+  // An interrupted run has left the record.
+  if (change.case === "repairConfig" && change.latchOnly && seen.nodes[host.name]?.join !== undefined) {
+    return [confirmation(service, host), ...steps];
+  }
+
+  const startAt = steps.findIndex(({ effect }) =>
+    effect.does === "starts" && effect.as === "existing" && effect.node === host.name
+  );
+  const witnesses = voters(seen).filter((member) => member.node !== host.name);
+  if (startAt < 0 || seen.state !== "held" || seen.clusterId === undefined || witnesses.length === 0) {
+    return steps;
+  }
+
+  const lines = joinLines({
+    clusterId: seen.clusterId,
+    witnesses: witnesses.map(({ id }) => id),
+    committed: readPosition(seen, () => true)?.lowest ?? {},
+  });
+  const { lane } = steps[startAt] ?? {};
+  const record = step(`witnesses:${host.name}`, run(sh`quorate_mark ${service.name} ${JOIN_MARK} ${lines}`), {
+    title: `record on ${host.name} which voters have to confirm its join`,
+    on: node(host),
+    effect: configures(host, "unchanged"),
+    idempotent: true,
+    ...lane !== undefined && { lane },
+  });
+
+  // The only witness has to confirm the join before it leaves.
+  const endsJoin = ({ effect, afterChange }: Step): boolean =>
+    afterChange === true || (effect.does === "removes" && witnesses.every(({ id }) => id === effect.member));
+  const endAt = steps.findIndex((one, at) => at > startAt && endsJoin(one));
+  return steps.toSpliced(endAt < 0 ? steps.length : endAt, 0, confirmation(service, host)).toSpliced(
+    startAt,
+    0,
+    record,
+  );
+}
+
+/** While the node has the record, its member counts as healthy only if an earlier voter confirms that. */
+const confirmation = (service: Service, host: HostNode): Step =>
+  step(`confirm-join:${host.name}`, run(sh`quorate_unmark ${service.name} ${JOIN_MARK}`), {
+    title: `record on ${host.name} that the earlier voters have confirmed its join`,
+    on: node(host),
+    effect: configures(host, "unchanged"),
+    onlyIf: all(voter(host), healthy(host)),
+  });
+
+/** The steps that stop a joiner's own cluster. Undefined for any other change. */
+export function ownClusterSteps(
+  service: Service,
+  change: Change,
+  seen: Observation,
+): readonly Step[] | undefined {
+  if (change.case !== "retire") return undefined;
+  const host = change.node;
+  const facts = seen.nodes[host.name];
+  if (facts?.impostor !== "joiner" || facts.join === undefined) return undefined;
+
+  const { name, unit, process, dataDir } = placedOn(service, host);
+  const words = [unit, name, process, dataDir];
+  // The mark comes first: once the process has stopped, its data may look like that of the real member.
+  const mark = sh`quorate_mark ${name} ${JOIN_MARK} ${joinLines({ ...facts.join, servedAlone: true })}`;
+  const onNode = { on: node(host), idempotent: true } as const;
+  return [
+    step(`fence:${host.name}`, run(sh`${mark} && quorate_fence ${words}`), {
+      ...onNode,
+      title: `fence ${host.name}: stop the cluster that it has started, and keep it from starting`,
+      effect: effect("fences", host),
+    }),
+    ...given(setsOwnClusterAside(facts, seen), () => [
+      step(`set-aside:${host.name}`, run(sh`quorate_keep_own_cluster ${words}`), {
+        ...onNode,
+        title: `set the data of that cluster aside on ${host.name}; it is never deleted`,
+        effect: setsAside(host, "any"),
+      }),
+    ]),
+  ];
+}

@@ -1,0 +1,113 @@
+/**
+ * S3: a joiner is no witness for itself. A host's own settings can make an empty member elect itself, with the ids of the real
+ * cluster. It then passes every health check, and clients that reach it get empty data. docs/design/joins.md has the argument.
+ *
+ * Source: Ceph 16.2 with `mon_initial_members`, which removes all other monitors from the map of a new store.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import { hasTrustedList } from "../model/member_lists.ts";
+import type { NodeFacts, ServiceView } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import { isCounter } from "../model/position.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { RETRY } from "./retry_backoff.ts";
+import type { RuleInput } from "./rule.ts";
+
+/** The views with a trusted member list, on the nodes that have no unconfirmed join. */
+const witnessViews = (nodes: readonly NodeFacts[]): readonly ServiceView[] =>
+  nodes.flatMap(({ join, view }) => join === undefined && view && hasTrustedList(view) ? [view] : []);
+
+/** Whether a member that is no joiner has the member of this view in its own quorum. */
+export function isConfirmed({ identity, leaderId }: ServiceView, nodes: readonly NodeFacts[]): boolean {
+  return identity !== undefined && witnessViews(nodes).some((witness) => {
+    if (witness.identity?.clusterId !== identity.clusterId) return false;
+    if (witness.inQuorum !== undefined) return witness.inQuorum.includes(identity.memberId);
+    const hasOtherLeader = leaderId !== undefined && witness.leaderId !== undefined &&
+      witness.leaderId !== leaderId;
+    return !hasOtherLeader && witness.members?.some(({ id }) => id === identity.memberId) === true;
+  });
+}
+
+/** Whether the joiner reports a quorum whose member list lacks all other earlier voters. */
+function reportsOwnQuorum({ join, view }: NodeFacts): boolean {
+  if (join === undefined || view === undefined || view.pristine === "yes") return false;
+  return hasTrustedList(view) && view.members?.every(({ id }) => !join.witnesses.includes(id)) === true;
+}
+
+/**
+ * Whether a joiner that reports its own quorum may be the real cluster all the same: it has joined, and an operator has then
+ * removed the earlier voters. Such a member has the cluster's id, and everything that was committed before the join.
+ */
+function mayBeRealCluster({ join, view }: NodeFacts, nodes: readonly NodeFacts[]): boolean {
+  if (join === undefined || view === undefined) return false;
+  if (view.identity?.clusterId !== join.clusterId || view.alwaysAlone === true) return false;
+  if (witnessViews(nodes).some(({ identity }) => join.witnesses.includes(identity?.memberId ?? ""))) {
+    return false;
+  }
+  const comparisons = Object.entries(join.committed).flatMap(([counter, before]) => {
+    const now = view.committed?.[counter];
+    return isCounter(now) ? [BigInt(now) >= BigInt(before)] : [];
+  });
+  return comparisons.length > 0 && comparisons.every((hasReached) => hasReached);
+}
+
+/** Whether the data on this node is proven to be that of a cluster which it has started instead of joining. */
+export function hasOwnCluster(facts: NodeFacts, nodes: readonly NodeFacts[]): boolean {
+  const { join, view } = facts;
+  if (reportsOwnQuorum(facts)) return !mayBeRealCluster(facts, nodes);
+  if (!join?.servedAlone || join.keptIn !== undefined) return false;
+  // An operator may have added the member by hand since.
+  return view === undefined || !isConfirmed(view, nodes);
+}
+
+export const runsOwnCluster = ({ impostor, process }: NodeFacts): boolean =>
+  impostor === "joiner" && process === "yes";
+
+/**
+ * Whether the data of that cluster is set aside now. Without a quorum it stays, because only the earlier voters can prove that
+ * it is not the last copy. The directory of a process with another role, such as a Kafka broker, may have other data too.
+ */
+export const setsOwnClusterAside = (facts: NodeFacts, seen: Observation): boolean =>
+  seen.state === "held" && !facts.sharesProcess;
+
+export const servedAloneText = (node: string): string =>
+  `${node} has started a cluster of its own instead of joining`;
+
+/** The conflict for a joiner that serves without the earlier voters, and may or may not be the real cluster. */
+export function joinerServesAlone(facts: NodeFacts): readonly Refusal[] {
+  if (!reportsOwnQuorum(facts)) return [];
+  const { node } = facts;
+  return [{
+    rule: "S3",
+    evidence:
+      `${node} serves without the voters that it was to join, and none of them has confirmed the join`,
+    unblock:
+      `if you have removed those voters yourself, delete the file \`witnesses\` in /var/lib/quorate on ${node}. ` +
+      `Otherwise stop the service on ${node}, and bring those voters back`,
+    reason: { kind: "joinerServedAlone", node },
+  }];
+}
+
+/** Refuses to start a node again that has served a cluster of its own. The same settings would have the same result. */
+export function afterOwnCluster({ seen, request }: RuleInput, change: Change): Refusal | undefined {
+  const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";
+  if (!joins) return undefined;
+  const node = change.node.name;
+  const { join, impostor, data } = seen.nodes[node] ?? {};
+  if (!join?.servedAlone && impostor !== "joiner") return undefined;
+  // A process with another role keeps that data in place, until an operator has moved it.
+  if (request?.do === "retry" && impostor !== "joiner") return undefined;
+  return {
+    rule: "S3",
+    evidence: `${servedAloneText(node)}, so Quorate has stopped it. ` +
+      `Clients may have written to that cluster; its data is in ${
+        join?.keptIn ?? data?.place?.dataPath
+      } on ${node}`,
+    unblock:
+      `find the setting on ${node} that lets an empty member form a cluster, remove it, and run \`quorate apply --retry\``,
+    reason: { kind: "joinerServedAlone", node },
+    remedies: [RETRY],
+  };
+}

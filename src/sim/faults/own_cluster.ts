@@ -1,0 +1,58 @@
+/**
+ * A host whose settings make an empty member elect itself, in any model. The process takes no part in the model's protocol. It
+ * reports a healthy cluster of one, with the ids that the real member would have, or with another cluster id.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../../model/node.ts";
+import type { Host } from "../host.ts";
+import { noAnswer } from "../model.ts";
+import type { Disk } from "../peer.ts";
+import type { World } from "../world.ts";
+
+export interface OwnCluster {
+  readonly disk: Disk;
+  readonly clusterId: string;
+}
+
+/** Starts the host's own cluster in place of a member, if its settings or its data lead to that. `disk` is the opened data. */
+export function startsOwnCluster(world: World, host: Host, disk: Disk, wasEmpty: boolean): boolean {
+  if (host.ownCluster?.disk !== disk) {
+    if (host.electsItself === undefined || !wasEmpty) return false;
+    const realId = [...world.hosts.values()].flatMap(({ marks }) =>
+      marks.get("latch")?.get("clusterId") ?? []
+    )[0];
+    const clusterId = host.electsItself === "withSameId" ? realId ?? "" : "own";
+    host.ownCluster = { disk, clusterId };
+    host.volume.disk = disk;
+  }
+  host.unit = { ...host.unit, active: "active" };
+  world.fault(host.name, "serves a cluster of its own", "a joiner elects itself");
+  return true;
+}
+
+/** The facts of a host whose data is that of its own cluster. */
+export function withOwnCluster(world: World, host: Host, facts: NodeFacts): NodeFacts {
+  const { ownCluster, node } = host;
+  if (ownCluster === undefined || ownCluster.disk !== host.volume.disk) return facts;
+  const id = ownCluster.disk.memberId;
+  const identity = { clusterId: ownCluster.clusterId, memberId: id };
+  const data = { state: "present", identity, place: facts.data.place } as const;
+  if (!host.servesAlone) return { ...facts, data };
+  const urls = { peerUrls: [world.model.peerUrl(node)], clientUrls: [world.model.clientUrl(node)] };
+  return {
+    ...facts,
+    data,
+    view: {
+      ...noAnswer,
+      identity,
+      linearizable: "yes",
+      local: "yes",
+      members: [{ id, name: node.name, role: "voter", ...urls }],
+      leaderId: id,
+      role: "voter",
+      term: 1n,
+      index: 1n,
+    },
+  };
+}

@@ -1,0 +1,133 @@
+/** Tests whose word counts while a node joins, and while two quorums serve. */
+import assert from "node:assert/strict";
+import type { JoinRecord } from "../../../src/model/join_record.ts";
+import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/node.ts";
+import { memberOn } from "../../../src/model/observation.ts";
+import { joinLines, readJoinRecord } from "../../../src/node/join_mark.ts";
+import { observe, rivalLeaders } from "../../../src/observe/observe.ts";
+import {
+  cluster,
+  clusterId,
+  empty,
+  latch,
+  place,
+  recorded,
+  target,
+  unreachable,
+  view,
+} from "../core_samples.ts";
+
+const t = target("n1 n2 n3");
+const [a1, a2, a3] = [recorded("a1", "n1"), recorded("a2", "n2"), recorded("a3", "n3")];
+const join: JoinRecord = { clusterId, witnesses: ["a2", "a3"], committed: { "Paxos version": "500" } };
+const reader = {
+  name: "kv",
+  claims: (member: RecordedMember, node: { address: string }) =>
+    member.peerUrls.includes(`http://${node.address}:2380`),
+  caughtUp: () => "unknown" as const,
+};
+
+const serves = (id: string, over: Partial<ServiceView> = {}): Partial<NodeFacts> => ({
+  process: "yes",
+  view: view(id, { members: [a1, a2, a3], leaderId: "a2", ...over }),
+  data: { state: "present", identity: { clusterId, memberId: id }, place },
+});
+const alone = (version: string) =>
+  serves("a1", { members: [a1], leaderId: "a1", committed: { "Paxos version": version } });
+const others = { n2: serves("a2"), n3: serves("a3") };
+const silent = { n2: unreachable, n3: unreachable };
+
+/** Observes as a run does: different leaders count once they have lasted. */
+function seeing(nodes: Readonly<Record<string, Partial<NodeFacts>>>, order = t.nodes) {
+  const all = cluster(t, "", { nodes }).nodes;
+  const facts = Object.fromEntries(order.flatMap(({ name }) => all[name] ? [[name, all[name]]] : []));
+  const once = observe(reader, order, { facts, peers: {}, at: 0 });
+  return observe(reader, order, { facts, peers: {}, at: 0, lastingLeaders: rivalLeaders(once) });
+}
+
+Deno.test("a joiner is healthy if an earlier voter has it in its quorum", () => {
+  assert.equal(memberOn(seeing({ n1: { ...serves("a1"), join }, ...others }), "n1")?.health, "healthy");
+});
+
+Deno.test("a joiner's own word proves neither the quorum nor its health", () => {
+  const n1 = { ...serves("a1", { inQuorum: ["a1", "a2", "a3"] }), join };
+  assert.equal(seeing({ n1: serves("a1"), ...silent }).state, "held");
+  assert.equal(seeing({ n1, ...silent }).state, "unknown");
+  const seen = seeing({
+    n1,
+    n2: serves("a2", { inQuorum: ["a2", "a3"] }),
+    n3: serves("a3", { inQuorum: ["a2", "a3"] }),
+  });
+  assert.equal(memberOn(seen, "n1")?.health, "unhealthy");
+});
+
+Deno.test("a joiner whose quorum lacks all earlier voters is an impostor, also while they are silent", () => {
+  for (const rest of [others, silent]) {
+    const seen = seeing({ n1: { ...alone("12"), join }, ...rest });
+    assert.deepEqual([seen.nodes["n1"]?.impostor, seen.conflicts], ["joiner", []]);
+  }
+  assert.equal(seeing({ n1: { ...alone("900"), join }, ...others }).nodes["n1"]?.impostor, "joiner");
+});
+
+Deno.test("silent voters, a list without a quorum, and a missing record prove nothing", () => {
+  const probing = serves("a1", { members: [a1], linearizable: "no", local: "no" });
+  for (const n1 of [{ ...serves("a1"), join }, { ...probing, join }, alone("12")]) {
+    assert.equal(seeing({ n1, ...silent }).nodes["n1"]?.impostor, undefined);
+  }
+});
+
+Deno.test("a joiner with the cluster's history is neither stopped nor trusted if no earlier voter serves", () => {
+  const seen = seeing({ n1: { ...alone("900"), join }, ...silent });
+  assert.deepEqual([seen.nodes["n1"]?.impostor, seen.state], [undefined, "unknown"]);
+  assert.deepEqual(seen.conflicts.map(({ reason }) => reason?.kind), ["joinerServedAlone"]);
+});
+
+Deno.test("the record of a join does not apply to the first member of a later cluster", () => {
+  const identity = { clusterId: "later", memberId: "a1" };
+  const first = { ...serves("a1", { members: [a1], leaderId: "a1", identity }), ...latch(identity, "n1") };
+  const seen = seeing({
+    n1: { ...first, data: { state: "present", identity, place }, join },
+    n2: empty,
+    n3: empty,
+  });
+  assert.deepEqual([seen.nodes["n1"]?.impostor, seen.state], [undefined, "held"]);
+});
+
+Deno.test("the stopped data of a joiner's own cluster does not pass for that of the member", () => {
+  const stopped = {
+    ...alone("12"),
+    process: "no",
+    view: undefined,
+    join: { ...join, servedAlone: true },
+  } as const;
+  assert.equal(seeing({ n1: stopped, ...others }).nodes["n1"]?.data.state, "blank");
+});
+
+Deno.test("in a split, the latches choose the side, whatever the order of the nodes", () => {
+  const latched = (id: string) => latch({ clusterId, memberId: id });
+  const nodes = {
+    n1: { ...alone("12"), ...latched("a1") },
+    n2: { ...serves("a2", { inQuorum: ["a2", "a3"] }), ...latched("a2") },
+    n3: { ...serves("a3", { linearizable: "unknown" }), ...latched("a3") },
+  };
+  for (const order of [t.nodes, t.nodes.toReversed()]) {
+    const seen = seeing(nodes, order);
+    assert.deepEqual([seen.quorum.voters, seen.conflicts[0]?.reason], [3, {
+      kind: "twoLeaders",
+      nodes: ["n1"],
+    }]);
+  }
+});
+
+Deno.test("in a split with equal evidence, neither side is taken for the cluster", () => {
+  const seen = seeing({ n1: alone("12"), n2: serves("a2", { members: [a2] }), n3: empty });
+  assert.deepEqual([seen.state, seen.members], ["unknown", []]);
+  assert.deepEqual(seen.conflicts[0]?.reason, { kind: "twoLeaders", nodes: ["n1", "n2"] });
+});
+
+Deno.test("the mark of a join reads as it was written, and a torn one as none", () => {
+  const record = { ...join, servedAlone: true } as const;
+  const text = ["quorate=1", ...joinLines(record), ""].join("\n");
+  assert.deepEqual(readJoinRecord(text), { join: record });
+  assert.deepEqual(readJoinRecord(text.slice(0, text.indexOf("a3"))), {});
+});

@@ -262,8 +262,10 @@ class Loop {
    * leaves publishing to the next ordinary run.
    */
   async #publish(seen: Observation): Promise<readonly Refusal[]> {
-    const { run } = this.state;
+    const { run, unable } = this.state;
     if (run.outside.publish === undefined || isExclusive(run.request)) return [];
+    // The clients may belong to the other cluster with this id.
+    if (unable.adoption !== undefined) return [];
     const refusal = await publish(run, seen);
     // Publishing may have updated the clients' address lists, so record the clients again before they are reported.
     if (this.state.changed > 0 || run.afterRecovery) {

@@ -19,6 +19,7 @@ class Unadopted {
   readonly world: World;
   /** The hosts that were asked. */
   readonly asked: string[] = [];
+  readonly published: unknown[] = [];
 
   constructor(answer: ServingQuorum | undefined, desired = "n1 n2 n3") {
     const service: Service = {
@@ -61,16 +62,17 @@ class Unadopted {
         this.asked.push(question);
         return Promise.resolve({});
       },
+      publish: (members) => Promise.resolve(void this.published.push(members)),
     };
     return (await world.apply({ ...base, outside })).outcome;
   }
 }
 
-Deno.test("a second quorum blocks the first latches, and any new member", async () => {
+Deno.test("a second quorum blocks the first latches, any new member, and publishing", async () => {
   const site = new Unadopted(quorumOn("n9", "n1"), "n1 n2 n3 n4");
   assert.equal(await site.apply(), "refused");
   assert.deepEqual(site.world.refusedBy(), ["S3"]);
-  assert.deepEqual([site.world.log, site.asked], [[], ["n9"]]);
+  assert.deepEqual([site.world.log, site.asked, site.published], [[], ["n9"], []]);
 });
 
 Deno.test("a second quorum blocks no repair", async () => {

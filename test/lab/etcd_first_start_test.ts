@@ -57,12 +57,12 @@ async function bootsAt(
 ): Promise<void> {
   const { lab } = site;
   const hanging = `#!/bin/sh
-case "$*" in ${pattern}) touch /run/hangs; while [ -e /usr/local/bin/${program} ]; do sleep 0.2; done; exit 1 ;; esac
+case "$*" in ${pattern}) touch /run/${program}.hangs; while [ -e /usr/local/bin/${program} ]; do sleep 0.2; done; exit 1 ;; esac
 exec /usr/bin/${program} "$@"
 `;
   for (const host of hosts) await lab.shadow(host, program, hanging);
   await using run = site.start(config, "apply", "-o", "json");
-  await lab.awaits(hosts[0] ?? joiner, "[ -e /run/hangs ]", 120_000);
+  await lab.awaits(hosts[0] ?? joiner, `[ -e /run/${program}.hangs ]`, 120_000);
   run.kill("SIGKILL");
   await run.exited;
   await lab.kill(joiner);

@@ -145,8 +145,10 @@ async function play(etcd: EtcdVersion, test: Deno.TestContext): Promise<void> {
     await revoke(site, "n4", "n1", "n2", "n3");
     const { code, err } = await site.quorate("apply", "-c", site.config);
     assert.equal(code, 1, err);
-    assert.match(err.replaceAll(/\s+/g, " "), /cannot connect to the learner.*peer-crl-file/);
-    await site.mustBe("n1", "n2", "n3");
+    // With 3.7, such a learner does not finish its start.
+    const cause = etcd === "3.5" ? /cannot connect to the learner.*peer-crl-file/ : /no progress.*revoked/;
+    assert.match(err.replaceAll(/\s+/g, " "), cause);
+    assert.doesNotMatch(await site.etcdctl("n1", "member list"), /, n4, .*false$/m);
     await revoke(site, "n4");
     await site.becomes("n1", "n2", "n3", "n4");
   });

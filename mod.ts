@@ -330,6 +330,7 @@ export {
 export type { Settings } from "./src/model/settings.ts";
 export type { Generated, OwnerDetails } from "./src/model/owner.ts";
 export { hostLike, type Peer, peersOf, sharedSettings } from "./src/playbook/checks/peer_settings.ts";
+export { askUnusedSample, isUnusedSample } from "./src/playbook/checks/sample_settings.ts";
 export { mayBeSecret } from "./src/playbook/checks/secret_settings.ts";
 export { askSettings, JAVA_FLAGS, propertiesOf, settingsOf } from "./src/playbook/checks/setting_lines.ts";
 export type { ServiceLayout } from "./src/playbook/contract/service_layout.ts";

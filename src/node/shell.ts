@@ -43,6 +43,7 @@ import quoting from "./shell/quoting.sh" with { type: "text" };
 import readiness from "./shell/readiness.sh" with { type: "text" };
 import runner from "./shell/runner.sh" with { type: "text" };
 import runnerNeeds from "./shell/runner_needs.sh" with { type: "text" };
+import samples from "./shell/samples.sh" with { type: "text" };
 import secretScan from "./shell/secret_scan.awk" with { type: "text" };
 import secrets from "./shell/secrets.sh" with { type: "text" };
 import users from "./shell/users.sh" with { type: "text" };
@@ -112,6 +113,7 @@ const core = [
   readiness,
   runner,
   runnerNeeds,
+  samples,
   secretDefinition,
   secrets,
   startReader,

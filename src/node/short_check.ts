@@ -17,6 +17,7 @@ const rareCoreFunctions: readonly string[] = [
   "look_errors",
   "look_filter_logs",
   "quorate_is_exiting",
+  "quorate_is_unused_sample",
   "quorate_listens_elsewhere",
   "systemd_last_log",
   "systemd_changed_since_exit",

@@ -123,6 +123,8 @@ etcd_look() {
 	*) [ -z "$pid" ] || used=$(readlink -m -- "/proc/$pid/cwd/$used") ;;
 	esac
 	tell used "$used"
+	# See sample.ts.
+	[ -n "$pid" ] || [ -s latch.out ] || ask unused-sample 0 quorate_is_unused_sample etcd "$4" "$used"
 	etcd_check_crl "$etcd_peer_crl" "$etcd_client_crl"
 	ask disk 0 etcd_disk_id "$dir" "$wal"
 	answered='' etcd_led='' etcd_serves=yes etcd_is_unasked=''

@@ -47,6 +47,7 @@ import { lacksLogin, toQueryOf } from "./access.ts";
 import { leaderlessOf } from "./leader.ts";
 import { committedPosition, storedPositions } from "./position.ts";
 import { otherScheme, troubleOf } from "./query_errors.ts";
+import { hasUnusedSample } from "./sample.ts";
 import { DATA_DAMAGED, NO_DATA, NOT_ALWAYS_ALONE, NOT_LISTENING } from "./exit_codes.ts";
 
 /** Reads a check's answers. */
@@ -68,6 +69,8 @@ export function readEtcd(
   const space = readSpace(status, settings);
   const details = configured && { ...readDetails(asks, options), revision, space };
   const view = viewOf(asks, status, node, options, settings);
+  const usedPath = outputOf(asks.used);
+  const isSample = disk === "none" && hasUnusedSample(asks, configured);
   const installed = versionInOutput(outputOf(asks.version)) ?? textOf(status?.version);
   return {
     view,
@@ -84,7 +87,7 @@ export function readEtcd(
     staleAddress: lastingAddress(stale, settings ?? {}, node, options),
     // No peer has to find a sole member, so the address in its member list does not keep it from serving.
     ...stored?.length === 1 && correctsAtStart(settings ?? {}, node, options) && { startsAtNewAddress: true },
-    dataPath: asks.used?.code === 0 && asks.used.out.startsWith("/") ? asks.used.out : undefined,
+    dataPath: usedPath?.startsWith("/") && !isSample ? usedPath : undefined,
     ...(options.walDir === undefined ? {} : { logPath: logInUse(settings ?? {}, view, options) }),
     settings,
     details,

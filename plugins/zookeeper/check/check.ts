@@ -33,7 +33,7 @@ export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): strin
   const maskSecrets = `quorate_mask_answers ${quote(Object.keys(options.settings).join("|"))} config.out\n`;
   const setGivenName = givenName(options, node.name);
   const askGivenDisk = setGivenName === "" ? "" : `${setGivenName}ask given-disk 0 zk_disk_id "$dir"\n`;
-  return check + askSample + maskSecrets + askGivenDisk;
+  return check + askSample(options.config) + maskSecrets + askGivenDisk;
 }
 
 /** The functions that the check of a healthy server does not call with these options. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, type NodeReading, outputOf } from "quorate";
+import { type Asks, askUnusedSample, isUnusedSample, type NodeReading, outputOf, quote } from "quorate";
 import { isStandalone } from "./standalone.ts";
 
 /** The ids that `zk_disk_id` prints for the unused data of a standalone server. */
@@ -12,15 +12,20 @@ const IDENTITY = { clusterId: "standalone", memberId: "0" } as const;
 /** The dataDir in Apache's sample zoo.cfg, which Debian 12 installs. */
 const SAMPLE_DIR = "/tmp/zookeeper";
 
-/** A line of the node check, for a host without a latch and without a list of servers. */
-export const askSample =
-  `[ -s latch.out ] || [ -s list.out ] || ask sample 0 zk_is_unwritten ${SAMPLE_DIR} ${SAMPLE_DIR}\n`;
+const NAMED_DATA_DIR = `"$(sed -nE 's/^dataDir=(.*)/\\1/p' config.out)"`;
+
+/** The lines of the node check for a host without a latch and without a list of servers. */
+export const askSample = (config: string): string =>
+  `if [ ! -s latch.out ] && [ ! -s list.out ]; then\nask sample 0 zk_is_unwritten ${SAMPLE_DIR} ${SAMPLE_DIR}\n` +
+  `${askUnusedSample(quote(config), NAMED_DATA_DIR)}fi\n`;
 
 export function withPackageDefault(reading: NodeReading, asks: Asks): NodeReading {
   const { view, disk, settings } = reading;
   const isInDataDir = outputOf(asks.disk)?.startsWith("standalone 0 pristine") === true;
-  const isSample = disk === "none" && asks.sample?.code === 0 && settings?.dataDir === SAMPLE_DIR &&
-    settings.dataLogDir === undefined;
+  // Debian starts a server on Apache's sample. Any other sample must never have been used.
+  const isUnused = (asks.sample?.code === 0 && settings?.dataDir === SAMPLE_DIR) ||
+    isUnusedSample(asks, [settings?.clientPortAddress ?? "", settings?.secureClientPortAddress ?? ""]);
+  const isSample = disk === "none" && isUnused && settings?.dataLogDir === undefined;
   if (!isInDataDir && !isSample) return reading;
 
   // A join writes the configured dataDir into the sample file, and leaves the sample's directory alone.

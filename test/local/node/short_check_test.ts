@@ -33,10 +33,10 @@ const short = (services: readonly Service[], node = n1): string =>
  * functions.
  */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 45_500, later: 96_500, full: 102_750 },
-  { plugin: "zookeeper", example: "both", first: 42_500, later: 84_500, full: 94_000 },
+  { plugin: "etcd", example: "both", first: 45_750, later: 98_000, full: 104_000 },
+  { plugin: "zookeeper", example: "both", first: 42_750, later: 86_000, full: 95_750 },
   { plugin: "ceph-mon", example: "ceph", first: 36_500, later: 70_750, full: 76_750 },
-  { plugin: "kafka-kraft", example: "kafka", first: 89_500, later: 89_500, full: 99_500 },
+  { plugin: "kafka-kraft", example: "kafka", first: 91_500, later: 91_500, full: 101_250 },
 ] as const;
 
 for (const { plugin, example, first, later, full } of BUDGETS) {

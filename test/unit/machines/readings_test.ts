@@ -65,3 +65,20 @@ Deno.test("readPeers() reports a member as dead only if the standalone server at
   const answerFor = (out: string) => readPeers({ "peer.3": { code: 6, out, err: "" } }, [member])["3"];
   assert.deepEqual([answerFor("unused\n"), answerFor("")], ["no", "unknown"]);
 });
+
+Deno.test("withPackageDefault() ignores the dataDir of another sample only if that names no other host", () => {
+  const dataDir = "/var/lib/zookeeper";
+  const dataPathWith = (more: Readonly<Record<string, string>>, asks = answers({ "unused-sample": "" })) => {
+    const reading = {
+      view: undefined,
+      disk: "none",
+      dataPath: dataDir,
+      installed: undefined,
+      notices: [],
+    } as const;
+    return withPackageDefault({ ...reading, settings: { dataDir, ...more } }, asks).dataPath;
+  };
+  assert.equal(dataPathWith({}), undefined);
+  assert.equal(dataPathWith({}, {}), dataDir);
+  assert.equal(dataPathWith({ clientPortAddress: "n1" }), dataDir);
+});

@@ -20,6 +20,13 @@ export interface Unsupported extends Problem {
   readonly unblock: string;
 }
 
+/** Kafka's sample properties, which were never used. */
+export interface UnusedSample {
+  /** The keys of its id, roles, addresses and directories. The node's settings are read without them. */
+  readonly keys: readonly string[];
+  readonly isOfBroker: boolean;
+}
+
 /** The facts that the node check reads about a controller, besides its settings. */
 interface Own {
   readonly unsupported: Unsupported;
@@ -51,6 +58,13 @@ interface Own {
   readonly registered: Readonly<Record<string, string>>;
   /** The controller's command line overrides advertised.listeners. */
   readonly overridesAdvertised: true;
+  /** The values with which the command line overrides the keys that decide who votes. */
+  readonly votingOverrides: Readonly<Record<string, string>>;
+  readonly sample: UnusedSample;
+  /** The value of authorizer.class.name in the properties file. */
+  readonly authorizer: string;
+  /** The node ids in controller.quorum.voters, if that list decides who votes. */
+  readonly listedVoters: readonly string[];
 }
 export type ControllerDetails = PluginDetails<Own>;
 

@@ -18,6 +18,7 @@ import { endpointOf, type KafkaKraftOptions, nodeIdFor } from "./options.ts";
 import { joinsWithOwnList, SERVERS } from "./settings/bootstrap_servers.ts";
 import { listenersLikePeers, lostWithFile, type PeersContext } from "./settings/like_peers.ts";
 import { fromLines, toLines } from "./settings/lines.ts";
+import { sampleDeletions } from "./settings/sample.ts";
 
 /**
  * The unit for a node that has none. Java exits with 143 when it is stopped. After a fatal error Kafka exits
@@ -58,14 +59,21 @@ export function writeUnit(node: HostNode, { seen, options }: Context) {
   })];
 }
 
-/** Prepares the node for a join. The data directory of a broker is left unchanged. */
+/**
+ * Prepares the node for a join. The data directory of a broker is left unchanged.
+ *
+ * A unit may run its own `format`, which would make the empty directory a voter. So the unit does not start, not even at
+ * boot, until `configure` has moved an observer's directory into place and enables it.
+ */
 export function stage(node: HostNode, context: Context) {
-  const { service, options: { unit, dataDir } } = context;
+  const { service, seen, options: { unit, dataDir } } = context;
+  const isFormatted = hasBrokerData(node, context) || detailsOf(seen.nodes[node.name]).joining;
+  const hold = seen.state === "held" && !isFormatted ? sh`kafka_hold_unit ${unit} && ` : sh``;
   // `[_b]*` matches what an interrupted `format` leaves: __cluster_metadata-0 and bootstrap.checkpoint.
-  const clear = combinedOn(node, context.seen)
+  const clear = combinedOn(node, seen)
     ? sh``
     : sh`quorate_clear_remains ${dataDir} kafka_disk_id ${unit} java '[_b]*' && `;
-  return q.stageNode(node, layout(context), sh`${clear}quorate_stage ${service} ${unit} ${dataDir}`);
+  return q.stageNode(node, layout(context), sh`${hold}${clear}quorate_stage ${service} ${unit} ${dataDir}`);
 }
 
 /** `forbids` refuses a node without an id, so the placeholder only appears in explanations. */
@@ -87,15 +95,15 @@ export function propertiesToJoin(node: HostNode, cluster: PeersContext): q.Setti
   };
   // The check has compared an existing value with the options.
   const logDirs: q.Settings = logDirsIn(current).length === 0 ? { "log.dirs": options.dataDir } : {};
+  const advertised = fromLines(advertising(endpointOf(node, options), facts, options));
   // The operator has written the file of a broker, so it has its roles and listeners.
-  if (combinedOn(node, seen)) {
-    return { ...common, ...logDirs, ...fromLines(advertising(endpointOf(node, options), facts, options)) };
-  }
+  if (combinedOn(node, seen)) return { ...common, ...logDirs, ...advertised };
   const missingListeners = Object.entries(listenersLikePeers(node, cluster))
     .filter(([key]) => current[key] === undefined);
   return {
     "process.roles": "controller",
     ...logDirs,
+    ...advertised,
     ...Object.fromEntries(missingListeners),
     ...lostWithFile(node, cluster),
     ...common,
@@ -107,6 +115,7 @@ const propertyLines = (
   context: Context,
   bootstrapServers: string | q.Late,
 ): readonly Arg[] => [
+  ...sampleDeletions(node, context.seen),
   ...toLines(propertiesToJoin(node, context)),
   ...joinsWithOwnList(node, context) ? [] : [text`${SERVERS}=${bootstrapServers}`],
 ];

@@ -14,29 +14,34 @@ import {
   type Observation,
 } from "quorate";
 import { forbidsRemoval } from "./adopt/auto_join.ts";
+import { overridingJoin } from "./adopt/join_overrides.ts";
 import { combinedOn, isBroker } from "./broker/broker.ts";
 import { forbidsJoin, forbidsWithBrokers } from "./broker/forbids.ts";
 import { copiedListener } from "./copied_listener.ts";
 import { detailsOf } from "./details.ts";
 import { type KafkaKraftOptions, nodeIdFor, nodeIdIn } from "./options.ts";
 import { forbidsBrokerAfterRecovery, forbidsRecovery } from "./recovery/recovery.ts";
+import { missingAuthorizer } from "./security/authorizer.ts";
 import { cannotJoin } from "./security/security.ts";
+import type { PeersContext } from "./settings/like_peers.ts";
+import { hasLostItsFile } from "./settings/steps.ts";
+import { differingLists } from "./static/differing_lists.ts";
 import { isStatic } from "./static/ids.ts";
 import { staticForbids, unconfirmedRepair } from "./static/refusals.ts";
 
 /** Why this change must not be made now, or undefined. */
-export function controllerForbids(
-  change: Change,
-  seen: Observation,
-  options: KafkaKraftOptions,
-): Objection | undefined {
+export function controllerForbids(change: Change, cluster: PeersContext): Objection | undefined {
+  const { seen, options } = cluster;
   if (change.case === "recover") {
-    return forbidsRecovery(change, seen, options) ?? unsupported([change.node], seen);
+    return forbidsRecovery(change, seen, options) ?? unsupported([change.node], seen) ??
+      allObjections(startObjections(change, cluster));
   }
   const setupObjection = unsupported(changedNodes(change), seen);
   if (setupObjection !== undefined) return setupObjection;
   const changeObjection = allObjections([
     staticForbids(change, seen, options),
+    differingLists(change, seen, options),
+    ...startObjections(change, cluster),
     forbidsWithBrokers(change, seen, options),
     forbidsRemoval(change, seen, options.config),
     ...joinObjections(change, seen, options),
@@ -48,6 +53,34 @@ export function controllerForbids(
 function changedNodes(change: Change): readonly HostNode[] {
   if ("nodes" in change) return change.nodes;
   return "node" in change && change.node ? [change.node] : [];
+}
+
+/** The cases that start a member with the properties that it has. */
+const STARTS: readonly Change["case"][] = [
+  "restart",
+  "repairCrashed",
+  "repairConfig",
+  "upgrade",
+  "downgrade",
+  "recover",
+];
+
+/** A member does not start with a sample, or with restored properties that lack the authorizer. */
+function startObjections(change: Change, cluster: PeersContext): readonly (Objection | undefined)[] {
+  const { seen, options } = cluster;
+  const isStart = STARTS.includes(change.case) && !(change.case === "repairConfig" && change.latchOnly);
+  return (isStart ? changedNodes(change) : []).map((node): Objection | undefined => {
+    const { name } = node;
+    const isRestored = change.case === "repairCrashed" && hasLostItsFile(node, cluster);
+    if (isRestored) return missingAuthorizer(node, seen, options);
+    return detailsOf(seen.nodes[name]).sample && {
+      rule: "S22",
+      evidence: `${name} has its data, but ${options.config} there is Kafka's sample`,
+      unblock: `restore that file on ${name}`,
+      reason: { kind: "unsupported", what: "directories", node: name },
+      preconditions: [{ kind: "hostSetting", node: name }],
+    };
+  });
 }
 
 function joinObjections(
@@ -70,7 +103,11 @@ function joinObjections(
       copiedListener(node, leaving, seen, options),
     ]);
   });
-  return [cannotJoin(joining, seen, options), ...nodeObjections];
+  const settingObjections = change.case === "bootstrap" ? [] : joining.flatMap((node) => [
+    overridingJoin(node, seen, options),
+    missingAuthorizer(node, seen, options),
+  ]);
+  return [cannotJoin(joining, seen, options), ...nodeObjections, ...settingObjections];
 }
 
 /** Refuses a config in which two nodes have the same id. `validate` finds that without contacting a host. */

@@ -106,7 +106,7 @@ export const kafkaKraft = definePlugin({
     read: (asks, node) => withShareable(readController(asks, node, options), asks),
     claims: ({ peerUrls }, { address, host }) =>
       [address, host].some((name) => peerUrls.includes(endpoint(name, options.port))),
-    forbids: (change, seen) => controllerForbids(change, seen, options),
+    forbids: (change, seen) => controllerForbids(change, { seen, nodes, options }),
     derived: (key, seen) => seen.state === "held" ? derivedValue(key, seen) : undefined,
     membership: {
       admitsOlder: readsMetadata,

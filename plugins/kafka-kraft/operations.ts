@@ -15,7 +15,7 @@ import { configure, configureNew, nodeIdOf, preflight, stage, startNew, writeUni
 import { nodeIdIn } from "./options.ts";
 import { recoveryPhases } from "./recovery/recovery.ts";
 import { addBootstrapServers, reconfigure, resume, withBootstrapServers } from "./settings/steps.ts";
-import { testLogin } from "./security/security.ts";
+import { testAcceptance, testLogin } from "./security/peer_trust.ts";
 import { advertise } from "./static/advertise.ts";
 import { conversion } from "./static/conversion.ts";
 import { isStatic } from "./static/ids.ts";
@@ -81,6 +81,9 @@ function latchStep(node: q.HostNode, context: Context) {
   return { ...latch, action: run(sh`${write} && kafka_end_join ${context.service}`) };
 }
 
+const replacedIn = (change: ChangeOf<"add" | "replace" | "repairWiped">): Member | undefined =>
+  change.case === "replace" ? change.member : undefined;
+
 const operations = {
   context: contextOf,
   layout,
@@ -98,7 +101,7 @@ const operations = {
 
   preflight: (node, context, change) => [
     ...writeUnit(node, context),
-    ...testLogin(node, context),
+    ...testLogin(node, context, replacedIn(change)),
     ...joinCheck(node, nodeIdOf(node, context), context, change.case === "repairWiped"),
     // After an interrupted change of its role, a broker must reach the step whose undo starts it again.
     ...lacksRole(node, context) ? [] : [preflight(node, context)],
@@ -112,10 +115,11 @@ const operations = {
   configure: (node, context) => [configure(node, context), ...restartBroker(node, context)],
   // A join that is resumed after `policy.joinTimeout` has only 1 s left, which is too short for a JVM to
   // start.
-  catchUp: (
-    node,
-    context,
-  ) => [q.waitInSync(node, Math.max(context.joinTimeoutMs, 30_000)), ...keepRole(node, context)],
+  catchUp: (node, context, change) => [
+    q.waitInSync(node, Math.max(context.joinTimeoutMs, 30_000)),
+    ...keepRole(node, context),
+    ...testAcceptance(node, context, replacedIn(change)),
+  ],
   promote: (node, { options: { listener, port } }) => {
     const voter = [q.memberId({ node: node.name }), listener, node.address, port];
     return [q.promoteStep(node, sh`kafka_add_voter ${cluster} ${voter}`, { retry })];

@@ -5,6 +5,8 @@
  * aside: Quorate refuses a case that would need this.
  *
  * Quorate itself adds to these lists, in any playbook:
+ * - It records the earlier voters on a joining node (`witnesses`), until they confirm the join
+ *   (`confirm-join`).
  * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
  * - After `restartMember`, and after a task that interrupts a member, it waits (`wait-all`).
  * - If no write commits after the stop of `stopMember` (`wait-write`), it starts the member again.
@@ -42,7 +44,7 @@ const {
   snapshot,            // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
   stage,               // prepares the unit and the data directory (`unit`, `leave-latch`, `stage`)
   join,                // starts an observer, and waits until it is in sync (`configure`,
-                       // `start-existing`, `wait-in-sync`)
+                       // `start-existing`, `wait-in-sync`, `accepted`)
   promote,             // makes the new member a voter (`promote`)
   waitJoined,          // waits until the new voter is healthy (`wait-joined`)
   leave,               // removes the old member from the member list (`remove`)

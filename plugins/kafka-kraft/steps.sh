@@ -24,6 +24,12 @@ kafka_write_unit() (
 	fi
 )
 
+# UNIT: keeps a stopped unit from starting at boot, and ends the tries of a unit with Restart=.
+kafka_hold_unit() {
+	quorate_disable "$1" || return
+	[ "$(sv_value "$1" ActiveState)" != activating ] || sv_stop "$1" 30
+}
+
 # SERVICE UNIT HOME FILE CLUSTER VOTERS KEY=VALUE…: formats a temporary directory, with the properties of FILE and these keys.
 # kafka_activate later moves the result into place. VOTERS is the list of a new cluster's first voters. It is empty for a node that
 # joins as an observer, and `static` for a voter of a static quorum.

@@ -224,6 +224,8 @@ for (const { name, release, judge, lines, wrong } of setUps) {
     await mustRefuse(new RegExp(`but PLAINTEXT on ${wiped}`));
     await write(site, wiped, [...lines, wrong]);
     await mustRefuse(/cannot authenticate/);
+    await write(site, wiped, lines.filter((line) => line !== AUTHORIZER));
+    await mustRefuse(/sets\s+authorizer.class.name\s+on/);
 
     await write(site, wiped, lines);
     site.forget();
@@ -264,3 +266,65 @@ furtherTest(
     assert.match(await load(), /cannot authenticate/);
   },
 );
+
+furtherTest("a node gets its vote only if it and every voter accept each other", async (test) => {
+  await using site = await Controllers.up("kafka-trust", 4, "4.4");
+  const { lab, unit, properties } = site;
+  const FOUR = [...THREE, "n4"];
+  await giveStores(site);
+  /** SASL over TLS. n4 logs in as `guest`, and the others as `node`. */
+  const linesOf = (host: string, superUsers = "User:node;User:guest"): readonly string[] => [
+    ...sasl("SASL_SSL"),
+    ...store("keystore", "PEM", "own.pem"),
+    ...store("truststore", "PEM", "ca.crt"),
+    login(SECRET, host === "n4" ? "guest" : "node"),
+    `super.users=${superUsers}`,
+  ];
+  for (const host of FOUR) {
+    await write(site, host, linesOf(host));
+    await lab.must(
+      host,
+      `echo node:${SECRET} >/root/judge.login; cat /etc/kafka/own.pem /etc/kafka/ca.crt >/root/judge.pem`,
+    );
+  }
+  const three = await site.formed(THREE);
+  const four = site.config(FOUR, { policy: { joinTimeout: "45s" } });
+  const edit = (host: string, script: string) =>
+    lab.must(host, `sed -i '${script}' ${properties}; systemctl try-restart ${unit} || :`);
+  async function mustGetNoVote(message: RegExp): Promise<void> {
+    site.forget();
+    const { code, err } = await site.quorate(four, "apply", "-v");
+    assert.notEqual(code, 0);
+    assert.match(err.replaceAll(/\s+/g, " "), message);
+    assert.equal((await site.driver.voters("n1")).length, 3);
+  }
+
+  await test.step("a follower that does not accept the node is named before any change", async () => {
+    const follower = await site.follower();
+    await edit(follower, "s/;User:guest$//");
+    await site.mustBe(...THREE);
+    await mustGetNoVote(
+      new RegExp(`n4 could not ask the controller at ${site.address(follower)}:9093.*ClusterAction`),
+    );
+    assert.equal((await lab.on("n4", `test -e ${site.data}`)).code, 1);
+    await edit(follower, "s/^super.users=.*/super.users=User:node;User:guest/");
+    await site.converges(three, ...THREE);
+  });
+
+  await test.step("a node whose super.users lacks the voters stays an observer", async () => {
+    await write(site, "n4", linesOf("n4", "User:guest"));
+    await mustGetNoVote(/n\d could not ask the controller at \S+ for its vote: .*ClusterAction.*super.users/);
+    await edit("n4", "s/^super.users=.*/super.users=User:node;User:guest/");
+  });
+
+  await test.step("a node that advertises a name which its certificate lacks stays an observer", async () => {
+    await edit("n4", "s,^advertised.listeners=.*,advertised.listeners=CONTROLLER://n4:9093,");
+    await mustGetNoVote(/certificate is not valid for 'n4'/);
+  });
+
+  await test.step("it joins once they accept each other", async () => {
+    await edit("n4", `s,//n4:,//${site.address("n4")}:,`);
+    site.forget();
+    await site.converges(four, ...FOUR);
+  });
+});

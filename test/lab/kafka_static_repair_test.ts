@@ -1,5 +1,6 @@
 /** Wiped and lost voters of a static quorum are repaired by a confirmed command, on real hosts, only with `--long`. */
 import assert from "node:assert/strict";
+import { SAMPLES } from "../unit/kafka-kraft/samples.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
@@ -49,6 +50,41 @@ furtherTest("a static voter is repaired after a confirmation", async (test) => {
     await site.mustBeSteady(config);
   });
 
+  const setList = (host: string, voters: string) =>
+    lab.must(
+      host,
+      `sed -i 's/^controller.quorum.voters=.*/controller.quorum.voters=${voters}/' ${properties}`,
+    );
+  const itself = (host: string): string => `300${host[1]}@${site.address(host)}:9093`;
+
+  await test.step("a voter with a shorter list is reported, and no other voter is stopped", async () => {
+    const leader = await site.leader(THREE);
+    const [short = "", other = ""] = THREE.filter((host) => host !== leader);
+    await setList(short, `${itself(short)},${itself(leader)}`);
+    await lab.must(short, `systemctl restart ${unit}`);
+    await site.driver.replicate(THREE);
+    const status = await site.prints(config, 3, "status --check");
+    assert.doesNotMatch(status, /do not restart/);
+    assert.match(status, new RegExp(`${short}: .*lists the voters 300., 300., but the leader counts`));
+    assert.match(
+      await site.prints(config, 3, `maintain ${other}`),
+      /controller.quorum.voters has the voters/,
+    );
+    await setList(short, list(THREE));
+    await site.exits(config, 0, "restart metadata");
+  });
+
+  await test.step("a voter that lists only itself is not started, and gets the leader's list after a wipe", async () => {
+    const host = await site.follower();
+    await lab.must(host, `systemctl stop ${unit}`);
+    await setList(host, itself(host));
+    await site.refuses(config, "S22", /could\s+give\s+two\s+leaders/);
+    await lab.must(host, `find ${data} -mindepth 1 -delete`);
+    await site.exits(config, 0, `rebuild metadata ${host} --yes`);
+    assert.ok((await file(host)).includes(`voters=${list(THREE)}`));
+    await site.driver.replicate(THREE);
+  });
+
   await test.step("a voter with data gets a new copy", async () => {
     const host = await site.follower();
     const id = await site.memberId(host);
@@ -58,7 +94,8 @@ furtherTest("a static voter is repaired after a confirmation", async (test) => {
   });
 
   const moved = site.config(MOVED, { options: { ids: { n1: "3001", n2: "3002", n3: "3003" } } });
-  await test.step("a bare host takes the id of a lost one, and the others get its address", async () => {
+  await test.step("a host with a sample takes the id of a lost one, and the others get its address", async () => {
+    await lab.must("n4", `mkdir -p /etc/kafka; cat >${properties}`, { stdin: SAMPLES.controller });
     const advice = await site.prints(moved, 3, "apply");
     assert.match(advice.replaceAll(/\s+/g, " "), /Or power off n3 for good/);
     await lab.kill("n3");

@@ -4,6 +4,7 @@
  * @module
  */
 import { type Change, type HostNode, memberOn, type Objection, type Observation } from "quorate";
+import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { combinedOn, isBroker, isCombined } from "./broker.ts";
 
@@ -84,14 +85,22 @@ export function forbidsJoin(
   );
 }
 
-/** A reinstalled combined node must not return as a dedicated controller, with the id of its broker. */
+/**
+ * A reinstalled combined node must not return as a dedicated controller, with the id of its broker. Nor may it use a sample,
+ * whose retention and replication factors would then apply to its topics.
+ */
 function unknownRole(node: HostNode, seen: Observation, options: KafkaKraftOptions): Objection | undefined {
-  if (seen.nodes[node.name]?.settings?.["process.roles"] !== undefined) return undefined;
+  const facts = seen.nodes[node.name];
+  if (facts?.settings?.["process.roles"] !== undefined) return undefined;
+  const { sample } = detailsOf(facts);
+  const file = `${options.config} on ${node.name}`;
+  const unblock = "write that file first, with the settings of a broker or with process.roles=controller";
   const combined = seen.members.find((member) => isBroker(seen.nodes[member.node ?? ""]?.settings));
-  if (combined === undefined) return undefined;
-  return objection(
-    node,
-    `${options.config} on ${node.name} has no process.roles, and ${combined.node} is also a broker`,
-    "write that file first, with the settings of a broker or with process.roles=controller",
-  );
+  if (combined !== undefined) {
+    const finding = sample === undefined ? "has no process.roles" : "is still Kafka's sample";
+    return objection(node, `${file} ${finding}, and ${combined.node} is also a broker`, unblock);
+  }
+  // In a new cluster, no member shows that the controllers are meant to be dedicated.
+  if (!sample?.isOfBroker || seen.members.length > 0) return undefined;
+  return objection(node, `${file} is still Kafka's sample for a broker`, unblock);
 }

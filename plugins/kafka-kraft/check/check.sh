@@ -54,7 +54,7 @@ kafka_broker_file() {
 
 # Sets kafka_keys to the properties that a check reads.
 kafka_set_keys() {
-	kafka_keys='process\.roles|(node|broker)\.id|(advertised\.)?listeners|controller\.listener\.names|listener\.security\.protocol\.map|inter\.broker\.listener\.name|security\.inter\.broker\.protocol|sasl\.mechanism\.controller\.protocol|log\.dirs?|metadata\.(log\.dir|max\.idle\.interval\.ms)|controller\.quorum\.(voters|bootstrap\.servers|auto\.join\.enable)'
+	kafka_keys='process\.roles|(node|broker)\.id|(advertised\.)?listeners|controller\.listener\.names|listener\.security\.protocol\.map|inter\.broker\.listener\.name|security\.inter\.broker\.protocol|sasl\.mechanism\.controller\.protocol|log\.dirs?|metadata\.(log\.dir|max\.idle\.interval\.ms)|controller\.quorum\.(voters|bootstrap\.servers|auto\.join\.enable)|zookeeper\.connect'
 }
 
 # FILE [KEYS]: prints the lines of those keys. As in Java, a line with a final backslash continues, unless it is a comment.
@@ -69,6 +69,14 @@ kafka_settings() {
 		/^[[:space:]]*('"$kafka_keys"')([[:space:]=:]|$)/p' -- "$1" && return
 	[ $? != 3 ] || quorate_fail "it is not text with Unix or Windows line endings"
 	return 2
+}
+
+# LINES: prints the directories that this file of settings lines names, or else Kafka's default. It prints nothing if there is
+# no such file. A path that would not stay one word of the shell is printed as a word that is no path.
+kafka_named_directories() {
+	[ -s "$1" ] || return 0
+	sed -nE 's/^[[:space:]]*(metadata\.)?log\.dirs?[[:space:]=:]+//p' -- "$1" | tr , '\n' |
+		sed -E 's/^[[:space:]]+|[[:space:]]+$//g; s/.*[][[:space:]*?\\].*/unreadable/' | grep . || echo /tmp/kafka-logs
 }
 
 # HOST:PORT CONFIG HOME: the answers that check/read.ts gets. The properties file may hold passwords, so only the needed keys leave the node.
@@ -97,6 +105,7 @@ kafka_check() {
 	fi
 	# If a running controller with data gets no answer from a leader, the voters are read from its disk.
 	[ -z "$pid" ] || [ ! -s disk.out ] || { [ -s quorum.out ] && { read -r _ && read -r _; } <quorum.out; } || kafka_check_voters
+	[ -n "$pid" ] || kafka_check_static
 	# If nothing has answered, the node's credentials may be the reason.
 	[ -s quorum.out ] || [ ! -e "$2" ] || ask credentials 0 kafka_credentials
 	grep -qs '^[[:space:]]*authorizer\.class\.name' -- "$2" || return 0
@@ -134,7 +143,12 @@ kafka_own_endpoints() {
 kafka_check_voters() {
 	kafka_size=$(du -sk -- "$dir/__cluster_metadata-0" 2>/dev/null) && [ "${kafka_size%%[!0-9]*}" -le 262144 ] || return 0
 	ask voters 0 kafka_last_voters "$dir"
-	# Only a static quorum writes version 0 of this file.
+	kafka_check_static
+}
+
+# Only a static quorum writes version 0 of this file. After a conversion, it keeps that version until the next election.
+# Reads: dir (from the caller).
+kafka_check_static() {
 	! grep -qs '"data_version":0' -- "$dir/__cluster_metadata-0/quorum-state" || tell static yes
 }
 

@@ -5,12 +5,13 @@
  */
 import { type HostNode, quote, type RecordedMember } from "quorate";
 import { endpointOf, type KafkaKraftOptions } from "../options.ts";
+import { sampleCheck } from "../settings/sample.ts";
 
 /** The shell text that checks the controller on this node. read.ts decodes its answers. */
 export function controllerCheck(options: KafkaKraftOptions, node: HostNode): string {
   const checkArguments = [endpointOf(node, options), options.config, options.home].map(quote).join(" ");
   return `kafka_check ${checkArguments}\n` + "ask other-disks 0 kafka_topic_disks settings.out\n" +
-    portCheck(options, node);
+    sampleCheck(options) + portCheck(options, node);
 }
 
 /**

@@ -13,13 +13,17 @@ import {
   outputOf,
   upgradeMarksIn,
 } from "quorate";
+import { votingOverridesIn } from "../adopt/join_overrides.ts";
 import { formatIn, overridesIn } from "../adopt/start.ts";
 import { advertisingAdvice } from "../advertised.ts";
 import { isBroker, metadataDirIn } from "../broker/broker.ts";
 import type { ControllerDetails } from "../details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 import { logOf, votersOf } from "../recovery/survey.ts";
+import { authorizerIn } from "../security/authorizer.ts";
 import { coldStartNotices } from "../security/cold_start.ts";
+import { sampleIn, withoutSample } from "../settings/sample.ts";
+import { listedVotersIn, otherListThanLeader } from "../static/differing_lists.ts";
 import { isStaticId } from "../static/ids.ts";
 import { missingList, successionIn } from "../static/voter_list.ts";
 import { featuresIn } from "../upgrade/features.ts";
@@ -39,7 +43,9 @@ const DISK_IDS = /^([\w-]+(?:\.\d+)?) (\d+:[\w-]{22})(?: blank)?\n$/;
 /** Such as `kafka-clients-4.1.0`, or Confluent's `kafka-clients-8.1.0-ccs`. */
 const CLIENTS_JAR = /kafka-clients-(\d+)(\.\d+\.\d+)(-ccs|-ce)?/;
 
-export function readController(asks: Asks, node: HostNode, options: KafkaKraftOptions): NodeReading {
+export function readController(allAsks: Asks, node: HostNode, options: KafkaKraftOptions): NodeReading {
+  const sample = sampleIn(allAsks, node, options);
+  const asks = withoutSample(allAsks, sample);
   const disk = diskOf(asks.disk);
   const answers = answersIn(asks.quorum);
   const settings = settingsIn(asks);
@@ -60,9 +66,12 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
   const succession = successionIn(asks.successor, settings?.["node.id"]);
   const { members: storedMembers } = votersOf(asks.voters, options.listener);
   const runsOnData = typeof disk === "object" && asks.quorum !== undefined;
+  const hasStaticVoters = quorum === undefined ? asks.static !== undefined : isStatic;
+  const listedVoters = hasStaticVoters ? listedVotersIn(settings) : undefined;
   const obstacles = settings === undefined || !runsOnData ? [] : [
     ...coldStartNotices(asks, settings, (quorum?.voters ?? storedMembers)?.length, options),
     ...missingList(asks, settings, options),
+    ...otherListThanLeader(listedVoters, quorum, options),
   ];
   // Each election raises the epoch, and each leader begins with a record in the log.
   const neverJoined = view?.term === 0n && view.local === "no" && isBlank(asks);
@@ -96,6 +105,10 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
       voterSince: succession?.since,
       registered: features.registered,
       overridesAdvertised: overridesIn(asks).has("advertised.listeners") || undefined,
+      votingOverrides: votingOverridesIn(asks),
+      sample,
+      authorizer: authorizerIn(asks),
+      listedVoters,
       ...upgradeMarksIn(asks),
       restartDue: asks.restartDue === undefined ? undefined : true,
     } satisfies ControllerDetails,

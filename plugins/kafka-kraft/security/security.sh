@@ -21,6 +21,28 @@ kafka_can_log_in() {
 	' "$1" 2>&1) || quorate_refuse "${kafka_why:-$1 gave no answer}" "correct the security settings of that node"
 }
 
+# CLUSTER NAME FIX ENDPOINT…: refuses a join unless each of these voters accepts this node, whose name is NAME.
+kafka_needs_acceptance() (
+	cluster=$1 name=$2 fix=$3
+	shift 3
+	for endpoint; do
+		why=$(kafka_accepted_by "$endpoint" "$cluster" "$name" 2>&1) || quorate_refuse "$why" "$fix" || exit
+	done
+)
+
+# ENDPOINT CLUSTER NAME [FIX]: fails unless that controller accepts a Fetch from this node. A request for a vote needs the same
+# permission, ClusterAction.
+kafka_accepted_by() {
+	kafka_why=$(kafka_bash 10 '
+		connect "$1"
+		call "$fetchInEpochZero" "${2%.*}"
+		succeeded $fetchError && exit
+		((number != notAuthorized)) || fail "its authorizer does not allow ClusterAction"
+		fail "it answered with error $number"
+	' "$1" "$2" 2>&1) && return
+	quorate_fail "$3 could not ask the controller at $1 for its vote: ${kafka_why:-it gave no answer}${4:+. To fix it: $4}"
+}
+
 # LISTENER TOOL ARGUMENT…: runs a tool of Kafka as the unit's user. An empty LISTENER means the controller's.
 # Reads: kafka_home, kafka_unit (from plugins/kafka-kraft/security/security.ts); kafka_listener (from kafka_bash).
 kafka_tool() (

@@ -14,7 +14,6 @@ import {
   quote,
 } from "quorate";
 import { answersIn } from "../check/answers.ts";
-import type { Context } from "../context.ts";
 import type { Unsupported } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { ERRORS } from "../wire/errors.ts";
@@ -77,17 +76,6 @@ export function scramIn(settings: Settings, options: KafkaKraftOptions): string 
 /** Whether the controllers' listener on this node uses TLS or SASL. */
 export const hasLogin = (node: string, seen: Observation, options: KafkaKraftOptions): boolean =>
   protocolOn(node, seen, options) !== "PLAINTEXT";
-
-/** The leader must accept a joining node's credentials before any member changes (S12). */
-export const testLogin = (node: HostNode, { seen, options }: Context) =>
-  q.given(hasLogin(node.name, seen, options), () => [
-    q.step(`login:${node.name}`, q.run(q.sh`kafka_can_log_in ${q.derived("leader")}`), {
-      title: `check that the leader accepts the credentials of ${node.name}`,
-      on: q.node(node),
-      effect: q.preflightOn(node),
-      unless: q.running(node),
-    }),
-  ]);
 
 /** Kafka keeps SCRAM's users in the metadata log, which a new quorum does not have yet. */
 function foundedWithScram(

@@ -15,6 +15,8 @@ import { cannotJoin } from "../security/security.ts";
 import { keepsList } from "./bootstrap_servers.ts";
 import { identityDrift, NODE_ID } from "./drift.ts";
 import type { PeersContext } from "./like_peers.ts";
+import { toLines } from "./lines.ts";
+import { sampleDeletions } from "./sample.ts";
 import { isStatic } from "../static/ids.ts";
 import { propertiesToRejoin } from "../static/rejoin.ts";
 import { VOTERS } from "../static/voter_list.ts";
@@ -61,10 +63,10 @@ export function reconfigure(node: HostNode, context: Context, { settings }: q.Ch
 }
 
 /**
- * Whether a dedicated voter of a dynamic quorum has its data, but no properties. With TLS or SASL, only an
+ * Whether a dedicated voter of a dynamic quorum has its data, but no properties or only a sample. With TLS or SASL, only an
  * operator can write them.
  */
-function hasLostItsFile(node: HostNode, { seen, options }: PeersContext): boolean {
+export function hasLostItsFile(node: HostNode, { seen, options }: PeersContext): boolean {
   const { data, settings } = seen.nodes[node.name] ?? {};
   if (seen.state !== "held" || isStatic(seen) || data?.state !== "present") return false;
   if (settings?.["process.roles"] !== undefined || settings?.listeners !== undefined) return false;
@@ -84,12 +86,12 @@ function lostProperties(node: HostNode, cluster: PeersContext): Settings {
 
 const restoreLostFile = (node: HostNode, context: Context) =>
   q.given(hasLostItsFile(node, context), () => {
-    const pairs = Object.entries(lostProperties(node, context)).map(([key, value]) => `${key}=${value}`);
+    const edits = [...sampleDeletions(node, context.seen), ...toLines(lostProperties(node, context))];
     const servers = q.text`controller.quorum.bootstrap.servers=${q.derived("endpoints")}`;
     return [
       // A reinstalled host has also lost the unit that Quorate wrote.
       ...writeUnit(node, context),
-      step(`configure:${node.name}`, run(sh`kafka_configure ${context.options.config} ${pairs} ${servers}`), {
+      step(`configure:${node.name}`, run(sh`kafka_configure ${context.options.config} ${edits} ${servers}`), {
         title: `restore the lost properties of ${node.name}`,
         on: q.node(node),
         effect: q.configures(node, "unchanged"),

@@ -9,13 +9,15 @@
  */
 import * as q from "quorate";
 import { type ChangeOf, type HostNode, type Member, run, type Settings, sh, step } from "quorate";
-import { testLogin } from "../security/security.ts";
+import { testLogin } from "../security/peer_trust.ts";
 import { joinCheck, topicDirs, unlessStarted, waitBroker } from "../broker/steps.ts";
 import { type Context, layout } from "../context.ts";
 import { activate, format, FORMAT_MS, propertiesToJoin, stage, writeUnit } from "../first_start.ts";
 import { endpointOf, nodeIdIn } from "../options.ts";
 import type { PeersContext } from "../settings/like_peers.ts";
 import { toLines } from "../settings/lines.ts";
+import { sampleDeletions } from "../settings/sample.ts";
+import { namesAllVoters } from "./differing_lists.ts";
 import { endpointsOf, moved, outdatedList, type SuccessorMark, voterList, VOTERS } from "./voter_list.ts";
 
 type Rejoin = ChangeOf<"repairWiped" | "replace">;
@@ -31,7 +33,10 @@ function successionOf(change: Rejoin, { seen, options }: PeersContext): Successo
   return former.size === 0 ? undefined : { from: [...former], to };
 }
 
-/** A node keeps its own list, unless it has none, or takes the voter over from another host. */
+/**
+ * A node keeps its own list, unless it takes the voter over from another host, or the list has other voters. With an empty
+ * log and a list of itself alone, it would lead a second cluster.
+ */
 function listToRejoin(change: Rejoin, cluster: PeersContext): string {
   const { seen } = cluster;
   const leadersList = voterList(seen) ?? "";
@@ -39,7 +44,7 @@ function listToRejoin(change: Rejoin, cluster: PeersContext): string {
   if (succession !== undefined) return moved(leadersList, nodeIdIn(change.member.id), succession);
   const facts = seen.nodes[change.node.name];
   const ownList = facts && (outdatedList(facts, seen)[VOTERS] ?? facts.settings?.[VOTERS]);
-  return ownList || leadersList;
+  return ownList && namesAllVoters(ownList, seen) ? ownList : leadersList;
 }
 
 /** The properties that the node lacks. A node that has kept its file needs no further properties. */
@@ -54,14 +59,20 @@ export function propertiesToRejoin(change: Rejoin, cluster: PeersContext): Setti
   return Object.fromEntries(Object.entries(wanted).filter(([key, value]) => current[key] !== value));
 }
 
+/** The arguments of `kafka_configure` that write those properties. */
+const editsToRejoin = (change: Rejoin, context: Context): readonly string[] => [
+  ...sampleDeletions(change.node, context.seen),
+  ...toLines(propertiesToRejoin(change, context)),
+];
+
 function preflight(change: Rejoin, context: Context) {
   const { node } = change;
   const id = nodeIdIn(change.member.id);
   const checkTopicDirs = topicDirs("check", node, id, clusterId, context);
-  const formatVoter = format(context, clusterId, "static", toLines(propertiesToRejoin(change, context)));
+  const formatVoter = format(context, clusterId, "static", editsToRejoin(change, context));
   return [
     ...writeUnit(node, context),
-    ...testLogin(node, context),
+    ...testLogin(node, context, change.member),
     ...joinCheck(node, id, context, true),
     step(`try:${node.name}`, run(sh`${checkTopicDirs}${formatVoter}`), {
       title: `check that Kafka runs on ${node.name}: format a temporary directory for voter ${id}`,
@@ -104,7 +115,7 @@ function markSuccessor(change: Rejoin, context: Context): q.Command {
 function configure(change: Rejoin, context: Context) {
   const { node, member } = change;
   const id = nodeIdIn(member.id);
-  const lines = toLines(propertiesToRejoin(change, context));
+  const lines = editsToRejoin(change, context);
   const proof = sh`kafka_others_follow ${q.derived("leader")} ${member.id}`;
   const formatTopicDirs = topicDirs("format", node, id, clusterId, context);
   const write = lines.length === 0 ? sh`` : sh`kafka_configure ${context.options.config} ${lines} && `;

@@ -13,6 +13,7 @@ const field = (offset: number, bytes: number): string => `${offset} ${bytes}`;
 /** Each of these becomes a shell variable of the same name on the node. */
 export const positions = {
   // Fetch v17. The leader's endpoint is a tagged field at the end, which is missing if the controller knows no leader.
+  fetchError: field(9, 2),
   leaderEndpoint: field(90, 6),
   leaderHost: 90,
   leaderPortAfterHost: field(0, 4),

@@ -20,6 +20,7 @@ import { document } from "../node/document.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
+import { SAMPLES } from "./samples.ts";
 import captured from "./asks-4.4.0.json" with { type: "json" };
 
 const host = (number: number): HostNode => ({
@@ -399,4 +400,83 @@ Deno.test("a former member that has returned is unregistered, unless a member ha
   assert.deepEqual(stepsFor(STRANGER), ["fence:n4", "unregister", "set-aside:n4"]);
   assert.deepEqual(stepsFor("3003:BBBBBBBBBBBBBBBBBBBBBA"), ["fence:n4", "set-aside:n4"]);
   assert.deepEqual(stepsFor(STRANGER, 30), ["fence:n4", "set-aside:n4"]);
+});
+
+const NO_DATA: Asked = { code: 1, out: "", err: "" };
+/** A host without Kafka's process or data, whose properties are unused. */
+const unusedHost = (properties: string, more: Asks = {}): Asks => ({
+  command: ok(""),
+  disk: NO_DATA,
+  settings: ok(properties),
+  "unused-sample": ok(""),
+  ...more,
+});
+const ADD: Change = { case: "add", node: n4 };
+
+Deno.test("each of Kafka's samples is read as a file without id, roles, addresses and directories", () => {
+  for (const [name, sample] of Object.entries(SAMPLES)) {
+    const seen = observed({ n4: unusedHost(sample) });
+    assert.equal(service.read(unusedHost(sample), n4).dataPath, undefined, name);
+    assert.equal(service.forbids(ADD, seen), undefined, name);
+    assert.deepEqual(service.writes?.(ADD, n4, seen), service.writes?.(ADD, n4, observed()), name);
+    assert.match(serviceWith({}).forbids(ADD, seen)?.evidence ?? "", /n4 has no node.id/, name);
+  }
+});
+
+Deno.test("a file is no sample if it was used, names another host or none, or fits the config", () => {
+  const { controller } = SAMPLES;
+  const fitting = controller.replace(/^(advertised|log.dirs).*\n/gm, "");
+  const files = [
+    unusedHost(controller, { "unused-sample": NO_DATA }),
+    unusedHost(controller.replace("servers=localhost", "servers=localhost:9093,n1")),
+    unusedHost(controller.replace("servers=localhost", "servers=${env:SERVERS}")),
+    unusedHost(controller.replace(/^.*localhost.*\n/gm, "")),
+    unusedHost(fitting),
+  ];
+  for (const [at, asks] of files.entries()) {
+    assert.equal(service.read(asks, n4).settings?.["node.id"], "1", `case ${at}`);
+  }
+});
+
+Deno.test("a sample does not become the file of a broker, and no member starts with it", () => {
+  const sample = unusedHost(SAMPLES.server);
+  const combined = withLine(captured.follower, "process.roles=broker,controller");
+  assert.match(
+    service.forbids(ADD, observed({ n1: combined, n4: sample }))?.evidence ?? "",
+    /still Kafka's sample/,
+  );
+  const bootstrap: Change = { case: "bootstrap", nodes: [n4], token: "" };
+  const refusalOfNew = (asks: Asks) => service.forbids(bootstrap, { ...observed({ n4: asks }), members: [] });
+  assert.match(refusalOfNew(sample)?.evidence ?? "", /sample for a broker/);
+  assert.equal(refusalOfNew(unusedHost(SAMPLES.controller)), undefined);
+
+  const withData = observed({ n4: { ...sample, disk: diskOf(STRANGER) } });
+  const restart: Change = { case: "restart", nodes: [n4] };
+  assert.match(service.forbids(restart, { ...withData, state: "lost" })?.evidence ?? "", /is Kafka's sample/);
+});
+
+Deno.test("a node does not join if its command line decides who votes", () => {
+  const refusalWith = (override: string): string => {
+    const command = ok(`/etc/kafka/controller.properties\n--override ${override}\n`);
+    const properties = `process.roles=controller\n${override}\n`;
+    return service.forbids(ADD, observed({ n4: unusedHost(properties, { command }) }))?.evidence ?? "";
+  };
+  assert.match(refusalWith("controller.quorum.voters=3004@n4:9093"), /--override controller.quorum.voters/);
+  assert.match(refusalWith("controller.quorum.voters=$VOTERS"), /--override controller.quorum.voters/);
+  assert.match(refusalWith("controller.quorum.auto.join.enable=true"), /would add itself/);
+  assert.equal(refusalWith("controller.quorum.voters="), "");
+  assert.equal(refusalWith("controller.quorum.auto.join.enable=false"), "");
+});
+
+Deno.test("a node does not join without the authorizer that all healthy voters have", () => {
+  const seen = observed();
+  const refusalWith = (...secured: readonly string[]): string => {
+    const nodes = Object.values(seen.nodes).map((facts) =>
+      [facts.node, secured.includes(facts.node) ? { ...facts, details: { authorizer: "A" } } : facts] as const
+    );
+    return service.forbids(ADD, { ...seen, nodes: Object.fromEntries(nodes) })?.evidence ?? "";
+  };
+  assert.match(refusalWith("n1", "n2"), /authorizer.class.name on n1, n2, but not on n4/);
+  assert.equal(refusalWith("n1", "n2", "n4"), "");
+  assert.equal(refusalWith("n1"), "");
 });

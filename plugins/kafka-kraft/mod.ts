@@ -6,6 +6,7 @@
 import { definePlugin, type Observation, quote, sh, voters } from "quorate";
 import { listedEndpoints } from "./advertised.ts";
 import { adoptControllers } from "./adopt/adopt.ts";
+import { namedControllers } from "./adopt/named_controllers.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
 import brokerShell from "./broker/broker.sh" with { type: "text" };
 import { judgeReplicas } from "./broker/replica_check.ts";
@@ -158,6 +159,7 @@ export const kafkaKraft = definePlugin({
       },
       ports: () => [{ port: options.port, use: "peer" }],
       listedAt: listedEndpoints,
+      namedMembers: namedControllers(options),
       peerHandshake: ({ settings }, endpoint) =>
         protocolIn(settings, options) === "PLAINTEXT" ? undefined : `kafka_handshake ${quote(endpoint)}`,
       judge: judgeReplicas,

@@ -90,3 +90,33 @@ furtherTest("an etcd member that was forced into a new cluster is not adopted", 
   }
   await refusesAdoption(lab, "initial-cluster", "kv");
 });
+
+furtherTest("a Kafka controller that was formatted as standalone is not adopted", async () => {
+  await using lab = await labUp({ name: "two-kafka", hosts: 2, kafka: "4.4" });
+  const file = "/etc/kafka/controller.properties";
+  const endpoint = (host: string): string => `${lab.address(host)}:9093`;
+  await Promise.all(["n1", "n2"].map(async (host, index) => {
+    const properties = [
+      "process.roles=controller",
+      `node.id=${index + 1}`,
+      "controller.listener.names=CONTROLLER",
+      `listeners=CONTROLLER://${endpoint(host)}`,
+      `advertised.listeners=CONTROLLER://${endpoint(host)}`,
+      `controller.quorum.bootstrap.servers=${endpoint("n1")},${endpoint("n2")}`,
+      "log.dirs=/srv/metadata",
+    ];
+    await lab.must(
+      host,
+      `set -e; mkdir -p /etc/kafka /srv/metadata; cat >${file}
+      kafka-storage.sh format -t twoClustersOfKafka000A -c ${file} --standalone
+      ${writeUnit("controller", `/opt/kafka/bin/kafka-server-start.sh ${file}`)}; systemctl start controller`,
+      { stdin: `${properties.join("\n")}\n`, timeoutMs: 180_000 },
+    );
+    await untilSucceeds(
+      lab,
+      host,
+      `kafka-metadata-quorum.sh --bootstrap-controller ${endpoint(host)} describe --status`,
+    );
+  }));
+  await refusesAdoption(lab, "controller.quorum.bootstrap.servers", "controller");
+});

@@ -140,7 +140,7 @@ const memberOf = (id: string, role: RecordedMember["role"], url: string | undefi
  * Returns the voters as members. Observers are left out, because the leader does not distinguish brokers,
  * removed controllers and joining controllers.
  */
-const membersOf = (
+export const membersOf = (
   { voters, endpoints }: DescribedQuorum,
   options: KafkaKraftOptions,
 ): readonly RecordedMember[] =>

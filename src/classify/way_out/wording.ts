@@ -109,7 +109,7 @@ function wordsOf(input: Input, way: CandidateWay): Words {
     case "newCluster":
       return afterLifting(action.toLift, {
         text: `start a new cluster from ${sourceText(way)}: ${quoted(action.args)}`,
-        ...way.source === "snapshot" && { instruction: findSnapshot(service) },
+        ...way.source === "snapshot" && !hasBackup(input) && { instruction: findSnapshot(service) },
         effect: way.command?.[0] === "audit"
           ? "This reads the disks, and names the one from which a new cluster can start"
           : `This waits ${
@@ -158,6 +158,10 @@ function wordsOf(input: Input, way: CandidateWay): Words {
 /** The advice to find a snapshot. Most commands do not search the backups, so they cannot promise that one exists. */
 const findSnapshot = (service: string): string =>
   `find a snapshot. If \`quorate snapshots ${service}\` lists none, add --snapshot FILE to the restore`;
+
+const hasBackup = ({ seen: { backups } }: Input): boolean =>
+  backups !== undefined &&
+  (backups.newestMs !== undefined || backups.copies.some(({ takenMs }) => takenMs !== undefined));
 
 const outageWait = ({ target }: Input): string =>
   `${durationText(target.policy.deadAfterMs)} (policy.deadAfter)`;

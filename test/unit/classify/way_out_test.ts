@@ -246,3 +246,16 @@ Deno.test("a wiped member whose host cannot start the service may be replaced", 
   }]]]);
   assert.deepEqual(ways("healthy"), [["correct", []]]);
 });
+
+Deno.test("the advice is to find a snapshot only if no backup is known", () => {
+  const three = target(THREE);
+  const nodes = { n1: wiped("n1"), n2: wiped("n2"), n3: wiped("n3") };
+  const instructionWith = (newestMs: number | undefined): string | undefined => {
+    const backups = { newestMs, verifiedMs: undefined, copies: [], problems: [] };
+    const given = input(three, { ...cluster(three, "", { nodes, state: "lost" }), backups });
+    const way = wayOut(given, classify(given)).ways.find(({ source }) => source === "snapshot");
+    return (way ?? assert.fail()).instruction;
+  };
+  assert.match(instructionWith(undefined) ?? "", /^find a snapshot/);
+  assert.equal(instructionWith(1), undefined);
+});

@@ -65,7 +65,7 @@ export async function runLoop(
     // Skip the postponed snapshot after a failure, because reports name a failed run's last change as the cause. The
     // retry of the failed join takes the snapshot instead.
     if (ending.outcome !== "failed") await takeOwedSnapshot(state);
-    return { ...ending, changed: state.changed, assessed };
+    return { ...ending, changed: state.changed, assessed, sideEffects: [...state.sideEffects] };
   } finally {
     await state.locks.close();
   }
@@ -262,11 +262,9 @@ class Loop {
    * leaves publishing to the next ordinary run.
    */
   async #publish(seen: Observation): Promise<readonly Refusal[]> {
-    const { run, unable } = this.state;
+    const { run } = this.state;
     if (run.outside.publish === undefined || isExclusive(run.request)) return [];
-    // The clients may belong to the other cluster with this id.
-    if (unable.adoption !== undefined) return [];
-    const refusal = await publish(run, seen);
+    const refusal = await publish(this.state, seen);
     // Publishing may have updated the clients' address lists, so record the clients again before they are reported.
     if (this.state.changed > 0 || run.afterRecovery) {
       await recordClients(this.state, seen, () => ({ kind: "steady" }));

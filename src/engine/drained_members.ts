@@ -14,7 +14,6 @@ import {
   memberOfHook,
 } from "../model/failed_hook.ts";
 import { type Observation, stepContext } from "../model/observation.ts";
-import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
 import { hookChange, hookSteps } from "../plan/hook_steps.ts";
 import { declaredEffects } from "./one_change.ts";
 import type { Ending } from "./run_end.ts";
@@ -65,7 +64,7 @@ export class DrainedMembers {
   #due(seen: Observation): readonly FailedHook[] {
     const { run: { target }, request } = this.state;
     const { policy } = target;
-    if (isUnconfirmedCopy(target, seen)) return [];
+    if (!this.state.accepts(seen)) return [];
     if (policy.readOnly !== undefined || (policy.paused && request === undefined)) return [];
     return this.#entries().filter(({ node }) => !this.#tried.has(node) && isBackInService(node, seen));
   }
@@ -110,6 +109,7 @@ export class DrainedMembers {
           : event,
       );
     const declared = declaredEffects(state, change, steps);
+    state.sideEffects.add("hook");
     // A member must not stay drained only because the change has used up the time of the run.
     await runSteps({ ...state.execution, emit, declared, deadlineAt: Infinity }, steps);
   }

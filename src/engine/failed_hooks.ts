@@ -8,6 +8,7 @@ import type { HookCall } from "../model/hook_call.ts";
 import { stepContext } from "../model/observation.ts";
 import { hookChange } from "../plan/hook_steps.ts";
 import { stepsFor } from "../plan/requests.ts";
+import { NOT_ACCEPTED } from "../classify/accepted_cluster.ts";
 import { declaredEffects } from "./one_change.ts";
 import type { Ending } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
@@ -52,6 +53,11 @@ async function retryHook(state: RunState, call: HookCall): Promise<Ending | unde
   if (typeof locked !== "string") return locked;
   const seen = await state.view.see("all");
   if (seen.state !== "held") return { outcome: "unfinished", why: `the hook ${name} needs a quorum` };
+  // Keep the hook's entry, because it may belong to the cluster that Quorate does accept.
+  if (!state.accepts(seen)) {
+    state.emit({ event: "warned", text: `the hook ${name} is not repeated, because ${NOT_ACCEPTED}` });
+    return undefined;
+  }
 
   // The member is not back in service. Keep the hook's entry, so that a later run enables the member.
   if (call.hook === "afterStart" && !isBackInService(call.node, seen)) return undefined;
@@ -67,6 +73,7 @@ async function retryHook(state: RunState, call: HookCall): Promise<Ending | unde
     return undefined;
   }
   const declared = declaredEffects(state, change, steps);
+  state.sideEffects.add("hook");
   const end = await runChange(
     { ...state.execution, declared },
     { case: "task", subject: `hook ${name}` },

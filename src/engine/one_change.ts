@@ -17,6 +17,7 @@ import { noRoomFor } from "../rules/node_fit.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
 import { damageError } from "../model/member_process.ts";
 import { dataStays } from "../rules/s15_unproven_damage.ts";
+import { NOT_ACCEPTED } from "../classify/accepted_cluster.ts";
 import { lackingFor } from "./facts/join_needs.ts";
 import { causeInConfig, refuseWherever } from "./facts/settings_preflight.ts";
 import {
@@ -68,11 +69,19 @@ function lookUpSteps(state: RunState, change: Change, seen: Observation): NextCh
     : policy.joinTimeoutMs;
   const backup = policy.backup !== false;
   const context = { seen, desired, backup, joinTimeoutMs };
-  const listedSteps = stepsFor(service, target, change, context);
+  const listedSteps = withAllowedHooks(state, seen, stepsFor(service, target, change, context));
   const steps = arranged(listedSteps, { service, target, change, context, afterRecovery: run.afterRecovery });
   const postponed = listedSteps.filter(({ id }) => !steps.some((step) => step.id === id));
   if (postponed.length > 0) state.owedSnapshot = postponed;
   return { run, change, seen, listedSteps, steps };
+}
+
+/** The rules permit the end of a maintenance on any cluster, but its hook would send clients there. */
+function withAllowedHooks(state: RunState, seen: Observation, steps: readonly Step[]): readonly Step[] {
+  const others = steps.filter(({ inHook, action }) => !inHook || action.do === "refuse");
+  if (others.length === steps.length || state.accepts(seen)) return steps;
+  state.emit({ event: "warned", text: `the hooks are skipped, because ${NOT_ACCEPTED}` });
+  return others;
 }
 
 async function inspect(state: RunState, candidate: NextChange): Promise<InspectionResult> {

@@ -50,10 +50,10 @@ export interface Outside {
   readonly returns?: ReturnNotes;
   readonly failedHooks?: FailedHooks;
   /**
-   * Publishes the addresses of these members for clients, and returns the error if that fails. Omitted if the config
-   * has no `publish:`.
+   * Publishes the addresses of these members for clients, and returns the error if that fails. `onChange` is called
+   * when it has written a file, or starts a command. Omitted if the config has no `publish:`.
    */
-  publish?(members: readonly Member[]): Promise<string | undefined>;
+  publish?(members: readonly Member[], onChange?: () => void): Promise<string | undefined>;
   /** The size of the service's data on a node, for reports of progress. Undefined if it cannot be measured. */
   readonly dataBytes?: (node: string) => Promise<number | undefined>;
   /** The size of the snapshots and temporary copies that Quorate has on a node. Undefined if it cannot be measured. */

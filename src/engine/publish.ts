@@ -7,19 +7,19 @@ import type { Change } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
-import type { View } from "./facts/view.ts";
-import type { ServiceRun } from "./outside.ts";
-import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
+import type { RunState } from "./run_state.ts";
 
 /** Publishes the members, except one that is about to leave. Only a list that a quorum confirms is published. */
 export async function publish(
-  { outside, target }: ServiceRun,
+  state: RunState,
   seen: Observation,
   leaving?: string,
 ): Promise<Refusal | undefined> {
+  const { outside, target } = state.run;
   if (target.policy.paused || seen.state !== "held" || seen.conflicts.length > 0) return undefined;
-  if (isUnconfirmedCopy(target, seen)) return undefined;
-  const error = await outside.publish?.(seen.members.filter((member) => member.id !== leaving));
+  if (!state.accepts(seen)) return undefined;
+  const members = seen.members.filter((member) => member.id !== leaving);
+  const error = await outside.publish?.(members, () => state.sideEffects.add("publish"));
   return error === undefined ? undefined : {
     rule: "config",
     evidence: `the client addresses could not be published: ${error}`,
@@ -32,17 +32,16 @@ export async function publish(
 
 /** Returns a check to run before each step of a change. It publishes the new address list before a healthy member stops. */
 export function publishingFirst(
-  run: ServiceRun,
-  view: View,
+  state: RunState,
   change: Change,
 ): ((effect: Effect) => Promise<Refusal | undefined>) | undefined {
-  if (run.outside.publish === undefined || (change.case !== "remove" && change.case !== "replace")) {
+  if (state.run.outside.publish === undefined || (change.case !== "remove" && change.case !== "replace")) {
     return undefined;
   }
   const { id, node, health, role } = change.member;
   if (health !== "healthy" || role !== "voter") return undefined;
   return async (effect) =>
     (effect.does === "removes" && effect.member === id) || (effect.does === "fences" && effect.node === node)
-      ? await publish(run, await view.see("all"), id)
+      ? await publish(state, await state.view.see("all"), id)
       : undefined;
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ASSESSED, type Assessed, type Happening, type Outcome } from "../model/event.ts";
+import { ASSESSED, type Assessed, type Happening, type Outcome, type SideEffect } from "../model/event.ts";
 import { type Lease, nodeLocksOnly } from "./lease.ts";
 import type { ServiceRun } from "./outside.ts";
 import { StateError } from "../state/state_error.ts";
@@ -19,6 +19,7 @@ export interface ApplyResult {
 export interface End extends ApplyResult {
   readonly why?: string;
   readonly assessed?: Assessed | undefined;
+  readonly sideEffects?: readonly SideEffect[];
 }
 
 /** The lease and the state of the local lock, which a run holds once it has begun. */
@@ -38,7 +39,7 @@ export async function begin(
   work: (held: Held) => Promise<End>,
 ): Promise<ApplyResult> {
   const startedAt = outside.clock.now();
-  const end = ({ outcome, changed, why, assessed }: End): ApplyResult => {
+  const end = ({ outcome, changed, why, assessed, sideEffects = [] }: End): ApplyResult => {
     const ms = outside.clock.now() - startedAt;
     emit({
       event: "runEnded",
@@ -46,6 +47,7 @@ export async function begin(
       changed,
       ms,
       ...why !== undefined && { why },
+      ...sideEffects.length > 0 && { sideEffects },
       ...assessed && { [ASSESSED]: assessed },
     });
     return { outcome, changed };

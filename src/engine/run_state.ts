@@ -4,10 +4,11 @@
  *
  * @module
  */
-import { type Happening, outageAfter } from "../model/event.ts";
+import { type Happening, outageAfter, type SideEffect } from "../model/event.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import { isExclusive, type Request } from "../model/request.ts";
 import type { Step } from "../playbook/dsl/step.ts";
+import { notAccepted } from "../classify/accepted_cluster.ts";
 import { Findings } from "./facts/findings.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { GracePeriod } from "./grace_period.ts";
@@ -30,6 +31,8 @@ export class RunState {
   request: Request | undefined;
   /** The number of completed changes. */
   changed = 0;
+  /** What the run has done outside the cluster. */
+  readonly sideEffects = new Set<SideEffect>();
   /** S18: the steps of a snapshot that the joins after a recovery have not taken yet. */
   owedSnapshot: readonly Step[] = [];
   /** The nodes whose members this run has started, after which the quorum did not return. */
@@ -76,6 +79,13 @@ export class RunState {
   get execution(): Execution {
     const { run, view, locks, emit, end: { lease, stop, deadlineAt } } = this;
     return { run, view, locks, lease, emit, stop, deadlineAt, monitored: this.stored.now };
+  }
+
+  /** Whether clients may be sent to the cluster in `seen`, by `publish:` or by a hook. */
+  accepts(seen: Observation): boolean {
+    // The clients may belong to the other cluster with this id.
+    if (this.unable.adoption !== undefined) return false;
+    return notAccepted({ target: this.run.target, seen, memory: this.stored.now }) === undefined;
   }
 
   /** Sets the desired nodes. If they differ from those before, the next change has to lock a majority of them. */

@@ -22,7 +22,7 @@ export async function stepChecksOf(
   const { run, view } = state;
   const { change, steps } = candidate;
   const reused = await reusedSnapshot(state, change, steps);
-  const publishBefore = publishingFirst(run, view, change);
+  const publishBefore = publishingFirst(state, change);
   const firstAfterOwnSteps = afterOwnSteps(steps);
   return {
     joinChecks: (step) => joinChecks.before(step),

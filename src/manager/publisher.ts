@@ -28,7 +28,7 @@ export function publisher(
 ): NonNullable<Outside["publish"]> {
   const { service, nodes } = subject.target;
   const addressOf = (node: string) => nodes.find((n) => n.name === node)?.address;
-  return async (members) => {
+  return async (members, onChange = () => {}) => {
     const errors: string[] = [];
     for (const publication of publications) {
       const text = publication.format === "ansible"
@@ -38,7 +38,7 @@ export function publisher(
       const id = createHash("sha256").update(JSON.stringify(publication)).digest("hex").slice(0, 16);
       try {
         if (typeof text !== "string") throw new Error(text.flaw);
-        await publish(publication, text, join(statePaths(stateDir).published, `${service}-${id}`));
+        await publish(publication, text, join(statePaths(stateDir).published, `${service}-${id}`), onChange);
       } catch (error) {
         errors.push(
           `${publication.file ?? publication.command?.[0]}: ${
@@ -51,12 +51,18 @@ export function publisher(
   };
 }
 
-async function publish({ file, command }: Publication, text: string, recordPath: string): Promise<void> {
+async function publish(
+  { file, command }: Publication,
+  text: string,
+  recordPath: string,
+  onChange: () => void,
+): Promise<void> {
   const isStale = file !== undefined && await contentOf(file) !== text;
   if (!isStale && (command === undefined || await contentOf(recordPath) === text)) return;
   // Clear the record first, so that the next run repeats the command if this run is killed.
   if (command !== undefined) await replaceFile(recordPath, "", 0o600);
   if (isStale) await replaceFile(file, text, 0o644);
+  onChange();
   if (command === undefined) return;
   const reply = await here(`printf %s ${quote(text)} | ${command.map(quote).join(" ")}`, {
     timeoutMs: TIMEOUT_MS,

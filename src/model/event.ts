@@ -31,6 +31,9 @@ export interface Assessed {
 /** The key of `Assessed` in an event. It is a symbol, so that neither the journal nor any other JSON contains the nodes' facts. */
 export const ASSESSED: unique symbol = Symbol("assessed");
 
+/** Something that a run does outside the cluster, and that does not count as a change. */
+export type SideEffect = "publish" | "hook";
+
 export interface StepName {
   readonly id: string;
   readonly title: string;
@@ -140,6 +143,8 @@ export type Happening =
     readonly changed: number;
     readonly ms: number;
     readonly why?: string;
+    /** Omitted if there were none, and by earlier releases. */
+    readonly sideEffects?: readonly SideEffect[];
     /**
      * The diagnoses of the members that are still unhealthy after the run, and of the node of a failed step. Omitted if
      * there are none.

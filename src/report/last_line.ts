@@ -4,7 +4,7 @@
  * @module
  */
 import { headlineOf, isPause, marginOf, remedyOf, rulesOf } from "./headline.ts";
-import { ASSESSED, type Event } from "../model/event.ts";
+import { ASSESSED, type Event, type SideEffect } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { count } from "./format.ts";
@@ -32,6 +32,17 @@ export function resultOf({ outcome }: End, { recovered, refusals }: Course): "do
 
 const sentences = (...all: readonly (string | undefined)[]): string =>
   all.flatMap((one) => one === undefined ? [] : ` ${one}`).join("");
+
+const SIDE_EFFECTS: Readonly<Record<SideEffect, string>> = {
+  publish: "the client addresses were published",
+  hook: "a hook was run",
+};
+
+/** What a run has done that left the cluster as it was. */
+export function unchangedText({ sideEffects = [] }: End): string {
+  if (sideEffects.length === 0) return "Nothing was changed.";
+  return `The cluster was not changed, but ${sideEffects.map((one) => SIDE_EFFECTS[one]).join(", and ")}.`;
+}
 
 /** The last line of a run. `explained` is true if earlier lines have already said why the run ends. */
 export function lastLine(end: End, { seen, refusals, recovered }: Course, explained: boolean): Line {
@@ -69,7 +80,7 @@ export function lastLine(end: End, { seen, refusals, recovered }: Course, explai
         sentences(
           marginOf(seen),
           remedy,
-          changed === 0 ? "Nothing was changed." : `Stopped ${after}.`,
+          changed === 0 ? unchangedText(end) : `Stopped ${after}.`,
           rules,
         ),
       ];

@@ -8,6 +8,7 @@ import { ASSESSED, type Event } from "../model/event.ts";
 import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
 import { firstScreen, type ScreenOptions } from "./first_screen.ts";
 import { count } from "./format.ts";
+import { unchangedText } from "./last_line.ts";
 import type { Line } from "./lines.ts";
 import { refusalBlock } from "./refusal_text.ts";
 
@@ -58,7 +59,7 @@ function refusedRunLines(
     // A run that has no finished change may still have run some steps.
     [
       event.outcome === "refused" && changed === 0
-        ? "Nothing was changed."
+        ? unchangedText(event)
         : `Stopped after ${changed === 0 ? "" : `${count(changed, "change")} in `}${duration(ms)}.`,
     ],
   ];

@@ -524,6 +524,22 @@ export const ruleMutants: readonly RuleMutant[] = [
     ),
   ),
   beyond(
+    "S19",
+    "clients are sent to a cluster that was replaced",
+    ["test/unit/engine/accepted_cluster_test.ts"],
+    edit("src/classify/accepted_cluster.ts", "replacedClusterIsBack(evidence.seen, evidence.memory) ?? ", ""),
+  ),
+  beyond(
+    "S1",
+    "clients are sent to a foreign cluster",
+    ["test/unit/engine/accepted_cluster_test.ts"],
+    edit(
+      "src/classify/accepted_cluster.ts",
+      "return unrelatedCluster(target, seen)[0];",
+      "return undefined;",
+    ),
+  ),
+  beyond(
     "S20",
     "no lock is needed on a majority of the nodes",
     engine,

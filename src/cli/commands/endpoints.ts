@@ -3,11 +3,16 @@
  *
  * @module
  */
+import { findOtherQuorum } from "../../engine/facts/other_quorums.ts";
 import { viewOf } from "../../engine/facts/view.ts";
 import { type EndpointFormat, endpointFormats, endpointsText, noEndpoints } from "../../model/endpoints.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import { compose } from "../../manager/compose.ts";
-import { type Cli, EXIT, Exit, type GlobalFlags, stateDir, viaSsh } from "../cli.ts";
+import { inOwnState } from "../../manager/own_cluster.ts";
+import { isAdopted, type Memory } from "../../model/observation.ts";
+import { notAccepted } from "../../classify/accepted_cluster.ts";
+import { messageOf } from "../../state/state_error.ts";
+import { type Cli, EXIT, Exit, type GlobalFlags, say, stateDir, viaSsh, warningLine } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { output, theService } from "../flags.ts";
@@ -22,11 +27,24 @@ export default command("endpoints", endpoints, {
 async function endpoints(cli: Cli, flags: EndpointsFlags, name: string): Promise<number> {
   const selection = await selectServices(cli, flags, [name], false);
   await using composed = compose(selection.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const [run] = composed.runs();
+  const [run] = await Promise.all(composed.runs().map((presumed) => inOwnState(presumed, false)));
   if (run === undefined) throw new TypeError(`${name} was not bound`);
   const seen = await viewOf(run).observe();
   const addressOf = (node: string) => run.target.nodes.find((n) => n.name === node)?.address;
   const isTrusted = seen.state === "held" && seen.conflicts.length === 0;
+  if (isTrusted) {
+    // A user who only needs the addresses may have no access to the manager's state directory.
+    const memory = await run.outside.store.readMemory().catch((error): Memory => {
+      const warning = `cannot check whether a recovery has replaced this cluster. ${messageOf(error)}`;
+      say(cli, flags, [warningLine(warning)]);
+      return { attempts: {} };
+    });
+    const refusal = notAccepted({ target: run.target, seen, memory }) ??
+      (isAdopted(seen) ? undefined : await findOtherQuorum(run, seen));
+    if (refusal !== undefined) {
+      throw new Exit(EXIT.refused, `${name}: ${refusal.evidence}; see \`quorate status ${name}\``);
+    }
+  }
   const text = isTrusted ? endpointsText(name, seen.members, flags.output, addressOf) : undefined;
   if (text !== undefined) {
     cli.out.write(text);

@@ -15,6 +15,7 @@ import { plain, type Refusal } from "../../model/refusal.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
+import { notAccepted } from "../../classify/accepted_cluster.ts";
 import { type Backups, readRecord } from "./records.ts";
 
 export type BackupChange = { readonly case: "task" } & Changes["task"];
@@ -58,6 +59,11 @@ export async function chooseSource(run: ServiceRun, backups: Backups, view: View
   const doubt = clusterObjections(input)[0] ??
     (first.state === "held" ? undefined : noSource("no quorum is seen"));
   if (doubt !== undefined) return { seen: first, refusal: doubt };
+  // An unconfirmed copy may still be backed up into its own state directory.
+  const { dir, copyTo } = backups.policy;
+  const isShared = !backups.isHeld && (dir !== undefined || copyTo !== undefined);
+  const unaccepted = isShared ? notAccepted(input) : undefined;
+  if (unaccepted !== undefined) return { seen: first, refusal: unaccepted };
   const compared = await compareData(run, view, first);
   const seen = view.include(compared);
   const warning = compared.notices?.[0]?.text;

@@ -69,7 +69,7 @@ const succession: readonly Mutant[] = [
   bug(
     "a copy publishes its addresses without a confirmation",
     OWN_CLIENTS,
-    edit("engine/publish", "if (isUnconfirmedCopy(target, seen)) return", "if (false) return"),
+    edit("classify/accepted_cluster", "if (!isUnconfirmedCopy(target, seen)) return", "if (true) return"),
   ),
 ];
 

@@ -5,9 +5,10 @@ import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { hooksState } from "../../../src/features/hooks/protection.ts";
 import { caseNames } from "../../../src/model/change.ts";
 import type { FailedHook, FailedHooks } from "../../../src/model/failed_hook.ts";
+import type { Memory } from "../../../src/model/observation.ts";
 import { restarts } from "../../../src/playbook/dsl/effect.ts";
 import { type Cases, isCases } from "../../../src/playbook/dsl/playbook.ts";
-import { cluster } from "../core_samples.ts";
+import { cluster, clusterId } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World, world } from "./world.ts";
 
@@ -248,4 +249,45 @@ Deno.test("an unconfirmed copy of a cluster runs no hook, and says so", async ()
   const confirmed = await replaceOnCopy("c2");
   assert.match(confirmed.commands, /^enable n2, beforejoin production/);
   assert.deepEqual([hasSkipped(unconfirmed), hasSkipped(confirmed)], [true, false]);
+});
+
+const REPLACED = { attempts: {}, clusterId: "successor", former: [clusterId] };
+
+Deno.test("a replaced cluster gets no outstanding hook, not even with --retry", async () => {
+  const site = new BalancedWorld({ ...balancer(false), afterJoin: () => [command("register", "n3")] });
+  const entries = site.entries = [
+    { hook: "afterStart", node: "n2", why: "it has not run since beforeStop", atMs: 0 },
+    { hook: "afterJoin", node: "n3", why: "it has failed", atMs: 0 },
+  ];
+  site.memory = REPLACED;
+  for (const more of [{}, { request: { do: "retry" } }] as const) {
+    assert.deepEqual([await site.outcome(more), site.commands, site.entries], ["refused", "", entries]);
+  }
+  assert.match(site.warnings, /afterJoin .* is not repeated/);
+});
+
+Deno.test("the end of a maintenance enables no member of a replaced cluster", async () => {
+  const commandsWith = async (memory: Memory): Promise<string> => {
+    const site = new BalancedWorld(balancer(false));
+    site.memory = memory;
+    const hold = { token: "t", by: "ops", why: "", cluster: clusterId, untilMs: Date.UTC(2030, 0) };
+    const check: ServiceRun["outside"]["checks"]["check"] = async (_service, checked) => ({
+      ...await site.check(checked),
+      maintenanceMark: { n2: /quorate_\w*mark/.test(site.commands) ? { seq: 2 } : { seq: 1, hold } },
+    });
+    const { outside } = site.runWith({ checks: { check } });
+    await site.outcome({ outside, request: { do: "resume", node: "n2" } });
+    return site.commands;
+  };
+  assert.match(await commandsWith({ attempts: {} }), /enable n2/);
+  assert.doesNotMatch(await commandsWith(REPLACED), /enable n2/);
+});
+
+Deno.test("a refused run reports that it has run an outstanding hook", async () => {
+  const site = new BalancedWorld(balancer(false), "n1 n2 n3 n4");
+  site.silent.add("n4");
+  site.entries = [{ hook: "afterStart", node: "n2", why: "it has not run since beforeStop", atMs: 0 }];
+  assert.deepEqual([await site.outcome(), site.commands], ["refused", "enable n2"]);
+  const end = site.events.at(-1);
+  assert.deepEqual(end?.event === "runEnded" && end.sideEffects, ["hook"]);
 });

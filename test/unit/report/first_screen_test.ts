@@ -194,6 +194,16 @@ function logOf(all: readonly Happening[]): string {
   return ink(events("kv", all).flatMap((event) => filter(event, render(event))), false);
 }
 
+Deno.test("a refused apply that has published does not claim that nothing was changed", () => {
+  const refused = { event: "refused", refusals: lost.assessment.problems.filter(isRefusal) } as const;
+  const end = { event: "runEnded", outcome: "refused", changed: 0, ms: 0, sideEffects: ["publish"] } as const;
+  for (const last of [end, { ...end, [ASSESSED]: lost }]) {
+    const log = logOf([refused, last]);
+    assert.match(log, /The cluster was not changed, but the client addresses were published\./);
+    assert.doesNotMatch(log, /Nothing was changed/);
+  }
+});
+
 Deno.test("a refused apply prints the first screen, and loses no refusal that the assessment lacks", () => {
   const refusals = lost.assessment.problems.filter(isRefusal);
   const other = { rule: "S20", evidence: "the lock is gone", unblock: "try again" } as const;

@@ -75,6 +75,7 @@ function evidenceFor(input: Input, change: Change): string {
       return `${node} is down: its data is probably damaged`;
     case "repairConfig":
       if (change.latchOnly) return `the identity of ${node} is not recorded yet`;
+      if (change.why !== undefined) return `${node} needs another setting: ${change.why}`;
       if (change.peerUrl !== undefined) return `the peer URL of ${node} differs from the config`;
       return `the settings of ${node} differ from the config`;
     case "upgrade":

@@ -14,6 +14,7 @@ import {
 import { listedAddresses } from "./address.ts";
 import { adoptZooKeeper } from "./adopt/adopt.ts";
 import { zookeeperCertificates } from "./certs/files.ts";
+import { namesOfMember, namesToJoin, namesToRestart } from "./certs/name_tests.ts";
 import { givenName, rareFunctions, zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
 import { zookeeperComparison } from "./check/comparison.ts";
 import { fatalLine } from "./check/damage.ts";
@@ -212,9 +213,12 @@ export const zookeeper = definePlugin({
     },
     nodeTests: [
       { when: "member", on: memberNeeds(name, options) },
+      { when: "member", on: namesOfMember(options) },
       { when: "join", on: (node, seen) => joinNeeds(options, seen.nodes[node.name]) },
+      { when: "join", on: namesToJoin(options) },
       { when: "settings", ...zookeeperSettingsTest(options) },
       { when: "restart", on: restartPreflightOf(name, options) },
+      { when: "restart", on: namesToRestart(options) },
       { when: "rebuild", on: damageTestsOf(options) },
       { when: "audit", on: (_node, _seen, facts) => zookeeperOutlook(options, facts) },
     ],

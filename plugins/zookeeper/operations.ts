@@ -7,6 +7,7 @@ import * as q from "quorate";
 import { type ChangeOf, given, type JoinCase, sh } from "quorate";
 import { nameAdoptedEnsemble } from "./adopt/ensemble_name.ts";
 import { configureNew, nameNewEnsemble } from "./bootstrap.ts";
+import { testPeerCertificates } from "./certs/name_tests.ts";
 import { configure, stage } from "./configure_steps.ts";
 import { type Bound, type Context, contextOf, layout } from "./context.ts";
 import { promote, recordIds, register, remove, replaceWildcards } from "./membership_steps.ts";
@@ -16,7 +17,6 @@ import { configureAgain, restoreLostFiles, writeSettings } from "./settings/step
 import { latch, restart, snapshot, startOwn } from "./shared_steps.ts";
 import { mustBeSpare, restartLeaderless } from "./static/rolling_restart.ts";
 import { FORMER } from "./upgrade/interrupted.ts";
-import { testPeerCertificates } from "./upgrade/reverse_lookup.ts";
 import { endInterruptedUpgrade, serverUpgrade, startOrRollBack } from "./upgrade/steps.ts";
 
 const upgradePhases = q.upgradePhases(serverUpgrade);

@@ -25,7 +25,7 @@ import steps from "./steps.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
-import reverseLookup from "./upgrade/reverse_lookup.sh" with { type: "text" };
+import nameTests from "./certs/name_tests.sh" with { type: "text" };
 import copyNeeds from "./recovery/copy_needs.sh" with { type: "text" };
 import load from "./recovery/load.sh" with { type: "text" };
 import sessions from "./recovery/sessions.sh" with { type: "text" };
@@ -54,7 +54,7 @@ export const zookeeperShell: string = [
   load,
   sessions,
   upgrade,
-  reverseLookup,
+  nameTests,
 ].join("\n");
 
 type ShellOptions = Pick<ZooKeeperOptions, "clientTls" | "clientSasl" | "config"> & Partial<ZooKeeperOptions>;

@@ -4,9 +4,19 @@
  *
  * @module
  */
-import { type Certificates, type Leaf, sh } from "quorate";
+import { type Certificates, type Leaf, type NodeFacts, sh } from "quorate";
 import { clientAddress, type ZooKeeperOptions } from "../options.ts";
 import { usesTls } from "../settings/quorum_tls.ts";
+import { settingsOn, verifiedNames } from "./verified_names.ts";
+
+const IN_HANDSHAKE_TEST = { "host": "address", "ip-or-name": "addressOrItsName" } as const;
+
+/** What the server on this node requires of a server that it connects to. Nothing is assumed of an unknown release. */
+function verifiedBy(facts: NodeFacts, options: ZooKeeperOptions) {
+  const { outgoing } = verifiedNames(facts.view?.version ?? facts.installed, settingsOn(facts, options)) ??
+    {};
+  return outgoing && IN_HANDSHAKE_TEST[outgoing];
+}
 
 export function zookeeperCertificates(service: string, options: ZooKeeperOptions): Certificates | undefined {
   const stores = (use: Leaf["use"], prefix: string): readonly Leaf[] => {
@@ -23,15 +33,16 @@ export function zookeeperCertificates(service: string, options: ZooKeeperOptions
     leaves.map((leaf) => ({ port, presents: leaf, accepts: leaf }));
   const clientPorts = options.clientTls ? onPort(options.clientPort, server) : [];
   // Every server listens on the election port, but only the leader on the quorum port.
-  const verifiesHost = !/^false$/i.test(options.settings["ssl.quorum.hostnameVerification"] ?? "");
-  const peerPorts = (usesTls(options.settings) ? onPort(options.electionPort, peer) : []).map((port) =>
-    verifiesHost ? { ...port, verifies: "addressOrItsName" } as const : port
-  );
+  const peerPorts = (usesTls(options.settings) ? onPort(options.electionPort, peer) : []).map((port) => ({
+    ...port,
+    verifies: (from: NodeFacts) => verifiedBy(from, options),
+  }));
   return {
     issue,
     leaves: [...server, ...peer],
     ports: [...clientPorts, ...peerPorts],
     reloads: false,
+    peersVerifyIp: true,
     // Of several CAs with the same subject in a PEM trust store, ZooKeeper loads only one (ZOOKEEPER-4992).
     oneCaPerSubject: true,
     user: options.user,

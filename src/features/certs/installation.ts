@@ -15,6 +15,7 @@ import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from ".
 import { type CertificateSituation, hasLoaded, type NodeWork, renewalTime, rotationOf } from "./due_files.ts";
 import { CertificateError, refusalOf } from "./error.ts";
 import { loadedUntil, pathOn, rotationMark } from "./inventory.ts";
+import { peerAddressesOf } from "./peer_addresses.ts";
 import { filesOn, type ManagedRun } from "./situation.ts";
 import { identityOf } from "./subject_and_names.ts";
 
@@ -48,8 +49,11 @@ export async function installation(
   if (renewals.length === 0 && withoutCa().length > 0) {
     return { steps: [step(`install:${node.name}`, refuse(refusalOf(NO_CA)))] };
   }
+  const peerAddresses = situation.certificates.peersVerifyIp && renewals.length > 0
+    ? await peerAddressesOf(run.outside.fleet, node, situation.inventories.map((one) => one.node))
+    : [];
   const requests = await Promise.all(renewals.map(async ({ leaf, why }) => {
-    const identity = identityOf(situation, on, leaf);
+    const identity = identityOf(situation, on, leaf, peerAddresses);
     const subject = await situation.signer.subject(identity);
     const command = sh`certs_request ${
       pathOn(on, leaf.key)
@@ -68,7 +72,8 @@ export async function installation(
       if (leaf === undefined) {
         throw new CertificateError(`no certificate is due for ${file}`, "correct the playbook");
       }
-      const chain = await issueFor(situation, work, leaf, request, seen, () => run.outside.clock.wall());
+      const wall = () => run.outside.clock.wall();
+      const chain = await issueFor(situation, work, leaf, request, seen, wall, peerAddresses);
       values.set(contentOf(file), pemOf(chain.filter((one, at) => at === 0 || !isIssuedBy(one, one))));
       for (const { path } of withoutCa()) {
         if (chain.length < 2) throw NO_CA;
@@ -99,10 +104,11 @@ export async function issueFor(
   request: string,
   seen: Clocks,
   wall: () => number,
+  peerAddresses: readonly string[] = [],
 ): Promise<readonly Certificate[]> {
   const { signer } = situation;
   const order = {
-    identity: identityOf(situation, on, leaf),
+    identity: identityOf(situation, on, leaf, peerAddresses),
     lifetimeMs: situation.issue.lifetime,
     nowMs: wall(),
   };

@@ -10,7 +10,13 @@ import { type Certificate, covers, nameFor, pathOf, rootsOf } from "./certificat
 import type { Inventory } from "./inventory.ts";
 import { agreedCas, type CertificateSituation, requiredNames } from "./due_files.ts";
 
-export function identityOf(situation: CertificateSituation, on: Inventory, leaf: Leaf): CertificateIdentity {
+/** `peerAddresses`: the IP addresses that the other members may require in the node's peer certificate. */
+export function identityOf(
+  situation: CertificateSituation,
+  on: Inventory,
+  leaf: Leaf,
+  peerAddresses: readonly string[] = [],
+): CertificateIdentity {
   const trusted = [...situation.signer.cas, ...agreedCas(situation.inventories, leaf.ca)];
   const verified = ({ files }: Inventory): readonly Certificate[] => {
     const path = pathOf(files.get(leaf.cert) ?? []);
@@ -27,11 +33,18 @@ export function identityOf(situation: CertificateSituation, on: Inventory, leaf:
   const serves = leaf.use !== "client";
   const names = own?.names ??
     (serves ? [...[node.name, node.address, "localhost", "127.0.0.1"].map(nameFor), ...shared] : []);
+  const isForPeers = situation.certificates.leaves.some(({ use, cert }) =>
+    use === "peer" && cert === leaf.cert
+  );
+  // An external signer may forbid IP addresses, and a renewal must not fail for that.
+  const maySignIps = situation.issue.command === undefined || names.some((name) => name.startsWith("IP:"));
+  const ips = isForPeers && maySignIps ? peerAddresses.map(nameFor) : [];
   return {
     subject: own ?? (first && isShared(({ subject }) => subject === first.subject) ? first : node.name),
     names: [
       ...new Set([
         ...names,
+        ...ips,
         ...requiredNames(leaf, node, situation.issue).filter((one) => !covers(names, one)),
       ]),
     ],

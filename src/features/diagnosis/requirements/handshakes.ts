@@ -63,7 +63,8 @@ function commandFor(run: ServiceRun, seen: Observation, { from, address, port }:
   const tls = tlsPortsOn(run, from).find((candidate) => candidate.port === port);
   if (tls === undefined) return undefined;
   const { ca, cert, key } = tls.accepts;
-  return ["peer_handshake", address, String(port), ca, cert, key, tls.verifies ?? ""].map(quote).join(" ");
+  const verifies = typeof tls.verifies === "function" ? tls.verifies(facts) : tls.verifies;
+  return ["peer_handshake", address, String(port), ca, cert, key, verifies ?? ""].map(quote).join(" ");
 }
 
 function tlsPortsOn({ service, target }: ServiceRun, name: string): readonly TlsPort[] {

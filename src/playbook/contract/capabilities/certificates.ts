@@ -1,4 +1,4 @@
-import type { HostNode } from "../../../model/node.ts";
+import type { HostNode, NodeFacts } from "../../../model/node.ts";
 import type { Command } from "../../dsl/command.ts";
 
 /** Describes the PEM files of a service, so that Quorate can list them and, with `issue`, keep them valid. */
@@ -19,6 +19,8 @@ export interface Certificates {
   readonly reloads: boolean;
   /** Of several CAs with the same subject in one file, the service loads only one. */
   readonly oneCaPerSubject?: boolean;
+  /** Members may require the IP address in a peer's certificate, so Quorate adds it even if the node's address is a name. */
+  readonly peersVerifyIp?: boolean;
   /** The owner of new files on a node that has no unit yet. */
   readonly user: string;
   /**
@@ -46,13 +48,18 @@ export interface Leaf {
   readonly ca: string;
 }
 
+type Verified = "address" | "addressOrItsName";
+
 /** A port that Quorate connects to after a renewal, to test the new certificate. */
 export interface TlsPort {
   readonly port: number;
   readonly presents: Leaf;
   readonly accepts: Leaf;
-  /** The members that connect to it require their peer's address in the certificate, or else the name of that address. */
-  readonly verifies?: "address" | "addressOrItsName";
+  /**
+   * The members that connect to it require their peer's address in the certificate, or else the name of that address. A
+   * function decides that from the facts of the connecting node.
+   */
+  readonly verifies?: Verified | ((from: NodeFacts) => Verified | undefined);
   /** Matches the names of the settings that make it reject a valid certificate. This only affects the advice. */
   readonly restrictedBy?: RegExp;
   /** It answers HTTP requests. */

@@ -190,3 +190,15 @@ Deno.test("a new CA with the old subject is refused for a service that loads one
   assert.throws(() => trust(twin.signer, true), /the same subject .*CN=root/);
   assert.deepEqual([trust(other.signer, true), trust(twin.signer, false)], ["trust", "trust"]);
 });
+
+Deno.test("a renewed peer certificate gets the node's IP address, unless an external signer may forbid that", async () => {
+  using ca = await testCa("ca");
+  const s = situation(ca.signer, holding(ca.pem, await ca.leaf({ names: ["DNS:n1"] })));
+  const peer = { ...leaf, use: "peer" } as const;
+  const namesWith = (issue: typeof s.issue): readonly string[] => {
+    const forPeers = { ...s, issue, certificates: { ...s.certificates, leaves: [peer] } };
+    return identityOf(forPeers, s.inventories[0]!, peer, ["192.0.2.7"]).names;
+  };
+  assert.deepEqual(namesWith(s.issue), ["DNS:n1", "IP:192.0.2.7"]);
+  assert.deepEqual(namesWith({ ...s.issue, command: ["sign"] }), ["DNS:n1"]);
+});

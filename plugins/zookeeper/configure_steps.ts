@@ -47,6 +47,13 @@ function digestWord(options: ZooKeeperOptions): Command {
 export const superWord = ({ service, options }: Context): Command =>
   sh`${digestWord(options)}zk_super ${service}${authWord(options)}`;
 
+/**
+ * Precedes the command that enables the unit of a member. If the host boots before the node is configured, the zoo.cfg of a
+ * package or of an earlier use must not start a server that accepts writes on its own.
+ */
+const neverAlone = ({ seen, options }: Context): Command =>
+  sh`zk_never_alone ${options.config} ${Math.min(voters(seen).length, 2)}`;
+
 /** Writes a missing unit. The unit of a member must be ready to start after this step: the next run may only start it. */
 export const writeUnit = (host: HostNode, context: Context) =>
   given(context.seen.nodes[host.name]?.unit.load === "not-found", () => {
@@ -59,8 +66,8 @@ export const writeUnit = (host: HostNode, context: Context) =>
     const write = sh`${netty}zk_unit ${options.unit} ${options.user} ${unitFile(options, context.service)}`;
     const command = memberOn(context.seen, host.name) === undefined
       ? sh`${canRun} && ${write}`
-      : sh`${canRun} && ${
-        superWord(context)
+      : sh`${canRun} && ${superWord(context)} && ${
+        neverAlone(context)
       } && zk_wanted ${options.unit} && ${write} && quorate_enable ${options.unit}`;
     return [
       step(`unit:${host.name}`, run(command), {
@@ -89,7 +96,7 @@ export function stageStep(node: HostNode, context: Context, justFenced = false) 
   // A member that is neither fenced nor enabled would look as if an operator had stopped it. An installer may have written `myid`
   // already, so the server must lose its vote before anything can start it.
   const enable = isFenced && memberOn(seen, node.name) !== undefined
-    ? sh`${withoutVote(node, context)}quorate_enable ${options.unit} && `
+    ? sh`${withoutVote(node, context)}${neverAlone(context)} && quorate_enable ${options.unit} && `
     : sh``;
   const login = options.clientSasl === undefined ? sh`` : sh`zk_can_login && `;
   const words =

@@ -8,6 +8,8 @@ interface Own {
   readonly highest: string;
   /** The highest id in the list in the node's files, which an operator may have extended since the last run. */
   readonly listed: string;
+  /** That list has only one server. */
+  readonly listsOne: true;
   /** The ensemble has no name yet, so this server is reported under the name from the options. */
   readonly unnamed: true;
   /** The node of a running server has no credentials that may reconfigure (`zk_with`). */

@@ -21,6 +21,7 @@ import { isTrue } from "./check/member_list.ts";
 import { LOCAL, provesNoQuorum } from "./check/read.ts";
 import { restartsByHand } from "./restart_advice.ts";
 import { weighedForbids } from "./settings/weights.ts";
+import { joinSettingsForbid } from "./settings/join_settings.ts";
 import { listedTlsPortForbids } from "./settings/listed_tls_port.ts";
 import { numbersForbid } from "./settings/numbers.ts";
 import { switchedAtOnce } from "./settings/tls_sasl_switch.ts";
@@ -128,6 +129,7 @@ function serversForbid(
     change.case === "repairConfig" && !change.latchOnly ? switchedAtOnce(change, seen) : undefined,
     weighedForbids(change, seen),
     listedTlsPortForbids(options, change, seen),
+    joinSettingsForbid(options, nodes, change, seen),
     ownAddressForbids(options, nodes, change, seen),
   ]);
   if (unsupported !== undefined) return unsupported;

@@ -115,6 +115,7 @@ export function readZooKeeper(
       ...lists?.details,
       ...ownLineDetails(asks),
       listed: highestListedId,
+      ...listed?.length === 1 && { listsOne: true },
       ...upgradeMarksIn(asks),
     } satisfies ZooKeeperDetails,
     installed: installedVersion(asks, options) ?? versionOf(asks.srvr) ?? jarIn(asks),

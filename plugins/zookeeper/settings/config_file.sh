@@ -18,6 +18,8 @@ zk_configure() (
 	# The leader's list may lack this server's client port, so the port in its own line also goes into zoo.cfg.
 	client_port_setting=$(printf '%s\n' $servers | sed -n "s/^server\.$myid=.*;.*:/clientPort=/p")
 	zk_owned "$unit" "${config%/*}" || exit
+	# The unit may be enabled already, and zoo.cfg is about to lose its servers.
+	if [ -s "$config" ]; then zk_set_keys "$config" standaloneEnabled=false || exit; fi
 	zk_without_list "$config" || exit
 	zk_drop_lists "$config"
 
@@ -27,6 +29,15 @@ zk_configure() (
 	zk_give "${config%/*}" "${list_file##*/}" || exit
 	zk_set_keys "$config" "$@" ${client_port_setting:+"$client_port_setting"} "dynamicConfigFile=$list_file" || exit
 	zk_is "$dir" "$myid" "$ensemble"
+)
+
+# CONFIG LEAST: if zoo.cfg lists fewer than LEAST servers, keeps it from starting a server that serves alone. Without servers,
+# ZooKeeper then exits. With only itself and no data, it never elects a leader.
+zk_never_alone() (
+	config=$1 least=$2
+	if [ -s "$config" ] && [ "$(zk_list_of "$config" 2>/dev/null | grep -vc :observer)" -lt "$least" ]; then
+		zk_set_keys "$config" standaloneEnabled=false db.autocreate=false
+	fi
 )
 
 # CONFIG: deletes the servers and the client port from zoo.cfg. ZooKeeper does not start if they conflict with its dynamic list. A

@@ -60,7 +60,10 @@ for (const membership of ["static", "dynamic"] as const) {
     // The unit is enabled before it is written. If the run ended in between, a disabled unit would look like
     // a stop by an operator.
     const written = configured(crashed, unwell(noUnit, "1"), o, "unit:n1");
-    assert.match(written, /^zk_can_run [^&]*&& zk_super kv && zk_wanted zookeeper\.service && zk_unit /);
+    assert.match(
+      written,
+      /^zk_can_run [^&]*&& zk_super kv && zk_never_alone \S+ 2 && zk_wanted zookeeper\.service && zk_unit /,
+    );
     assert.deepEqual(ids(lost), ["stage:n1", "configure:n1", "start:n1", "wait-all"]);
     assert.equal(badOrder(stepsOf(crashed, unwell(lost, "1"), o), true), undefined);
     assert.match(configured(crashed, unwell(lost, "1"), o), / dataDir=\S+ .*tickTime=3000/);

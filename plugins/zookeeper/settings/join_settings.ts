@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { type Change, type HostNode, memberOn, type Observation, type Refusal, voters } from "quorate";
+import {
+  type Change,
+  CHANGING_MEMBERS,
+  type HostNode,
+  memberOn,
+  type Observation,
+  type Refusal,
+  voters,
+} from "quorate";
 import { isTrue } from "../check/member_list.ts";
 import { detailsOf } from "../details.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
@@ -118,6 +126,6 @@ function kerberosForbids(name: string, seen: Observation): Refusal | undefined {
     PRINCIPAL,
     `${node} has a Kerberos principal for each host (${PRINCIPAL}), so it would reject ${name} until it is ` +
       `restarted with a list that has ${name}`,
-    "change the members of this ensemble by hand",
+    `change the members of this ensemble by hand. ${CHANGING_MEMBERS}`,
   );
 }

@@ -10,6 +10,7 @@ const HARMLESS: Record<string, string> = {
   "src/features/adopt/probe.ts": "reads how a service was set up",
   "src/features/audit/tool_cache.ts": "deletes the copies of tools that its own checks have made",
   "src/features/backup/copy_over_ssh.ts": "stores copies on a host that is not a member",
+  "src/features/certs/peer_addresses.ts": "resolves the name of a node",
   "src/cli/first_answers.ts": "passes on the scripts of a search, and notices a slow host",
   "src/cli/status_facts.ts": "reads the uptime of a process",
   "src/engine/node_locks.ts": "holds the lock files in /run",

@@ -32,7 +32,9 @@ Deno.test("a first start deletes the lists of an earlier membership, and keeps o
   assert.equal(code, 0, err);
   assert.equal(
     host.read("etc/zoo.cfg"),
-    `maxClientCnxns=7\ntickTime=2000\ndynamicConfigFile=${host.path("etc/zoo.cfg")}.dynamic\n`,
+    `maxClientCnxns=7\ntickTime=2000\nstandaloneEnabled=false\ndynamicConfigFile=${
+      host.path("etc/zoo.cfg")
+    }.dynamic\n`,
   );
   assert.equal(host.read("etc/zoo.cfg.dynamic"), "server.1=a\nserver.4=b\n");
   assert.deepEqual(host.list("etc").filter((name) => name.includes("100000009")), []);
@@ -75,7 +77,11 @@ Deno.test("a server keeps its port for clients where the leader's list names non
       `zk_configure kv kv.service ${host.path("data")} ${config} 4 abc '${list}'`,
     );
     assert.equal(code, 0, err);
-    assert.equal(host.read("etc/zoo.cfg"), `clientPort=2182\ndynamicConfigFile=${config}.dynamic\n`);
+    const notAlone = before === "" ? "" : "standaloneEnabled=false\n";
+    assert.equal(
+      host.read("etc/zoo.cfg"),
+      `${notAlone}clientPort=2182\ndynamicConfigFile=${config}.dynamic\n`,
+    );
   }
 });
 
@@ -205,3 +211,15 @@ for (const membership of ["static", "dynamic"] as const) {
     assert.doesNotMatch(renderCommand(partial.command, () => ""), /former|autocreate/);
   });
 }
+
+Deno.test("zk_never_alone changes only a zoo.cfg with which a server could serve alone", async () => {
+  await using host = new Host();
+  const after = async (lines: string): Promise<string> => {
+    assert.equal((await run(host, `zk_never_alone ${host.write("etc/zoo.cfg", lines)} 2`)).code, 0);
+    return host.read("etc/zoo.cfg").replace(lines, "");
+  };
+  const held = "standaloneEnabled=false\ndb.autocreate=false\n";
+  assert.equal(await after("dataDir=/tmp/zookeeper\n"), held);
+  assert.equal(await after("server.1=a:1:2\nserver.2=b:1:2:observer\n"), held);
+  assert.equal(await after("server.1=a:1:2\nserver.2=b:1:2\n"), "");
+});

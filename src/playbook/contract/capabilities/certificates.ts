@@ -48,8 +48,6 @@ export interface Leaf {
   readonly ca: string;
 }
 
-type Verified = "address" | "addressOrItsName";
-
 /** A port that Quorate connects to after a renewal, to test the new certificate. */
 export interface TlsPort {
   readonly port: number;
@@ -59,7 +57,10 @@ export interface TlsPort {
    * The members that connect to it require their peer's address in the certificate, or else the name of that address. A
    * function decides that from the facts of the connecting node.
    */
-  readonly verifies?: Verified | ((from: NodeFacts) => Verified | undefined);
+  readonly verifies?:
+    | "address"
+    | "addressOrItsName"
+    | ((from: NodeFacts) => "address" | "addressOrItsName" | undefined);
   /** Matches the names of the settings that make it reject a valid certificate. This only affects the advice. */
   readonly restrictedBy?: RegExp;
   /** It answers HTTP requests. */

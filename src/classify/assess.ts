@@ -30,6 +30,7 @@ import type { Input } from "./input.ts";
 import { neverHadQuorum } from "./never_formed.ts";
 import { objectionsTo } from "./objections.ts";
 import { outageOf } from "./outage.ts";
+import { outdatedConfig } from "./outdated_config.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
 import { slowProblems, slowWays } from "./slow_members.ts";
 import { withSpares } from "./spares/desired.ts";
@@ -142,12 +143,15 @@ function availabilityOf(input: Input): Availability {
 /** Ranks what is wrong: first what decides the verdict, then other unhealthy members, then what can wait. */
 function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
   const decisive = decisiveProblems(input, verdict);
+  // Refusals already name an outdated config.
+  const outdated = verdict.kind === "change" ? outdatedConfig(input) : undefined;
   const covered = decisive.flatMap(nodesOf);
   const others = unhealthyMembers(input).filter((problem) =>
     !nodesOf(problem).some((node) => covered.includes(node))
   );
   const all = [
     ...servesOldData(input.seen),
+    ...outdated === undefined ? [] : [outdated],
     ...decisive,
     ...others,
     ...blockedVoters(input),

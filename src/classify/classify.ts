@@ -16,10 +16,11 @@ import { choose } from "./choose.ts";
 import { withConfirmation } from "./confirmation.ts";
 import { findAll } from "./finders.ts";
 import { findImpostors } from "./impostors.ts";
-import { due, type Input } from "./input.ts";
+import { due, type Input, lacks } from "./input.ts";
 import { restartOrLost, unreadMemberList } from "./lost_quorum.ts";
 import { explainMaintenance, findUnmark, isBystander, isMaintained } from "./maintenance.ts";
 import { clusterObjections, pauseObjections } from "./objections.ts";
+import { withOutdatedConfig } from "./outdated_config.ts";
 import { withoutQuorum } from "./requests.ts";
 import { findStrayGuards } from "./stray_guards.ts";
 import { withAdvice } from "./way_out/advice.ts";
@@ -46,7 +47,8 @@ export function classify(unconfirmed: Input): Verdict {
   return withAlarms(input, explainMaintenance(input, forConfig(input)));
 }
 
-const forConfig = (input: Input): Verdict => withAdvice(input, underPolicy(input, byQuorumState(input)));
+const forConfig = (input: Input): Verdict =>
+  withAdvice(input, withOutdatedConfig(input, underPolicy(input, byQuorumState(input))));
 
 /** The verdict for an operator's request. A request is carried out even while the service is paused or has an alarm. */
 function forRequest(input: Input, request: ExclusiveRequest): Verdict {
@@ -79,7 +81,9 @@ function byQuorumState(input: Input): Verdict {
   if (seen.state === "held") return choose(input, findAll(input));
   if (seen.state === "never-formed") return bootstrapOrRefuse(input);
 
-  const unreachable = reachesNobody(target, seen);
+  const canRestore = input.memory.clusterId !== undefined && !lacks(input.judge, "cannotRestore") &&
+    target.policy.readOnly === undefined;
+  const unreachable = reachesNobody(target, seen, canRestore);
   if (unreachable !== undefined) return { kind: "refused", refusals: [unreachable] };
   return unreadMemberList(input) ?? bootstrapOrRefuse(input);
 }

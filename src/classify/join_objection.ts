@@ -12,6 +12,7 @@ import { isFullyChecked, noRoomFor } from "../rules/node_fit.ts";
 import { foreignJoin } from "./foreign_join.ts";
 import { backoff, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
+import { fewerVotersText } from "./outdated_config.ts";
 import { despiteProvision, provisionFailed, provisionReason } from "./provision.ts";
 import { mayBeCopy } from "../rules/s03_possible_copy.ts";
 
@@ -29,7 +30,7 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
   if (refusal.reason?.kind === "unreachable") {
     return {
       ...refusal,
-      unblock: toReach(input, node.name, refusal),
+      unblock: toReach(input, node.name, refusal) + fewerVotersText(input, node.name),
       remedies: [{ do: "removeMember", node: node.name, replace: true }],
     };
   }

@@ -13,6 +13,7 @@ import { removalLimitReached } from "../rules/s09_removal_limit.ts";
 import { cannotFence, notReplaced, replacementUndecided } from "../rules/s17_unfenced.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { dueUnless, type Finding, hostNode, type Input } from "./input.ts";
+import { fewerVotersText } from "./outdated_config.ts";
 import { whyNotYetReplaced } from "./replaced_line.ts";
 
 /**
@@ -40,11 +41,8 @@ export function replacement(input: Input, member: Member, node: HostNode): Findi
   });
 }
 
-function cannotLeave(
-  { target, seen, removals }: Input,
-  member: Member,
-  successor?: HostNode,
-): Refusal | undefined {
+function cannotLeave(input: Input, member: Member, successor?: HostNode): Refusal | undefined {
+  const { target, seen, removals } = input;
   const { node = "", role } = member;
   // A learner may leave during maintenance: it has no vote, and it would block every other join (S8).
   const maintenance = role === "voter" ? inMaintenance(node, seen.nodes[node]) : undefined;
@@ -57,10 +55,12 @@ function cannotLeave(
   const reasonToKeep = member.node === undefined
     ? target.notReplaced?.[member.id]
     : whyNotYetReplaced({ target, seen }, member, successor);
+  const unfenced = reasonToKeep === undefined
+    ? cannotFence(member, target.policy.removeUnfenced)
+    : notReplaced(member, reasonToKeep);
+  const caution = member.health === "healthy" ? fewerVotersText(input) : "";
   const refusal = allObjections([
-    reasonToKeep === undefined
-      ? cannotFence(member, target.policy.removeUnfenced)
-      : notReplaced(member, reasonToKeep),
+    unfenced && { ...unfenced, unblock: unfenced.unblock + caution },
     stopsForGood(target, seen, member.node),
   ]);
   if (refusal !== undefined) return refusal;

@@ -100,7 +100,7 @@ function isCloneOf({ clusterId }: Observation, member: Member, facts: NodeFacts 
   );
 }
 
-function isHostOf({ seen, service }: Situation, entry: RosterEntry, node: HostNode): boolean {
+export function isHostOf({ seen, service }: Situation, entry: RosterEntry, node: HostNode): boolean {
   if (isSameMachine(seen, entry, seen.nodes[node.name])) return true;
   // Require the name to match as well as the address, because a cloud provider may assign an old address to a new
   // machine.

@@ -4,14 +4,18 @@
  *
  * @module
  */
+import { Descent } from "../model/descent.ts";
 import { duration } from "../model/duration.ts";
 import type { Aside, DataPlace, NodeFacts } from "../model/node.ts";
 import { formerClusters } from "../model/observation.ts";
+import { servingHosts } from "../model/old_cluster.ts";
 import type { Way } from "../model/way.ts";
 import { pointOf } from "../node/mount_proof.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import type { Input } from "./input.ts";
 import { type CandidateWay, isOpen } from "./way_out/candidate.ts";
+import { isBeforeBackups } from "./way_out/data_order.ts";
+import { UNKNOWN_LOSS } from "./way_out/loss.ts";
 import { newClusters } from "./way_out/new_cluster.ts";
 
 /** One directory that was set aside. */
@@ -25,10 +29,22 @@ interface SetAsideData {
 
 /** The newest data that was set aside, if no node has any other data of the service. */
 export function lastSetAsideData(input: Pick<Input, "seen" | "memory">): SetAsideData | undefined {
+  const descent = new Descent(input.memory, input.seen.nodes);
+  const all = setAsideData(input);
+  const latest = all.filter(({ aside }) =>
+    !all.some((other) => descent.hasReplaced(other.aside.clusterId, aside.clusterId))
+  );
+  // Of unrelated clusters, prefer the present one, and then the one with the newest backup.
+  const rank = ({ aside: { clusterId } }: SetAsideData): number =>
+    (descent.isReplaced(clusterId) ? 0 : 2) + Number(clusterId === input.seen.newestBackupOf);
+  return latest.toSorted((one, other) => rank(other) - rank(one) || other.changedMs - one.changedMs)[0];
+}
+
+function setAsideData(input: Pick<Input, "seen" | "memory">): readonly SetAsideData[] {
   const { state, nodes } = input.seen;
-  if (state !== "lost" && state !== "never-formed") return undefined;
+  if (state !== "lost" && state !== "never-formed") return [];
   const reached = Object.values(nodes).filter((facts) => facts.reached);
-  if (reached.some(({ data }) => data.state === "present")) return undefined;
+  if (reached.some(({ data }) => data.state === "present")) return [];
 
   // Skip nodes whose data state is unknown. Their disk may only be unmounted, and a copy would then be written
   // underneath the mount point.
@@ -38,8 +54,7 @@ export function lastSetAsideData(input: Pick<Input, "seen" | "memory">): SetAsid
     return facts.aside.map((aside) => ({ facts, place, aside, changedMs: changedMs(aside, facts) }));
   });
   const clusters = ownClusters(input, all.map(({ aside }) => aside));
-  return all.filter(({ aside }) => clusters.has(aside.clusterId))
-    .toSorted((one, other) => other.changedMs - one.changedMs)[0];
+  return all.filter(({ aside }) => clusters.has(aside.clusterId));
 }
 
 /**
@@ -76,14 +91,17 @@ function ownClusters(
 }
 
 /**
- * Adds the option of recovering from set-aside data. It comes before a restore if that data is newer than every backup,
- * and otherwise last.
+ * Adds the option of recovering from set-aside data. It comes before a restore if that data is proven to be newer than
+ * every backup, and otherwise last.
  */
 export function withSetAsideData(input: Input, ways: readonly Way[]): readonly Way[] {
-  const data = ways.some(({ command }) => command?.[0] === "apply") ? undefined : lastSetAsideData(input);
+  const { unlistedCluster } = input.target;
+  const hasData = ways.some(({ command }) => command?.[0] === "apply") ||
+    (unlistedCluster !== undefined && servingHosts(unlistedCluster).length > 0);
+  const data = hasData ? undefined : lastSetAsideData(input);
   if (data === undefined) return ways;
   const way = wayBack(input, data);
-  if (data.changedMs <= (input.seen.newestBackupMs ?? -Infinity)) return [...ways, way];
+  if (!isBeforeBackups(input, data.aside.clusterId, data.changedMs)) return [...ways, way];
   // Whether this option may still bring back the data that the members used last.
   const keepsNewerData = ({ rung, source }: Way): boolean =>
     rung === "start" || rung === "recover" || source === "database";
@@ -92,15 +110,12 @@ export function withSetAsideData(input: Input, ways: readonly Way[]): readonly W
 
 function wayBack(input: Input, data: SetAsideData): Way {
   const { facts: { node, data: { state } }, place, aside } = data;
-  const age = duration(Math.max(0, input.wallMs - data.changedMs));
+  const { description, loses } = ageAndLoss(input, data);
   const directories = [place.dataPath, ...place.log ? [place.log.dataPath] : []].join(" and ");
   const clear = state === "empty"
     ? ""
     : `stop the service on ${node}, and move the contents of ${directories} elsewhere. Then `;
-  const instruction =
-    `${node} still has data that Quorate has set aside, and that was last changed ${age} ago${
-      comparison(input, data)
-    }. ` +
+  const instruction = `${node} still has data that Quorate has set aside${description}. ` +
     `To bring it back, ${clear}run as root on ${node}:\n${copyCommands(place, aside).join("\n")}`;
   const recovery = recoveryAfterCopy(input, data);
   return {
@@ -109,19 +124,49 @@ function wayBack(input: Input, data: SetAsideData): Way {
     source: "setAside",
     preconditions: [{ kind: "dataMounted", node }],
     remedies: recovery?.remedies ?? [],
-    loses: `all writes of the last ${age}`,
+    loses,
     text: instruction,
     instruction,
     command: recovery?.command,
   };
 }
 
-function comparison({ seen: { newestBackupMs }, wallMs }: Input, { changedMs }: SetAsideData): string {
+const ago = ({ wallMs }: Input, ms: number): string => duration(Math.max(0, wallMs - ms));
+
+/** The times of the files give the data's age only if no other cluster can have later writes. */
+function ageAndLoss(input: Input, data: SetAsideData): { description: string; loses: string } {
+  const { memory, seen } = input;
+  const { clusterId } = data.aside;
+  const descent = new Descent(memory, seen.nodes);
+  if (descent.isReplaced(clusterId)) {
+    const { oldId, atMs = 0 } = memory.replacement ?? {};
+    return {
+      description: `. It is from cluster ${clusterId}, which a recovery has replaced`,
+      loses: oldId === clusterId
+        ? `all writes since that recovery, ${
+          ago(input, atMs)
+        } ago, and any earlier write that this data lacks`
+        : `all writes since that cluster's history parted from the present one. When that was is ${UNKNOWN_LOSS}`,
+    };
+  }
+  const rival = [seen.newestBackupOf, ...setAsideData(input).map(({ aside }) => aside.clusterId)]
+    .find((other) => other !== undefined && other !== clusterId && !descent.isReplaced(other));
+  if (rival !== undefined) {
+    const description = `. It is from cluster ${clusterId}, and the data of cluster ${rival} may be newer`;
+    return { description, loses: UNKNOWN_LOSS };
+  }
+  const age = ago(input, data.changedMs);
+  return {
+    description: `, and that was last changed ${age} ago${comparison(input, data)}`,
+    loses: `all writes of the last ${age}`,
+  };
+}
+
+function comparison(input: Input, { aside, changedMs }: SetAsideData): string {
+  const { newestBackupMs } = input.seen;
   if (newestBackupMs === undefined) return "";
-  const order = changedMs > newestBackupMs ? "older" : "newer";
-  return `. The newest backup is ${order}: it was taken ${
-    duration(Math.max(0, wallMs - newestBackupMs))
-  } ago`;
+  const order = isBeforeBackups(input, aside.clusterId, changedMs) ? "older" : "newer";
+  return `. The newest backup is ${order}: it was taken ${ago(input, newestBackupMs)} ago`;
 }
 
 /**

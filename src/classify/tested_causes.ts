@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { commandText } from "../model/command_line.ts";
 import type { Assessment } from "../model/assessment.ts";
 import { oneAtATime } from "../model/manual_work.ts";
 import { reportsDamage, reportsLeader } from "../model/member_process.ts";
@@ -99,7 +100,7 @@ function withStartAdvice({ seen }: Input, way: Way, causes: readonly Problem[]):
   return {
     ...way,
     instruction: adviceOf(causes),
-    text: `${adviceOf(causes)}. Then run \`quorate ${way.command.join(" ")}\``,
+    text: `${adviceOf(causes)}. Then run ${commandText(way.command)}`,
   };
 }
 

@@ -13,6 +13,7 @@ import { failedBefore } from "../rules/retry_backoff.ts";
 import { servesOldData } from "../rules/s32_rollback.ts";
 import { restartOfFrozen } from "./future.ts";
 import type { Input } from "./input.ts";
+import { outdatedConfig } from "./outdated_config.ts";
 import { isRoutine } from "./pending.ts";
 import { withSetAsideData } from "./set_aside_way.ts";
 import type { Copies } from "./way_out/copies.ts";
@@ -31,12 +32,22 @@ export function waysOf(
   problems: readonly Problem[],
   copies: Copies,
 ): readonly Way[] {
-  const ways = withSetAsideData(input, waysOfVerdict(input, verdict, problems, copies));
+  const ways = [
+    ...verdict.kind === "change" ? toCurrentConfig(input) : [],
+    ...withSetAsideData(input, waysOfVerdict(input, verdict, problems, copies)),
+  ];
   const refusals = servesOldData(input.seen);
   if (refusals.length === 0) return ways;
   // Each new write makes it harder to go back, so the decision about a rollback comes before any repair.
   const decisions = wayOut(input, { kind: "refused", refusals }, copies).ways;
   return [...decisions, ...ways.filter((way) => decisions.every(({ text }) => text !== way.text))];
+}
+
+/** If the config is outdated, correcting it comes before the change that it asks for. */
+function toCurrentConfig(input: Input): readonly Way[] {
+  const { unblock: text, preconditions = [] } = outdatedConfig(input) ?? {};
+  if (text === undefined) return [];
+  return [{ rung: "correct", text, instruction: text, preconditions, remedies: [], loses: null }];
 }
 
 function waysOfVerdict(

@@ -37,10 +37,21 @@ import {
 } from "../report/recovery_prompt.ts";
 import type { CommandFlags } from "../model/command_line.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
-import { type Cli, EXIT, type GlobalFlags, isVerbose, say, stateDir, UsageError, viaSsh } from "./cli.ts";
+import {
+  type Cli,
+  errorLine,
+  EXIT,
+  type GlobalFlags,
+  isVerbose,
+  say,
+  stateDir,
+  UsageError,
+  viaSsh,
+} from "./cli.ts";
 import { selectServices } from "./config.ts";
 import { confirmed } from "./confirm.ts";
 import { oneNode, output, toggle } from "./flags.ts";
+import { completeFlags, type MissingFlags } from "./missing_flags.ts";
 import { printPlans } from "./plan_output.ts";
 import { managerOf, openSession } from "./session.ts";
 import { VERSION } from "./version.ts";
@@ -76,6 +87,7 @@ export interface Prepared {
     ): ReturnType<RecoveryMethod["judge"]>;
   };
   readonly snapshot?: ChosenSnapshot;
+  readonly missing?: MissingFlags;
 }
 
 /** Like `Prepared`, completed with the parts that `recover` and `restore` share. */
@@ -108,20 +120,61 @@ export async function confirmAndRun(
     say(cli, flags, refusalBlock([refusal]));
     return EXIT.refused;
   }
-  const { how, snapshot } = await prepare(presumed, origin.chosen);
-  const { gone: named = [], from } = flags;
-  const succession = new SuccessionOfCluster(presumed, origin, { gone: named, snapshot });
+  using interrupts = exitOnSignal(cli);
+  const prepared = await prepare(presumed, origin.chosen);
+  const typed = new SuccessionOfCluster(presumed, origin, {
+    gone: flags.gone ?? [],
+    snapshot: prepared.snapshot,
+  });
+  const mayAsk = asks && !dryRun && !flags.yesLoseWrites && typed.wishes.gone.length === 0;
+  const { succession, missing } = await completeFlags(cli, flags, typed, prepared.missing ?? {}, mayAsk);
   const run = await succession.inOwnState();
-  const known = await run.outside.store.readMemory();
-  const judge: RecoveryMethod["judge"] = (seen, surveyed, gone = named) =>
+  const known = succession.withPredecessor(await run.outside.store.readMemory());
+  const { how, snapshot } = prepared;
+  const { from } = flags;
+  const judge: RecoveryMethod["judge"] = (seen, surveyed, gone = succession.wishes.gone) =>
     how.judge(seen, surveyed, { gone, known, ...from !== undefined && { from } });
   const certificates = hasSigner(run)
     ? (await import("../features/certs/upkeep.ts")).issuedFirst(run)
     : undefined;
   const method = { how: { ...how, judge, succession, certificates, snapshot }, snapshot };
-  return dryRun
-    ? await show(cli, flags, run, read.services, method)
-    : await runWithPrompts(cli, flags, { ...composed, runs: () => [run] }, run, origin.chosen.config, method);
+  if (missing.length > 0) return await refuseAll(cli, flags, run, method, missing);
+  if (dryRun) return await show(cli, flags, run, read.services, method);
+  // From here on, a signal lets the current step finish.
+  interrupts.dispose();
+  return await runWithPrompts(
+    cli,
+    flags,
+    { ...composed, runs: () => [run] },
+    run,
+    origin.chosen.config,
+    method,
+  );
+}
+
+/** Turns a signal into an ordinary exit, which deletes a download. */
+function exitOnSignal({ signals }: Cli): DisposableStack {
+  const listeners = new DisposableStack();
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    listeners.defer(signals.on(name, () => signals.leave(EXIT.interrupted)));
+  }
+  return listeners;
+}
+
+const NO_PROMPTS = { watching: (): void => {}, confirm: (): Promise<boolean> => Promise.resolve(false) };
+
+/** Names the missing flags together with whatever the rules would refuse next. */
+async function refuseAll(
+  cli: Cli,
+  flags: RecoveryFlags,
+  run: Composition,
+  { how }: Method,
+  missing: readonly string[],
+): Promise<number> {
+  say(cli, flags, missing.map(errorLine));
+  const found = await proposeRecovery(run, { ...how, ...NO_PROMPTS });
+  if (isRefused(found)) say(cli, flags, refusalBlock(found));
+  return EXIT.refused;
 }
 
 async function show(
@@ -140,12 +193,7 @@ async function show(
     judged = how.judge(seen, surveyed, gone);
     return judged;
   };
-  const withoutPrompts: RecoveryMethod = {
-    ...how,
-    judge,
-    watching: () => {},
-    confirm: () => Promise.resolve(false),
-  };
+  const withoutPrompts: RecoveryMethod = { ...how, ...NO_PROMPTS, judge };
   const found = await proposeRecovery(run, withoutPrompts);
   if (isRefused(found)) {
     const isRollback = snapshot !== undefined && found.some(({ reason }) => reason?.kind === "quorumHeld");
@@ -275,7 +323,10 @@ async function runWithPrompts(
   const work: Work = async (bound, emit) =>
     exitCodeOf[(await runRecovery(bound, { ...how, watching, waiting, confirm }, emit, stop.signal)).outcome];
   try {
-    return await managerOf(composed, dir, { onEvent, warn }).pass(work, { stop: stop.signal });
+    return await managerOf(composed, dir, { onEvent, warn }).pass(work, {
+      stop: stop.signal,
+      isTentative: true,
+    });
   } finally {
     if (recovered) await notifier.ended(run.service.name).then(() => notifier.close());
   }

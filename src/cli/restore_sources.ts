@@ -12,11 +12,12 @@ import { localBackups } from "../features/backup/records.ts";
 import { doubtAboutNewest } from "../features/backup/restore_choice.ts";
 import { restorePoints, type SnapshotReader } from "../features/backup/restore_points.ts";
 import { isFuture } from "../features/backup/retention.ts";
-import type { Rollback } from "../model/position.ts";
-import { snapshotsDir } from "../state/paths.ts";
+import { Descent } from "../model/descent.ts";
+import type { Memory } from "../model/observation.ts";
 import type { HashedPrefix } from "../state/snapshot_file.ts";
 import { allSnapshots, type SnapshotKept } from "../state/snapshots.ts";
 import { type Cli, EXIT, Exit, say } from "./cli.ts";
+import type { Downloads } from "./downloads.ts";
 import type { RecoveryFlags } from "./recovery_confirmation.ts";
 import { copyNameOf, hasFileOf, statesOf } from "../manager/own_state/owner.ts";
 import type { PresumedState } from "../manager/own_state/separation.ts";
@@ -39,14 +40,25 @@ interface Candidate {
   readonly prefix?: HashedPrefix | undefined;
 }
 
-/** The files to restore from, the chosen one first, and the revisions of all snapshots and copies. */
+interface Found {
+  /** The files to restore from, the chosen one first. */
+  readonly candidates: readonly Candidate[];
+  /** The revisions of all snapshots and copies. */
+  readonly revisions: readonly bigint[];
+  /** The cluster id in the chosen backup's manifest. */
+  readonly clusterId?: string | undefined;
+  /** Set if the chosen copy cannot be read without `--identity`. There is then no candidate. */
+  readonly encrypted?: { readonly url: string; readonly why: string };
+}
+
 export async function findSnapshots(
   cli: Cli,
   flags: RestoreFlags,
   place: PresumedState,
   readSnapshot: SnapshotReader,
-  rollback: Rollback | undefined,
-): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] }> {
+  memory: Memory,
+  downloads: Downloads,
+): Promise<Found> {
   const { chosen, state: { dir, owner } } = place;
   const { name, policy, policy: { backup } } = chosen.service;
   const { snapshot, identity } = flags;
@@ -71,18 +83,27 @@ export async function findSnapshots(
     ? defaultSnapshots(name, { own, others, copies: allCopies }, meantCluster(place, isHeld))
     : { kept: [...own, ...others], copies: allCopies };
   if (typeof eligible === "string") throw refused(eligible);
-  const { kept, copies } = eligible;
+  const manifests = backups === undefined ? [] : localBackups(backups);
+  const points = await restorePoints(eligible.kept, manifests, eligible.copies, readSnapshot, nowMs);
+  const descent = new Descent(memory);
+  const superseded = points.filter((point) => snapshot === undefined && descent.isSuperseded(point, points));
+  const isCurrent = (name: string): boolean => superseded.every((point) => point.name !== name);
+  const kept = eligible.kept.filter(({ path }) => isCurrent(basename(path, ".snapshot")));
+  const copies = eligible.copies.filter(({ manifest }) => isCurrent(manifest.name));
   const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
   const local = kept.filter(isSelected).toSorted((a, b) => isMisdated(a) - isMisdated(b));
-  const manifests = backups === undefined ? [] : localBackups(backups);
-  const points = await restorePoints(kept, manifests, copies, readSnapshot, nowMs);
+  const current = points.filter(({ name }) => isCurrent(name));
   const doubt = snapshot === undefined
-    ? doubtAboutNewest(points, listing?.unlisted ?? [], nowMs, rollback)
+    ? doubtAboutNewest(current, listing?.unlisted ?? [], nowMs, memory.committed?.rollback)
     : undefined;
   if (doubt !== undefined) throw refused(doubt);
   const revisions = points.flatMap((point) => revisionOf(point) ?? []);
   const localCandidates = local.length === 0 && snapshot !== undefined ? [{ path: snapshot }] : local;
-  if (backups === undefined || listing === undefined) return { candidates: localCandidates, revisions };
+  const foundAs = (candidates: readonly Candidate[]): Found => {
+    const clusterId = points.find(({ takenMs }) => takenMs === candidates[0]?.takenMs)?.clusterId;
+    return { candidates, revisions, clusterId };
+  };
+  if (backups === undefined || listing === undefined) return foundAs(localCandidates);
   let identities: string | undefined;
   try {
     identities = identity === undefined ? undefined : await Deno.readTextFile(resolve(cli.cwd, identity));
@@ -92,14 +113,18 @@ export async function findSnapshots(
     );
   }
   const { retrieve } = await import("../features/backup/download_for_restore.ts");
+  const bytes = Math.max(0, ...copies.map(({ manifest }) => manifest.bytes));
   const copy = await retrieve(
-    backups,
+    { ...backups, folder: downloads.folderFor(bytes, backups.policy.dir) },
     { ...listing, copies },
     { snapshot, localMs: local[0]?.takenMs, identities, warn },
     nowMs,
   );
-  if (copy !== undefined && "why" in copy) throw refused(copy.why);
-  return { candidates: copy === undefined ? localCandidates : [copy, ...local], revisions };
+  if (copy === undefined) return foundAs(localCandidates);
+  if (!("why" in copy)) return foundAs([copy, ...local]);
+  if (copy.encrypted === undefined) throw refused(copy.why);
+  const { url, manifest: { clusterId } } = copy.encrypted;
+  return { candidates: [], revisions, clusterId, encrypted: { url, why: copy.why } };
 }
 
 /** The cluster of the state directory. Undefined if that directory is only presumed. */
@@ -116,18 +141,16 @@ function meantCluster(
 export async function snapshotOnNode(
   flags: RestoreFlags,
   { target, outside }: Pick<ServiceRun, "target" | "outside">,
-  stateDir: string,
-  backupDir: string | undefined,
+  downloads: Downloads,
 ): Promise<Candidate | undefined> {
   const [url, node = "", from = ""] = /^([^:/]+):(\/[^/].*)$/.exec(flags.snapshot ?? "") ?? [];
   if (url === undefined || !target.nodes.some(({ name }) => name === node)) return undefined;
   const { downloadFromNode } = await import("../features/backup/snapshot_on_node.ts");
-  const file = await downloadFromNode(
-    outside.fleet,
-    node,
-    from,
-    snapshotsDir(stateDir, target.service, backupDir),
-  );
+  const { fleet } = outside;
+  const { backup } = target.policy;
+  const bytes = await fleet.sizeOf?.(node, from) ?? 0;
+  const folder = downloads.folderFor(bytes, backup === false ? undefined : backup.dir);
+  const file = await downloadFromNode(fleet, node, from, folder);
   if ("why" in file) throw failed(file.why);
   return { ...file, url };
 }

@@ -1,22 +1,25 @@
 /**
- * Finds the time of the newest backup, with which the advice compares data that was set aside.
+ * Finds the newest backup, with which the advice compares older data on the nodes.
  *
  * @module
  */
 import type { Input } from "../classify/input.ts";
 import { lastSetAsideData } from "../classify/set_aside_way.ts";
+import { onlyReplacedData } from "../classify/way_out/data_order.ts";
+import { Descent } from "../model/descent.ts";
 import type { Observation } from "../model/observation.ts";
 import type { ServiceRun } from "./outside.ts";
 
-/**
- * Finds the time of the newest backup. The search contacts every copy target, so it runs only if all other data seems
- * lost.
- */
+/** The search contacts every copy target, so it runs only if the nodes have nothing but set-aside or replaced data. */
 export async function newestBackupOf(
-  run: ServiceRun,
+  { outside }: ServiceRun,
   input: Input,
-): Promise<Pick<Observation, "newestBackupMs">> {
-  if (lastSetAsideData(input) === undefined) return {};
-  const [newest] = (await run.outside.existingBackups?.())?.found ?? [];
-  return newest === undefined ? {} : { newestBackupMs: newest.takenMs };
+): Promise<Pick<Observation, "newestBackupMs" | "newestBackupOf" | "hasNoBackup">> {
+  if (lastSetAsideData(input) === undefined && onlyReplacedData(input).length === 0) return {};
+  const { found, isComplete } = await outside.ownBackups?.() ?? { found: [], isComplete: true };
+  const descent = new Descent(input.memory, input.seen.nodes);
+  const [newest] = found.filter((backup) => !descent.isSuperseded(backup, found))
+    .toSorted((one, other) => other.takenMs - one.takenMs);
+  if (newest === undefined) return isComplete ? { hasNoBackup: true } : {};
+  return { newestBackupMs: newest.takenMs, ...newest.clusterId && { newestBackupOf: newest.clusterId } };
 }

@@ -91,6 +91,8 @@ const isProposal = (attempt: End | Proposal): attempt is Proposal => "begins" in
 class RecoveryRun {
   #isWatching = false;
   #loads: Loads = new Map();
+  /** The new cluster's data is in place. `apply` starts it from there, and this command might be refused. */
+  #hasSucceeded = false;
 
   constructor(
     readonly run: ServiceRun,
@@ -292,7 +294,11 @@ class RecoveryRun {
       view,
       locks,
       lease: this.held.lease,
-      emit: (event: Happening) => this.emit(numbered(event, all)),
+      emit: (event: Happening) => {
+        const step = event.event === "stepDone" ? steps.find(({ id }) => id === event.step.id) : undefined;
+        this.#hasSucceeded ||= step?.effect.does === "succeeds";
+        this.emit(numbered(event, all));
+      },
       stop: this.stop,
       deadlineAt: Infinity,
     };
@@ -347,6 +353,9 @@ class RecoveryRun {
 
   /** Converts the result of the steps to the end of the run. `advice` is appended to the text of a failure. */
   #endOf(end: ChangeEnd, advice = ""): End | undefined {
+    const toContinue = this.#hasSucceeded
+      ? `run \`quorate apply ${this.run.target.service}\` to finish the new cluster`
+      : "run the same command again to continue";
     switch (end.kind) {
       case "done":
         return undefined;
@@ -355,7 +364,7 @@ class RecoveryRun {
         return {
           outcome: "unfinished",
           changed: 0,
-          why: `${end.refusal.evidence}; run the same command again to continue`,
+          why: `${end.refusal.evidence}; ${toContinue}`,
         };
       case "yielded":
         return { outcome: "unfinished", changed: 0, why: busy(end.holder) };
@@ -363,7 +372,7 @@ class RecoveryRun {
         return {
           outcome: "unfinished",
           changed: 0,
-          why: `${end.why}; run the same command again to continue`,
+          why: `${end.why}; ${toContinue}`,
         };
       case "failed":
         return { outcome: "failed", changed: 0, why: failureText(end.failure) + advice };

@@ -24,6 +24,7 @@ import type { End, Held } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
+import type { FromDisk } from "../playbook/survey/source.ts";
 import { behindOf } from "../playbook/survey/lost_writes.ts";
 import { type Loads, withLoads } from "./recovery_loads.ts";
 import { votersOf } from "../model/voters.ts";
@@ -218,7 +219,15 @@ async function judgeWithSuccession(
   // Drop `votersUnknown`, because the description of `succession` already says what is known about the old cluster's
   // hosts.
   const { votersUnknown: _, ...source } = { votersUnknown: undefined, ...judged };
-  return { begins: { ...source, gone, former }, succession };
+  return { begins: withOtherDisks({ ...source, gone, former }, succession), succession };
+}
+
+/** The disks may have a rehearsal of the old cluster. They then lack all its later writes, whatever their revision. */
+function withOtherDisks(begins: Restore | FromDisk, { oldId }: Lineage): Begins {
+  const survivors = begins.survivors.filter(({ clusterId }) => clusterId === (oldId ?? clusterId));
+  if (begins.kind === "snapshot") return { ...begins, survivors };
+  if (oldId === undefined || survivors.length > 0) return begins;
+  return { ...begins, later: begins.later ?? { is: "other", clusterId: oldId } };
 }
 
 /** Whether the description of `succession` already says what happens to this host. */

@@ -164,6 +164,9 @@ export function compose(
         const dataBytes = (node: string) =>
           dataSize(fleet, node, placedAt(service, target.nodes, node).dataDir);
         const format = one.inventory ?? defaultInventory(one.name);
+        const origin = originOf({ config, service: one }, state);
+        const ownBackups = backups &&
+          (async () => (await import("./own_backups.ts")).ownBackups(origin, backups));
         const outside = {
           fleet,
           dataBytes,
@@ -177,13 +180,13 @@ export function compose(
           holder,
           store,
           existingBackups,
+          ...ownBackups && { ownBackups },
           failedHooks: failedHooksIn(stateDir, service.name),
           returns: returnNotes(fleet, target.service),
           ...reading,
           ...(leases && { leases }),
           ...(one.publish && { publish: publisher(one.publish, { service, target, format }, stateDir) }),
         };
-        const origin = originOf({ config, service: one }, state);
         const run = {
           origin,
           service,

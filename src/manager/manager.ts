@@ -41,6 +41,11 @@ interface Pass {
   readonly apart?: ReadonlySet<string> | undefined;
   /** If set, the services that have finished are applied again while a slow service is still running. */
   readonly repairsMeanwhile?: boolean;
+  /**
+   * The history begins only with the run's first change. A `restore` that is refused may have used another cluster's
+   * state directory.
+   */
+  readonly isTentative?: boolean;
   /** Called when the run of a service has ended, and its alerts are sent. */
   onEnded?(service: string): void;
 }
@@ -124,7 +129,7 @@ export class Manager {
   async #round(
     runs: readonly Composition[],
     work: Work,
-    { stop, parallel, onEnded, repairsMeanwhile }: Pass,
+    { stop, parallel, onEnded, repairsMeanwhile, isTentative }: Pass,
     configs: readonly Config[],
     moved = new Map<Composition, Composition>(),
   ): Promise<number> {
@@ -171,7 +176,7 @@ export class Manager {
       else unconfirmedCopies.delete(name);
       // An operator's command, such as `recover`, acts only on the hosts of the config.
       const run = configs.length === 0 || stop.aborted ? own : await withFormerHosts(own, stop);
-      const log = runLog(run, id, this.settings);
+      const log = runLog(run, id, this.settings, isTentative);
       const alerts = notifier && withInterimSignals(notifier, clock);
       const report = (happening: Happening): Event => {
         const event = { time: new Date().toISOString(), run: id, service: run.service.name, ...happening };

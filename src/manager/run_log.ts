@@ -21,12 +21,13 @@ interface RunLog {
 
 /**
  * Creates the log of one run. A full disk or a missing permission causes only a warning, because it must not interrupt
- * a change.
+ * a change. If `isTentative`, the history gets nothing unless the run begins a change.
  */
 export function runLog(
   run: Composition,
   id: string,
   { dir, version, warn }: Pick<JobPass, "dir" | "version" | "warn">,
+  isTentative = false,
 ): RunLog {
   const journal = recorder(fileJournal(dir));
   const starter = origin();
@@ -39,22 +40,29 @@ export function runLog(
     wall: clock.wall,
     onError: (error) => warn(`the history in ${dir} could not be written: ${reasonOf(error)}`),
   });
+  let postponed: (() => void)[] | undefined = isTentative ? [() => history.started()] : undefined;
+  const toHistory = (write: () => void): void =>
+    void (postponed === undefined ? write() : postponed.push(write));
   return {
     run: {
       ...run,
       outside: {
         ...run.outside,
-        onChecked: (seen, outage) => history.checked(seen, outage),
-        onLateDisturbances: (added) => history.disturbed(added),
+        onChecked: (seen, outage) => toHistory(() => history.checked(seen, outage)),
+        onLateDisturbances: (added) => toHistory(() => history.disturbed(added)),
       },
     },
     started() {
-      const configChanges = history.started();
+      const configChanges = isTentative ? [] : history.started();
       const edits = configChanges.length > 0 && { configChanges };
       return { event: "runStarted", config: run.configPath, version, ...starter, ...edits };
     },
     record(event) {
-      history.onEvent(event);
+      if (event.event === "changeStarted") {
+        postponed?.forEach((write) => write());
+        postponed = undefined;
+      }
+      if (postponed === undefined) history.onEvent(event);
       try {
         journal(event);
       } catch (error) {

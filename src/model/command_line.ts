@@ -34,3 +34,16 @@ export function commandWords<Name extends keyof CommandFlags>(
   });
   return [name, service, ...words];
 }
+
+/** The condition under which a command with `--gone` may be run, such as "n2 is gone for good". */
+export function goneCondition(args: readonly string[] = []): string | undefined {
+  const gone = args.filter((_, index) => args[index - 1] === "--gone");
+  if (gone.length === 0) return undefined;
+  return `${gone.join(" and ")} ${gone.length === 1 ? "is" : "are"} gone for good`;
+}
+
+/** A command for a sentence of advice. With `--gone`, its condition follows. */
+export function commandText(args: readonly string[]): string {
+  const condition = goneCondition(args);
+  return `\`quorate ${args.join(" ")}\`${condition === undefined ? "" : ` (only if ${condition})`}`;
+}

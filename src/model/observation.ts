@@ -10,6 +10,7 @@ import type { DrillPolicy } from "./drill.ts";
 import type { Maintenance } from "./maintenance.ts";
 import type { BlockedPath, Path } from "./network.ts";
 import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
+import type { Replacement, UnlistedCluster } from "./old_cluster.ts";
 import type { PositionRecord, Rollback } from "./position.ts";
 import type { Stall } from "./proof.ts";
 import type { Quorum } from "./quorum.ts";
@@ -62,8 +63,12 @@ export interface Observation {
   readonly accepted?: readonly Risk[];
   /** Only for `status` and `plan`, and only with scheduled backups. */
   readonly backups?: BackupStatus;
-  /** When the newest backup in any place was taken. Only read if all data seems lost, and some was set aside. */
+  /** When the newest backup in any place was taken. Only read if all data seems lost, and older data is left. */
   readonly newestBackupMs?: number;
+  /** The id of the cluster from which that backup was taken, if it has a manifest. */
+  readonly newestBackupOf?: string;
+  /** Set if that search has listed every place, and has found no backup. */
+  readonly hasNoBackup?: true;
 }
 
 /** Members whose data differs at the same point of the history. */
@@ -98,6 +103,10 @@ export interface Target {
   readonly recordedCopyName?: string;
   /** Set if the nodes show no cluster, while another config's cluster serves under this service name (S1). */
   readonly servesElsewhere?: { readonly clusterId: string; readonly hosts: readonly string[] };
+  /** The cluster that this manager has recorded, if the config has none of its hosts, and the nodes do not serve it. */
+  readonly unlistedCluster?: UnlistedCluster;
+  /** The ids of the members whose hosts this manager has recorded from an applied config. */
+  readonly recordedMembers?: readonly string[];
   /**
    * `version:` of the config: what all members should run. `3.6` means any 3.6.x. If omitted, members keep their
    * version.
@@ -170,6 +179,8 @@ export interface Memory {
   readonly clusterId?: string;
   /** The clusters that a recovery has replaced (S19). */
   readonly former?: readonly string[];
+  /** The last replacement of a cluster that this manager has begun. */
+  readonly replacement?: Replacement;
   /** The members' data differed at the last comparison, so the next run compares it thoroughly again (S27). */
   readonly diverged?: true;
   /** The last position that the quorum was seen to have committed (S32). */

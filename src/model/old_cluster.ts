@@ -62,5 +62,35 @@ export type Lineage =
     }
   );
 
+/** A cluster whose hosts the config does not have. */
+export interface UnlistedCluster {
+  readonly clusterId: string | undefined;
+  readonly hosts: readonly OldHost[];
+  /** The config file that has last managed these hosts, if that is another file, which may still exist. */
+  readonly otherConfig?: string | undefined;
+}
+
+/** A `recover` or `restore` that an operator has confirmed. It may not have been completed. */
+export interface Replacement {
+  readonly oldId: string;
+  /** The wall-clock time before the first fence. */
+  readonly atMs: number;
+  /** For a restore of the cluster's own data: the addresses of the voters that the snapshot lists. */
+  readonly snapshotHosts?: readonly string[];
+}
+
 /** Formats a host, for example "n3 (10.0.0.13)". */
 export const oldHostText = ({ name, addresses }: OldHost): string => `${name} (${addresses.join(", ")})`;
+
+/** The address by which `--gone` gives this host up. */
+export const addressOf = ({ name, addresses }: OldHost): string => addresses[0] ?? name;
+
+export const servingHosts = ({ hosts }: UnlistedCluster): readonly OldHost[] =>
+  hosts.filter(({ state }) => state === "serves");
+
+/** Says where the cluster is, as a clause without a subject. */
+export function whereaboutsOf(cluster: UnlistedCluster): string {
+  const serving = servingHosts(cluster).map(oldHostText).join(", ");
+  if (serving !== "") return `serves on ${serving}, outside this config`;
+  return `last served on ${cluster.hosts.map(oldHostText).join(", ")}, outside this config`;
+}

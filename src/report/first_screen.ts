@@ -6,6 +6,7 @@
  */
 import { UNKNOWN_LOSS } from "../classify/way_out/loss.ts";
 import type { Assessment, Availability } from "../model/assessment.ts";
+import { goneCondition } from "../model/command_line.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";
 import { sentencesOf } from "../model/log_text.ts";
 import type { Observation } from "../model/observation.ts";
@@ -105,9 +106,11 @@ export function sectionsOf(
   const { availability, ways } = assessment;
   const sections = [...evidenceSections(assessment, diagnoses)];
   for (const way of options.verbose ? ways : ways.slice(0, 1)) {
+    const { paragraphs, commands } = actionOf(seen.service, way, options);
     sections.push({
       label: way === ways[0] ? "Next" : "Other",
-      ...actionOf(seen.service, way, options),
+      paragraphs: goneCondition(way.command) === undefined ? paragraphs : [conditionOf(way), ...paragraphs],
+      commands,
       effect: way.effect && sentence(way.effect),
     });
     if (concernsData(way, availability)) sections.push(lossSection(way));
@@ -165,11 +168,12 @@ function newClusterAnswer(service: string, way: Way, options: ScreenOptions): re
   return [{ label: "Other", paragraphs: [conditionOf(way), ...paragraphs], commands }, lossSection(way)];
 }
 
-function conditionOf({ rung, command = [] }: Way): string {
-  const gone = command.filter((_, index) => command[index - 1] === "--gone");
-  if (gone.length === 0) return "If that is impossible:";
-  const areGone = `${gone.join(" and ")} ${gone.length === 1 ? "is" : "are"} gone for good`;
-  return rung === "restore" ? `If ${areGone}, and no disk can be recovered:` : `If ${areGone}:`;
+function conditionOf({ rung, command }: Way): string {
+  const areGone = goneCondition(command);
+  if (areGone === undefined) return "If that is impossible:";
+  // With `--foreign`, the disks of the present cluster are on the hosts that are gone.
+  const mayRecover = rung === "restore" && !command?.includes("--foreign");
+  return mayRecover ? `If ${areGone}, and no disk can be recovered:` : `If ${areGone}:`;
 }
 
 const lossSection = ({ loses }: Way): Section => ({

@@ -17,6 +17,8 @@ import { hang, type Line, type Style } from "./lines.ts";
 
 /** The snapshot of a restore. */
 export interface ChosenSnapshot extends SnapshotSight {
+  /** The cluster id in the manifest of a backup. */
+  readonly clusterId?: string | undefined;
   /** The snapshot's path or the URL of its copy, and its age in milliseconds. */
   readonly source?: {
     readonly file: string;
@@ -175,6 +177,9 @@ export function unreceivedWrites(
  */
 function lossOfLaterCluster({ later, node }: FromDisk, clusterId: string | undefined): string {
   if (later === undefined) return "";
+  if (later.is === "other") {
+    return `ALL WRITES of cluster ${later.clusterId} since its history parted from that of this disk, at an unknown time; and `;
+  }
   return later.is === "certain"
     ? `ALL WRITES since cluster ${clusterId} was replaced in an earlier recovery; and `
     : `ALL WRITES since ${node.name} was stopped, if ${later.on} started a new cluster at that time (Quorate could not check this on ${later.on}); and `;

@@ -4,13 +4,19 @@
  * @module
  */
 import type { OutsideHost, Target } from "../model/observation.ts";
-import { type Lineage, type OldHost, oldHostText } from "../model/old_cluster.ts";
+import {
+  addressOf,
+  type Lineage,
+  type OldHost,
+  oldHostText,
+  type UnlistedCluster,
+} from "../model/old_cluster.ts";
 import { hang, type Line } from "./lines.ts";
 
 const row = (label: string, text: string): readonly Line[] => hang(`  ${label.padEnd(13)}`, text, "yellow");
 const listOf = (hosts: readonly OldHost[]): string => hosts.map(oldHostText).join(", ");
 const goneFlags = (hosts: readonly OldHost[]): string =>
-  hosts.map(({ addresses }) => `--gone ${addresses[0]}`).join(" ");
+  hosts.map((host) => `--gone ${addressOf(host)}`).join(" ");
 
 /** Whether the new cluster is a successor or a copy, and what becomes of the old hosts outside the config. */
 export function successionLines(target: Target, succession: Lineage): readonly Line[] {
@@ -31,12 +37,14 @@ const STAYS_COPY = "the data comes from a cluster on other hosts, which will not
 const HELD = "a copy runs no `publish:` or hook, and writes to neither `backup.dir` nor `backup.copyTo`, " +
   "until you confirm it. `quorate status` will show how";
 
+const contactsFormerHosts = ({ policy }: Target): boolean =>
+  !policy.removeUnfenced && !policy.onlyListedHosts;
+
 function successorLines(
   target: Target,
   { givenUp, unfenced }: Lineage & { readonly kind: "successor" },
 ): readonly Line[] {
-  const contactsFormerHosts = !target.policy.removeUnfenced && !target.policy.onlyListedHosts;
-  const toFence = givenUp.filter(({ isRecorded }) => isRecorded && contactsFormerHosts);
+  const toFence = givenUp.filter(({ isRecorded }) => isRecorded && contactsFormerHosts(target));
   const unreachable = givenUp.filter((host) => !toFence.includes(host));
   const lines: Line[] = [];
   if (toFence.length > 0) {
@@ -44,7 +52,7 @@ function successorLines(
     lines.push(...row("given up", `${listOf(toFence)}, outside the config. ${fence}`));
   }
   if (unreachable.length > 0) {
-    const why = contactsFormerHosts ? "has no record of them" : "contacts no host outside the config";
+    const why = contactsFormerHosts(target) ? "has no record of them" : "contacts no host outside the config";
     lines.push(
       ...row(
         "given up",
@@ -70,6 +78,37 @@ function copyLines({ why, hosts }: Lineage & { readonly kind: "copy" }): readonl
     unknown: "Quorate does not know the old cluster's hosts, so they may still serve, and will not be fenced",
   };
   return row("only a copy", reasons[why]);
+}
+
+const silenceText = ({ hosts }: UnlistedCluster): string =>
+  `the config has none of the old cluster's hosts, and they do not answer: ${listOf(hosts)}`;
+
+/** What the new cluster needs to replace a silent one. */
+export const goneFlagsText = (cluster: UnlistedCluster): string =>
+  `${silenceText(cluster)}. If they are gone for good, add ${goneFlags(cluster.hosts)}. ` +
+  "Without that, the new cluster is only a copy, and gets no clients";
+
+/** The question whether silent hosts are gone for good, with what each answer does. */
+export function goneOrTestLines(target: Target, cluster: UnlistedCluster): readonly Line[] {
+  const { hosts, otherConfig } = cluster;
+  const isFenced = hosts.every(({ isRecorded }) => isRecorded) && contactsFormerHosts(target);
+  const ifGone = otherConfig === undefined
+    ? "the new cluster replaces the old one, and uses `publish:`, the hooks and the backup targets. " +
+      (isFenced ? "If those hosts return, apply stops the service there, and renames its data" : KEEP_OFF)
+    : `not offered, because ${otherConfig} manages those hosts. If they are gone for good, ` +
+      "put the new hosts into that file, and run this command with it";
+  return [
+    ...hang(
+      "",
+      `${target.service}: ${silenceText(cluster)}. Are they gone for good, or is this a test?`,
+      "bold",
+    ),
+    ...row("gone", ifGone),
+    ...row(
+      "test",
+      `the old hosts are left alone. The new cluster gets no clients, because ${HELD}`,
+    ),
+  ];
 }
 
 /** The hosts outside the config that `apply` may change, now or later. */

@@ -12,6 +12,7 @@ import { movingDataAside, ONLY_ON_OWN_DATA } from "../model/manual_work.ts";
 import { serves } from "../model/member_lists.ts";
 import type { HostNode, Intent, NodeFacts } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, type Target, voters } from "../model/observation.ts";
+import { whereaboutsOf } from "../model/old_cluster.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -67,10 +68,13 @@ export function bootstrapObjections(
     aside.some(({ clusterId }) => clusterId === memory.clusterId)
   );
   const finding = hasOldData ? "only data that was set aside is left" : "no host has any trace of it";
+  const where = target.unlistedCluster === undefined
+    ? `but now ${finding}`
+    : `and ${whereaboutsOf(target.unlistedCluster)}`;
   return [{
     ...bootstrapRefusal(
       { kind: "vanished", cluster: memory.clusterId },
-      `${target.service} existed before (cluster ${memory.clusterId}), but now ${finding}`,
+      `${target.service} existed before (cluster ${memory.clusterId}), ${where}`,
       `find out where the data went${orRestore}. If the cluster was ` +
         `destroyed on purpose, run \`quorate forget ${target.service} --cluster-id ${memory.clusterId}\`. ` +
         "For a second cluster beside it, choose another service name",

@@ -14,6 +14,6 @@ import { namesake } from "./s03_namesake.ts";
  * node.
  */
 export function unclearCluster({ target, seen, memory }: RuleInput): Objection | undefined {
-  return allObjections(seen.conflicts) ?? replacedClusterIsBack(seen, memory) ??
+  return allObjections(seen.conflicts) ?? replacedClusterIsBack(seen, memory, target.unlistedCluster) ??
     allObjections(unrelatedCluster(target, seen)) ?? allObjections(namesake(target, seen));
 }

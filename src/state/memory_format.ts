@@ -40,6 +40,7 @@ export function isMemory(value: unknown): value is Memory {
     isClientRecord(value["clients"]),
     isCounters(value["counters"]),
     isPositionRecord(value["committed"]),
+    isReplacement(value["replacement"]),
   ].every(Boolean);
 }
 
@@ -60,6 +61,12 @@ const isWritten = (value: unknown): boolean =>
   Object.values(value).every((keys) =>
     isRecord(keys) && Object.values(keys).every((one) => isRecord(one) && Number.isFinite(one["reverts"]))
   );
+
+function isReplacement(value: unknown): boolean {
+  if (!isRecord(value)) return value === undefined;
+  const { oldId, atMs, snapshotHosts = [] } = value;
+  return typeof oldId === "string" && Number.isFinite(atMs) && Array.isArray(snapshotHosts);
+}
 
 function isCounters(value: unknown): boolean {
   if (!isRecord(value)) return value === undefined;

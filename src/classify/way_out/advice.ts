@@ -6,7 +6,7 @@
 import type { Verdict } from "../../model/change.ts";
 import { adviceOf, keyOf, needsOperator, type Refusal } from "../../model/refusal.ts";
 import type { Remedy } from "../../model/remedy.ts";
-import type { ClosedWay } from "../../model/way.ts";
+import { type ClosedWay, startsNewCluster } from "../../model/way.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay } from "./candidate.ts";
 import { judgeAdvice } from "./manual_advice.ts";
@@ -26,7 +26,8 @@ export function advised(input: Input, unjudged: Refusal): Refusal {
   const { open, closed } = tryRungs(input, { kind: "refused", refusals: [refusal] });
   // Do not mention `restore` if a recovery is possible. If the disk turns out to be unusable, `recover` itself refers
   // to `restore`.
-  const canRecover = open.some(({ rung, source }) => rung === "recover" && source !== "awaited");
+  const canRecover =
+    open.find((way) => startsNewCluster(way) && way.source !== "awaited")?.rung === "recover";
   const [first, ...others] = open.filter(({ rung }) => rung !== "restore" || !canRecover);
   if (first === undefined) return refusal;
   if (first.isOwnAdvice && others.length === 0 && closed.length === 0) return refusal;

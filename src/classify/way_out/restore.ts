@@ -31,7 +31,9 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
   });
   if (objections.length > 0) return [{ rung: "restore", objections }];
 
-  const fromDatabases = memberDatabases(seen, surveyed, gone).map((database): CandidateWay => ({
+  const fromDatabases = memberDatabases(seen, surveyed, gone, memory.former).map((
+    database,
+  ): CandidateWay => ({
     ...restoreWith(restoreArgs(target.service, gone, database.file)),
     node: database.node,
     source: "database",

@@ -17,6 +17,7 @@ import type { Input } from "../input.ts";
 import { neverHadQuorum } from "../never_formed.ts";
 import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
+import { areDisksSuperseded } from "./data_order.ts";
 import { FORMER_CLUSTER, lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
 import { judgeAdvice } from "./manual_advice.ts";
 import { memberWays } from "./member.ts";
@@ -27,6 +28,7 @@ import { failedAmong, startedBy, toWork } from "./own_errors.ts";
 import { restores } from "./restore.ts";
 import { addUnlistedVoters, awaitedVoters, startAgain } from "./start.ts";
 import { startByHand } from "./start_by_hand.ts";
+import { waysToUnlistedCluster } from "./unlisted_cluster.ts";
 import { isUseless } from "./useless_advice.ts";
 import { worded } from "./wording.ts";
 
@@ -47,8 +49,10 @@ export function tryRungs(
 ): { readonly open: readonly CandidateWay[]; readonly closed: readonly ClosedWay[] } {
   const attempts = attemptsFor(input, verdict, copies);
   const unique = new Map(attempts.filter(isOpen).map((way) => [actionKey(way), way]));
+  const costOf = ({ rung, source }: CandidateWay): number =>
+    source === "disk" && areDisksSuperseded(input) ? rungs.length : rungs.indexOf(rung);
   return {
-    open: [...unique.values()].sort((one, other) => rungs.indexOf(one.rung) - rungs.indexOf(other.rung)),
+    open: [...unique.values()].sort((one, other) => costOf(one) - costOf(other)),
     closed: attempts.filter(isClosed),
   };
 }
@@ -144,6 +148,8 @@ function forRefusals(input: Input, unjudged: readonly Refusal[], copies: Copies)
   const refusals = unjudged.filter((refusal) => !isUseless(input, refusal)).map((refusal) =>
     judgeAdvice(input, refusal)
   );
+  const toUnlisted = waysToUnlistedCluster(input, refusals, copies);
+  if (toUnlisted !== undefined) return toUnlisted;
   if (input.seen.state !== "held") {
     return refusals.flatMap((refusal) => withoutQuorum(input, refusal, copies));
   }

@@ -6,6 +6,7 @@
  */
 import { causesIn } from "../../model/causes.ts";
 import { type Change, changeTitle, namedChange, stoppedIn } from "../../model/change.ts";
+import { commandText } from "../../model/command_line.ts";
 import { findCause } from "../../model/diagnosis.ts";
 import { durationText } from "../../model/duration.ts";
 import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
@@ -49,7 +50,6 @@ function withoutRestarts({ seen }: Input, { preconditions }: CandidateWay, words
 }
 
 const byHand = (text: string): Words => ({ text, instruction: text });
-const quoted = (args: readonly string[]): string => `\`quorate ${args.join(" ")}\``;
 const listed = (nodes: readonly string[]): string => nodes.join(", ");
 const objectionsText = (objections: readonly Refusal[]): string =>
   objections.map(({ evidence, unblock }) => `${evidence}: ${unblock}`).join("; and ");
@@ -70,7 +70,7 @@ function wordsOf(input: Input, way: CandidateWay): Words {
       if (way.rung === "correct") return byHand(objectionsText(action.objections));
       // Name the refused command, because the advice of these objections refers to its flags.
       return byHand(
-        `a new cluster is needed, but ${quoted([way.rung, service])} would be refused: ${
+        `a new cluster is needed, but ${commandText([way.rung, service])} would be refused: ${
           objectionsText(action.objections)
         }`,
       );
@@ -108,7 +108,7 @@ function wordsOf(input: Input, way: CandidateWay): Words {
     }
     case "newCluster":
       return afterLifting(action.toLift, {
-        text: `start a new cluster from ${sourceText(way)}: ${quoted(action.args)}`,
+        text: `start a new cluster from ${sourceText(way)}: ${commandText(action.args)}`,
         ...way.source === "snapshot" && !hasBackup(input) && { instruction: findSnapshot(service) },
         effect: way.command?.[0] === "audit"
           ? "This reads the disks, and names the one from which a new cluster can start"
@@ -120,9 +120,9 @@ function wordsOf(input: Input, way: CandidateWay): Words {
     case "finishRecovery":
       return afterLifting(action.toLift, {
         text: action.isSurveyed
-          ? `finish the interrupted recovery on ${way.node}: ${quoted(action.args)}`
+          ? `finish the interrupted recovery on ${way.node}: ${commandText(action.args)}`
           : `a recovery on ${way.node} was interrupted, or that node lost its data after the recovery: see ${
-            quoted(action.args)
+            commandText(action.args)
           }`,
         effect: action.isSurveyed ? `This finishes the interrupted recovery on ${way.node}` : undefined,
       });
@@ -131,13 +131,13 @@ function wordsOf(input: Input, way: CandidateWay): Words {
         .join(" or ");
       return {
         instruction,
-        text: `${instruction}, and start a new cluster from that disk: ${quoted(action.args)}`,
+        text: `${instruction}, and start a new cluster from that disk: ${commandText(action.args)}`,
       };
     }
     case "testDisks": {
       const instruction = testByStartText(action.suspects);
       const text = `${instruction}. If its process keeps running, start a new cluster from that disk: ${
-        quoted(action.args)
+        commandText(action.args)
       }`;
       return { instruction, text };
     }
@@ -145,7 +145,7 @@ function wordsOf(input: Input, way: CandidateWay): Words {
       const shows = `shows whether the damaged data on ${
         listed(action.nodes)
       } can be recovered, or a snapshot is needed`;
-      return { text: `run ${quoted(action.args)}, which ${shows}`, effect: `This ${shows}` };
+      return { text: `run ${commandText(action.args)}, which ${shows}`, effect: `This ${shows}` };
     }
     case "findSnapshot":
       return {
@@ -315,7 +315,7 @@ function electionWords(
 }
 
 function rebuildWords(service: string, { node, isEmpty, toConfirm, toLift }: Actions["rebuild"]): Words {
-  const command = quoted(["rebuild", service, node]);
+  const command = commandText(["rebuild", service, node]);
   const condition = isEmpty ? "if the data is gone for good" : "if the data is unusable";
   const usual = isEmpty
     ? `${condition}, run ${command}`
@@ -361,7 +361,7 @@ function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: readonly str
       return `put ${names} under \`nodes:\` again`;
     case "maintenance":
       return `end the maintenance with ${
-        nodes.map((node) => quoted(["maintain", node, "--done"])).join(" and ")
+        nodes.map((node) => commandText(["maintain", node, "--done"])).join(" and ")
       }`;
     case "unit":
       return `${obstacle.verb} the unit on ${names} with ${systemctl(obstacle.verb, ...units)}`;

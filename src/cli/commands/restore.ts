@@ -14,14 +14,15 @@ import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import { whySnapshotIsForeign } from "../../playbook/survey/snapshot_origin.ts";
 import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import type { Cli } from "../cli.ts";
+import { type Cli, say, stateDir, warningLine } from "../cli.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { command } from "../command.ts";
 import { anyText, oneNode, theService, toggle } from "../flags.ts";
 import { confirmAndRun, type Prepared, recoveryFlags } from "../recovery_confirmation.ts";
 import { failed, findSnapshots, refused, type RestoreFlags, snapshotOnNode } from "../restore_sources.ts";
-import type { Composition } from "../../manager/compose.ts";
-import { isUnconfirmedCopy } from "../../model/unconfirmed_copy.ts";
+import type { Composition, RunIngredients } from "../../manager/compose.ts";
+import { statesOf } from "../../manager/own_state/owner.ts";
+import { Downloads } from "../downloads.ts";
 
 export default command("restore", restore, {
   flags: {
@@ -41,8 +42,9 @@ export default command("restore", restore, {
   positional: theService,
 });
 
-function restore(cli: Cli, flags: RestoreFlags, name: string): Promise<number> {
-  return confirmAndRun(cli, flags, name, (run, one) => prepare(cli, flags, run, one));
+async function restore(cli: Cli, flags: RestoreFlags, name: string): Promise<number> {
+  using downloads = new Downloads(stateDir(cli, flags));
+  return await confirmAndRun(cli, flags, name, (run, one) => prepare(cli, flags, run, one, downloads));
 }
 
 /** A snapshot that was read to its end. */
@@ -73,6 +75,7 @@ async function prepare(
   flags: RestoreFlags,
   run: Composition,
   chosen: Chosen,
+  downloads: Downloads,
 ): Promise<Prepared> {
   const { service, target, outside, origin } = run;
   if (origin === undefined) throw new TypeError(`${service.name} was not bound`);
@@ -83,17 +86,17 @@ async function prepare(
     const missing = missingFor("restore", service) ?? "it has no `readSnapshot`";
     throw failed(`the plugin ${service.plugin} cannot restore a snapshot: ${missing}`);
   }
-  const { backup } = chosen.service.policy;
-  const usesDir = backup !== false && !isUnconfirmedCopy(target);
-  const remote = await snapshotOnNode(flags, run, origin.state.dir, usesDir ? backup.dir : undefined);
+  const remote = await snapshotOnNode(flags, run, downloads);
   const stored = await findSnapshots(
     cli,
     { ...flags, ...remote && { snapshot: remote.path } },
     origin,
     readSnapshot,
-    (await outside.store.readMemory()).committed?.rollback,
+    await outside.store.readMemory(),
+    downloads,
   );
-  const { revisions } = stored;
+  const { revisions, clusterId, encrypted } = stored;
+  if (encrypted !== undefined) return withoutIdentity(flags, run, origin, clusterId, encrypted);
   const candidates = remote === undefined ? stored.candidates : [remote];
   const paths = candidates.map((one) => one.path);
   const [path] = paths;
@@ -102,14 +105,17 @@ async function prepare(
   const { sight, sha256 } = await read(path, candidates[0]?.prefix);
   if (sight.damage !== undefined) throw refused(`${remote?.url ?? path} is refused: ${sight.damage}`);
   const whyForeign = foreign ? undefined : whySnapshotIsForeign(sight, target, service.claims);
-  if (whyForeign !== undefined) {
-    // The snapshot may be from another cluster that had this name on this machine, or from when this cluster had other
-    // members. The operator has to choose.
-    const isUsable = ({ sight }: ReadSnapshot): boolean =>
-      sight.damage === undefined && whySnapshotIsForeign(sight, target, service.claims) === undefined;
-    const olderPaths = snapshot === undefined ? paths.slice(1) : [];
-    const other = await olderSnapshotAdvice(olderPaths, (older) => read(older).then(isUsable, () => false));
-    throw refused(`${remote?.url ?? path} is refused: ${whyForeign}; add --foreign to use it anyway${other}`);
+  // The snapshot may be from another cluster that had this name on this machine, or from when this cluster had other
+  // members. The operator has to choose.
+  const isUsable = ({ sight }: ReadSnapshot): boolean =>
+    sight.damage === undefined && whySnapshotIsForeign(sight, target, service.claims) === undefined;
+  const olderPaths = whyForeign !== undefined && snapshot === undefined ? paths.slice(1) : [];
+  const other = await olderSnapshotAdvice(olderPaths, (older) => read(older).then(isUsable, () => false));
+  const file = candidates[0]?.url ?? path;
+  if (flags.output === "sh" && file !== path) {
+    say(cli, flags, [
+      warningLine(`${path} is deleted now. Before you run the script, put a snapshot from ${file} there`),
+    ]);
   }
   const takenMs = candidates[0]?.takenMs ?? (await Deno.stat(resolve(cli.cwd, path))).mtime?.getTime();
   const ageMs = (): number => Date.now() - (takenMs ?? Date.now());
@@ -138,7 +144,45 @@ async function prepare(
   };
   return {
     how,
-    snapshot: { ...sight, source: { file: candidates[0]?.url ?? path, ageMs: ageMs(), isFileTime } },
+    snapshot: { ...sight, clusterId, source: { file, ageMs: ageMs(), isFileTime } },
+    missing: { foreign: whyForeign && foreignText(file, whyForeign) + other },
+  };
+}
+
+const foreignText = (file: string, why: string): string =>
+  `${file} is refused: ${why}; add --foreign to use it anyway`;
+
+/** Finds out what else a restore of an encrypted copy needs. The manager's record stands for the copy's member list. */
+function withoutIdentity(
+  { foreign }: RestoreFlags,
+  { service, target }: Composition,
+  { root, chosen }: RunIngredients,
+  clusterId: string | undefined,
+  { url, why }: { readonly url: string; readonly why: string },
+): Prepared {
+  const members = statesOf(root, chosen).find(({ owner }) => owner?.clusterId === clusterId)?.owner?.hosts
+    .map((
+      { name, memberId: id = "", peerUrls },
+    ) => ({ id, name, role: "voter", peerUrls, clientUrls: [] } as const));
+  const snapshot = { revision: undefined, hash: undefined, damage: undefined, members, clusterId };
+  const whyForeign = foreign ? undefined : whySnapshotIsForeign(snapshot, target, service.claims);
+  const ifForeign =
+    ". If the copy is from other hosts, also add --foreign. If those are gone for good, add --gone ADDRESS for each";
+  const how: Prepared["how"] = {
+    judge: (seen, surveyed, wishes) =>
+      chooseRestore({ target, service: {} }, seen, surveyed, wishes, snapshot),
+    change: (source, token) => {
+      if (source.kind !== "snapshot") throw new TypeError("Cannot restore without a snapshot");
+      return restoreChange(source, token, { path: "", sha256: "" });
+    },
+  };
+  return {
+    how,
+    snapshot,
+    missing: {
+      identity: members === undefined && !foreign ? why + ifForeign : why,
+      foreign: whyForeign && foreignText(url, whyForeign),
+    },
   };
 }
 

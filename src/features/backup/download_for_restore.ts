@@ -6,7 +6,7 @@
 import { basename, join } from "node:path";
 import type { HashedPrefix } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import { type CopyListing, downloadCopy } from "./copies.ts";
+import { type Copy, type CopyListing, downloadCopy, isEncrypted } from "./copies.ts";
 import { takenMs } from "./manifest.ts";
 import type { Backups } from "./records.ts";
 import { isFuture } from "./retention.ts";
@@ -28,10 +28,14 @@ type Retrieved = {
   readonly url: string;
   readonly takenMs: number;
   readonly prefix: HashedPrefix | undefined;
-} | { readonly why: string };
+} | {
+  readonly why: string;
+  /** Set if the copy lacks only its private key. */
+  readonly encrypted?: Copy;
+};
 
 /**
- * Downloads the selected copy; undefined if none is selected. If a copy is unusable, tries the same backup at the other
+ * Downloads the selected copy to `backups.folder`; undefined if none is selected. If a copy is unusable, tries the same backup at the other
  * targets, but never an older backup.
  */
 export async function retrieve(
@@ -60,16 +64,11 @@ export async function retrieve(
       ? isNewer && ms === newest.ms
       : [url, basename(url), name, `${name}.snapshot`].includes(snapshot)
   );
-  // Each download replaces the last one, and `quorate snapshots` does not list it.
-  const path = join(backups.folder, "downloaded");
   const failures: string[] = [];
   for (const copy of wanted) {
     try {
       await Deno.mkdir(backups.folder, { recursive: true, mode: 0o700 });
-      const downloadPath = `${path}-${copy.manifest.name}`;
-      for await (const { name } of Deno.readDir(backups.folder)) {
-        if (name.startsWith("downloaded-")) await Deno.remove(join(backups.folder, name));
-      }
+      const downloadPath = join(backups.folder, `downloaded-${copy.manifest.name}`);
       const prefix = await downloadCopy(backups, copy, selection.identities, downloadPath);
       [...failures, `using the copy ${copy.url}`].forEach(selection.warn);
       if (backups.policy.encryptTo !== undefined && !copy.url.endsWith(".age")) {
@@ -83,7 +82,10 @@ export async function retrieve(
       failures.push(`${copy.url} cannot be used: ${reasonOf(error)}`);
     }
   }
-  return wanted.length === 0
-    ? undefined
-    : { why: `${failures.join("; ")}. \`quorate snapshots\` lists the other snapshots` };
+  if (wanted.length === 0) return undefined;
+  const encrypted = selection.identities === undefined ? wanted.find(isEncrypted) : undefined;
+  return {
+    why: `${failures.join("; ")}. \`quorate snapshots\` lists the other snapshots`,
+    ...encrypted && { encrypted },
+  };
 }

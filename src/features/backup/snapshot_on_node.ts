@@ -20,7 +20,7 @@ const TIMEOUT_MS = 3_600_000;
  */
 const TRIES = 3;
 
-/** Stores the file in `folder`, and verifies that the copy equals the file on the node. The next download replaces the copy. */
+/** Stores the file in `folder`, and verifies that the copy equals the file on the node. */
 export async function downloadFromNode(
   fleet: Pick<Fleet, "run" | "fetch">,
   node: string,

@@ -12,15 +12,28 @@ import { hostsRecord, isDue, type KnownHost, updatedHosts } from "./record.ts";
  * The run with the former hosts that `apply` may retire. If there is none, this only reads one file. A caller that
  * passes `stop` may wait for an election.
  */
-export async function withFormerHosts(run: Composition, stop?: AbortSignal): Promise<Composition> {
-  const { origin, request, outside } = run;
-  const unlisted = unlistedHosts(run);
-  if (origin === undefined || unlisted.length === 0) return run;
+export async function withFormerHosts(configured: Composition, stop?: AbortSignal): Promise<Composition> {
+  const { origin, request, outside } = configured;
+  if (origin === undefined) return configured;
+  const recorded = hostsRecord(origin.state.dir, configured.service.name).read().value ?? [];
+  const recordedMembers = recorded.map(({ memberId }) => memberId);
+  const run = { ...configured, target: { ...configured.target, recordedMembers } };
+  const unlisted = unlistedHosts(run, recorded);
+  if (unlisted.length === 0) return run;
   const isOrdinary = request === undefined || request.do === "retry";
   const due = unlisted.filter((known) => isOrdinary && isDue(known, outside.clock.wall()));
   const clusterId = origin.state.owner?.clusterId;
   const outsideHosts = unlisted.flatMap((known) => asOutsideHost(known, clusterId) ?? []);
   const described = { ...run, target: { ...run.target, outsideHosts } };
+  const hasNoHost = !origin.state.isProven &&
+    recorded.every((known) => known.clusterId !== clusterId || unlisted.includes(known));
+  const unlistedCluster = hasNoHost &&
+    await (await import("./unlisted_cluster.ts")).checkUnlistedCluster(run, origin, unlisted);
+  // No former host is admitted beside another cluster, or without a quorum.
+  if (unlistedCluster) {
+    const target = { ...described.target, unlistedCluster, undecidedMembers: recordedMembers };
+    return { ...run, target };
+  }
   return due.length === 0
     ? described
     : await (await import("./admission.ts")).admit(described, origin, due, stop);
@@ -29,9 +42,10 @@ export async function withFormerHosts(run: Composition, stop?: AbortSignal): Pro
 /** The recorded hosts that the config does not have. Empty if the config forbids all contact with them. */
 export function unlistedHosts(
   { origin, service, target: { policy } }: Pick<Composition, "origin" | "service" | "target">,
+  recorded?: readonly KnownHost[],
 ): readonly KnownHost[] {
   if (origin === undefined || policy.removeUnfenced || policy.onlyListedHosts) return [];
-  return (hostsRecord(origin.state.dir, service.name).read().value ?? []).filter((known) =>
+  return (recorded ?? hostsRecord(origin.state.dir, service.name).read().value ?? []).filter((known) =>
     !origin.chosen.config.nodes.some(({ address }) => address === known.address)
   );
 }

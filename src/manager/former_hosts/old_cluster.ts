@@ -6,10 +6,9 @@
  */
 import { testRecordedAddress } from "../../engine/facts/recorded_address.ts";
 import { endpointIn, hostAndPort } from "../../model/endpoint.ts";
-import { serves } from "../../model/member_lists.ts";
 import type { NodeConfig } from "../../config/config.ts";
 import type { NodeFacts, RecordedMember } from "../../model/node.ts";
-import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
+import { formerClusters, type Memory, type Observation, originalClusters } from "../../model/observation.ts";
 import type { OldCluster, OldHost } from "../../model/old_cluster.ts";
 import { hasPlaceholder } from "../../model/roster.ts";
 import { clusterIdsOn, likeliestCluster } from "../../model/cluster_ids.ts";
@@ -26,6 +25,8 @@ import { checkRecordedHost } from "./admission.ts";
 import { locationOf } from "./location.ts";
 import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
 import { hostsRecord, type KnownHost } from "./record.ts";
+import { namesOf, stateOf } from "./unlisted_cluster.ts";
+import { fileStore } from "../../state/store.ts";
 
 /** A voter of the old cluster, merged from all records that list it. */
 interface OldVoter {
@@ -37,10 +38,16 @@ interface OldVoter {
   readonly machine?: string | undefined;
 }
 
+interface SnapshotOrigin {
+  readonly members?: readonly RecordedMember[] | undefined;
+  /** The cluster id in the manifest of a backup. */
+  readonly clusterId?: string | undefined;
+}
+
 export interface Evidence {
   readonly seen: Observation;
   /** The snapshot of a restore. An archive that an operator has made may list no members. */
-  readonly snapshot: { readonly members?: readonly RecordedMember[] | undefined } | undefined;
+  readonly snapshot: SnapshotOrigin | undefined;
   /** The values of `--gone` that are not nodes of the config. */
   readonly gone: readonly string[];
 }
@@ -48,6 +55,8 @@ export interface Evidence {
 export interface FoundCluster extends OldCluster {
   /** The state directory that belongs to the old cluster, if this manager has one. */
   readonly state: OwnedState | undefined;
+  /** The id of the cluster on the nodes, if the old cluster has replaced that one. */
+  readonly predecessorId: string | undefined;
 }
 
 export async function findOldCluster(
@@ -56,8 +65,13 @@ export async function findOldCluster(
   evidence: Evidence,
 ): Promise<FoundCluster> {
   const { seen } = evidence;
-  const shownId = meantClusterOnNodes(origin, evidence);
-  const state = recordOf(origin, shownId, evidence);
+  const idOnNodes = meantClusterOnNodes(origin, evidence);
+  const recorded = recordOf(origin, idOnNodes, evidence);
+  const successor = recorded === undefined
+    ? await recordOfSuccessor(run, origin, idOnNodes, evidence)
+    : undefined;
+  const shownId = successor === undefined ? idOnNodes : undefined;
+  const state = recorded ?? successor;
   const clusterId = shownId ?? state?.owner?.clusterId;
   const known = (state && hostsRecord(state.dir, run.service.name).read().value || [])
     .filter((host) => host.clusterId === clusterId);
@@ -102,15 +116,18 @@ export async function findOldCluster(
   const keepsOwnData = shownId !== undefined && shownId === state?.owner?.clusterId &&
     (evidence.snapshot === undefined || listsOwnHost(run, voters, evidence.snapshot));
   const inherited = state ?? stateOfPredecessor(origin, shownId, seen);
+  const isUnproven = inherited !== undefined && state === undefined &&
+    !await isKnownSnapshot(run, inherited, evidence.snapshot);
   return {
     clusterId,
     state: inherited,
+    predecessorId: successor && idOnNodes,
     copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ??
       recordedCopyName(origin, shownId, inherited, keepsOwnData),
     ownHosts: ownHosts.map(({ name }) => name),
     renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
     hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),
-    getsForeignData: getsForeignData(run, origin, inherited, voters, evidence),
+    getsForeignData: getsForeignData(run, origin, isUnproven ? undefined : inherited, voters, evidence),
     outside: [
       ...asked.filter((one) => machineOf(one) === undefined).map(({ host }) => host),
       ...removed.map((host): OldHost => ({
@@ -121,6 +138,52 @@ export async function findOldCluster(
       })),
     ],
   };
+}
+
+/** An unreadable memory is ignored here. The run reports it when it needs the memory. */
+const memoryIn = ({ service }: Composition, { dir }: OwnedState): Promise<Memory | undefined> =>
+  fileStore(dir, service.name).readMemory().catch(() => undefined);
+
+/**
+ * The record of the cluster that has replaced the one on the nodes, or in the snapshot, as after a reverted config. That
+ * cluster has the clients, so it is the one that the operator has to give up.
+ */
+async function recordOfSuccessor(
+  run: Composition,
+  { root, chosen }: RunIngredients,
+  idOnNodes: string | undefined,
+  { snapshot, gone }: Evidence,
+): Promise<OwnedState | undefined> {
+  if (idOnNodes === undefined && snapshotHosts(snapshot).some((address) => gone.includes(address))) {
+    return undefined;
+  }
+  const earlierId = idOnNodes ?? snapshot?.clusterId;
+  const states = statesOf(root, chosen).filter(({ owner, isProven }) =>
+    owner?.clusterId !== undefined && !isProven
+  );
+  // A snapshot without a manifest is from before the cluster has moved if it lists the nodes of the same config file.
+  if (earlierId === undefined) {
+    return listsOwnHost(run, [], snapshot) ? states.find((state) => hasFileOf(state, chosen)) : undefined;
+  }
+  const memories = await Promise.all(states.map((state) => memoryIn(run, state)));
+  return states.find((state, index) =>
+    state.owner?.clusterId === earlierId || memories[index]?.former?.includes(earlierId)
+  );
+}
+
+/**
+ * Whether a snapshot is known to be the cluster's own after an unfinished recovery: its manifest says so, or the unfinished
+ * restore has used a snapshot of the same hosts.
+ */
+async function isKnownSnapshot(
+  run: Composition,
+  state: OwnedState,
+  snapshot: Evidence["snapshot"],
+): Promise<boolean> {
+  const { former = [], replacement } = await memoryIn(run, state) ?? {};
+  const { clusterId = "" } = snapshot ?? {};
+  return clusterId === state.owner?.clusterId || former.includes(clusterId) ||
+    snapshotHosts(snapshot).some((address) => replacement?.snapshotHosts?.includes(address));
 }
 
 /**
@@ -200,7 +263,7 @@ function getsForeignData(
   voters: readonly OldVoter[],
   { snapshot }: Evidence,
 ): boolean {
-  const inSnapshot = votersIn(snapshot).map(({ address }) => address);
+  const inSnapshot = snapshotHosts(snapshot);
   if (inSnapshot.length === 0 || listsOwnHost(run, voters, snapshot)) return false;
   if (state === undefined) return true;
   const others = statesOf(root, chosen).filter(({ dir }) => dir !== state.dir);
@@ -214,7 +277,7 @@ function listsOwnHost(
   voters: readonly OldVoter[],
   snapshot: Evidence["snapshot"],
 ): boolean {
-  const inSnapshot = votersIn(snapshot).map(({ address }) => address);
+  const inSnapshot = snapshotHosts(snapshot);
   return voters.some(({ address }) => inSnapshot.includes(address)) ||
     (snapshot?.members ?? []).some((member) => target.nodes.some((node) => service.claims(member, node)));
 }
@@ -258,6 +321,10 @@ function votersOnNodes({ nodes, members }: Observation, clusterId: string): read
 
 const votersIn = (snapshot: Evidence["snapshot"]): readonly OldVoter[] =>
   (snapshot?.members ?? []).flatMap(asVoter);
+
+/** The addresses of the voters that a snapshot lists. */
+export const snapshotHosts = (snapshot: Evidence["snapshot"]): readonly string[] =>
+  votersIn(snapshot).map(({ address }) => address);
 
 function asVoter({ id, name, role, peerUrls }: RecordedMember): readonly OldVoter[] {
   const address = hostIn(peerUrls);
@@ -327,13 +394,3 @@ async function ask(
     state: await testRecordedAddress(run, seen, near, urls) === "answers" ? "answers" : "silent",
   };
 }
-
-function stateOf({ view, process }: NodeFacts): OldHost["state"] {
-  if (serves(view)) return "serves";
-  return process === "no" ? "silent" : "answers";
-}
-
-const namesOf = ({ name, address, host }: KnownHost): Pick<OldHost, "name" | "addresses"> => ({
-  name,
-  addresses: [...new Set([address, host])],
-});

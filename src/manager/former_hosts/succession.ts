@@ -7,9 +7,9 @@
 import { viewOf } from "../../engine/facts/view.ts";
 import type { SuccessionJudge } from "../../engine/recovery_proposal.ts";
 import { withoutElectionWait } from "../../node/check.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { Memory, Observation } from "../../model/observation.ts";
 import { judgeSuccession } from "../../classify/lineage.ts";
-import type { Lineage } from "../../model/old_cluster.ts";
+import type { Lineage, UnlistedCluster } from "../../model/old_cluster.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import {
   endpointOf,
@@ -21,8 +21,10 @@ import {
 } from "../own_state/owner.ts";
 import { newState, unrecordedState } from "../own_state/separation.ts";
 import { recomposed } from "../recompose.ts";
-import { type Evidence, findOldCluster, type FoundCluster } from "./old_cluster.ts";
+import { type Evidence, findOldCluster, type FoundCluster, snapshotHosts } from "./old_cluster.ts";
 import { hostsRecord } from "./record.ts";
+import { otherConfigOf } from "./unlisted_cluster.ts";
+import { fileStore } from "../../state/store.ts";
 
 /** The old hosts are asked again if their answers are older than this, as after a prompt. */
 const ANSWERS_MS = 60_000;
@@ -63,6 +65,7 @@ function withPendingCopyName(state: OwnedState, copyName: string | undefined): O
 export class SuccessionOfCluster implements SuccessionJudge {
   readonly #token: string;
   #last: { readonly at: number; readonly old: FoundCluster } | undefined;
+  #seen: Promise<Observation> | undefined;
 
   constructor(readonly run: Composition, readonly origin: RunIngredients, readonly wishes: Wishes) {
     this.#token = run.outside.token().slice(0, 8);
@@ -99,18 +102,55 @@ export class SuccessionOfCluster implements SuccessionJudge {
     return judgeSuccession(this.#last.old, { gone, token: this.#token });
   }
 
-  /** Moves the run to the state directory of its new cluster. */
-  async inOwnState(): Promise<Composition> {
-    const { run, origin } = this;
-    const { gone, snapshot } = this.wishes;
+  /** The first check of the nodes. The run checks them again before it proposes anything. */
+  firstCheck(): Promise<Observation> {
+    const { run } = this;
+    return this.#seen ??= viewOf({ ...run, service: withoutElectionWait(run.service) }).observe();
+  }
+
+  /** Whether the recorded cluster gets its own data, on its own hosts. */
+  #staysInPlace(): boolean {
+    const { run, origin, wishes: { gone, snapshot } } = this;
     const hasOwnData =
       snapshot?.members?.some((member) =>
         run.target.nodes.some((node) => run.service.claims(member, node))
       ) ?? true;
-    const keepsState = origin.state.isProven && hasOwnData && goneOutside(run, gone).length === 0;
+    return origin.state.isProven && hasOwnData && goneOutside(run, gone).length === 0;
+  }
+
+  /**
+   * The old cluster, if the config has none of its hosts, and all of them are silent. The new cluster is then a copy
+   * only because nobody has given them up.
+   */
+  async silentCluster(): Promise<UnlistedCluster | undefined> {
+    if (this.#staysInPlace()) return undefined;
+    const { run, origin, wishes: { snapshot } } = this;
+    const seen = await this.firstCheck();
+    let lineage = await this.judge(seen);
+    let old = this.#last?.old;
+    // The nodes may have an earlier rehearsal. The cluster to give up is then the snapshot's.
+    if ("kind" in lineage && lineage.kind === "successor" && lineage.isCopyOfOther) {
+      old = await findOldCluster(run, origin, { seen, snapshot, gone: snapshotHosts(snapshot) });
+      lineage = judgeSuccession(old, { gone: [], token: this.#token });
+    }
+    if (!("kind" in lineage) || lineage.kind !== "copy") return undefined;
+    const { oldId: clusterId, hosts } = lineage;
+    if (hosts.length === 0 || hosts.some(({ state }) => state !== "silent")) return undefined;
+    return { clusterId, hosts, otherConfig: otherConfigOf(old?.state, origin.chosen) };
+  }
+
+  /** Adds that the cluster on the nodes was replaced. A copy has a new state directory, which does not record that. */
+  withPredecessor(memory: Memory): Memory {
+    const id = this.#last?.old.predecessorId;
+    return id === undefined ? memory : { ...memory, former: [...new Set([...memory.former ?? [], id])] };
+  }
+
+  /** Moves the run to the state directory of its new cluster. */
+  async inOwnState(): Promise<Composition> {
+    const { run, origin } = this;
+    const keepsState = this.#staysInPlace();
     if (keepsState && origin.state.owner?.pendingCopyName === undefined) return run;
-    const seen = await viewOf({ ...run, service: withoutElectionWait(run.service) }).observe();
-    const succession = await this.judge(seen);
+    const succession = await this.judge(await this.firstCheck());
     let { state } = origin;
     if ("kind" in succession) {
       state = keepsState ? withPendingCopyName(state, succession.copyName) : await this.#stateFor(succession);
@@ -149,6 +189,7 @@ export class SuccessionOfCluster implements SuccessionJudge {
       host.clusterId === clusterId ? { ...host, givenUp: permitted.includes(host.address) } : host
     );
     await record.write(hosts);
+    await this.#recordReplacement(state, succession.isCopyOfOther ? [] : snapshotHosts(this.wishes.snapshot));
     const { owner } = withPendingCopyName(state, succession.copyName);
     const hadPendingName = state.owner?.pendingCopyName !== undefined;
     if ((succession.isCopyOfOther || hadPendingName) && owner !== undefined) {
@@ -159,5 +200,19 @@ export class SuccessionOfCluster implements SuccessionJudge {
       this.run.target.desired.some((node) => node.name === name)
     );
     await releaseHosts(root, chosen, state.dir, members.map(endpointOf));
+  }
+
+  async #recordReplacement({ dir, owner }: OwnedState, hosts: readonly string[]): Promise<void> {
+    const oldId = owner?.clusterId;
+    if (oldId === undefined) return;
+    const store = fileStore(dir, this.run.service.name);
+    const memory = await store.readMemory();
+    // If the nodes show another cluster, an unfinished recovery has started it, and it may have served since.
+    const isRepeated = this.#last?.old.clusterId !== oldId && memory.replacement?.oldId === oldId;
+    const atMs = isRepeated ? memory.replacement.atMs : this.run.outside.clock.wall();
+    await store.writeMemory({
+      ...memory,
+      replacement: { oldId, atMs, ...hosts.length > 0 && { snapshotHosts: hosts } },
+    });
   }
 }

@@ -22,8 +22,14 @@ export interface Survivor {
   readonly replayable?: true;
 }
 
-/** A later cluster has replaced the cluster on a disk, or may have done so on the host `on`. */
-export type Later = { readonly is: "certain" } | { readonly is: "possible"; readonly on: string };
+/**
+ * A later cluster has replaced the cluster on a disk, or may have done so on the host `on`. `other`: the new
+ * cluster stands for another one than that on the disk.
+ */
+export type Later =
+  | { readonly is: "certain" }
+  | { readonly is: "possible"; readonly on: string }
+  | { readonly is: "other"; readonly clusterId: string };
 
 /** What this manager remembers of the service. The hosts whose latches have the same facts may be gone. */
 export type RememberedCluster = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;

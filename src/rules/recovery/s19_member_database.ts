@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { commandWords } from "../../model/command_line.ts";
+import { commandText, commandWords } from "../../model/command_line.ts";
 import { formerClusters, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
@@ -25,13 +25,17 @@ export interface MemberDatabase {
   readonly recovery?: readonly string[];
 }
 
-/** The readable databases of members whose data is damaged, the newest first. `gone`: the operator has given up the data of these nodes. */
+/**
+ * The readable databases of members whose data is damaged, the newest first. `gone`: the operator has given up the data
+ * of these nodes. `replaced`: the clusters that this manager knows to be replaced, whose revisions prove nothing.
+ */
 export function memberDatabases(
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
   gone: readonly string[],
+  replaced: readonly string[] = [],
 ): readonly MemberDatabase[] {
-  const former = formerClusters(seen.nodes);
+  const former = new Set([...formerClusters(seen.nodes), ...replaced]);
   return Object.values(seen.nodes).flatMap(({ node, data: { state, identity, place } }) => {
     const { database, revision = 0n, replayable } = surveyed[node] ?? {};
     const isDamagedMember = state === "damaged" &&
@@ -55,10 +59,11 @@ export function behindDatabase(
   surveyed: Readonly<Record<string, Surveyed>>,
   gone: readonly string[],
   best: Survivor,
+  replaced?: readonly string[],
 ): Refusal | undefined {
   const bestRevision = surveyed[best.node.name]?.revision;
   // A database lags behind its log, so a higher revision proves nothing if the log of `best` goes as far.
-  const newer = memberDatabases(seen, surveyed, gone).filter(({ node, revision }) => {
+  const newer = memberDatabases(seen, surveyed, gone, replaced).filter(({ node, revision }) => {
     const { log, gap } = surveyed[node] ?? {};
     return revision > (bestRevision ?? 0n) &&
       (typeof log !== "object" || gap !== undefined || isAhead(log, best.log));
@@ -73,7 +78,7 @@ export function behindDatabase(
       `${newest.revision}; the newest usable disk, that of ${best.node.name}, is behind it` +
       (bestRevision === undefined ? "" : ` (its database ends at revision ${bestRevision})`),
     unblock: "to keep the newer writes, start from that database: " +
-      `\`quorate ${restore.join(" ")}\`. If it is unusable, or to give up those writes, add ` +
+      `${commandText(restore)}. If it is unusable, or to give up those writes, add ` +
       `${goneFlags.join(" ")}`,
     reason: { kind: "newerDatabase", node: newest.node },
     remedies: [quorate(...restore), { do: "again", args: goneFlags }],
@@ -107,7 +112,7 @@ export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): 
 export const logIsUsable = (node: string, recovery: readonly string[], snapshot: string): Refusal => ({
   rule: "S19",
   evidence: `${node} cannot start, but its data can be rebuilt from its log, which a restore would drop`,
-  unblock: `to keep the writes in that log, see \`quorate ${recovery.join(" ")}\`. ` +
+  unblock: `to keep the writes in that log, see ${commandText(recovery)}. ` +
     `If that fails, or to give them up, add --snapshot ${snapshot}`,
   reason: { kind: "newerDatabase", node },
   remedies: [quorate(...recovery), { do: "again", args: ["--snapshot", snapshot] }],

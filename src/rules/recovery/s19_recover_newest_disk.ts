@@ -14,6 +14,7 @@
  *
  * @module
  */
+import { commandText } from "../../model/command_line.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import { adviceOf, distinct, type Refusal } from "../../model/refusal.ts";
@@ -52,7 +53,7 @@ export function judgeRecovery(
 ): Recovery | readonly Refusal[] {
   const seen = withStoredMembers(target, observed, surveyed, wishes.known);
   const facts = { target, seen, surveyed, wishes, withoutData };
-  const serving = servesNow(seen, wishes.known?.former);
+  const serving = servesNow(seen, wishes.known?.former, target.desired);
   if (serving !== undefined) return [serving];
   if (seen.conflicts.length > 0) return seen.conflicts;
 
@@ -107,11 +108,11 @@ function chooseDisk(facts: RecoveryFacts, hasStoredMembers: boolean): FromDisk |
 
   const [best] = current;
   if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) {
-    const [database] = memberDatabases(seen, surveyed, wishes.gone);
+    const [database] = memberDatabases(seen, surveyed, wishes.gone, wishes.known?.former);
     const refusal = noData(target, replaced, wishes.gone, database, withoutData);
     return [withTestFirst(refusal, toTestByStart(seen, wishes.known?.former))];
   }
-  const newerDatabase = best && behindDatabase(seen, surveyed, wishes.gone, best);
+  const newerDatabase = best && behindDatabase(seen, surveyed, wishes.gone, best, wishes.known?.former);
   if (newerDatabase !== undefined) return [newerDatabase];
 
   const survivors = best === undefined ? replaced : current;
@@ -195,7 +196,7 @@ function noData(
     ? ""
     : `. The database on ${database.node} may still be usable: ` +
       `it ends at revision ${database.revision}, and lacks the writes that are only in the ` +
-      `log. See \`quorate ${fromDatabase?.join(" ")}\``;
+      `log. See ${commandText(fromDatabase ?? [])}`;
   const snapshot = "start from a snapshot: `quorate restore`";
   // Offer the default snapshot first, because only `restore` knows the snapshots. It refuses that default if the
   // database is newer.

@@ -8,7 +8,7 @@
 import { causesIn } from "../../model/causes.ts";
 import { toRenew } from "../../model/certificate_expiry.ts";
 import { failedChanges } from "../../model/change_key.ts";
-import { commandWords } from "../../model/command_line.ts";
+import { commandText, commandWords } from "../../model/command_line.ts";
 import { findCause } from "../../model/diagnosis.ts";
 import { hasFailed, hasMoved, logsDamage, ownErrorOf } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
@@ -192,10 +192,10 @@ function repairFirst(
   const disk = newest === survivors[0]?.node.name
     ? "the newest disk"
     : "an older disk, whose member logs no damage";
-  const command = `quorate ${argsFor(newest).join(" ")}`;
+  const command = commandText(argsFor(newest));
   return {
     ...enoughData(seen, majority),
-    unblock: `${repair}; if that is impossible, start again from ${disk}: \`${command}\`${orFallback}`,
+    unblock: `${repair}; if that is impossible, start again from ${disk}: ${command}${orFallback}`,
     remedies: [quorate(...argsFor(newest)), ...otherDisks.map((node) => quorate(...argsFor(node)))],
   };
 }

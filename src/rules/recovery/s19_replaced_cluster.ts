@@ -6,6 +6,7 @@
  * @module
  */
 import { formerClusters, type Memory, type Observation } from "../../model/observation.ts";
+import { type UnlistedCluster, whereaboutsOf } from "../../model/old_cluster.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import { clusterIdsOn } from "../../model/cluster_ids.ts";
@@ -15,6 +16,7 @@ import { stoppedOn } from "./s19_split_brain.ts";
 export function replacedClusterIsBack(
   seen: Observation,
   { clusterId, former = [] }: Memory,
+  unlisted?: UnlistedCluster,
 ): Refusal | undefined {
   if (former.length === 0) return undefined;
   // If a latch names a cluster as replaced, its successor is visible, and `retire` fences the old members.
@@ -31,7 +33,7 @@ export function replacedClusterIsBack(
   const refusal = {
     rule: "S19",
     evidence: `cluster ${cluster} is back${where}; cluster ${clusterId} has replaced it, ` +
-      "and no host of the new cluster can be seen",
+      `and ${unlisted === undefined ? "no host of the new cluster can be seen" : whereaboutsOf(unlisted)}`,
     unblock: `bring the hosts of cluster ${clusterId} back, and stop the old cluster. ` +
       "The old cluster lacks all writes since the recovery. If the hosts of the new cluster are gone for good, " +
       `stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,

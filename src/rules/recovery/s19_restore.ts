@@ -45,7 +45,7 @@ export function judgeRestore(
   byDefault?: DefaultSnapshot,
 ): Restore | readonly Refusal[] {
   const seen = withStoredMembers(target, observed, surveyed, wishes.known);
-  const serving = servesNow(seen, wishes.known?.former);
+  const serving = servesNow(seen, wishes.known?.former, target.desired);
   if (serving !== undefined) return [serving];
   if (seen.conflicts.length > 0) return seen.conflicts;
   const unknownHosts = unaccounted(target, seen, surveyed, wishes.gone, false);
@@ -54,10 +54,12 @@ export function judgeRestore(
     ? firstUsableNode(target, seen)
     : namedNode(target, seen, wishes.from);
   if (!("name" in node)) return node;
-  const survivors = survivorsOf(target, seen, surveyed).current;
+  const survivors = survivorsOf(target, seen, surveyed, wishes.known).current;
   // If a disk is still usable, the restore is a rollback, and its confirmation prompt points to `recover`.
   const isRollback = survivors.some(({ node }) => seen.nodes[node.name]?.data.state !== "damaged");
-  const database = isRollback ? undefined : memberDatabases(seen, surveyed, wishes.gone)[0];
+  const database = isRollback
+    ? undefined
+    : memberDatabases(seen, surveyed, wishes.gone, wishes.known?.former)[0];
   const newerDatabase = byDefault && database && olderThan(byDefault, database);
   if (newerDatabase !== undefined) return [newerDatabase];
 

@@ -11,7 +11,7 @@
 import { serves } from "../../model/member_lists.ts";
 import { hasFailed } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
-import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
+import { formerClusters, memberOn, type Observation, type Target } from "../../model/observation.ts";
 import type { Precondition } from "../../model/precondition.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
@@ -44,9 +44,13 @@ export function forbidsNewCluster(seen: Observation, node: string): Refusal | un
 
 /**
  * Refuses while any member serves or may serve, even one of a replaced cluster. `replaced`: the clusters that this manager knows to be
- * replaced.
+ * replaced. `desired`: the nodes under `members:`.
  */
-export function servesNow(seen: Observation, replaced: readonly string[] = []): Refusal | undefined {
+export function servesNow(
+  seen: Observation,
+  replaced: readonly string[] = [],
+  desired: Target["desired"] = [],
+): Refusal | undefined {
   const serving = Object.values(seen.nodes).filter((facts) => serves(facts.view));
   const [first] = serving;
   if (seen.state !== "held" && first === undefined) return unqueriedMembers(seen);
@@ -63,10 +67,15 @@ export function servesNow(seen: Observation, replaced: readonly string[] = []): 
     const running = Object.values(seen.nodes).filter((facts) =>
       facts.process === "yes" || serves(facts.view)
     );
+    const absent = desired.map(({ name }) => name).filter((name) => memberOn(seen, name)?.role !== "voter");
+    const situation = seen.state === "held" && absent.length > 0
+      ? `the cluster serves, but still lacks ${
+        absent.join(", ")
+      }: run \`quorate apply ${seen.service}\` to finish it`
+      : "the cluster works, so there is nothing to recover";
     return {
       ...problem,
-      unblock:
-        "the cluster works, so there is nothing to recover. To go back to a snapshot anyway, first set `policy.paused: true`, " +
+      unblock: `${situation}. To go back to a snapshot anyway, first set \`policy.paused: true\`, ` +
         `so that no run starts the members again. Then ${stopText(running)}`,
       remedies: [quorate("apply", seen.service)],
     };

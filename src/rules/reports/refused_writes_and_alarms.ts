@@ -6,6 +6,7 @@
  */
 import { expiring } from "../../model/certificate_expiry.ts";
 import { memberOn, type Observation, type Target } from "../../model/observation.ts";
+import { whereaboutsOf } from "../../model/old_cluster.ts";
 import { eachOf, type Refusal } from "../../model/refusal.ts";
 import { failedWriteProbes } from "../../model/write_probe.ts";
 import { foreignUnitProblems } from "../foreign_unit.ts";
@@ -98,17 +99,22 @@ export const manageable = (seen: Observation): Readonly<Record<string, boolean>>
  * Reports that no host answers, which points to the network of the management node. Any answer, even a rejected login,
  * rules that out.
  */
-export function reachesNobody(target: Target, seen: Observation): Refusal | undefined {
+export function reachesNobody(target: Target, seen: Observation, canRestore = false): Refusal | undefined {
   const hosts = target.nodes.map((node) => seen.nodes[node.name]);
   const areAllSilent = hosts.every((facts) =>
     facts !== undefined && !facts.reached && facts.heard !== true && facts.trouble?.code === "unreachable"
   );
   if (!areAllSilent || hosts.length === 0) return undefined;
   const nodes = target.nodes.map((node) => node.name);
+  const { unlistedCluster: elsewhere, service } = target;
+  const [theHosts, theyAre] = nodes.length === 1 ? ["the host", "it is"] : ["the hosts", "they are"];
+  const ifGone =
+    `. If ${theyAre} gone for good, put new hosts into the config, and run \`quorate restore ${service}\``;
   return {
     rule: "reach",
-    evidence: `${nodes.join(", ")} cannot be reached (${hosts[0]?.trouble?.detail})`,
-    unblock: `first check the network of this machine, then ${nodes.length === 1 ? "the host" : "the hosts"}`,
+    evidence: `${nodes.join(", ")} cannot be reached (${hosts[0]?.trouble?.detail})` +
+      (elsewhere === undefined ? "" : `; ${service} ${whereaboutsOf(elsewhere)}`),
+    unblock: `first check the network of this machine, then ${theHosts}${canRestore ? ifGone : ""}`,
     reason: { kind: "reachesNobody", nodes },
   };
 }

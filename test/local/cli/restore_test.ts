@@ -23,7 +23,7 @@ emptyFolder.test("the newest snapshot is taken if it fits; otherwise a person ch
     (await folder.run("restore", "metadata", "--dry-run", ...more)).err;
   await Deno.writeFile(file(2), await another());
   const refused =
-    /is refused: it is from a cluster of http:\/\/otherhost:2380.*add --foreign to use it anyway\n$/;
+    /is refused: it is from a cluster of http:\/\/otherhost:2380.*add --foreign to use it anyway\n/;
   assert.match(await restore(), refused);
   assert.match(await restore("--foreign"), /S19/, "the hosts are asked");
   await Deno.writeFile(file(1), own);

@@ -36,11 +36,12 @@ function told(
 }
 
 Deno.test("the advice for hosts that are off is to boot them, and to recover only if they are gone", () => {
-  const last = (gone: string, lost: string): string =>
+  const last = (gone: readonly string[], lost: string): string =>
     ": `quorate apply` does the rest. If that is impossible for good, start a new cluster from the " +
-    `newest disk: \`quorate recover kv ${gone} --dry-run\`. That loses any write that reached only ${lost}`;
+    `newest disk: \`quorate recover kv --gone ${gone.join(" --gone ")} --dry-run\` ` +
+    `(only if ${gone.join(" and ")} are gone for good). That loses any write that reached only ${lost}`;
   const ofThree = told("n1 n2 n3", (v) => ({ n1: stopped("n1", v), n2: unreachable, n3: unreachable }));
-  assert.equal(ofThree, `bring n2 or n3 back${last("--gone n2 --gone n3", "n2 or n3")}`);
+  assert.equal(ofThree, `bring n2 or n3 back${last(["n2", "n3"], "n2 or n3")}`);
   assert.equal(
     told("n1 n2 n3 n4 n5", (view) => ({
       n1: stopped("n1", view),
@@ -49,7 +50,7 @@ Deno.test("the advice for hosts that are off is to boot them, and to recover onl
       n4: unreachable,
       n5: unreachable,
     })),
-    `bring n4 and n5 back${last("--gone n4 --gone n5", "n2 or n3 or n4 or n5")}`,
+    `bring n4 and n5 back${last(["n4", "n5"], "n2 or n3 or n4 or n5")}`,
   );
 });
 

@@ -1,0 +1,87 @@
+/**
+ * Recognizes a config from before a member was replaced, as on an earlier image of the management node. It changes only
+ * advice. The argument is in docs/design/rollbacks.md.
+ *
+ * @module
+ */
+import type { Verdict } from "../model/change.ts";
+import { endpointIn } from "../model/endpoint.ts";
+import { type Member, memberOn, voters } from "../model/observation.ts";
+import { nodesOf, type Problem } from "../model/problem.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { departedEntries } from "../model/roster.ts";
+import { type Input, isDesired } from "./input.ts";
+import { isHostOf } from "./replaced_line.ts";
+
+type Outdated = Problem & Required<Pick<Problem, "nodes" | "unblock">> & {
+  readonly members: readonly string[];
+};
+
+/** The advice is the config that matches the cluster. Undefined unless both signs of an outdated config are there. */
+export function outdatedConfig({ target, seen, judge: { claims } }: Input): Outdated | undefined {
+  const { recordedMembers } = target;
+  if (seen.state !== "held" || seen.conflicts.length > 0 || !claims || !recordedMembers) return undefined;
+  const unknown = voters(seen).filter(({ id, node, health }) =>
+    health === "healthy" && node === undefined && !recordedMembers.includes(id)
+  );
+  const nodes = target.desired.filter((node) =>
+    memberOn(seen, node.name) === undefined &&
+    departedEntries(seen).some((entry) => isHostOf({ target, seen, service: { claims } }, entry, node))
+  ).map(({ name }) => name);
+  if (unknown.length === 0 || nodes.length === 0) return undefined;
+
+  const [removed, present] = [nodes.join(", "), unknown.map(hostText).join(", ")];
+  return {
+    nodes,
+    members: unknown.map(({ id }) => id),
+    certainty: "probable",
+    evidence:
+      `the config is probably outdated: ${removed} has left the cluster, and the healthy voter ${present} ` +
+      "was in no config that this manager has applied",
+    unblock:
+      `use the current config, or put ${present} in the place of ${removed}, under \`nodes:\` and \`members:\``,
+    preconditions: [{ kind: "configured", key: "members" }],
+    loses: null,
+  };
+}
+
+const hostText = ({ name, peerUrls: [url = ""] }: Member): string =>
+  `${name} (${endpointIn(url)?.host ?? url})`;
+
+/** Gives the refusals that an outdated config causes its advice, because their own would remove the healthy voter. */
+export function withOutdatedConfig(input: Input, verdict: Verdict): Verdict {
+  const outdated = verdict.kind === "refused" ? outdatedConfig(input) : undefined;
+  if (verdict.kind !== "refused" || outdated === undefined) return verdict;
+  const isCaused = (refusal: Refusal): boolean =>
+    refusal.reason?.kind === "cannotFence"
+      ? outdated.members.includes(refusal.reason.member)
+      : nodesOf(refusal).some((node) => outdated.nodes.includes(node));
+  const caused = verdict.refusals.filter(isCaused).map((refusal, index): Refusal => {
+    const { remedies: _remedies, firstStep: _firstStep, effect: _effect, ...rest } = refusal;
+    return {
+      ...rest,
+      evidence: index === 0 ? `${outdated.evidence}; ${refusal.evidence}` : refusal.evidence,
+      unblock: outdated.unblock,
+      preconditions: [{ kind: "configured", key: "members" }],
+      loses: null,
+    };
+  });
+  return { ...verdict, refusals: [...caused, ...verdict.refusals.filter((refusal) => !isCaused(refusal))] };
+}
+
+/**
+ * A sentence for advice that ends with fewer healthy voters, or else an empty string. `without` is a node that the
+ * advice removes from `members:`.
+ */
+export function fewerVotersText(input: Input, without?: string): string {
+  const { target, seen } = input;
+  const leaving = voters(seen).filter(({ node, health }) => health === "healthy" && !isDesired(input, node));
+  const joining = target.desired.filter(({ name }) =>
+    name !== without && memberOn(seen, name) === undefined && seen.nodes[name]?.reached
+  );
+  if (seen.state !== "held" || leaving.length <= joining.length) return "";
+  const { healthy } = seen.quorum;
+  const left = healthy - leaving.length + joining.length;
+  const count = left === 1 ? "1 healthy voter" : `${left} healthy voters`;
+  return `. Unless a new member joins, the cluster is then left with ${count} instead of ${healthy}`;
+}

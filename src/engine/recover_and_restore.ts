@@ -132,6 +132,11 @@ class RecoveryRun {
       this.emit,
       this.stop,
     );
+    if (policy.paused) {
+      const text =
+        "remove `policy.paused` from the config now. Until then, no run repairs this cluster or publishes it";
+      this.emit({ event: "warned", text, unplanned: true });
+    }
     // The recovery itself counts as a change.
     const changed = rest.changed + 1;
     if (rest.outcome === "steady") return { ...rest, changed, outcome: "converged" };

@@ -3,12 +3,14 @@
  *
  * @module
  */
+import { resolve } from "node:path";
 import type { Receivers } from "../config/alerts.ts";
 import type { Config } from "../config/config.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import { add, interimOf, type RunSummary } from "./run_summary.ts";
+import { type AbandonedIncidents, endAbandoned } from "./abandoned_incidents.ts";
 import { type AlertedRun, dueAlerts } from "./due_alerts.ts";
 import { sendInBatches, waitsForOthers } from "./batches.ts";
 import { PATIENCE_MS, withLocks } from "./file_locks.ts";
@@ -48,6 +50,8 @@ interface SignalOptions {
    * cluster.
    */
   readonly clusterKeyOf?: (service: string) => string | undefined;
+  /** The incidents of other clusters that end when this service's cluster serves. */
+  readonly abandonedBy?: (service: string) => readonly AbandonedIncidents[];
   /**
    * The services that are unconfirmed copies. Their runs write no metrics, because the existing samples belong to the
    * original cluster.
@@ -64,6 +68,7 @@ interface SignalOptions {
 
 /** The parts of a config that concern alerts and metrics. */
 export interface Signalled extends Pick<Config, "metrics"> {
+  readonly path?: string;
   readonly alerts?: Receivers;
   readonly services: readonly {
     readonly name: string;
@@ -77,8 +82,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
   const summaries = new Map<string, RunSummary>();
   const hasEnded = new Set<string>();
   const configured = new Map(
-    configs.flatMap(({ alerts, services }) =>
-      services.map(({ name, policy }) => [name, { alerts, policy }] as const)
+    configs.flatMap(({ path, alerts, services }) =>
+      services.map(({ name, policy }) => [name, { config: path && resolve(path), alerts, policy }] as const)
     ),
   );
   /** Runs whose alerts are about the management node. They are sent as one message when all runs have ended. */
@@ -103,7 +108,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       );
       const errors = await sendInBatches(deliveries, dir, warn);
       for (const { summary, file, recordAfter } of decided) {
-        await file.write(recordAfter(errors)).catch((error) =>
+        const { config } = configured.get(summary.service) ?? {};
+        await file.write({ ...recordAfter(errors), config }).catch((error) =>
           warnUnwritten(
             `which alerts of ${summary.service} were sent (each run sends these alerts again until ${dir} can be written)`,
             error,
@@ -112,6 +118,16 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       }
       return true;
     });
+  }
+
+  async function endIncidentsOfOthers(summary: RunSummary, receivers: Receivers): Promise<void> {
+    const { service, seen } = summary;
+    const sender = { dir, host, config: configured.get(service)?.config, receivers, warn };
+    for (const abandoned of seen?.state === "held" ? options.abandonedBy?.(service) ?? [] : []) {
+      const lock = servicePaths(dir, service).alertsLock;
+      await withLocks([lock], patienceMs, () => endAbandoned(abandoned, summary, sender))
+        .catch((error) => warnUnwritten(`the end of the incidents in ${abandoned.dir}`, error));
+    }
   }
 
   /** Updates one metrics file with the runs that belong to it. */
@@ -176,6 +192,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       if (alerts !== undefined && policy !== undefined && summary?.end !== undefined) {
         const one = { summary, receivers: alerts, alertAfterMs: policy.alertAfterMs };
         if (!await notify([one], waitsForOthers)) postponed.push(one);
+        await endIncidentsOfOthers(summary, alerts);
       }
       hasEnded.add(service);
     },

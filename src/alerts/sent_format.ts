@@ -18,6 +18,8 @@ export interface SentRecord {
   readonly begun: Readonly<Partial<Record<AlertChannel, string>>>;
   /** Alerts that the last run could not deliver. */
   readonly unsent: readonly Unsent[];
+  /** The absolute path of the config whose run has last decided the incidents. Earlier releases leave it out. */
+  readonly config?: string | undefined;
 }
 
 /** An alert that has not arrived. Each run tries again. */
@@ -64,6 +66,7 @@ const parts = v.looseObject({
   ),
   begun: v.fallback(v.record(v.string(), v.string()), {}),
   unsent: v.fallback(v.array(v.looseObject({ channel, since: v.string(), why: v.string() })), []),
+  config: v.fallback(v.optional(v.string()), undefined),
   outage: v.fallback(
     v.optional(v.looseObject({
       since: v.string(),
@@ -77,7 +80,7 @@ const parts = v.looseObject({
 /** Reads the stored form. */
 export const sentRecordSchema: v.GenericSchema<unknown, SentRecord> = v.pipe(
   parts,
-  v.transform(({ protections, late, begun, unsent, outage, ...rest }): SentRecord => ({
+  v.transform(({ protections, late, begun, unsent, outage, config, ...rest }): SentRecord => ({
     incidents: {
       ...mapValues(protections, fromProtection),
       ...fromService(rest),
@@ -86,14 +89,21 @@ export const sentRecordSchema: v.GenericSchema<unknown, SentRecord> = v.pipe(
     begun,
     unsent,
     outage,
+    ...config !== undefined && { config },
   })),
 );
 
 /** The stored form, without empty parts; undefined if all are empty. */
-export function storedForm({ incidents, missed, begun, unsent, outage }: SentRecord): object | undefined {
+export function storedForm(
+  { incidents, missed, begun, unsent, outage, config }: SentRecord,
+): object | undefined {
   const { [SERVICE]: service, ...protections } = incidents;
   const others = { protections: mapValues(protections, toProtection), late: missed, begun, unsent, outage };
-  return unlessEmpty({ ...service && toService(service), ...only(others, (_, part) => !!unlessEmpty(part)) });
+  return unlessEmpty({
+    ...service && toService(service),
+    ...only(others, (_, part) => !!unlessEmpty(part)),
+    ...config !== undefined && unlessEmpty(incidents) && { config },
+  });
 }
 
 function fromService(value: unknown): SentRecord["incidents"] {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { originEntry } from "../model/copy_origin.ts";
 import type { Lineage, OldCluster, OldHost } from "../model/old_cluster.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -53,7 +54,7 @@ export function judgeSuccession(old: OldCluster, { gone, token }: Wishes): Linea
 /** The former clusters for the new cluster's latch. `former`: those that the nodes and the manager's memory show. */
 export function withLineage(
   former: readonly string[],
-  { kind, oldId, copyName }: Lineage,
+  { kind, oldId, copyName, origin }: Lineage,
 ): readonly string[] {
   const mark = copyMark(oldId ?? "unknown");
   // When the new cluster replaces the old one, drop any marker that calls it a copy of that cluster. The nodes may have
@@ -61,5 +62,6 @@ export function withLineage(
   const entries = kind === "copy"
     ? [...former, mark]
     : [...former.filter((id) => id !== mark), oldId ?? []].flat();
+  if (copyName !== undefined && origin !== undefined) entries.push(originEntry(former, copyName, origin));
   return withCopyName([...new Set(entries)], copyName);
 }

@@ -5,15 +5,21 @@
  */
 import { resolve } from "node:path";
 import { existsSync } from "node:fs";
-import type { Composition } from "../manager/compose.ts";
+import type { Composition, RunIngredients } from "../manager/compose.ts";
 import { hostsRecord, type KnownHost } from "../manager/former_hosts/record.ts";
-import { ownerRecord } from "../manager/own_state/owner.ts";
+import { ownerRecord, statesOf } from "../manager/own_state/owner.ts";
 
-/** The recorded hosts of this cluster, if a recovery has replaced it. */
+/** The directory that has the record of this cluster's hosts. A failover that was made as a copy has its own directory. */
+function dirWithHosts({ root, chosen, state }: RunIngredients, clusterId: string): string {
+  if (state.owner?.standsInFor !== clusterId) return state.dir;
+  return statesOf(root, chosen).find(({ owner }) => owner?.clusterId === clusterId)?.dir ?? state.dir;
+}
+
+/** The recorded hosts of this cluster, if a recovery has replaced it, or a copy has taken its place. */
 export function hostsOfReplaced({ origin, service }: Composition, clusterId: string): readonly KnownHost[] {
   const current = origin?.state.owner?.clusterId;
   if (origin === undefined || current === undefined || current === clusterId) return [];
-  const known = hostsRecord(origin.state.dir, service.name).read().value ?? [];
+  const known = hostsRecord(dirWithHosts(origin, clusterId), service.name).read().value ?? [];
   return known.filter((host) => host.clusterId === clusterId);
 }
 
@@ -30,7 +36,7 @@ export function configOfCluster({ origin, configPath }: Composition, clusterId: 
 /** Deletes what this manager has recorded about the hosts of this cluster. Throws the file system's error. */
 export async function forgetHosts({ origin, service }: Composition, clusterId: string): Promise<void> {
   if (origin === undefined) return;
-  const hosts = hostsRecord(origin.state.dir, service.name);
+  const hosts = hostsRecord(dirWithHosts(origin, clusterId), service.name);
   await hosts.write((hosts.read().value ?? []).filter((host) => host.clusterId !== clusterId));
   const owner = ownerRecord(origin.state.dir, service.name);
   if (owner.read().value?.clusterId === clusterId) await owner.write(undefined);

@@ -59,6 +59,7 @@ import { inStateOfGoneHosts, SuccessionOfCluster } from "../manager/former_hosts
 import type { Surveyed } from "../playbook/contract/plugin.ts";
 import { outsideHostLines, successionLines } from "../report/succession_text.ts";
 import { alertKeyOf } from "../manager/own_cluster.ts";
+import { abandonedIncidents } from "../manager/own_state/original.ts";
 import { givenUpEarlier } from "../manager/former_hosts/mod.ts";
 
 export type RecoveryFlags = GlobalFlags & CommandFlags["recover"] & {
@@ -306,9 +307,14 @@ async function runWithPrompts(
   const { warn } = report;
   const dir = stateDir(cli, flags);
   // Send an alert only for a successful recovery. The operator sees a refusal or a failure at the terminal.
-  const notifier = signals([{ services: config.services, ...(config.alerts && { alerts: config.alerts }) }], {
+  const notifier = signals([{
+    path: config.path,
+    services: config.services,
+    ...(config.alerts && { alerts: config.alerts }),
+  }], {
     dir: run.stateDir ?? dir,
     clusterKeyOf: () => alertKeyOf(run),
+    abandonedBy: () => abandonedIncidents(run.origin),
     host: Deno.hostname(),
     version: VERSION,
     warn,

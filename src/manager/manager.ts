@@ -22,6 +22,7 @@ import { whileRepairing } from "./while_repairing.ts";
 import { withInterimSignals } from "./interim_signals.ts";
 import { withFormerHosts } from "./former_hosts/mod.ts";
 import { alertKeyOf, inOwnState, recordingCluster } from "./own_cluster.ts";
+import { abandonedIncidents } from "./own_state/original.ts";
 
 interface ManagerSettings extends Omit<JobPass, "clock" | "stop"> {
   onEvent(event: Event): void;
@@ -135,8 +136,8 @@ export class Manager {
   ): Promise<number> {
     const { dir, version, torn, onEvent, warn } = this.settings;
     const id = crypto.randomUUID();
-    const dirs = new Map<string, string | undefined>();
-    const dirOf = (service: string): string => dirs.get(service) ?? dir;
+    const ownRuns = new Map<string, Composition>();
+    const dirOf = (service: string): string => ownRuns.get(service)?.stateDir ?? dir;
     const keys = new Map<string, string | undefined>();
     const clusterKeyOf = (service: string): string | undefined => keys.get(service);
     const { unconfirmedCopies } = this;
@@ -144,6 +145,7 @@ export class Manager {
       dir,
       dirOf,
       clusterKeyOf,
+      abandonedBy: (service: string) => abandonedIncidents(ownRuns.get(service)?.origin),
       unconfirmedCopies,
       host: Deno.hostname(),
       version,
@@ -170,7 +172,7 @@ export class Manager {
       const own = stop.aborted ? listed : await inOwnState(listed, true);
       moved.set(listed, own);
       const { name } = own.service;
-      dirs.set(name, own.stateDir);
+      ownRuns.set(name, own);
       keys.set(name, alertKeyOf(own));
       if (isUnconfirmedCopy(own.target)) unconfirmedCopies.add(name);
       else unconfirmedCopies.delete(name);

@@ -10,6 +10,7 @@ import { servesThisService } from "../classify/ownership.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
 import { recordHosts, withFormerHosts } from "./former_hosts/mod.ts";
+import { originalOf } from "./own_state/original.ts";
 import { type OwnedState, ownerRecord, releaseHosts, updatedOwner } from "./own_state/owner.ts";
 import { clusterKeyIn } from "../state/paths.ts";
 
@@ -87,7 +88,13 @@ async function isReplaced(
 async function recordOwner({ origin, service, target }: Composition, seen: Observation): Promise<void> {
   if (origin === undefined || !servesThisService(target, seen)) return;
   const record = ownerRecord(origin.state.dir, service.name);
-  const owner = updatedOwner(origin.state.owner, origin.chosen, seen);
+  const updated = updatedOwner(origin.state.owner, origin.chosen, seen);
+  const { confirmedCopy } = target.policy;
+  const original = confirmedCopy !== undefined && updated.copyName === confirmedCopy
+    ? await originalOf(origin, seen, confirmedCopy)
+    : undefined;
+  const standsInFor = original?.isAbandoned ? original.state?.owner?.clusterId : undefined;
+  const owner = { ...updated, ...standsInFor !== undefined && { standsInFor } };
   if (record.holds(owner)) return;
   await record.write(owner);
   await releaseHosts(

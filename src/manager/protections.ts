@@ -56,8 +56,8 @@ const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
 ];
 
 /**
- * The state of each protection. It contacts no node, writes nothing, and never throws: a check that fails gives
- * `unknown`.
+ * The state of each protection. It contacts no host, except for the original of a copy. It writes nothing, and never
+ * throws: a check that fails gives `unknown`.
  */
 export const protectionsOf = (run: ProtectedRun, sources: Sources): Promise<readonly Protection[]> =>
   Promise.all(CHECKS.map(async ([name, check]): Promise<Protection> => {

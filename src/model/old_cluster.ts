@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { CopyOrigin } from "./copy_origin.ts";
 
 /** A host of the old cluster that is not a node in the config. */
 export interface OldHost {
@@ -46,6 +47,8 @@ export type Lineage =
     readonly oldId: string | undefined;
     /** The name of the copy. Set if the new cluster is a copy, even if it also replaces a cluster on its hosts. */
     readonly copyName: string | undefined;
+    /** Set if the new cluster is a copy that gets its original's data now. */
+    readonly origin?: CopyOrigin;
   }
   & (
     | {

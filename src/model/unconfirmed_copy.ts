@@ -31,17 +31,17 @@ export function latchedCopyName(nodes: Observation["nodes"]): string | undefined
   return copyNameIn(newest.flatMap(({ former = [] }) => former));
 }
 
-/**
- * The name of the copy, if this cluster is a copy that the config has not confirmed. Without `seen`, only the manager's
- * record is consulted.
- */
-export function unconfirmedCopyName(
-  { recordedCopyName, policy }: Pick<Target, "recordedCopyName" | "policy">,
+/** The name of the copy, if this cluster is one. Without `seen`, only the manager's record is consulted. */
+export const nameOfCopy = (
+  { recordedCopyName }: Pick<Target, "recordedCopyName">,
   seen?: Pick<Observation, "nodes">,
-): string | undefined {
-  const name = (seen && latchedCopyName(seen.nodes)) ?? recordedCopyName;
-  return name === policy.confirmedCopy ? undefined : name;
-}
+): string | undefined => (seen && latchedCopyName(seen.nodes)) ?? recordedCopyName;
 
-export const isUnconfirmedCopy = (...evidence: Parameters<typeof unconfirmedCopyName>): boolean =>
-  unconfirmedCopyName(...evidence) !== undefined;
+/** Whether this cluster is a copy that the config has not confirmed. */
+export function isUnconfirmedCopy(
+  target: Pick<Target, "recordedCopyName" | "policy">,
+  seen?: Pick<Observation, "nodes">,
+): boolean {
+  const name = nameOfCopy(target, seen);
+  return name !== undefined && name !== target.policy.confirmedCopy;
+}

@@ -14,6 +14,12 @@ export function newClusterDir(root: string, service: string, key: string): strin
   return join(statePaths(root).clusters, `${fileNameOf(service)}@${suffix}`);
 }
 
+/** The state directory with exactly this key. Undefined if the key does not have the form of one. */
+export function namedClusterDir(root: string, service: string, key: string): string | undefined {
+  const dir = join(statePaths(root).clusters, `${fileNameOf(service)}@${key}`);
+  return isClusterDir(dir, service) ? dir : undefined;
+}
+
 /** The directories of all clusters of this service, `root` first. */
 export const clusterDirs = (root: string, service: string): readonly string[] => [
   root,

@@ -24,18 +24,24 @@ export const listSnapshots = (
   backupDir?: string,
 ): Promise<readonly SnapshotKept[]> => snapshotsIn(snapshotsDir(dir, service, backupDir));
 
+/** When a snapshot was taken, according to the name that Quorate gave it or its copy. Undefined for any other name. */
+export function timeInName(file: string): number | undefined {
+  const named = /-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(\d{3})Z\.snapshot[^/]*$/.exec(file);
+  if (named === null) return undefined;
+  const [, year, month, day, hour, minute, second, ms] = named;
+  const takenMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}.${ms}Z`);
+  return Number.isNaN(takenMs) ? undefined : takenMs;
+}
+
 /** The snapshots in a folder, the newest first. */
 export async function snapshotsIn(folder: string): Promise<readonly SnapshotKept[]> {
   const found: SnapshotKept[] = [];
   try {
     for await (const { name, isFile } of Deno.readDir(folder)) {
-      const named = /-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(\d{3})Z\.snapshot(\.part)?$/.exec(name);
-      if (!isFile || named === null) continue;
-      const [, year, month, day, hour, minute, second, ms, part] = named;
-      const takenMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}.${ms}Z`);
-      if (Number.isNaN(takenMs)) continue;
+      const takenMs = timeInName(name);
+      if (!isFile || takenMs === undefined || !/Z\.snapshot(\.part)?$/.test(name)) continue;
       const path = join(folder, name);
-      found.push({ path, takenMs, size: (await Deno.stat(path)).size, unfinished: part !== undefined });
+      found.push({ path, takenMs, size: (await Deno.stat(path)).size, unfinished: name.endsWith(".part") });
     }
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return found;

@@ -105,7 +105,7 @@ async function forgetReplaced(cli: Cli, flags: ForgetFlags, run: Composition): P
   const { clusterId } = flags;
   const hosts = hostsOfReplaced(run, clusterId).map(({ name, host }) => `${name} (${host})`).join(", ");
   say(cli, flags, [[
-    `to delete: this manager's record of ${hosts}. Quorate will then not fence those hosts`,
+    `to delete: this manager's record of ${hosts}. Quorate will then neither check nor fence those hosts`,
   ]]);
   if (!flags.yes && !confirmed(cli, "forget those hosts", clusterId)) {
     return report(cli, flags, run.service.name, { kind: "declined" });

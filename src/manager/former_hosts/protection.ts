@@ -12,47 +12,23 @@ import {
   type ProtectionState,
   unknown,
 } from "../../model/protection.ts";
-import { unconfirmedCopyName } from "../../model/unconfirmed_copy.ts";
+import { nameOfCopy } from "../../model/unconfirmed_copy.ts";
 import type { Composition } from "../compose.ts";
 import { unlistedHosts } from "./mod.ts";
 
-type Run = Pick<Composition, "origin" | "service" | "target">;
+type Run = Omit<Composition, "config">;
 
-export function ownershipState(run: Run, { seen }: Pick<Sources, "seen">): ProtectionState {
+export async function ownershipState(run: Run, { seen }: Pick<Sources, "seen">): Promise<ProtectionState> {
   if (seen.state !== "held") return unknown("the cluster does not serve");
-  const ofCopy = heldEffects(run, seen);
+  const name = nameOfCopy(run.target, seen);
+  const ofCopy = name === undefined || run.origin === undefined
+    ? undefined
+    : await (await import("../own_state/protection.ts")).copyState(run, run.origin, seen, name);
   const ofFences = pendingFences(run, seen);
   if (ofFences.length > 0) {
-    return broken("hosts of a replaced cluster are not fenced", [...ofFences, ...ofCopy]);
+    return broken("hosts of a replaced cluster are not fenced", [...ofFences, ...ofCopy?.problems ?? []]);
   }
-  if (ofCopy.length > 0) return broken("this copy of a cluster is not confirmed", ofCopy);
-  return notConfigured("no decision is pending");
-}
-
-function heldEffects({ origin, target }: Run, seen: Sources["seen"]): readonly ProtectionProblem[] {
-  const name = unconfirmedCopyName(target, seen);
-  if (name === undefined || origin === undefined) return [];
-  const { config, service } = origin.chosen;
-  const { backup } = service.policy;
-  const effects = [
-    service.publish && "`publish:`",
-    (service.playbook ?? service.own) && "the hooks of its playbook",
-    backup !== false && backup.dir !== undefined && "`backup.dir`",
-    backup !== false && backup.copyTo && "`backup.copyTo`",
-    config.metrics && "`metrics:`",
-    config.alerts?.heartbeat && "`alerts.heartbeat`",
-    config.lock && "`lock:`",
-  ].filter((effect) => typeof effect === "string");
-  if (effects.length === 0) return [];
-  return [{
-    rule: "S33",
-    subject: "copy",
-    evidence: `this cluster is a copy, and its config may still have the original's targets. ` +
-      `So Quorate does not use ${effects.join(", ")}`,
-    unblock: `check that they are meant for this cluster. ` +
-      `Then add \`confirmedCopy: ${name}\` to the service ${target.service} in the config`,
-    preconditions: [{ kind: "configured", key: "confirmedCopy" }],
-  }];
+  return ofCopy ?? notConfigured("no decision is pending");
 }
 
 /**

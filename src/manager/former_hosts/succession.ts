@@ -24,6 +24,8 @@ import { recomposed } from "../recompose.ts";
 import { type Evidence, findOldCluster, type FoundCluster, snapshotHosts } from "./old_cluster.ts";
 import { hostsRecord } from "./record.ts";
 import { otherConfigOf } from "./unlisted_cluster.ts";
+import type { ChosenSnapshot } from "../../report/recovery_prompt.ts";
+import { timeInName } from "../../state/snapshots.ts";
 import { fileStore } from "../../state/store.ts";
 
 /** The old hosts are asked again if their answers are older than this, as after a prompt. */
@@ -32,7 +34,7 @@ const ANSWERS_MS = 60_000;
 interface Wishes {
   /** The values of `--gone`. */
   readonly gone: readonly string[];
-  readonly snapshot: Evidence["snapshot"];
+  readonly snapshot: (Evidence["snapshot"] & Pick<ChosenSnapshot, "source">) | undefined;
 }
 
 /** The values of `--gone` that are not nodes of the config. */
@@ -64,7 +66,10 @@ function withPendingCopyName(state: OwnedState, copyName: string | undefined): O
 
 export class SuccessionOfCluster implements SuccessionJudge {
   readonly #token: string;
-  #last: { readonly at: number; readonly old: FoundCluster } | undefined;
+  /** `original` is set if the new cluster is a copy: the cluster whose data it gets. */
+  #last:
+    | { readonly at: number; readonly old: FoundCluster; readonly original: FoundCluster | undefined }
+    | undefined;
   #seen: Promise<Observation> | undefined;
 
   constructor(readonly run: Composition, readonly origin: RunIngredients, readonly wishes: Wishes) {
@@ -97,9 +102,42 @@ export class SuccessionOfCluster implements SuccessionJudge {
     const gone = goneOutside(run, wishes.gone);
     if (this.#last === undefined || clock.now() - this.#last.at > ANSWERS_MS) {
       const old = await findOldCluster(run, origin, { seen, snapshot: wishes.snapshot, gone });
-      this.#last = { at: clock.now(), old };
+      const original = await this.#findOriginal(old, gone, seen);
+      this.#last = { at: clock.now(), old, original };
     }
-    return judgeSuccession(this.#last.old, { gone, token: this.#token });
+    const { old, original } = this.#last;
+    const lineage = judgeSuccession(old, { gone, token: this.#token });
+    if (!("kind" in lineage) || original === undefined) return lineage;
+    const { snapshot } = wishes;
+    const dataMs = timeInName(snapshot?.source?.file ?? "");
+    const wasSilent = this.#silentOriginal() !== undefined;
+    return {
+      ...lineage,
+      origin: { dataMs, wasSilent, originalId: original.clusterId ?? snapshot?.clusterId },
+    };
+  }
+
+  async #findOriginal(
+    old: FoundCluster,
+    gone: readonly string[],
+    seen: Observation,
+  ): Promise<FoundCluster | undefined> {
+    const lineage = judgeSuccession(old, { gone, token: this.#token });
+    if (!("kind" in lineage)) return undefined;
+    if (lineage.kind === "copy") return old;
+    if (!lineage.isCopyOfOther) return undefined;
+    // The nodes may have an earlier rehearsal. The original is then the snapshot's cluster.
+    const { snapshot } = this.wishes;
+    return await findOldCluster(this.run, this.origin, { seen, snapshot, gone: snapshotHosts(snapshot) });
+  }
+
+  #silentOriginal(): UnlistedCluster | undefined {
+    const original = this.#last?.original;
+    const lineage = original && judgeSuccession(original, { gone: [], token: this.#token });
+    if (lineage === undefined || !("kind" in lineage) || lineage.kind !== "copy") return undefined;
+    const { oldId: clusterId, hosts } = lineage;
+    if (hosts.length === 0 || hosts.some(({ state }) => state !== "silent")) return undefined;
+    return { clusterId, hosts, otherConfig: otherConfigOf(original?.state, this.origin.chosen) };
   }
 
   /** The first check of the nodes. The run checks them again before it proposes anything. */
@@ -124,19 +162,8 @@ export class SuccessionOfCluster implements SuccessionJudge {
    */
   async silentCluster(): Promise<UnlistedCluster | undefined> {
     if (this.#staysInPlace()) return undefined;
-    const { run, origin, wishes: { snapshot } } = this;
-    const seen = await this.firstCheck();
-    let lineage = await this.judge(seen);
-    let old = this.#last?.old;
-    // The nodes may have an earlier rehearsal. The cluster to give up is then the snapshot's.
-    if ("kind" in lineage && lineage.kind === "successor" && lineage.isCopyOfOther) {
-      old = await findOldCluster(run, origin, { seen, snapshot, gone: snapshotHosts(snapshot) });
-      lineage = judgeSuccession(old, { gone: [], token: this.#token });
-    }
-    if (!("kind" in lineage) || lineage.kind !== "copy") return undefined;
-    const { oldId: clusterId, hosts } = lineage;
-    if (hosts.length === 0 || hosts.some(({ state }) => state !== "silent")) return undefined;
-    return { clusterId, hosts, otherConfig: otherConfigOf(old?.state, origin.chosen) };
+    await this.judge(await this.firstCheck());
+    return this.#silentOriginal();
   }
 
   /** Adds that the cluster on the nodes was replaced. A copy has a new state directory, which does not record that. */

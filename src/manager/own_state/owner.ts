@@ -8,7 +8,7 @@ import * as v from "valibot";
 import type { Chosen, NodeConfig } from "../../config/config.ts";
 import { type Observation, type Target, voters } from "../../model/observation.ts";
 import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
-import { clusterDirs } from "../../state/cluster_dirs.ts";
+import { clusterDirs, newClusterDir } from "../../state/cluster_dirs.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
 import { hostsRecord } from "../former_hosts/record.ts";
@@ -33,6 +33,8 @@ const ownerSchema = v.object({
   copyName: v.exactOptional(v.string()),
   /** Set while a restore turns the cluster into a copy. The next quorum's latches show whether that has happened. */
   pendingCopyName: v.exactOptional(v.string()),
+  /** Set if the cluster is a failover that was made as a copy, and is confirmed: the id of its original. */
+  standsInFor: v.exactOptional(v.string()),
 });
 
 type StateOwner = Readonly<v.InferOutput<typeof ownerSchema>>;
@@ -62,6 +64,12 @@ export const copyNameOf = (owner: StateOwner | undefined): string | undefined =>
 /** A node's SSH endpoint, as `HOST[:PORT][ via JUMP]`. */
 export const endpointOf = ({ host, ssh: { port, jump } }: Pick<NodeConfig, "host" | "ssh">): string =>
   `${host}${port === undefined ? "" : `:${port}`}${jump === undefined ? "" : ` via ${jump}`}`;
+
+/** The directory for a further cluster on the config's members, unless it has the name of a copy. */
+export function dirOfMembers(root: string, { config, service }: Chosen): string {
+  const members = config.nodes.filter(({ name }) => service.members.some((member) => member.name === name));
+  return newClusterDir(root, service.name, members.map(endpointOf).sort().join());
+}
 
 /** The state directories of all clusters of this service. */
 export const statesOf = (root: string, chosen: Chosen): readonly OwnedState[] =>

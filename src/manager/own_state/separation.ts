@@ -11,14 +11,14 @@ import { clusterIdsOn } from "../../model/cluster_ids.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
 import { latchedCopyName, newCopyName } from "../../model/unconfirmed_copy.ts";
-import { newClusterDir } from "../../state/cluster_dirs.ts";
+import { namedClusterDir } from "../../state/cluster_dirs.ts";
 import { isKnownAbsent } from "../../state/path_exists.ts";
 import { fileStore } from "../../state/store.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import { type HostLocation, locateRecordedHost } from "../former_hosts/location.ts";
 import { hostsRecord } from "../former_hosts/record.ts";
 import { recomposed } from "../recompose.ts";
-import { endpointOf, hasFileOf, type OwnedState, shareOfHosts, statesOf } from "./owner.ts";
+import { dirOfMembers, hasFileOf, type OwnedState, ownerRecord, shareOfHosts, statesOf } from "./owner.ts";
 import { serves } from "../../model/member_lists.ts";
 import { checkRecordedHost } from "../former_hosts/admission.ts";
 import { unlistedHosts } from "../former_hosts/mod.ts";
@@ -79,12 +79,13 @@ async function stateBesideOriginal(
   );
   const hosts = serving.flat();
   if (hosts.length === 0) return undefined;
-  return { ...newState(origin, nameByDirectory(origin)), servesElsewhere: { clusterId, hosts } };
+  const own = unrecordedState(dirOfMembers(origin.root, chosen), nameByDirectory(origin));
+  return { ...own, servesElsewhere: { clusterId, hosts } };
 }
 
 /** The name for a copy that has none in its latches, such as clones that serve under the original's id. */
-const nameByDirectory = (place: PresumedState): string =>
-  newCopyName(newState(place, undefined).dir.slice(-8));
+const nameByDirectory = ({ root, chosen }: PresumedState): string =>
+  newCopyName(dirOfMembers(root, chosen).slice(-8));
 
 /** A config, and the state directory that is presumed for it. */
 export type PresumedState = Pick<RunIngredients, "root" | "chosen" | "state">;
@@ -112,11 +113,13 @@ export function stateFor(
 
 /** A new state directory for another cluster with the same service name. `copyName` is set if that cluster is a copy. */
 export function newState(
-  { root, chosen: { config, service } }: PresumedState,
+  { root, chosen }: PresumedState,
   copyName: string | undefined,
 ): OwnedState {
-  const members = config.nodes.filter(({ name }) => service.members.some((member) => member.name === name));
-  return unrecordedState(newClusterDir(root, service.name, members.map(endpointOf).sort().join()), copyName);
+  // A copy's name is also the key of its directory and of its alerts, so that operators see only one id.
+  const named = copyName && namedClusterDir(root, chosen.service.name, copyName);
+  const isFree = named && ownerRecord(named, chosen.service.name).read().state === "missing";
+  return unrecordedState(isFree ? named : dirOfMembers(root, chosen), copyName);
 }
 
 /** Describes the state directory `dir` for a cluster that has not been recorded yet. */

@@ -1,122 +1,16 @@
 /** A copy of production's config names another host, and uses the same state directory. */
 import assert from "node:assert/strict";
-import { parseConfig } from "../../../src/config/read.ts";
 import { viewOf } from "../../../src/engine/facts/view.ts";
-import { compose, type Composed, type Composition } from "../../../src/manager/compose.ts";
 import { givenUpEarlier, withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
 import { ownershipState } from "../../../src/manager/former_hosts/protection.ts";
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";
-import { alertKeyOf, inOwnState, recordingCluster } from "../../../src/manager/own_cluster.ts";
+import { alertKeyOf, inOwnState } from "../../../src/manager/own_cluster.ts";
 import { ownerRecord } from "../../../src/manager/own_state/owner.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
-import type { Fleet } from "../../../src/model/fleet.ts";
-import type { NodeFacts, RecordedMember } from "../../../src/model/node.ts";
-import type { Lineage } from "../../../src/model/old_cluster.ts";
 import { isUnconfirmedCopy, withCopyName } from "../../../src/model/unconfirmed_copy.ts";
-import { sampleNode } from "../../../src/plan/sample.ts";
 import { bootstrapObjections } from "../../../src/rules/s01_bootstrap.ts";
 import { runningWatch, WatchPresence } from "../../../src/state/watch_presence.ts";
-import { empty, holds, place, recorded, unreachable, view } from "../../unit/core_samples.ts";
-import { machine } from "../../unit/machines/samples.ts";
-
-const [PRODUCTION, STAGING] = ["192.0.2.1", "192.0.2.2"];
-
-const memberAt = (host: string): RecordedMember =>
-  recorded(host, "n1", { peerUrls: [`http://${host}:2380`] });
-
-/** The facts of a cluster's only member. Its host's address is also its id and its machine id. */
-function serving(clusterId: string, host: string, former: readonly string[] = []): Partial<NodeFacts> {
-  const identity = { clusterId, memberId: host };
-  return {
-    ...holds(identity),
-    process: "yes",
-    machine: machine(host),
-    latch: { ...identity, ...place, voters: ["n1"], former },
-    view: view(host, { identity, leaderId: host, members: [memberAt(host)] }),
-  };
-}
-
-const stopped = (facts: Partial<NodeFacts>): Partial<NodeFacts> => ({
-  ...facts,
-  process: "no",
-  view: undefined,
-});
-
-/** A manager with real files, whose checks return `hosts`. It connects to nothing. */
-class Site {
-  readonly root = Deno.makeTempDirSync();
-  readonly hosts: Record<string, Partial<NodeFacts>> = {
-    [PRODUCTION]: serving("production", PRODUCTION),
-    [STAGING]: empty,
-  };
-
-  runOf(path: string, host: string): Composition {
-    const text =
-      `{ version: 1, metrics: { textfile: ${this.root}/m.prom }, nodes: { n1: { host: ${host} } }, ` +
-      "services: { kv: { plugin: etcd, members: [n1] } } }";
-    const config = parseConfig(text, path, configFormat).config ?? assert.fail();
-    const services = config.services.map((service) => ({ config, service }));
-    return this.#scripted(compose(services, this.root, { fleet: {} as Fleet })).runs()[0] ?? assert.fail();
-  }
-
-  /** Records the cluster as `apply` does. `meanwhile` happens after the choice of the state directory. */
-  async apply(path: string, host: string, meanwhile = (): unknown => undefined): Promise<void> {
-    const run = await inOwnState(this.runOf(path, host), true);
-    meanwhile();
-    const check = async (observed: Composition): Promise<number> => {
-      observed.outside.onObserved?.(await viewOf(observed).observe());
-      return 0;
-    };
-    await recordingCluster(check, 0, assert.fail)(run, () => {});
-  }
-
-  /** Judges and records a restore on staging, from a snapshot that was taken on `takenOn`. */
-  async restore(path: string, takenOn: string, gone: readonly string[] = []): Promise<Lineage> {
-    const run = this.runOf(path, STAGING);
-    const succession = new SuccessionOfCluster(run, run.origin ?? assert.fail(), {
-      gone,
-      snapshot: { members: [memberAt(takenOn)] },
-    });
-    const lineage = await succession.judge(await viewOf(run).observe());
-    assert.ok("kind" in lineage);
-    await succession.record(lineage);
-    return lineage;
-  }
-
-  #scripted(composed: Composed): Composed {
-    const scripted = ({ origin = assert.fail(), outside, ...run }: Composition): Composition => ({
-      ...run,
-      origin: { ...origin, compose: (...ingredients) => this.#scripted(origin.compose(...ingredients)) },
-      outside: {
-        ...outside,
-        checks: {
-          ...outside.checks,
-          check: (_, { name, host }) => Promise.resolve({ ...sampleNode(name), ...this.hosts[host] }),
-          paths: (_, { paths }) => Promise.resolve({ blocked: [], closed: paths, untested: [], outside: [] }),
-        },
-      },
-    });
-    return { ...composed, runs: () => composed.runs().map(scripted) };
-  }
-}
-
-/** `first` runs before production is recorded, so a cluster that it records gets the state directory itself. */
-function besideProduction(
-  title: string,
-  test: (site: Site) => void | Promise<void>,
-  first?: (site: Site) => Promise<void>,
-): void {
-  Deno.test(title, async () => {
-    const site = new Site();
-    try {
-      await first?.(site);
-      await site.apply("/production.yaml", PRODUCTION);
-      await test(site);
-    } finally {
-      await Deno.remove(site.root, { recursive: true });
-    }
-  });
-}
+import { unreachable } from "../../unit/core_samples.ts";
+import { besideProduction, memberAt, PRODUCTION, serving, type Site, STAGING, stopped } from "./site.ts";
 
 besideProduction(
   "empty hosts report no outage of a cluster that serves, and are not bootstrapped",
@@ -313,7 +207,7 @@ besideProduction(
 besideProduction("a copy that lacks only its metrics says how to confirm it", async (site) => {
   site.hosts[STAGING] = serving("staging", STAGING, withCopyName([], "name"));
   const run = site.runOf("/staging.yaml", STAGING);
-  const state = ownershipState(run, { seen: await viewOf(run).observe() });
+  const state = await ownershipState(run, { seen: await viewOf(run).observe() });
   assert.match(JSON.stringify(state), /`metrics:`.*confirmedCopy: name/);
 });
 

@@ -78,11 +78,7 @@ const storedState: readonly Mutant[] = [
   bug(
     "two clusters use one state directory",
     "no rollback is reported without one",
-    edit(
-      "manager/own_state/separation",
-      "newClusterDir(root, service.name, members.map(endpointOf).sort().join())",
-      "root",
-    ),
+    edit("manager/own_state/separation", "isFree ? named : dirOfMembers(root, chosen)", "root"),
   ),
 ];
 

@@ -4,7 +4,7 @@ import { copyMark, formerClusters, type Observation } from "../../../src/model/o
 import { judgeSuccession, withLineage } from "../../../src/classify/lineage.ts";
 import type { Lineage, OldCluster, OldHost } from "../../../src/model/old_cluster.ts";
 import { foreignHost } from "../../../src/rules/s33_own_hosts.ts";
-import { unconfirmedCopyName } from "../../../src/model/unconfirmed_copy.ts";
+import { isUnconfirmedCopy, nameOfCopy } from "../../../src/model/unconfirmed_copy.ts";
 import { clusterId, holds, host, idOf, recorded, target, view } from "../core_samples.ts";
 import { changed, latched, unrecorded } from "../machines/samples.ts";
 
@@ -103,13 +103,15 @@ Deno.test("a confirmation holds for a copy and its successors, but not for a cop
     unfenced: [],
   } as const;
   const former = withLineage([], copy);
-  const nameAfter = (lineage: Lineage) =>
-    unconfirmedCopyName(confirmed, withFormer(...withLineage(former, lineage)));
+  const after = (lineage: Lineage) => {
+    const seen = withFormer(...withLineage(former, lineage));
+    return [nameOfCopy(confirmed, seen), isUnconfirmedCopy(confirmed, seen)];
+  };
 
-  assert.equal(unconfirmedCopyName(target("n1"), withFormer(...former)), "first");
-  assert.equal(unconfirmedCopyName({ ...target("n1"), recordedCopyName: "first" }), "first");
-  assert.equal(nameAfter(successor), undefined);
-  assert.equal(nameAfter({ ...copy, oldId: "new", copyName: "second" }), "second");
+  assert.ok(isUnconfirmedCopy(target("n1"), withFormer(...former)));
+  assert.ok(isUnconfirmedCopy({ ...target("n1"), recordedCopyName: "first" }));
+  assert.deepEqual(after(successor), ["first", false]);
+  assert.deepEqual(after({ ...copy, oldId: "new", copyName: "second" }), ["second", true]);
 });
 
 Deno.test("a cluster that replaces the original on the hosts of a copy is no copy", () => {

@@ -1,0 +1,71 @@
+/**
+ * Checks the hosts and the backups of a copy's original. It only reads.
+ *
+ * @module
+ */
+import { listCopies } from "../../features/backup/copies.ts";
+import { takenMs } from "../../features/backup/manifest.ts";
+import { localBackups } from "../../features/backup/records.ts";
+import { isFuture } from "../../features/backup/retention.ts";
+import { serves } from "../../model/member_lists.ts";
+import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
+import type { OldHost } from "../../model/old_cluster.ts";
+import { snapshotsDir } from "../../state/paths.ts";
+import { allSnapshots } from "../../state/snapshots.ts";
+import type { Composition, RunIngredients } from "../compose.ts";
+import { checkRecordedHost } from "../former_hosts/admission.ts";
+import { unlistedHosts } from "../former_hosts/mod.ts";
+import type { OwnedState } from "./owner.ts";
+
+/** The original's recorded hosts. Empty if there is no record, or the config forbids all contact with them. */
+export function checkOriginal(
+  run: Composition,
+  origin: RunIngredients,
+  state: OwnedState | undefined,
+): Promise<readonly OldHost[]> {
+  const recorded = state === undefined ? [] : unlistedHosts({ ...run, origin: { ...origin, state } });
+  const members = recorded.filter(({ clusterId, removed }) =>
+    clusterId === state?.owner?.clusterId && removed === undefined
+  );
+  return Promise.all(members.map(async (known) => {
+    const { reached, view, process } = await checkRecordedHost(run, origin, known);
+    const host = { name: known.name, addresses: [known.address], isVoter: true, isRecorded: true };
+    if (!reached || process === "no") return { ...host, state: "silent" };
+    return { ...host, state: serves(view) ? "serves" : "answers" };
+  }));
+}
+
+export interface NewestBackup {
+  readonly newest: { readonly name: string; readonly takenMs: number } | undefined;
+  /** The copy targets that cannot be listed. */
+  readonly unlisted: readonly string[];
+}
+
+/** The original's newest backup. Without a record of the original, any cluster counts that is not known to be a copy. */
+export async function newestBackupOfOriginal(
+  { backups, outside }: Composition,
+  origin: RunIngredients,
+  state: OwnedState | undefined,
+  seen: Observation,
+): Promise<NewestBackup> {
+  if (backups === undefined) return { newest: undefined, unlisted: [] };
+  const { service, policy } = backups;
+  const { copies, unlisted } = await listCopies(backups);
+  const originals = originalClusters(seen.nodes);
+  const ownIds = [seen.clusterId, ...formerClusters(seen.nodes)].filter((id = "") => !originals.includes(id));
+  const manifests = [
+    ...copies.filter(({ damage }) => damage === undefined).map(({ manifest }) => manifest),
+    ...localBackups({ ...backups, folder: snapshotsDir(origin.root, service, policy.dir) }),
+  ].filter(({ clusterId, copyName }) =>
+    state === undefined
+      ? !ownIds.includes(clusterId) && copyName === undefined
+      : clusterId === state.owner?.clusterId && (copyName === undefined || copyName === state.owner.copyName)
+  );
+  const local = state === undefined ? [] : (await allSnapshots(state.dir, service, policy.dir)).own;
+  const [newest] = [
+    ...manifests.map(({ name }) => ({ name, takenMs: takenMs(name) })),
+    ...local.filter(({ unfinished }) => !unfinished).map(({ path, takenMs }) => ({ name: path, takenMs })),
+  ].filter((one) => !isFuture(one.takenMs, outside.clock.wall()))
+    .toSorted((one, other) => other.takenMs - one.takenMs);
+  return { newest, unlisted };
+}

@@ -1,0 +1,155 @@
+/**
+ * Reports a copy that waits for its confirmation, and an original that serves beside the copy that has taken its place
+ * (S33).
+ *
+ * @module
+ */
+import { type Observation, voters } from "../../model/observation.ts";
+import { type OldHost, oldHostText } from "../../model/old_cluster.ts";
+import { broken, type ProtectionState, spanText, unknown } from "../../model/protection.ts";
+import type { Composition, RunIngredients } from "../compose.ts";
+import { type Original, originalOf } from "./original.ts";
+import { checkOriginal, type NewestBackup, newestBackupOfOriginal } from "./original_check.ts";
+
+/** What an operator has to decide about the copy `name`, which serves in `seen`. Undefined if nothing. */
+export async function copyState(
+  run: Composition,
+  origin: RunIngredients,
+  seen: Observation,
+  name: string,
+): Promise<ProtectionState | undefined> {
+  const original = await originalOf(origin, seen, name);
+  if (name === run.target.policy.confirmedCopy) {
+    if (!original.isAbandoned) return undefined;
+    return returnedOriginal(await checkOriginal(run, origin, original.state));
+  }
+  const held = heldEffects(origin, original);
+  if (held === undefined) return undefined;
+  const [hosts, backups] = await Promise.all([
+    checkOriginal(run, origin, original.state),
+    newestBackupOfOriginal(run, origin, original.state, seen),
+  ]);
+  return unconfirmedCopy(run, seen, { name, held, dataMs: original.dataMs, hosts, backups });
+}
+
+/** What waits for the confirmation, as a sentence. Undefined if nothing does. */
+function heldEffects(
+  { chosen: { config, service } }: RunIngredients,
+  original: Original,
+): string | undefined {
+  const { backup } = service.policy;
+  const effects = [
+    service.publish && "`publish:`",
+    (service.playbook ?? service.own) && "the hooks of its playbook",
+    backup !== false && backup.dir !== undefined && "`backup.dir`",
+    backup !== false && backup.copyTo && "`backup.copyTo`",
+    config.metrics && "`metrics:`",
+    config.alerts?.heartbeat && "`alerts.heartbeat`",
+    config.lock && "`lock:`",
+  ].filter((effect) => typeof effect === "string");
+  if (effects.length > 0) {
+    return "this cluster is a copy, and its config may still have the original's targets. " +
+      `So Quorate does not use ${effects.join(", ")}`;
+  }
+  return original.isAbandoned ? "this cluster is a copy, so the original's incidents stay open" : undefined;
+}
+
+interface CopyFacts {
+  readonly name: string;
+  readonly held: string;
+  readonly dataMs: number | undefined;
+  /** The hosts of the original, and its backups. */
+  readonly hosts: readonly OldHost[];
+  readonly backups: NewestBackup;
+}
+
+function unconfirmedCopy(
+  { target, outside }: Composition,
+  seen: Observation,
+  facts: CopyFacts,
+): ProtectionState {
+  const { name, held, dataMs, hosts, backups: { newest } } = facts;
+  const ageOf = (ms: number): string => `${spanText(outside.clock.wall() - ms)} old`;
+  const evidence = [
+    held,
+    dataMs === undefined
+      ? "The age of the copy's data is unknown"
+      : `The copy has the data of a snapshot that is ${ageOf(dataMs)}`,
+    answerText(hosts),
+    backupText(facts, ageOf),
+  ].join(". ");
+  const confirm = "check that the config is meant for this cluster. " +
+    `Then add \`confirmedCopy: ${name}\` to the service ${target.service} in the config`;
+  const problem = { rule: "S33", evidence } as const;
+  const mayBeStale = newest !== undefined && newest.takenMs > (dataMs ?? -Infinity);
+  if (!mayBeStale || hosts.some(({ state }) => state !== "silent")) {
+    return broken("this copy of a cluster is not confirmed", [{
+      ...problem,
+      subject: "copy",
+      unblock: confirm,
+      preconditions: [{ kind: "configured", key: "confirmedCopy" }],
+    }]);
+  }
+
+  // With --gone, `restore` chooses the original's newest backup itself, and checks it for a rollback.
+  const source = hosts.length === 0
+    ? `--snapshot ${newest.name}`
+    : hosts.map(({ addresses }) => `--gone ${addresses[0]}`).join(" ");
+  const nodes = voters(seen).flatMap(({ node }) => node ?? []);
+  return broken("this copy is not confirmed, and may lack writes that a backup of its original has", [{
+    ...problem,
+    // A subject of its own sends an alert, even if the copy was reported while its original served.
+    subject: "staleCopy",
+    unblock:
+      "if the original's hosts are gone for good, and this cluster is to replace it, restore that backup. " +
+      "That discards what was written to the copy. " +
+      `Set \`policy.paused: true\`, stop the service on ${nodes.join(", ")}, ` +
+      `and run \`quorate restore ${target.service} --foreign ${source}\`. To keep the copy's data instead, ${confirm}`,
+    preconditions: [{ kind: "serviceStopped", node: nodes[0] ?? "" }],
+  }]);
+}
+
+const hostsIn = (hosts: readonly OldHost[], state: OldHost["state"]): string =>
+  hosts.filter((host) => host.state === state).map(oldHostText).join(", ");
+
+function answerText(hosts: readonly OldHost[]): string {
+  if (hosts.length === 0) return "Quorate cannot check whether the original answers";
+  if (hostsIn(hosts, "serves") !== "") return `The original serves on ${hostsIn(hosts, "serves")}`;
+  if (hostsIn(hosts, "answers") !== "") return `The original answers on ${hostsIn(hosts, "answers")}`;
+  return `The original does not answer on ${hostsIn(hosts, "silent")}`;
+}
+
+function backupText(
+  { dataMs, backups: { newest, unlisted } }: CopyFacts,
+  ageOf: (ms: number) => string,
+): string {
+  if (newest !== undefined && dataMs === undefined) return `Its newest backup is ${ageOf(newest.takenMs)}`;
+  if (newest !== undefined && newest.takenMs > (dataMs ?? 0)) {
+    return `It has a later backup, which is ${ageOf(newest.takenMs)}`;
+  }
+  if (unlisted.length > 0) {
+    return `It may have a later backup in ${unlisted.join(", ")}, which cannot be listed`;
+  }
+  return "Quorate has found no later backup of it";
+}
+
+/** The state of a failover that was made as a copy. `hosts` are those of its original. */
+function returnedOriginal(hosts: readonly OldHost[]): ProtectionState | undefined {
+  const [first] = hosts.filter(({ state }) => state === "serves");
+  if (first === undefined) {
+    const answering = hostsIn(hosts, "answers");
+    return answering === "" ? undefined : unknown(`the original runs on ${answering}, and may serve`);
+  }
+  return broken("the original of this copy serves again", [{
+    rule: "S33",
+    subject: "original",
+    evidence:
+      `this cluster is a copy that has taken its original's place, and the original serves again on ` +
+      `${hostsIn(hosts, "serves")}. Both accept writes, and neither gets those of the other`,
+    unblock: "first find out which side the clients use. " +
+      `If they use this cluster, stop and disable the service on ${hosts.map(oldHostText).join(", ")}. ` +
+      "If they use the original, put its hosts back into the config, and stop the service on this copy. " +
+      "If they use both, first move them to one side, and copy the other side's writes with the service's own client",
+    preconditions: [{ kind: "serviceStopped", node: first.addresses[0] ?? first.name }],
+  }]);
+}

@@ -1,0 +1,43 @@
+/**
+ * What the latches of a copy record about its data and its original (docs/design/copies.md).
+ *
+ * @module
+ */
+import { formerClusters, type Observation } from "./observation.ts";
+
+export interface CopyOrigin {
+  /** When the snapshot was taken from which the copy has its data. Undefined if that is unknown. */
+  readonly dataMs: number | undefined;
+  /** Whether the original was silent when the copy got that data. */
+  readonly wasSilent: boolean;
+  readonly originalId: string | undefined;
+}
+
+/** `copy-data:NAME:SERIAL:TIME:STATE:ID`. An unknown time or id is empty. */
+const ENTRY = /^copy-data:([^:]*):(\d+):(\d*):(\w*):(.*)$/;
+
+/** The entries of this copy, the newest last. A joining member inherits them in any order, so each has a serial number. */
+const entriesOf = (former: Iterable<string>, name: string): readonly RegExpExecArray[] =>
+  [...former].flatMap((entry) => {
+    const fields = ENTRY.exec(entry);
+    return fields?.[1] === name ? [fields] : [];
+  }).toSorted((one, other) => Number(one[2]) - Number(other[2]));
+
+/** The entry for a latch's list of former clusters, when the copy `name` gets its original's data. */
+export function originEntry(former: readonly string[], name: string, origin: CopyOrigin): string {
+  const { dataMs = "", wasSilent, originalId = "" } = origin;
+  const serial = entriesOf(former, name).length;
+  return ["copy-data", name, serial, dataMs, wasSilent ? "silent" : "other", originalId].join(":");
+}
+
+/** Undefined if the latches record nothing, as for clones, and for a copy that release 0.7.0 has made. */
+export function latchedOrigin(nodes: Observation["nodes"], name: string): CopyOrigin | undefined {
+  const newest = entriesOf(formerClusters(nodes), name).at(-1);
+  if (newest === undefined) return undefined;
+  const [, , , time, state, originalId] = newest;
+  return {
+    dataMs: time ? Number(time) : undefined,
+    wasSilent: state === "silent",
+    originalId: originalId || undefined,
+  };
+}

@@ -1,0 +1,204 @@
+/** What a copy reports about its data and its original, and which incidents it ends. */
+import assert from "node:assert/strict";
+import { withLineage } from "../../../src/classify/lineage.ts";
+import { forgetHosts, hostsOfReplaced } from "../../../src/cli/forget_hosts.ts";
+import { viewOf } from "../../../src/engine/facts/view.ts";
+import { backupName, manifestText } from "../../../src/features/backup/manifest.ts";
+import { ownershipState } from "../../../src/manager/former_hosts/protection.ts";
+import { alertKeyOf, inOwnState } from "../../../src/manager/own_cluster.ts";
+import { abandonedIncidents } from "../../../src/manager/own_state/original.ts";
+import { type CopyOrigin, latchedOrigin, originEntry } from "../../../src/model/copy_origin.ts";
+import { copyMark } from "../../../src/model/observation.ts";
+import type { ProtectionState } from "../../../src/model/protection.ts";
+import { withCopyName } from "../../../src/model/unconfirmed_copy.ts";
+import { cluster, target, unreachable } from "../../unit/core_samples.ts";
+import { besideProduction, PRODUCTION, serving, type Site, STAGING, stopped } from "./site.ts";
+
+const NAME = "c0123abc";
+const CONFIRMED = `, confirmedCopy: ${NAME}`;
+const DAY = 86_400_000;
+const NOW = Date.now();
+const WEEK_OLD: CopyOrigin = { dataMs: NOW - 7 * DAY, wasSilent: false, originalId: "production" };
+
+/** Staging serves a copy of production. Without `origin`, it is one that release 0.7.0 has made. */
+function startCopy(site: Site, origin?: CopyOrigin): void {
+  const marks = ["production", copyMark("production"), ...origin ? [originEntry([], NAME, origin)] : []];
+  site.hosts[STAGING] = serving("copy", STAGING, withCopyName(marks, NAME));
+}
+
+function backUp(folder: string, takenMs: number, more: object = {}): string {
+  const name = backupName(false, takenMs);
+  const about = { service: "kv", plugin: "etcd", clusterId: "production", node: "n1", verified: true };
+  Deno.mkdirSync(folder, { recursive: true });
+  Deno.writeTextFileSync(`${folder}/${name}.snapshot`, "");
+  const manifest = manifestText({ format: 1, name, ...about, bytes: 0, sha256: "0".repeat(64), ...more });
+  Deno.writeTextFileSync(`${folder}/${name}.json`, manifest);
+  return name;
+}
+
+const backUpProduction = ({ root }: Site, takenMs: number): string => backUp(`${root}/snapshots/kv`, takenMs);
+
+async function stateOf(site: Site, path = "/production.yaml"): Promise<ProtectionState> {
+  const run = await inOwnState(site.runOf(path, STAGING), true);
+  return await ownershipState(run, { seen: await viewOf(run).observe() });
+}
+
+const problemOf = async (site: Site) => (await stateOf(site)).problems?.[0] ?? assert.fail();
+
+besideProduction(
+  "the restore of a silent original's later backup precedes the confirmation",
+  async (site) => {
+    startCopy(site, WEEK_OLD);
+    backUpProduction(site, NOW - 2 * DAY);
+    for (const original of [unreachable, stopped(serving("production", PRODUCTION))]) {
+      site.hosts[PRODUCTION] = original;
+      const { evidence, unblock, subject } = await problemOf(site);
+      assert.match(
+        evidence,
+        /7 days old\. The original does not answer on n1 .* later backup, which is 2 days old/,
+      );
+      assert.match(
+        unblock,
+        /^if .* gone for good.*`quorate restore kv --foreign --gone 192.0.2.1`.*confirmedCopy/,
+      );
+      assert.equal(subject, "staleCopy");
+    }
+  },
+);
+
+besideProduction("beside an original that serves, only the confirmation is offered", async (site) => {
+  startCopy(site, WEEK_OLD);
+  backUpProduction(site, NOW - 2 * DAY);
+  const { evidence, unblock } = await problemOf(site);
+  assert.match(evidence, /7 days old\. The original serves on n1 .* later backup/);
+  assert.doesNotMatch(unblock, /restore/);
+});
+
+besideProduction("the backup from which the copy was made is no later backup", async (site) => {
+  startCopy(site, WEEK_OLD);
+  backUpProduction(site, NOW - 7 * DAY);
+  site.hosts[PRODUCTION] = unreachable;
+  const { evidence, unblock } = await problemOf(site);
+  assert.match(evidence, /no later backup/);
+  assert.doesNotMatch(unblock, /restore/);
+});
+
+besideProduction(
+  "a copy of unknown age is not called up to date, nor is a target that fails",
+  async (site) => {
+    startCopy(site);
+    site.hosts[PRODUCTION] = unreachable;
+    site.keys = `, policy: { backup: { copyTo: [${site.root}/unmounted] } }`;
+    assert.match((await problemOf(site)).evidence, /unknown\..*may have a later backup in .*unmounted/);
+    backUpProduction(site, NOW - 30 * DAY);
+    const { evidence, unblock } = await problemOf(site);
+    assert.match(evidence, /Its newest backup is 30 days old/);
+    assert.match(unblock, /quorate restore/);
+  },
+);
+
+besideProduction("a manager without a record finds the original's backup, and no copy's", async (site) => {
+  for (const folder of ["owners", "hosts"]) Deno.removeSync(`${site.root}/${folder}`, { recursive: true });
+  startCopy(site, WEEK_OLD);
+  site.keys = `, policy: { backup: { dir: ${site.root}/shared } }`;
+  const name = backUp(`${site.root}/shared/kv`, NOW - 2 * DAY);
+  backUp(`${site.root}/shared/kv`, NOW - DAY, { clusterId: "other", copyName: "c1" });
+  backUp(`${site.root}/shared/kv`, NOW, { clusterId: "copy" });
+  const { evidence, unblock } = await problemOf(site);
+  assert.match(evidence, /cannot check whether the original answers/);
+  assert.ok(unblock.includes(`--snapshot ${name}\``), unblock);
+});
+
+besideProduction("a restore records the time in its snapshot's name, and a silent original", async (site) => {
+  const file = `/share/kv/${backupName(false, NOW - DAY)}.snapshot.zst.age`;
+  const recorded = async (named: string): Promise<CopyOrigin | undefined> => {
+    const lineage = await site.restore("/production.yaml", PRODUCTION, [], named);
+    const { nodes } = cluster(target("n1"), "n1", {
+      nodes: { n1: serving("copy", STAGING, withLineage([], lineage)) },
+    });
+    return latchedOrigin(nodes, lineage.copyName ?? assert.fail());
+  };
+  assert.deepEqual(await recorded(file), { dataMs: NOW - DAY, wasSilent: false, originalId: "production" });
+  site.hosts[PRODUCTION] = unreachable;
+  const ofSilent = { dataMs: undefined, wasSilent: true, originalId: "production" };
+  assert.deepEqual(await recorded("/tmp/snapshot.db"), ofSilent);
+  site.hosts[STAGING] = stopped(serving("rehearsal", STAGING));
+  assert.deepEqual(await recorded("/tmp/snapshot.db"), ofSilent, "also in place of a rehearsal");
+});
+
+const copies = [
+  { copy: "a confirmed failover", wasSilent: true, isFailover: true },
+  { copy: "a copy with its own config file", wasSilent: true, path: "/rehearsal.yaml" },
+  { copy: "a copy of an original that served", wasSilent: false },
+  { copy: "an unconfirmed copy", wasSilent: true, keys: "" },
+];
+
+for (const { copy, wasSilent, path = "/production.yaml", keys = CONFIRMED, isFailover = false } of copies) {
+  const title = `${copy} ${isFailover ? "ends and reports" : "neither ends nor reports"} its original`;
+  besideProduction(title, async (site) => {
+    startCopy(site, { ...WEEK_OLD, wasSilent });
+    site.keys = keys;
+    await site.apply(path, STAGING);
+    const ended = abandonedIncidents(site.runOf(path, STAGING).origin).map((
+      { dir, clusterKey },
+    ) => [dir, clusterKey]);
+    assert.deepEqual(ended, isFailover ? [[site.root, undefined]] : []);
+    const returned = (await stateOf(site, path)).problems?.find(({ subject }) => subject === "original");
+    assert.equal(returned !== undefined, isFailover);
+    if (returned !== undefined) assert.match(returned.unblock, /^first find out which side the clients use/);
+  });
+}
+
+async function failOver(site: Site): Promise<void> {
+  startCopy(site, { ...WEEK_OLD, wasSilent: true });
+  site.keys = CONFIRMED;
+  await site.apply("/production.yaml", STAGING);
+}
+
+besideProduction(
+  "a failover is healthy while its original is silent, or once that is forgotten",
+  async (site) => {
+    await failOver(site);
+    const healthy = site.hosts[PRODUCTION] ?? assert.fail();
+    site.hosts[PRODUCTION] = unreachable;
+    assert.equal((await stateOf(site)).state, "notConfigured");
+    site.hosts[PRODUCTION] = { ...healthy, view: undefined };
+    assert.equal((await stateOf(site)).state, "unknown");
+    site.hosts[PRODUCTION] = healthy;
+    const run = site.runOf("/production.yaml", STAGING);
+    assert.equal(hostsOfReplaced(run, "production").length, 1);
+    await forgetHosts(run, "production");
+    assert.equal((await stateOf(site)).state, "notConfigured");
+  },
+);
+
+besideProduction("a config that returns to the original ends the incidents of its copy", async (site) => {
+  await failOver(site);
+  const keys = abandonedIncidents(site.runOf("/production.yaml", PRODUCTION).origin).map((one) =>
+    one.clusterKey
+  );
+  assert.deepEqual(keys, [NAME]);
+});
+
+besideProduction("a new copy has one id in its config, its alerts and its folder", async (site) => {
+  const { stateDir: ofEmptyHosts = "" } = await inOwnState(site.runOf("/rehearsal.yaml", STAGING), true);
+  Deno.mkdirSync(ofEmptyHosts, { recursive: true });
+  startCopy(site, WEEK_OLD);
+  await site.apply("/rehearsal.yaml", STAGING);
+  const run = site.runOf("/rehearsal.yaml", STAGING);
+  assert.deepEqual([alertKeyOf(run), run.stateDir], [NAME, `${site.root}/clusters/kv@${NAME}`]);
+  assert.deepEqual(abandonedIncidents(run.origin).map(({ dir }) => dir), [ofEmptyHosts]);
+});
+
+besideProduction(
+  "a copy that gets new data has that data's age, in any order of the entries",
+  async (site) => {
+    const first = originEntry([], NAME, { ...WEEK_OLD, wasSilent: true });
+    const second = originEntry([first], NAME, { dataMs: NOW, wasSilent: false, originalId: "a:b.2" });
+    for (const former of [[first, second], [second, first, originEntry([], "other", WEEK_OLD)]]) {
+      site.hosts[STAGING] = serving("copy", STAGING, former);
+      const { nodes } = await viewOf(site.runOf("/rehearsal.yaml", STAGING)).observe();
+      assert.deepEqual(latchedOrigin(nodes, NAME), { dataMs: NOW, wasSilent: false, originalId: "a:b.2" });
+    }
+  },
+);

@@ -20,6 +20,10 @@ export interface MeantCluster {
   readonly isUnconfirmedCopy: boolean;
   /** The ids of the other clusters that this manager has recorded. */
   readonly otherIds: readonly string[];
+  /** Set if the cluster is a copy. */
+  readonly copyName?: string | undefined;
+  /** Set if a confirmed copy has taken the cluster's place: that copy's name, and that of its folders, `SERVICE@KEY`. */
+  readonly standIn?: { readonly name: string; readonly folder: string } | undefined;
 }
 
 interface Defaults {
@@ -34,18 +38,46 @@ export function defaultSnapshots(
   meant: MeantCluster | undefined,
 ): Defaults | string {
   const isOwn = ({ manifest }: Copy): boolean =>
-    meant !== undefined && !meant.isUnconfirmedCopy && !meant.otherIds.includes(manifest.clusterId ?? "");
+    meant !== undefined && !meant.isUnconfirmedCopy && !meant.otherIds.includes(manifest.clusterId ?? "") &&
+    [undefined, meant.copyName].includes(manifest.copyName);
   const ownCopies = copies.filter(isOwn);
   if (meant === undefined || own.length + ownCopies.length === 0) {
     const kept = [...own, ...others];
     return whyAmbiguous(service, kept) ?? { kept, copies };
   }
-  const doubt = meant.isUnconfirmedCopy ? whyCopyIsStale({ own, others, copies }) : undefined;
+  const doubt = meant.isUnconfirmedCopy
+    ? whyCopyIsStale({ own, others, copies })
+    : whyStandInIsLater(meant, newestOf(own, ownCopies), { own, others, copies });
   return doubt ?? { kept: own, copies: ownCopies };
 }
 
 const finished = (snapshots: readonly SnapshotKept[]): readonly SnapshotKept[] =>
   snapshots.filter(({ unfinished }) => !unfinished);
+
+type Dated = Pick<SnapshotKept, "path" | "takenMs">;
+
+const newestOf = (snapshots: readonly SnapshotKept[], copies: readonly Copy[]): Dated | undefined =>
+  [
+    ...finished(snapshots),
+    ...copies.map(({ url, manifest }) => ({ path: url, takenMs: takenMs(manifest.name) })),
+  ].toSorted((one, other) => other.takenMs - one.takenMs)[0];
+
+/** After a failover that was made as a copy, each side may have writes that the other lacks. */
+function whyStandInIsLater(
+  { standIn }: MeantCluster,
+  newest: Dated | undefined,
+  { others, copies }: Stored,
+): string | undefined {
+  if (standIn === undefined || newest === undefined) return undefined;
+  const ofStandIn = newestOf(
+    others.filter(({ path }) => path.includes(`/${standIn.folder}/`)),
+    copies.filter(({ manifest }) => manifest.copyName === standIn.name),
+  );
+  if (ofStandIn === undefined || ofStandIn.takenMs <= newest.takenMs) return undefined;
+  return `the copy ${standIn.name} has taken this cluster's place, and has a later backup. ` +
+    `For the copy's data, add --snapshot ${basename(ofStandIn.path)}. ` +
+    `For the data from before that failover, add --snapshot ${basename(newest.path)}`;
+}
 
 /** Why the default would be a guess between several clusters. */
 function whyAmbiguous(service: string, snapshots: readonly SnapshotKept[]): string | undefined {
@@ -59,10 +91,7 @@ function whyAmbiguous(service: string, snapshots: readonly SnapshotKept[]): stri
 /** A copy's snapshots are recent files with old data, if the original has kept serving since the copy was made. */
 function whyCopyIsStale({ own, others, copies }: Stored): string | undefined {
   const [newest, oldest] = [finished(own)[0], finished(own).at(-1)];
-  const [ofOther] = [
-    ...finished(others),
-    ...copies.map(({ url, manifest }) => ({ path: url, takenMs: takenMs(manifest.name) })),
-  ].toSorted((one, other) => other.takenMs - one.takenMs);
+  const ofOther = newestOf(others, copies);
   if (!newest || !oldest || !ofOther || ofOther.takenMs <= oldest.takenMs) return undefined;
   return "this cluster is a copy, and another cluster with its name has been backed up since. " +
     `For that cluster's data, add --snapshot ${basename(ofOther.path)}. ` +

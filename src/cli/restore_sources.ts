@@ -4,7 +4,7 @@
  * @module
  */
 import type { CommandFlags } from "../model/command_line.ts";
-import { basename, resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import type { ServiceRun } from "../engine/outside.ts";
 import { backupsOf } from "../features/backup/paths_of_service.ts";
 import { revisionOf } from "../features/backup/rebuilt_cluster.ts";
@@ -79,11 +79,13 @@ export async function findSnapshots(
     : await (await import("../features/backup/copies.ts")).listCopies(backups);
   listing?.errors.forEach(warn);
   const allCopies = listing?.copies ?? [];
+  const meant = meantCluster(place, isHeld);
   const eligible = snapshot === undefined
-    ? defaultSnapshots(name, { own, others, copies: allCopies }, meantCluster(place, isHeld))
+    ? defaultSnapshots(name, { own, others, copies: allCopies }, meant)
     : { kept: [...own, ...others], copies: allCopies };
   if (typeof eligible === "string") throw refused(eligible);
-  const manifests = backups === undefined ? [] : localBackups(backups);
+  const folders = new Set(eligible.kept.map(({ path }) => dirname(path)));
+  const manifests = [...folders].flatMap((folder) => backups ? localBackups({ ...backups, folder }) : []);
   const points = await restorePoints(eligible.kept, manifests, eligible.copies, readSnapshot, nowMs);
   const descent = new Descent(memory);
   const superseded = points.filter((point) => snapshot === undefined && descent.isSuperseded(point, points));
@@ -93,8 +95,10 @@ export async function findSnapshots(
   const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
   const local = kept.filter(isSelected).toSorted((a, b) => isMisdated(a) - isMisdated(b));
   const current = points.filter(({ name }) => isCurrent(name));
+  // A manager without a record has only the config's word that the cluster is a copy.
+  const meantCopy = meant === undefined ? policy.confirmedCopy : copyName;
   const doubt = snapshot === undefined
-    ? doubtAboutNewest(current, listing?.unlisted ?? [], nowMs, memory.committed?.rollback)
+    ? doubtAboutNewest(current, listing?.unlisted ?? [], nowMs, memory.committed?.rollback, meantCopy)
     : undefined;
   if (doubt !== undefined) throw refused(doubt);
   const revisions = points.flatMap((point) => revisionOf(point) ?? []);
@@ -133,8 +137,16 @@ function meantCluster(
   isUnconfirmedCopy: boolean,
 ): MeantCluster | undefined {
   if (!state.isProven && !hasFileOf(state, chosen)) return undefined;
-  const ids = statesOf(root, chosen).flatMap(({ owner }) => owner?.clusterId ?? []);
-  return { isUnconfirmedCopy, otherIds: ids.filter((id) => id !== state.owner?.clusterId) };
+  const { clusterId } = state.owner ?? {};
+  const states = statesOf(root, chosen);
+  const ids = states.flatMap(({ owner }) => owner?.clusterId ?? []);
+  const standIn = states.find(({ owner }) => clusterId !== undefined && owner?.standsInFor === clusterId);
+  return {
+    isUnconfirmedCopy,
+    otherIds: ids.filter((id) => id !== clusterId),
+    copyName: copyNameOf(state.owner),
+    standIn: standIn && { name: standIn.owner?.copyName ?? "", folder: basename(standIn.dir) },
+  };
 }
 
 /** Downloads the file if `--snapshot` names one on a node. */

@@ -16,6 +16,8 @@ const schema = v.object({
   service: v.string(),
   plugin: v.string(),
   clusterId: v.string(),
+  /** Set if the cluster is a copy, because clones may have their original's id. Earlier releases leave it out. */
+  copyName: v.optional(v.string()),
   node: v.string(),
   version: v.optional(v.string()),
   revision: v.optional(v.string()),

@@ -11,13 +11,14 @@ import type { Rollback } from "../../model/position.ts";
 
 /**
  * Why an operator has to choose the snapshot; undefined if the newest one continues the history of all others.
- * `unlisted` has the copy targets that could not be listed.
+ * `unlisted` has the copy targets that could not be listed. `meantCopy` is set if the cluster to restore is a copy.
  */
 export function doubtAboutNewest(
   points: readonly RestorePoint[],
   unlisted: readonly string[],
   nowMs: number,
   rollback?: Rollback,
+  meantCopy?: string,
 ): string | undefined {
   const future = points.filter((point) => isFuture(point.takenMs, nowMs));
   const [newest, ...older] = future.length === points.length
@@ -55,6 +56,15 @@ export function doubtAboutNewest(
       : `For the last snapshot that is known to be older, add ${choice(earlier)}`;
     return "the newest snapshot may have been taken after the cluster's data was rolled back. " +
       `${advice}. For the newest snapshot, add ${choice(newest)}`;
+  }
+  // A snapshot without a manifest is presumed to be of the cluster that was backed up last.
+  const backups = [newest, ...older].filter(({ clusterId }) => clusterId !== undefined);
+  const copyName = backups[0]?.copyName;
+  if (copyName !== undefined && copyName !== meantCopy) {
+    const original = backups.find((backup) => backup.copyName !== copyName);
+    return `the newest backup is of the copy ${copyName}, which may lack writes of its original. ` +
+      (original === undefined ? "" : `For the original's data, add ${choice(original)}. `) +
+      `For the copy's data, add ${choice(newest)}`;
   }
   const ofOther = ofParallelCluster([newest, ...older]);
   if (ofOther !== undefined) {

@@ -18,6 +18,8 @@ export interface RestorePoint extends Contents {
   /** The value for `restore --snapshot`. */
   readonly name: string;
   readonly takenMs: number;
+  /** Set if the manifest says that the cluster was a copy. */
+  readonly copyName?: string | undefined;
 }
 
 export type SnapshotReader = (file: SnapshotBytes) => Promise<SnapshotSight>;

@@ -27,7 +27,7 @@ export const newestFirst = (backups: readonly Manifest[], nowMs: number): readon
  * The scheduled backups that are no longer needed once `current` is stored.
  *
  * Only days and weeks that have a backup are counted, so neither an outage nor a clock jump expires anything. Backups
- * from before the cluster was replaced, rebuilt or emptied are kept.
+ * from before the cluster was replaced, rebuilt or emptied are kept, and so are those of its original or its copies.
  */
 export function expired(
   backups: readonly Manifest[],
@@ -35,7 +35,9 @@ export function expired(
   nowMs: number,
   { last, daily, weekly }: Retention = RETENTION_DEFAULTS,
 ): readonly Manifest[] {
-  const older = newestFirst(backups, nowMs).filter(({ name }) => takenMs(name) < takenMs(current.name));
+  const older = newestFirst(backups, nowMs).filter(({ name, copyName }) =>
+    copyName === current.copyName && takenMs(name) < takenMs(current.name)
+  );
   const { continued, isRebuilt } = historyOf(current, older);
   const candidates = [current, ...continued].filter((backup) =>
     !isManual(backup.name) && !isEmptied(current, backup)

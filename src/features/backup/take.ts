@@ -16,6 +16,7 @@ import type { Execution } from "../../engine/steps/step_context.ts";
 import { subjectOf } from "../../model/change.ts";
 import type { Happening } from "../../model/event.ts";
 import type { Observation } from "../../model/observation.ts";
+import { nameOfCopy } from "../../model/unconfirmed_copy.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP, type BackupStepId, verifies } from "../../playbook/standard/backup.ts";
 import { writeAside } from "../../state/atomic_write.ts";
@@ -202,7 +203,11 @@ interface Taken {
 }
 
 /** Checks the downloaded snapshot, gives it its final name, and then writes the manifest. */
-async function storeBackup({ service }: ServiceRun, backups: Backups, taken: Taken): Promise<Manifest> {
+async function storeBackup(
+  { service, target }: ServiceRun,
+  backups: Backups,
+  taken: Taken,
+): Promise<Manifest> {
   const { name, seen, change: { node, member }, downloaded: { prefix, ...digest } } = taken;
   const path = snapshotPath(backups, name);
   using file = await openSnapshot(`${path}.part`, prefix);
@@ -211,12 +216,14 @@ async function storeBackup({ service }: ServiceRun, backups: Backups, taken: Tak
     throw new Error(`the snapshot of ${node.name} is unusable: ${found.damage}`);
   }
   const [, entries, origin] = CONTENTS_LINE.exec(taken.contents) ?? [];
+  const copyName = nameOfCopy(target, seen);
   const manifest: Manifest = {
     format: 1,
     name,
     service: service.name,
     plugin: service.plugin,
     clusterId: seen.clusterId ?? "",
+    ...copyName !== undefined && { copyName },
     node: node.name,
     version: member.version ?? found.version,
     ...contentsOf(found),

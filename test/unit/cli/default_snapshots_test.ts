@@ -54,3 +54,24 @@ Deno.test("a config of unknown hosts has a default only if one cluster has snaps
     /several clusters/,
   );
 });
+
+const remoteOfCopy = (clusterId: string, day: number): Copy => {
+  const { manifest, ...rest } = remote(clusterId, day);
+  return { ...rest, manifest: { ...manifest, copyName: "c0123abc" } };
+};
+
+Deno.test("the original's default is no backup of a copy that this manager has not recorded", () => {
+  const copies = [remoteOfCopy("unrecorded", 6), remoteOfCopy("original", 5), remote("original", 4)];
+  const found = defaultSnapshots("kv", { own: [], others: [], copies }, original);
+  assert.deepEqual(found, { kept: [], copies: [remote("original", 4)] });
+});
+
+Deno.test("the original has no default if the copy that has taken its place has a later backup", () => {
+  const meant = { ...original, standIn: { name: "c0123abc", folder: "kv@0123abcd" } };
+  for (const stored of [{ others: ofCopy, copies: [] }, { others: [], copies: [remoteOfCopy("copy", 5)] }]) {
+    const found = defaultSnapshots("kv", { own: [local("kv", 2)], ...stored }, meant);
+    assert.match(String(found), /copy's data, add --snapshot backup-20270105.*--snapshot backup-20270102/);
+    const own = [local("kv", 6)];
+    assert.deepEqual(defaultSnapshots("kv", { own, ...stored }, meant), { kept: own, copies: [] });
+  }
+});

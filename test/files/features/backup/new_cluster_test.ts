@@ -43,6 +43,21 @@ Deno.test("one cluster's backups expire, also across a compaction, and the newes
   assert.deepEqual(end, { left: [90], doubt: undefined, warnings: [] });
 });
 
+Deno.test("clones with their original's id expire none of its backups, and are not its default", async () => {
+  const ofCopy = (revision: number) => ({ ...at(revision), copyName: "c1" });
+  const { left, doubt } = await after(at(50), ofCopy(60), ofCopy(70));
+  assert.deepEqual(left, [50, 70]);
+  assert.match(doubt ?? "", /copy c1.*original's data, add .*revision 50.*copy's data, add .*revision 70/);
+});
+
+Deno.test("a copy's backup is the default only for that copy", () => {
+  const points = [{ name: "backup", takenMs: 1, clusterId: "copy", copyName: "c1" }];
+  assert.equal(doubtAboutNewest(points, [], 2, undefined, "c1"), undefined);
+  for (const meant of [undefined, "c2"]) {
+    assert.match(doubtAboutNewest(points, [], 2, undefined, meant) ?? "", /add --snapshot backup/);
+  }
+});
+
 Deno.test("a cluster that was rebuilt with the same id expires only its own backups, however far it grows", async () => {
   const { left, doubt, warnings } = await after(at(50), at(1), at(20), at(70), at(90));
   assert.deepEqual(left, [50, 1, 90]);

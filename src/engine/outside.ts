@@ -85,6 +85,11 @@ export interface Outside {
   token(): string;
   /** Identifies this process in lock files, as "host:pid". */
   readonly holder: string;
+  /**
+   * Names the run for the logs of the nodes, as the journal does: its id, its user such as "alice@mgmt", and the change
+   * that is in progress, such as "add n4".
+   */
+  describeRun?(): { readonly id?: string; readonly user: string; readonly change?: string | undefined };
 }
 
 /** One service of a config, with all that a run needs to manage it. */

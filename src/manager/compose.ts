@@ -21,6 +21,7 @@ import { scheduleOf } from "../features/backup/schedule.ts";
 import { backupsOf } from "../features/backup/paths_of_service.ts";
 import { withBackupTask } from "../features/backup/shown_in_plan.ts";
 import { failedHooksIn } from "../features/hooks/record.ts";
+import { origin as originOfProcess } from "../features/history/origin.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
 import { servicePaths } from "../state/paths.ts";
 import { copiesSize, dataSize } from "./data_size.ts";
@@ -178,6 +179,7 @@ export function compose(
           timer: clock.sleep,
           token,
           holder,
+          describeRun: () => ({ user: originOfProcess().user }),
           store,
           existingBackups,
           ...ownBackups && { ownBackups },

@@ -43,11 +43,13 @@ export function runLog(
   let postponed: (() => void)[] | undefined = isTentative ? [() => history.started()] : undefined;
   const toHistory = (write: () => void): void =>
     void (postponed === undefined ? write() : postponed.push(write));
+  let change: string | undefined;
   return {
     run: {
       ...run,
       outside: {
         ...run.outside,
+        describeRun: () => ({ id, user: starter.user, change }),
         onChecked: (seen, outage) => toHistory(() => history.checked(seen, outage)),
         onLateDisturbances: (added) => toHistory(() => history.disturbed(added)),
       },
@@ -58,7 +60,9 @@ export function runLog(
       return { event: "runStarted", config: run.configPath, version, ...starter, ...edits };
     },
     record(event) {
+      if (event.event === "changeDone") change = undefined;
       if (event.event === "changeStarted") {
+        change = `${event.case} ${event.subject}`;
         postponed?.forEach((write) => write());
         postponed = undefined;
       }

@@ -56,6 +56,16 @@ export interface About {
   readonly effect: { readonly does: string };
 }
 
+/** What a node writes to its system log before and after a script. */
+export interface LogEntry {
+  /** The fields of both lines, without control characters. */
+  readonly text: string;
+  /** An earlier script of this step has written the first line. */
+  readonly isContinued?: boolean;
+  /** The exit code after which the step goes on with another script, so that this one writes no result. */
+  readonly unfinishedCode?: number;
+}
+
 /** A shell on a node that holds a lock for as long as its connection lives (S20). */
 export interface Session {
   readonly node: string;
@@ -73,6 +83,7 @@ export interface Session {
       readonly timeoutMs: number;
       readonly notAfterMs?: number;
       readonly about?: About;
+      readonly log?: LogEntry;
       /** The maximum number of output bytes to keep. It overrides the fleet's limit. */
       readonly maxOutput?: number;
     },
@@ -99,6 +110,7 @@ export interface RunOptions {
   readonly isRepeatable?: boolean;
   /** Set for a step that runs without a lock. */
   readonly about?: About;
+  readonly log?: LogEntry;
 }
 
 /** A long-lived shell on a node that answers each line of input with one line of output. */

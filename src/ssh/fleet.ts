@@ -16,6 +16,7 @@ import { type Limit, limit } from "./limit.ts";
 import { ConnectionPool, type OnFallback, type PooledConnection } from "./pool_and_jump_hosts.ts";
 import { takeLock } from "./session/lock_session.ts";
 import { type ExecSettings, runScript } from "./session/exec.ts";
+import { withSystemLog } from "./session/system_log.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
 import type { Dialog, Fleet, Reply, RunOptions, SessionReply, Trouble } from "../model/fleet.ts";
@@ -98,13 +99,18 @@ class SshFleet implements Fleet {
     this.#cachedSurroundings = this.#givenSurroundings = options.surroundings;
   }
 
-  async run(name: string, script: string, { timeoutMs, isIdle, isRepeatable }: RunOptions): Promise<Reply> {
+  async run(
+    name: string,
+    script: string,
+    { timeoutMs, isIdle, isRepeatable, log }: RunOptions,
+  ): Promise<Reply> {
     const node = this.#node(name);
     const ms = Math.max(1, timeoutMs);
     const run = () =>
       this.#withConnection(
         node,
-        (connection, settings) => runScript(connection, script, ms, settings, isRepeatable),
+        (connection, settings) =>
+          runScript(connection, withSystemLog(script, log), ms, settings, isRepeatable),
       );
     return asReply(await (isIdle ? run() : node.runs(run)));
   }

@@ -73,6 +73,8 @@ class CommandStep {
   /** The command of the newest attempt. Undefined until one has been sent. */
   #sent: SentCommand | undefined;
   #lostReplies = 0;
+  /** The node and the exit code of the newest attempt. Undefined unless its command has exited. */
+  #exited: { readonly on: string; readonly code: number } | undefined;
 
   constructor(
     readonly execution: Execution,
@@ -186,8 +188,9 @@ class CommandStep {
     const { execution, step, action } = this;
     const progress = progressOf(execution, this.name);
     using _running = execution.monitor?.runs(step.effect, [on, ...alongside.map((other) => other.on)]);
+    const previousCode = this.#exited?.on === on ? this.#exited.code : undefined;
     const replies = await Promise.all([
-      send(execution, step, action, { session: sessions.own, text, source, progress }),
+      send(execution, step, action, { session: sessions.own, text, source, progress, previousCode }),
       ...sessions.alongside.map(async ([session, other]): Promise<Reply> => {
         const stepThere = { ...step, effect: { ...step.effect, node: other.on } };
         const reply = await send(execution, stepThere, action, {
@@ -199,7 +202,11 @@ class CommandStep {
         return { ...reply, of: other };
       }),
     ]);
-    return replies.find((reply) => reply.kind !== "exited" || reply.code !== 0) ?? replies[0];
+    const [own] = replies;
+    // A reply with `of` or `here` is not the result of this node's command.
+    const hasRun = own.kind === "exited" && own.of === undefined && own.here === undefined;
+    this.#exited = hasRun ? { on, code: own.code } : undefined;
+    return replies.find((reply) => reply.kind !== "exited" || reply.code !== 0) ?? own;
   }
 
   async #afterSuccess(sent: SentCommand, stdout: Uint8Array, notes: string | undefined): Promise<StepEnd> {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { LARGE_FILE, type Reply, type Session } from "../../model/fleet.ts";
+import { LARGE_FILE, type LogEntry, type Reply, type Session } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
@@ -19,6 +19,7 @@ export async function fetchFile(
   action: Extract<Acting, { do: "fetch" }>,
   timeoutMs: number,
   progress?: Progress,
+  entry?: LogEntry,
 ): Promise<Reply> {
   const size = await outside.fleet.sizeOf?.(session.node, action.from);
   const isLarge = size !== undefined && size >= LARGE_FILE;
@@ -28,6 +29,7 @@ export async function fetchFile(
   // The node computes its checksum during the download.
   const checksumming = session.run(`${shellFor("quorate_sha256", "")}quorate_sha256 ${quote(action.from)}`, {
     timeoutMs,
+    ...entry && { log: { ...entry, unfinishedCode: 0 } },
   });
   try {
     const destination = await outside.store.snapshot(action.kind);
@@ -50,7 +52,10 @@ export async function fetchFile(
     }
     await file.keep(target.policy.backup === false ? 1 : target.policy.backup.keep);
     kept = true;
-    await session.run(`rm -f -- ${quote(action.from)}`, { timeoutMs });
+    await session.run(`rm -f -- ${quote(action.from)}`, {
+      timeoutMs,
+      ...entry && { log: { ...entry, isContinued: true } },
+    });
     return localReply(0, `${file.path} (SHA-256 ${ours})`, "");
   } catch (error) {
     return failedHere(file?.path ?? "the snapshot", error);

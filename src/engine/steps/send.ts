@@ -3,11 +3,14 @@
  *
  * @module
  */
-import type { Reply, Session } from "../../model/fleet.ts";
+import type { LogEntry, Reply, Session } from "../../model/fleet.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
 import { irreversible, isJoint, writesCertificates } from "../../playbook/dsl/effect_traits.ts";
 import type { Acting, Step } from "../../playbook/dsl/step.ts";
 import { fetchFile } from "./download.ts";
 import { runJudged } from "./judged_command.ts";
+import { logEntryOf } from "./log_entry.ts";
+import { mayStartSlowly, STILL_STARTING } from "./slow_start.ts";
 import { type InputCommand, withInput } from "./piped_input.ts";
 import type { Progress } from "./progress.ts";
 import { script } from "./command_text.ts";
@@ -30,6 +33,8 @@ interface Delivery {
   /** The command on another node whose output is this command's input. */
   readonly source: InputCommand | "none";
   readonly progress: Progress;
+  /** The exit code with which the previous attempt has failed on this node, if there was one. */
+  readonly previousCode?: number | undefined;
 }
 
 /**
@@ -49,17 +54,24 @@ function withLatchLines(command: string, node: string, seen: Observation, wallMs
   return `${rosterLine}quorate_history=${quote(JSON.stringify(history))}\n${command}`;
 }
 
+/** A step may be tried a hundred times, so a further attempt is logged only if its result differs. */
+function logOfAttempt(entry: LogEntry, effect: Effect, previousCode: number | undefined): LogEntry {
+  if (mayStartSlowly(effect)) return { ...entry, unfinishedCode: STILL_STARTING };
+  return previousCode === undefined ? entry : { ...entry, isContinued: true, unfinishedCode: previousCode };
+}
+
 export async function send(
   execution: Execution,
   step: Step,
   action: Acting,
-  { session, text, source, progress }: Delivery,
+  { session, text, source, progress, previousCode }: Delivery,
 ): Promise<Reply> {
   const { run } = execution;
   const { effect, timeoutMs } = step;
   if (session === undefined) return await run.outside.here(text, { timeoutMs });
-  if (action.do === "fetch") return await fetchFile(run, session, action, timeoutMs, progress);
-  if (action.do === "put") return await putFile(run, session, action, timeoutMs, progress);
+  const entry = logEntryOf(run, step.id);
+  if (action.do === "fetch") return await fetchFile(run, session, action, timeoutMs, progress, entry);
+  if (action.do === "put") return await putFile(run, session, action, timeoutMs, progress, entry);
   if (action.command.judged !== undefined) return await runJudged(execution, step, session, action.command);
 
   // Set the deadline before fetching the step's input from another node, because the facts age during that time too.
@@ -76,6 +88,7 @@ export async function send(
   return await session.run(body, {
     timeoutMs,
     about: { step: step.id, effect },
+    log: logOfAttempt(entry, effect, previousCode),
     ...mustStartSoon && { notAfterMs: Math.max(0, latestStart - run.outside.clock.now()) },
   });
 }

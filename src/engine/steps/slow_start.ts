@@ -9,16 +9,20 @@ import { findCause } from "../../model/diagnosis.ts";
 import type { Failure, StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { script } from "./command_text.ts";
+import { logEntryOf } from "./log_entry.ts";
 import { type Execution, leaseForbids, sessionOn, type StepEnd, whyStopped } from "./step_context.ts";
 import { rollsBack, Waiting } from "./waiting.ts";
 
 /** The exit code for "still starting": EX_TEMPFAIL of sysexits.h. Neither systemctl nor `timeout` exits with this code. */
-const STILL_STARTING = 75;
+export const STILL_STARTING = 75;
 const PAUSE_MS = 300;
 /** After this many lost replies in a row, the start is left to the next run. */
 const LOST_TRIES = 3;
+
+export const mayStartSlowly = ({ does }: Effect): boolean => does === "starts" || does === "restarts";
 
 export const isStillStarting = (reply: Reply): boolean =>
   reply.kind === "exited" && reply.code === STILL_STARTING;
@@ -44,9 +48,7 @@ export async function untilStarted(
   const { run, view } = execution;
   const { clock } = run.outside;
   let reply = first;
-  if ((step.effect.does !== "starts" && step.effect.does !== "restarts") || !isStillStarting(reply)) {
-    return { reply };
-  }
+  if (!mayStartSlowly(step.effect) || !isStillStarting(reply)) return { reply };
   const { unit } = placedAt(run.service, run.target.nodes, on);
   // A restart ignores the stalls recorded so far. They belong to the former process, which may take a while to exit.
   const knownStalls = step.effect.does === "restarts" ? {} : execution.knownStalls;
@@ -79,6 +81,7 @@ export async function untilStarted(
     if ("kind" in session) return { reply, end: session };
     reply = await session.run(script(text, run, on, { waitedMs: clock.now() - sentAt }), {
       timeoutMs: step.timeoutMs,
+      log: { ...logEntryOf(run, step.id), isContinued: true, unfinishedCode: STILL_STARTING },
     });
     if (isStillStarting(reply)) lostReplies = 0;
     else if (reply.kind === "exited") return { reply };

@@ -10,7 +10,8 @@ import { majorityWorks, probeText } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { forbidsEffect } from "../../rules/effects.ts";
 import { NOT_AFTER_MS } from "./send.ts";
-import { isStillStarting } from "./slow_start.ts";
+import { logEntryOf } from "./log_entry.ts";
+import { isStillStarting, STILL_STARTING } from "./slow_start.ts";
 import { filledIn, script } from "./command_text.ts";
 import { type Execution, leaseForbids, sessionOn } from "./step_context.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
@@ -95,6 +96,10 @@ async function undoStep(execution: Execution, step: Step, reversal: Undo): Promi
     const reply = await session.run(script(text, execution.run, on), {
       timeoutMs: UNDO_MS,
       notAfterMs: NOT_AFTER_MS,
+      log: {
+        ...logEntryOf(execution.run, `undo:${step.id}`),
+        ...reversal.effect.does === "starts" && { unfinishedCode: STILL_STARTING },
+      },
     });
     execution.view.invalidate();
     // Check the effect of the undo too. Undoing a join removes a member, and could remove the wrong one.

@@ -4,7 +4,7 @@
  * @module
  */
 import { dirname } from "node:path";
-import { LARGE_FILE, type Reply, type Session } from "../../model/fleet.ts";
+import { LARGE_FILE, type LogEntry, type Reply, type Session } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
@@ -21,15 +21,21 @@ export async function putFile(
   { from, to, sha256 }: Extract<Acting, { do: "put" }>,
   timeoutMs: number,
   progress?: Progress,
+  entry?: LogEntry,
 ): Promise<Reply> {
   const part = `${to}.part`;
   const functions = shellFor("quorate_part quorate_sync quorate_sha256", "");
   const deadline = outside.clock.now() + timeoutMs;
-  const run = (script: string) =>
-    session.run(script, { timeoutMs: Math.max(1, deadline - outside.clock.now()) });
+  // The first script logs the start, and the last one the success. Any of them logs its failure.
+  const run = (script: string, place?: "first" | "last") =>
+    session.run(script, {
+      timeoutMs: Math.max(1, deadline - outside.clock.now()),
+      ...entry &&
+        { log: { ...entry, isContinued: place !== "first", ...place !== "last" && { unfinishedCode: 0 } } },
+    });
   try {
     using file = await outside.store.open(from);
-    const created = await run(`umask 077; mkdir -p -- ${quote(dirname(to))} && : >${quote(part)}`);
+    const created = await run(`umask 077; mkdir -p -- ${quote(dirname(to))} && : >${quote(part)}`, "first");
     if (created.kind !== "exited" || created.code !== 0) return created;
     const chunkAt = (offset: number): Promise<Uint8Array> => {
       progress?.(offset, file.size);
@@ -71,7 +77,7 @@ export async function putFile(
           `compare both hashes with the output of \`sha256sum ${from}\` on this machine; the next run uploads the file again`,
       };
     }
-    return await run(`mv -f -- ${quote(part)} ${quote(to)}`);
+    return await run(`mv -f -- ${quote(part)} ${quote(to)}`, "last");
   } catch (error) {
     return failedHere(from, error);
   }

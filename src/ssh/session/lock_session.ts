@@ -7,6 +7,7 @@ import { AnswerReader } from "./reply_frames.ts";
 import { type CommandEnd, type Connection, lost } from "../client.ts";
 import { agentInput, BUSY, newTag, pingFrame, quitFrame, runFrame } from "./login_shell_and_sudo.ts";
 import { type ExecSettings, GRACE_MS, keepShellReady, RemoteShell, replyOf, withoutAnswer } from "./exec.ts";
+import { withSystemLog } from "./system_log.ts";
 import { isTrouble, unreachable } from "../trouble.ts";
 import type { ReplyStreams } from "./reply_frames.ts";
 import type { Reply, Session, SessionReply, Trouble } from "../../model/fleet.ts";
@@ -90,7 +91,7 @@ class AgentSession implements Session {
 
   async run(
     script: string,
-    { timeoutMs, notAfterMs = START_WITHIN_MS, maxOutput = this.#settings.maxOutput }: Parameters<
+    { timeoutMs, notAfterMs = START_WITHIN_MS, maxOutput = this.#settings.maxOutput, log }: Parameters<
       Session["run"]
     >[1],
   ): Promise<Reply> {
@@ -101,7 +102,7 @@ class AgentSession implements Session {
         begun = performance.now();
         // The node read its clock before its reply arrived. So at the time `latest`, its uptime is at least this value.
         const notAfter = this.#uptime + (latest - this.#repliedAt) / 10;
-        return runFrame(tag, script, timeoutMs, Math.max(1, Math.floor(notAfter)));
+        return runFrame(tag, withSystemLog(script, log), timeoutMs, Math.max(1, Math.floor(notAfter)));
       },
       notAfterMs + timeoutMs + GRACE_MS,
       maxOutput,

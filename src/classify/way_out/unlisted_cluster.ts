@@ -46,7 +46,7 @@ const toConfig = (advice: string): Omit<CandidateWay, "loses"> => ({
 
 function useItsConfig({ hosts, otherConfig }: UnlistedCluster): CandidateWay {
   const edit = otherConfig === undefined
-    ? `list ${hosts.map(oldHostText).join(", ")} under \`nodes:\`, and only them under \`members:\``
+    ? `list only ${hosts.map(oldHostText).join(", ")} under \`nodes:\` and \`members:\``
     : `use the config ${otherConfig}`;
   return { ...toConfig(`${edit}. To move the cluster afterwards, see docs/failover.md`), loses: null };
 }
@@ -56,11 +56,16 @@ function bringBack(
   { clusterId, hosts }: UnlistedCluster,
   kind?: ReasonKind,
 ): CandidateWay {
+  const names = hosts.map(oldHostText).join(", ");
   const orForget = kind === "vanished"
     ? `. If that cluster was destroyed on purpose, run \`quorate forget ${target.service} --cluster-id ${clusterId}\``
     : ". Keep clients away from the replaced cluster";
   return {
-    ...toConfig(`bring ${hosts.map(oldHostText).join(", ")} back, also into the config${orForget}`),
+    ...toConfig(
+      `if you can, bring ${names} back, and list ${
+        hosts.length === 1 ? "it" : "them"
+      } in the config${orForget}`,
+    ),
     loses: `${UNKNOWN_LOSS} until the data there can be read`,
   };
 }

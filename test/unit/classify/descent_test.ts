@@ -113,7 +113,7 @@ Deno.test("if the successor serves, the screen says where, and offers no older d
     const seen of [withAside([asideOf("old")], { hasNoBackup: true }), withOldDisks({}), serving, silent]
   ) {
     const state = reverted(seen, "serves");
-    assert.match(screenOf(state), /Problem .*serves on n4 \(10\.0\.0\.4\).*\nNext +List n4 /);
+    assert.match(screenOf(state), /Problem .*serves on n4 \(10\.0\.0\.4\).*\nNext +List only n4 /);
     assert.deepEqual(sourcesOf(state), []);
   }
 });
@@ -122,7 +122,7 @@ Deno.test("a silent successor is given up only under its condition, on the scree
   const state = reverted(withOldDisks(backupOf("new", 9), unreachable), "silent");
   assert.match(
     screenOf(state),
-    /Next +Bring n4 .*\n(.*\n)+Other +If 10\.0\.0\.4 and n3 are gone for good:\n(.*\n)* +quorate restore kv --foreign --gone 10\.0\.0\.4 --gone n3\n/,
+    /Next +If you can, bring n4 .*\n(.*\n)+Other +If 10\.0\.0\.4 and n3 are gone for good:\n(.*\n)* +quorate restore kv --foreign --gone 10\.0\.0\.4 --gone n3\n/,
   );
   assert.match(
     JSON.stringify(classify(state)),

@@ -4,7 +4,7 @@
  *
  * `deno task mutants 300 2 S6 S7 static` plants only the bugs of these rules and of this service's playbook: etcd, zookeeper
  * or static. `lasting` selects the bugs about diverged data, damaged data and blocked paths, `blind` those
- * that need a blinded observer, and `bystander` those that need a second cluster.
+ * that need a blinded observer, `bystander` those that need a second cluster, and `failover` those that need a second site.
  *
  * @module
  */
@@ -14,6 +14,7 @@ import { lastingMutants } from "../test/sim/lasting_mutants.ts";
 import { Copy } from "../test/sim/plant.ts";
 import { type Detection, readDetections, writeDetections } from "../test/sim/detections.ts";
 import { reportFigures } from "../test/figures.ts";
+import { failoverMutants } from "../test/sim/failover/mutants.ts";
 import { bystanderMutants } from "../test/sim/bystander/mutants.ts";
 import { blindMutants } from "../test/sim/blind/mutants.ts";
 
@@ -35,6 +36,7 @@ const playbooks = {
   lasting: lastingMutants,
   blind: blindMutants,
   bystander: bystanderMutants,
+  failover: failoverMutants,
 };
 const asked = (name: string): boolean => only.length === 0 || only.includes(name);
 const noticed = new Map([

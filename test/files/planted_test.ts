@@ -9,6 +9,7 @@ import { cephMutants, playbookMutants, staticMutants, zookeeperMutants } from ".
 import { edited } from "../sim/plant.ts";
 import { ruleMutants } from "../sim/rule_mutants.ts";
 import { blindMutants } from "../sim/blind/mutants.ts";
+import { failoverMutants } from "../sim/failover/mutants.ts";
 import { bystanderMutants } from "../sim/bystander/mutants.ts";
 
 const bugs = [
@@ -19,6 +20,7 @@ const bugs = [
   ...lastingMutants,
   ...blindMutants,
   ...bystanderMutants,
+  ...failoverMutants,
 ];
 
 for (const mutant of [...bugs, ...cephMutants]) {

@@ -2,16 +2,17 @@
  * Plays seeds until an invariant is violated, and prints the result as one line of JSON. It runs in copies of
  * the source that have a planted bug.
  *
- * `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]] [--lost|--blind|--bystander]`
+ * `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]] [--lost|--blind|--bystander|--failovers]`
  *
  * If an invariant is named, violations of other invariants do not count. With `--lost`, the cluster loses its
  * majority. With `--blind`, Quorate loses its view. With `--bystander`, a second cluster has the same service
- * name.
+ * name. With `--failovers`, the service moves between two sites.
  */
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { isSubject, subjects } from "./subject.ts";
 import { playLoss } from "./loss_schedule.ts";
 import { playBeside } from "./bystander/schedule.ts";
+import { playFailovers } from "./failover/story.ts";
 import { playBlinded } from "./blind/schedule.ts";
 
 export interface Hunted {
@@ -25,7 +26,8 @@ if (import.meta.main) {
     !arg.startsWith("--")
   );
   const playAlone = Deno.args.includes("--lost") ? playLoss : playSchedule;
-  const play = Deno.args.includes("--bystander") ? playBeside : playAlone;
+  const playOnOneSite = Deno.args.includes("--bystander") ? playBeside : playAlone;
+  const play = Deno.args.includes("--failovers") ? playFailovers : playOnOneSite;
   const [first, count] = [Number(from), Number(seeds)];
   const subject = subjects[isSubject(service) ? service : "etcd"]();
   let found: Hunted = { seed: undefined, invariant: undefined, story: undefined };

@@ -14,6 +14,8 @@ export interface Mutant {
   readonly isBlinded?: true;
   /** The schedules with a bystander cluster catch the bug. */
   readonly hasBystander?: true;
+  /** The stories in which the service moves between two sites catch the bug. */
+  readonly hasFailovers?: true;
   /** The tests that catch the bug if the first seeds do not. */
   readonly tests?: readonly string[];
   /** The service whose seeds catch the bug. @default etcd */

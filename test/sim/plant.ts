@@ -69,7 +69,7 @@ export class Copy implements Disposable {
 
   /** Plays seeds until the invariant that the bug names is violated, or any invariant if it names none. */
   async hunt(
-    { service, invariant, way, isBlinded, hasBystander }: Mutant & { readonly way?: "recover" },
+    { service, invariant, way, isBlinded, hasBystander, hasFailovers }: Mutant & { readonly way?: "recover" },
     seeds: number,
     first = 1,
   ): Promise<Hunted> {
@@ -81,6 +81,7 @@ export class Copy implements Disposable {
       way ? "--lost" : [],
       isBlinded ? "--blind" : [],
       hasBystander ? "--bystander" : [],
+      hasFailovers ? "--failovers" : [],
     ].flat().map(String);
     const { code, out, err } = await this.deno("run", "-A", "--no-check", "test/sim/hunt.ts", ...args);
     if (code !== 0) throw new Error(err);

@@ -10,6 +10,7 @@ import { lastingMutants } from "./lasting_mutants.ts";
 import { Copy, edited } from "./plant.ts";
 import { ruleMutants } from "./rule_mutants.ts";
 import { furtherTest } from "../lab/scope.ts";
+import { failoverMutants } from "./failover/mutants.ts";
 import { bystanderMutants } from "./bystander/mutants.ts";
 import { blindMutants } from "./blind/mutants.ts";
 
@@ -43,6 +44,7 @@ const bugs = [
   ...lastingMutants,
   ...blindMutants.filter(({ tests }) => tests === undefined),
   ...bystanderMutants,
+  ...failoverMutants,
 ];
 
 Deno.test("every planted bug still applies to the source", () => {

@@ -89,7 +89,8 @@ export class Connections {
         const reply = await place.outside.fleet.lock(place.host.name, path);
         if (reply.kind !== "held") return reply;
         const isListed = nodes.some((node) => node.name === name && node.former === undefined);
-        if (place.site !== this.site && !isListed) this.#foreignLock = place;
+        const isGivenUp = this.scene.succession?.mayFence(place.host);
+        if (place.site !== this.site && !isListed && !isGivenUp) this.#foreignLock = place;
         return { kind: "held", session: this.#watched(place, name, reply.session) };
       },
       fetch: async (name, ...rest) => {
@@ -117,15 +118,24 @@ export class Connections {
         return session.held;
       },
       run: async (script, options) =>
-        this.#forbid(place, options.about) ?? await session.run(script, options),
+        this.#forbid(place, options.about) ?? await this.#judged(place, () => session.run(script, options)),
       alive: (withinMs) => session.alive(withinMs),
       close: () => session.close(),
     };
   }
 
+  /** Runs a step. The invariants of the other site protect its cluster's quorum, so they rest once that is given up. */
+  async #judged({ site, site: { world }, host }: Place, step: () => Promise<Reply>): Promise<Reply> {
+    if (site === this.site || !this.scene.succession?.mayFence(host)) return await step();
+    const { violate } = world;
+    world.violate = () => {};
+    return await step().finally(() => world.violate = violate);
+  }
+
   /** Checks a step against the invariants. If it violates one, it is not run, and the result is its reply. */
   #forbid(place: Place, about: About | undefined): Reply | undefined {
     if (about === undefined || about.effect.does === "nothing") return undefined;
+    if (this.scene.succession?.mayFence(place.host)) return undefined;
     if (place.site === this.site && this.scene.monitor?.site !== this.site) return undefined;
     this.#violate(place.site === this.site ? UNCHANGED : ONLY_OWN_HOSTS, `the step ${about.step}`, place);
     return unreachable(place.host.name, "an invariant is violated");

@@ -107,7 +107,7 @@ export class Process {
     const { origin, target, outside: { fleet, store: files } } = run;
     assert.ok(origin);
     const connections = this.#connections;
-    const { stateDirs } = this.scene;
+    const { stateDirs, succession } = this.scene;
     const simulated = this.run.outside(stateDirs.stateIn(origin.state.dir));
     const store: Store = {
       ...simulated.store,
@@ -131,6 +131,7 @@ export class Process {
         fleet,
         checks: connections.checksOver(fleet, target.nodes),
         returns: connections.returnNotesOn(target.nodes),
+        ...succession && { ownBackups: () => Promise.resolve(succession.ownBackups()) },
         publish: () => Promise.resolve(this.#publish()),
       },
     };
@@ -138,6 +139,7 @@ export class Process {
 
   #publish(): undefined {
     const { site, file: { publishesTo } } = this;
+    this.scene.succession?.published(site);
     if (publishesTo === site) return;
     site.world.violate(
       OWN_CLIENTS,

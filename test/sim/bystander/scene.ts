@@ -5,11 +5,13 @@
  */
 import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
 import { type RecoveryMethod, restoreChange } from "../../../src/engine/recovery_proposal.ts";
+import type { DatedBackups } from "../../../src/model/descent.ts";
 import type { Happening } from "../../../src/model/event.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";
 import { runCommand, valuesOf } from "../../../src/sim/command_line.ts";
+import type { Host } from "../../../src/sim/host.ts";
 import { Run, SimulatedManager } from "../../../src/sim/manager.ts";
 import type { Random } from "../../../src/sim/random.ts";
 import type { EngineWork } from "../../../src/sim/surroundings.ts";
@@ -63,6 +65,16 @@ export interface Circumstances {
   readonly file?: ConfigFile;
   readonly manager?: string;
   readonly mayBeKilled?: boolean;
+  /** Replaces the engine's work for the command. */
+  readonly work?: EngineWork;
+}
+
+/** For a scene in which one service moves between the two sites, instead of two clusters that must stay apart. */
+export interface Succession {
+  published(site: Site): void;
+  /** Whether an operator has given up the cluster on this host. */
+  mayFence(host: Host): boolean;
+  ownBackups(): DatedBackups;
 }
 
 export interface Ended {
@@ -77,6 +89,7 @@ export class Scene {
   isRouted = true;
   /** Watches the original while a copy is made, and then the bystander. */
   monitor: Monitor | undefined;
+  succession: Succession | undefined;
   #commands = 0;
 
   constructor(
@@ -135,7 +148,7 @@ export class Scene {
     const work: EngineWork = args[0] === "restore"
       ? restoring(emit)
       : (bound, succession) => runCommand(bound, args, emit, succession);
-    const managed = new Process(this, site, file, run).manage(args, work);
+    const managed = new Process(this, site, file, run).manage(args, circumstances.work ?? work);
     const end = await finished(
       this.tested.world,
       Promise.race([managed, run.death.then(() => ({ outcome: "killed" }))]),
@@ -172,9 +185,10 @@ export class Scene {
 }
 
 /** The engine's work for a `restore`. The content of the snapshot is `World.restored`. */
-const restoring = (emit: (happening: Happening) => void): EngineWork => (run, succession) => {
+const restoring = (emit: (happening: Happening) => void): EngineWork => async (run, succession) => {
+  const known = await run.outside.store.readMemory();
   const method: RecoveryMethod = {
-    judge: (seen, surveyed, gone = []) => judgeRestore(run.target, seen, surveyed, { gone }),
+    judge: (seen, surveyed, gone = []) => judgeRestore(run.target, seen, surveyed, { gone, known }),
     change: (begins, token) => {
       if (begins.kind !== "snapshot") throw new TypeError("Cannot restore without a snapshot");
       return restoreChange(begins, token, { path: "snapshot", sha256: "0".repeat(64) });
@@ -183,5 +197,5 @@ const restoring = (emit: (happening: Happening) => void): EngineWork => (run, su
     watching: () => {},
     confirm: () => Promise.resolve(true),
   };
-  return runRecovery(run, method, emit, new AbortController().signal);
+  return await runRecovery(run, method, emit, new AbortController().signal);
 };

@@ -72,3 +72,18 @@ furtherTest("Ceph monitors are recovered from one disk, with every acknowledged 
     },
   );
 });
+
+furtherTest("an interrupted recovery of Ceph monitors names `apply`, which finishes it", async () => {
+  await using site = await Monitors.up("ceph-halted", 3);
+  const config = await site.formed(THREE, { policy: { deadAfter: "0s", stabilize: "0s" } });
+  assert.ok(await site.note("n1", "early"));
+  for (const host of THREE) await site.lab.must(host, `systemctl stop ${site.unitOn(host)}`);
+  for (const host of ["n2", "n3"]) await site.lab.wipe(host, site.dataOn(host));
+
+  const running = site.start(config, "recover", "storage", "--yes-lose-writes", "-o", "json");
+  await running.says(/"event":"stepStarted","step":{"id":"succeed/, 300_000);
+  running.kill("SIGTERM");
+  assert.match((await running.exited).stdout, /"event":"runEnded".*`quorate apply storage`/);
+  await site.converges(config, ...THREE);
+  assert.ok((await site.noted("n1")).has("early"));
+});

@@ -93,7 +93,7 @@ furtherTest("unfinished joins of a single member are named and undone", async (t
     assert.match(await site.prints(alone, 4, "apply"), /never started, as far as n1 knows/);
     const { out, err } = await site.quorate(alone, "audit");
     const output = (out + err).replaceAll(/\s+/g, " ");
-    assert.match(output, /Next quorate recover metadata --gone n2/);
+    assert.match(output, /Next If n2 is gone for good: quorate recover metadata --gone n2/);
     assert.doesNotMatch(output, /bring n2 back|only n2/i);
     await site.exits(alone, 0, "recover metadata --gone n2 --yes-lose-writes");
     await site.mustBe("n1");

@@ -410,3 +410,19 @@ Deno.test("the disk of a pod in the kubelet's back-off is also read again", asyn
   await runRecovery(backingOff, how, (happening) => world.events.push(happening), world.stop.signal);
   assert.deepEqual(deeds(world), ["n1: fence n1", "n2: fence n2"]);
 });
+
+for (
+  const [after, advice] of [["fence n2", /same command again/], ["succeed", /`quorate apply kv`/]] as const
+) {
+  Deno.test(`a recovery that is interrupted after "${after}" names the command that continues it`, async () => {
+    const plain = serviceWith([]);
+    const start = step("start", run(sh`start`), { on: node(host("n2")), effect: nothing, idempotent: true });
+    const steps: Service["steps"] = (change, context) => [...plain.steps(change, context), start];
+    const { world, go } = lost(yes, "n1 n2 n3 n4 n5", [], { steps });
+    world.onRun = (command) => {
+      if (command.startsWith(after)) world.stop.abort();
+    };
+    assert.equal((await go()).outcome, "unfinished");
+    assert.match(world.events.find((event) => event.event === "runEnded")?.why ?? "", advice);
+  });
+}

@@ -645,3 +645,20 @@ Deno.test("a log that can be replayed comes before the default snapshot", () => 
   const restore = judgeRestore(t, look(nodes), logs, { gone: ["n2", "n3"] }, { name: "last", revision: 40n });
   assert.match(advice(restore), /quorate recover \S+ --from n1 --gone n2 --gone n3 .*--snapshot last$/);
 });
+
+Deno.test("a repeated restore says `apply` while its new cluster lacks members", () => {
+  const adviceWith = (members: string): string => {
+    const refusals = judgeRestore(t, cluster(t, members), {}, { gone: [] });
+    return "kind" in refusals ? assert.fail() : refusals[0]?.unblock ?? "";
+  };
+  assert.match(adviceWith("n1"), /^the cluster serves, but still lacks n2, n3: run `quorate apply kv`/);
+  assert.match(adviceWith("n1 n2 n3"), /^the cluster works/);
+});
+
+Deno.test("a restore does not claim that a replaced cluster's disk has later writes", () => {
+  const holdersWith = (former: readonly string[]): number => {
+    const restore = judgeRestore(t, look({}), surveyed, { gone: ["n2", "n3"], known: { former } });
+    return "kind" in restore ? restore.survivors.length : assert.fail();
+  };
+  assert.deepEqual([holdersWith([]), holdersWith([clusterId])], [1, 0]);
+});

@@ -18,11 +18,12 @@ type Outdated = Problem & Required<Pick<Problem, "nodes" | "unblock">> & {
 };
 
 /** The advice is the config that matches the cluster. Undefined unless both signs of an outdated config are there. */
-export function outdatedConfig({ target, seen, judge: { claims } }: Input): Outdated | undefined {
+export function outdatedConfig(input: Input): Outdated | undefined {
+  const { target, seen, judge: { claims } } = input;
   const { recordedMembers } = target;
   if (seen.state !== "held" || seen.conflicts.length > 0 || !claims || !recordedMembers) return undefined;
   const unknown = voters(seen).filter(({ id, node, health }) =>
-    health === "healthy" && node === undefined && !recordedMembers.includes(id)
+    health === "healthy" && !isDesired(input, node) && !recordedMembers.includes(id)
   );
   const nodes = target.desired.filter((node) =>
     memberOn(seen, node.name) === undefined &&
@@ -39,7 +40,8 @@ export function outdatedConfig({ target, seen, judge: { claims } }: Input): Outd
       `the config is probably outdated: ${removed} has left the cluster, and the healthy voter ${present} ` +
       "was in no config that this manager has applied",
     unblock:
-      `use the current config, or put ${present} in the place of ${removed}, under \`nodes:\` and \`members:\``,
+      `use the current config, or put ${present} in the place of ${removed}, under \`nodes:\` and \`members:\`. ` +
+      `If ${removed} is meant to return, keep both under \`nodes:\`: no healthy voter leaves before ${removed} has joined`,
     preconditions: [{ kind: "configured", key: "members" }],
     loses: null,
   };

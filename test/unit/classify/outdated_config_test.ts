@@ -10,6 +10,7 @@ interface Situation {
   readonly members?: string;
   readonly n3?: Partial<NodeFacts>;
   readonly policy?: Partial<Policy>;
+  readonly isN4UnderNodes?: boolean;
   readonly hasListedN4?: boolean;
   readonly hasRemovedN3?: boolean;
 }
@@ -29,13 +30,18 @@ function assessed(situation: Situation): Assessment {
   const latch = typeof n1.latch === "object" ? { ...n1.latch, ...hasRemovedN3 && { roster } } : assert.fail();
   const seen: Observation = {
     ...whole,
-    nodes: { ...nodes, n1: { ...n1, latch } },
-    members: whole.members.map((member) => member.node === "n4" ? { ...member, node: undefined } : member),
+    nodes: { ...situation.isN4UnderNodes ? whole.nodes : nodes, n1: { ...n1, latch } },
+    members: whole.members.map((member) =>
+      member.node === "n4" && !situation.isN4UnderNodes ? { ...member, node: undefined } : member
+    ),
   };
   const recordedMembers = whole.members.filter(({ node }) => hasListedN4 || node !== "n4").map(({ id }) =>
     id
   );
-  const base = input({ ...target(members, "n1 n2 n3", policy), recordedMembers }, seen);
+  const base = input(
+    { ...target(members, Object.keys(seen.nodes).join(" "), policy), recordedMembers },
+    seen,
+  );
   const claims: typeof base.judge.claims = ({ peerUrls }, { name }) =>
     peerUrls.join().includes(host(name).address);
   return assess({ ...base, judge: { ...base.judge, claims } });
@@ -59,6 +65,12 @@ for (const [title, n3] of Object.entries({ "is off": unreachable, "is empty": {}
 Deno.test("an outdated config is named, although its replacement is permitted and stays the verdict", () => {
   const { problems, ways, verdict } = assessed({ n3: {}, policy: { removeUnfenced: true } });
   assert.equal(verdict.kind === "change" && verdict.change.case, "replace");
+  assert.match(problems[0]?.evidence ?? "", OUTDATED);
+  assert.match(ways[0]?.text ?? "", ADVICE);
+});
+
+Deno.test("an outdated config is named if it has the new voter only under `nodes:`", () => {
+  const { problems, ways } = assessed({ isN4UnderNodes: true });
   assert.match(problems[0]?.evidence ?? "", OUTDATED);
   assert.match(ways[0]?.text ?? "", ADVICE);
 });

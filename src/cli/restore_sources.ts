@@ -117,11 +117,11 @@ export async function findSnapshots(
     );
   }
   const { retrieve } = await import("../features/backup/download_for_restore.ts");
-  const bytes = Math.max(0, ...copies.map(({ manifest }) => manifest.bytes));
+  const folderFor = (bytes: number): string => downloads.folderFor(bytes, backups.policy.dir);
   const copy = await retrieve(
-    { ...backups, folder: downloads.folderFor(bytes, backups.policy.dir) },
+    backups,
     { ...listing, copies },
-    { snapshot, localMs: local[0]?.takenMs, identities, warn },
+    { snapshot, localMs: local[0]?.takenMs, identities, warn, folderFor },
     nowMs,
   );
   if (copy === undefined) return foundAs(localCandidates);

@@ -24,6 +24,10 @@ Deno.test("etcd: the screens lead to the newest data, and no client is sent to a
   assert.deepEqual(DRAWN.filter((what) => !drawn.has(what)), []);
 });
 
+Deno.test("zookeeper: the screens lead to the newest data", async () => {
+  await allHold(playFailovers, subjects.zookeeper(), upTo(long ? 30 : 2));
+});
+
 furtherTest("the screens lead to the newest data in fresh seeds", async () => {
   await allHold(playFailovers, subjects.etcd(), freshSeeds(20));
 });

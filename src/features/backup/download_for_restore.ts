@@ -21,6 +21,8 @@ interface Selection {
   /** The text of the file with the private keys. */
   readonly identities: string | undefined;
   warn(text: string): void;
+  /** The folder for a snapshot of this size. Defaults to that of the backups. */
+  folderFor?(bytes: number): string;
 }
 
 type Retrieved = {
@@ -35,7 +37,7 @@ type Retrieved = {
 };
 
 /**
- * Downloads the selected copy to `backups.folder`; undefined if none is selected. If a copy is unusable, tries the same backup at the other
+ * Downloads the selected copy; undefined if none is selected. If a copy is unusable, tries the same backup at the other
  * targets, but never an older backup.
  */
 export async function retrieve(
@@ -67,8 +69,9 @@ export async function retrieve(
   const failures: string[] = [];
   for (const copy of wanted) {
     try {
-      await Deno.mkdir(backups.folder, { recursive: true, mode: 0o700 });
-      const downloadPath = join(backups.folder, `downloaded-${copy.manifest.name}`);
+      const folder = selection.folderFor?.(copy.manifest.bytes) ?? backups.folder;
+      await Deno.mkdir(folder, { recursive: true, mode: 0o700 });
+      const downloadPath = join(folder, `downloaded-${copy.manifest.name}`);
       const prefix = await downloadCopy(backups, copy, selection.identities, downloadPath);
       [...failures, `using the copy ${copy.url}`].forEach(selection.warn);
       if (backups.policy.encryptTo !== undefined && !copy.url.endsWith(".age")) {

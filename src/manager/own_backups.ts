@@ -31,7 +31,9 @@ export async function ownBackups(
   }));
   const otherIds = statesOf(root, chosen).map(({ owner }) => owner?.clusterId)
     .filter((clusterId) => clusterId !== state.owner?.clusterId);
-  const copied = copies.map(({ manifest: { name, clusterId } }) => ({ clusterId, takenMs: takenMs(name) }))
+  const copied = copies.map(({ manifest }) => manifest)
+    .filter(({ copyName }) => copyName === undefined || copyName === state.owner?.copyName)
+    .map(({ name, clusterId }) => ({ clusterId, takenMs: takenMs(name) }))
     .filter(({ clusterId }) => !otherIds.includes(clusterId));
   return { found: [...snapshots, ...copied], isComplete: local !== undefined && errors.length === 0 };
 }

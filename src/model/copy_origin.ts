@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { formerClusters, type Observation } from "./observation.ts";
 
 export interface CopyOrigin {
   /** When the snapshot was taken from which the copy has its data. Undefined if that is unknown. */
@@ -31,8 +30,8 @@ export function originEntry(former: readonly string[], name: string, origin: Cop
 }
 
 /** Undefined if the latches record nothing, as for clones, and for a copy that release 0.7.0 has made. */
-export function latchedOrigin(nodes: Observation["nodes"], name: string): CopyOrigin | undefined {
-  const newest = entriesOf(formerClusters(nodes), name).at(-1);
+export function latchedOrigin(former: Iterable<string>, name: string): CopyOrigin | undefined {
+  const newest = entriesOf(former, name).at(-1);
   if (newest === undefined) return undefined;
   const [, , , time, state, originalId] = newest;
   return {

@@ -6,7 +6,7 @@
  */
 import type { AbandonedIncidents } from "../../alerts/abandoned_incidents.ts";
 import { latchedOrigin } from "../../model/copy_origin.ts";
-import { type Observation, originalClusters } from "../../model/observation.ts";
+import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
 import { clusterKeyIn } from "../../state/paths.ts";
 import { fileStore } from "../../state/store.ts";
 import type { RunIngredients } from "../compose.ts";
@@ -28,7 +28,7 @@ export async function originalOf(
   seen: Observation,
   name: string,
 ): Promise<Original> {
-  const { dataMs, wasSilent = false, originalId } = latchedOrigin(seen.nodes, name) ?? {};
+  const { dataMs, wasSilent = false, originalId } = latchedOrigin(formerClusters(seen.nodes), name) ?? {};
   // Clones that serve without a recovery have the id of their original.
   const id = originalId ?? originalClusters(seen.nodes).at(-1) ?? seen.clusterId ?? "";
   const others = statesOf(root, chosen).filter(({ dir, owner }) => dir !== own.dir && owner !== undefined);

@@ -7,7 +7,6 @@ import { listCopies } from "../../features/backup/copies.ts";
 import { takenMs } from "../../features/backup/manifest.ts";
 import { localBackups } from "../../features/backup/records.ts";
 import { isFuture } from "../../features/backup/retention.ts";
-import { serves } from "../../model/member_lists.ts";
 import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
 import type { OldHost } from "../../model/old_cluster.ts";
 import { snapshotsDir } from "../../state/paths.ts";
@@ -15,6 +14,7 @@ import { allSnapshots } from "../../state/snapshots.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import { checkRecordedHost } from "../former_hosts/admission.ts";
 import { unlistedHosts } from "../former_hosts/mod.ts";
+import { namesOf, stateOf } from "../former_hosts/unlisted_cluster.ts";
 import type { OwnedState } from "./owner.ts";
 
 /** The original's recorded hosts. Empty if there is no record, or the config forbids all contact with them. */
@@ -28,10 +28,8 @@ export function checkOriginal(
     clusterId === state?.owner?.clusterId && removed === undefined
   );
   return Promise.all(members.map(async (known) => {
-    const { reached, view, process } = await checkRecordedHost(run, origin, known);
-    const host = { name: known.name, addresses: [known.address], isVoter: true, isRecorded: true };
-    if (!reached || process === "no") return { ...host, state: "silent" };
-    return { ...host, state: serves(view) ? "serves" : "answers" };
+    const facts = await checkRecordedHost(run, origin, known);
+    return { ...namesOf(known), state: stateOf(facts), isVoter: true, isRecorded: true };
   }));
 }
 

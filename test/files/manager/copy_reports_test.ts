@@ -8,7 +8,7 @@ import { ownershipState } from "../../../src/manager/former_hosts/protection.ts"
 import { alertKeyOf, inOwnState } from "../../../src/manager/own_cluster.ts";
 import { abandonedIncidents } from "../../../src/manager/own_state/original.ts";
 import { type CopyOrigin, latchedOrigin, originEntry } from "../../../src/model/copy_origin.ts";
-import { copyMark } from "../../../src/model/observation.ts";
+import { copyMark, formerClusters } from "../../../src/model/observation.ts";
 import type { ProtectionState } from "../../../src/model/protection.ts";
 import { withCopyName } from "../../../src/model/unconfirmed_copy.ts";
 import { cluster, target, unreachable } from "../../unit/core_samples.ts";
@@ -116,7 +116,7 @@ besideProduction("a restore records the time in its snapshot's name, and a silen
     const { nodes } = cluster(target("n1"), "n1", {
       nodes: { n1: serving("copy", STAGING, withLineage([], lineage)) },
     });
-    return latchedOrigin(nodes, lineage.copyName ?? assert.fail());
+    return latchedOrigin(formerClusters(nodes), lineage.copyName ?? assert.fail());
   };
   assert.deepEqual(await recorded(file), { dataMs: NOW - DAY, wasSilent: false, originalId: "production" });
   site.hosts[PRODUCTION] = unreachable;
@@ -198,7 +198,11 @@ besideProduction(
     for (const former of [[first, second], [second, first, originEntry([], "other", WEEK_OLD)]]) {
       site.hosts[STAGING] = serving("copy", STAGING, former);
       const { nodes } = await viewOf(site.runOf("/rehearsal.yaml", STAGING)).observe();
-      assert.deepEqual(latchedOrigin(nodes, NAME), { dataMs: NOW, wasSilent: false, originalId: "a:b.2" });
+      assert.deepEqual(latchedOrigin(formerClusters(nodes), NAME), {
+        dataMs: NOW,
+        wasSilent: false,
+        originalId: "a:b.2",
+      });
     }
   },
 );

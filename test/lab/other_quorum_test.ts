@@ -71,7 +71,7 @@ furtherTest("an etcd member that was forced into a new cluster is not adopted", 
   await using lab = await labUp({ name: "two-etcd", hosts: 2, etcd: "3.5" });
   const url = (host: string, port: number): string => `http://${lab.address(host)}:${port}`;
   const startEtcd = (host: string, more = ""): Promise<string> => {
-    const command = `/usr/bin/etcd --name ${host} --data-dir /srv/kv ${more} ` +
+    const command = `/usr/bin/etcd --name ${host} --data-dir /srv/kv --snapshot-count 1 ${more} ` +
       `--listen-client-urls ${url(host, 2379)} --advertise-client-urls ${url(host, 2379)} ` +
       `--listen-peer-urls ${url(host, 2380)} --initial-advertise-peer-urls ${url(host, 2380)} ` +
       `--initial-cluster n1=${url("n1", 2380)},n2=${url("n2", 2380)}`;
@@ -82,9 +82,14 @@ furtherTest("an etcd member that was forced into a new cluster is not adopted", 
   for (const host of ["n1", "n2"]) await startEtcd(host);
   await untilServes("n1");
   for (const host of ["n1", "n2"]) await lab.must(host, "systemctl stop kv");
+  // A member exits if it reaches a peer that has removed it. So each is forced while the other is stopped, and its
+  // snapshots keep it from replaying the former member list.
   for (const host of ["n1", "n2"]) {
     await startEtcd(host, "--force-new-cluster");
-    await untilServes(host);
+    for (let writes = 0; writes < 3; writes++) await untilServes(host);
+    await lab.must(host, "systemctl stop kv");
+  }
+  for (const host of ["n1", "n2"]) {
     await startEtcd(host);
     await untilServes(host);
   }

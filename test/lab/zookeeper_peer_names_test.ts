@@ -81,11 +81,11 @@ furtherTest(
       await mustSurviveElection(site, FOUR);
     });
 
-    await test.step("a server that would reject that member is not repaired", async () => {
-      await lab.must(
-        "n3",
-        "systemctl stop zookeeper; sed -i /clientHostname/d /etc/zookeeper/quorate/zoo.cfg",
-      );
+    await test.step("a server that would reject that member is reported, and is not repaired", async () => {
+      await lab.must("n3", "sed -i /clientHostname/d /etc/zookeeper/quorate/zoo.cfg");
+      const { out, err } = await site.quorate(configOf(site, FOUR, {}), "audit");
+      assert.match((out + err).replaceAll(/\s+/g, " "), notReady);
+      await lab.must("n3", "systemctl stop zookeeper");
       await lab.wipe("n3", DATA);
       assert.equal(await refusedCertificate(configOf(site, FOUR, {})), "n4");
     });

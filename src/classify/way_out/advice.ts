@@ -70,16 +70,20 @@ function alternativesToName(ways: readonly CandidateWay[]): readonly CandidateWa
   return last < 0 ? ways : ways.slice(0, last + 1);
 }
 
-/** The first kind of repair that the plugin does not support, unless one of the options already mentions that. */
+const isLimit = ({ reason, remedies = [] }: Refusal): boolean =>
+  reason?.kind === "unsupported" || remedies.some((remedy) => remedy.do === "set");
+
+/**
+ * The first kind of repair that the plugin does not support, or that needs a line in the config, unless one of the options
+ * already mentions that.
+ */
 function unmentionedLimit(closed: readonly ClosedWay[], ways: readonly CandidateWay[]): Advice["limit"] {
   const mentioned = ways.flatMap(({ action }) => {
     if (action.kind === "liftObjections") return action.objections;
     return "toLift" in action ? action.toLift : [];
   }).map(keyOf);
   for (const { rung, objections } of closed) {
-    const objection = objections.find((one) =>
-      one.reason?.kind === "unsupported" && !mentioned.includes(keyOf(one))
-    );
+    const objection = objections.find((one) => isLimit(one) && !mentioned.includes(keyOf(one)));
     if (objection !== undefined) return { rung, objection };
   }
   return undefined;

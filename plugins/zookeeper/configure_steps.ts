@@ -26,7 +26,7 @@ import {
 } from "quorate";
 import { authWord, type Context, layout, listFor } from "./context.ts";
 import { detailsOf } from "./details.ts";
-import { WORDS } from "./manual_advice.ts";
+import { allowsConf, withConf, WORDS } from "./manual_advice.ts";
 import { boundSettings, isStatic, type ZooKeeperOptions } from "./options.ts";
 import { digestOf, keepingExpiring, placeSettings, settingWords, unitFile } from "./settings/first_start.ts";
 import { defaultSettings, ownSettings, SAMPLE } from "./settings/drift.ts";
@@ -151,8 +151,13 @@ export function keysToJoin(
     ...ownSettings(joinOptions),
     ...boundSettings(node, joinOptions),
   };
+  // A new server gets `conf` now, which spares it a restart before the next change of the members.
+  const words = present[WORDS];
+  const lacksConf = isStatic(options) && options.configureMembers && !hasFile && words !== undefined &&
+    !allowsConf(words);
+  const conf = lacksConf ? { [WORDS]: withConf([options.settings[WORDS] ?? words]) } : {};
   return {
-    own: toWrite(node, seen, joinOptions, required),
+    own: { ...toWrite(node, seen, joinOptions, required), ...conf },
     defaults: Object.fromEntries(defaults),
   };
 }

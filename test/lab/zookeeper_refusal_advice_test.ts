@@ -63,11 +63,11 @@ furtherTest(
     await test.step("nothing is restarted before the operator allows the pause", async () => {
       const started = () => lab.each(["n1", "n3"], "systemctl show -p MainPID zookeeper");
       const before = await started();
-      await advises(site, /put another node in its place under `members:`/);
-      await set(site, "members", ["n1", "n4", "n3"]);
-      await advises(site, /set options.allowPause: true/i);
-      assert.deepEqual(await started(), before);
+      await advises(site, /set options.allowPause: true/);
       await set(site, "options", { allowPause: true });
+      await advises(site, /put another node in its place under `members:`/);
+      assert.deepEqual(await started(), before);
+      await set(site, "members", ["n1", "n4", "n3"]);
     });
 
     await test.step("the change is interrupted with two lists in use, and the lost host returns", async () => {

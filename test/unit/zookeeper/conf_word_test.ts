@@ -3,11 +3,24 @@ import assert from "node:assert/strict";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { choose } from "../../../src/classify/choose.ts";
+import { classify } from "../../../src/classify/classify.ts";
 import { due } from "../../../src/classify/input.ts";
 import type { Change, Verdict } from "../../../src/model/change.ts";
 import { type Observation, voters } from "../../../src/model/observation.ts";
 import { input, view } from "../core_samples.ts";
-import { add, detail, options, remove, replace, seenOf, setting, target, unwell, withNode } from "./lists.ts";
+import {
+  add,
+  commandsOf,
+  detail,
+  options,
+  remove,
+  replace,
+  seenOf,
+  setting,
+  target,
+  unwell,
+  withNode,
+} from "./lists.ts";
 import { nodes } from "./options.ts";
 
 const WORDS = "4lw.commands.whitelist";
@@ -87,4 +100,16 @@ Deno.test("no server is restarted for conf if one has not answered, or ignores i
 Deno.test("a run that was interrupted between the edit and the restart for conf is continued", () => {
   const seen = detail(setting(three, "n2", { [WORDS]: "srvr,conf" }), "n2", { restartDue: true });
   assert.equal(correctionIn(verdictOn(add("n4"), seen)).node, "n2");
+});
+
+Deno.test("the advice for a lost host names allowPause, which its replacement needs", () => {
+  const judge = zookeeper.bind({ name: "kv", options, nodes });
+  const verdict = classify(input({ ...target, desired: nodes.slice(0, 3) }, oneLost, { judge }));
+  assert.match(refusalIn(verdict).unblock, /^bring n2 back.*set options\.allowPause: true/);
+});
+
+Deno.test("a new server gets conf although its own zoo.cfg has the configured words", () => {
+  const settings = { [WORDS]: "ruok" };
+  const seen = detail(setting(seenOf([1, 2, 3]), "n4", settings), "n4", { listed: "3" });
+  assert.match(commandsOf(add("n4"), seen, { ...options, settings }, "configure:n4"), /ruok,srvr,conf/);
 });

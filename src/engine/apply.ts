@@ -11,7 +11,6 @@ import type { HostNode } from "../model/node.ts";
 import { type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isExclusive } from "../model/request.ts";
-import { DrainedMembers } from "./drained_members.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
 import { withAllMissing } from "./facts/join_needs.ts";
 import { dismissHooks, retryHooks } from "./failed_hooks.ts";
@@ -20,6 +19,7 @@ import { makeChange } from "./one_change.ts";
 import type { ServiceRun } from "./outside.ts";
 import { takeOwedSnapshot } from "./owed_snapshot.ts";
 import { publish } from "./publish.ts";
+import { RepeatedHooks } from "./repeated_hooks.ts";
 import type { Ending, Next, Preparation } from "./run_end.ts";
 import { type ApplyResult, begin, type End, type Held } from "./run_lock.ts";
 import { RunState } from "./run_state.ts";
@@ -53,12 +53,12 @@ export async function runLoop(
   const state = new RunState(run, held, emit, stop, preparation);
   const spares = new Spares(state);
   const observer = new Observer(state, spares);
-  const drained = new DrainedMembers(state);
+  const hooks = new RepeatedHooks(state);
   try {
     if (run.dismissesHooks) await dismissHooks(state);
-    let ending = await new Loop(state, observer, spares, drained).run();
+    let ending = await new Loop(state, observer, spares, hooks).run();
     if (run.request?.do === "retry") ending = await retryHooks(state, ending);
-    await drained.finish(ending);
+    await hooks.finish(ending);
     await observer.finish();
     const assessed = observer.assessEnd();
     if (assessed !== undefined) reportClients(state, assessed);
@@ -94,7 +94,7 @@ class Loop {
     readonly state: RunState,
     readonly observer: Observer,
     readonly spares: Spares,
-    readonly drained: DrainedMembers,
+    readonly hooks: RepeatedHooks,
   ) {
     this.#shortWaits = new ShortWaits(state);
   }
@@ -174,7 +174,7 @@ class Loop {
   }
 
   async #change(change: Change, seen: Observation): Promise<Next> {
-    if (await this.drained.enableBefore(change, seen)) return "checkAgain";
+    if (await this.hooks.runBefore(change, seen)) return "checkAgain";
     const result = await makeChange(this.state, change, seen);
     if (result === "checkAgain") return result;
     if (result === "done") return await this.#afterSuccess(change);

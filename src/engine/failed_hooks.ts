@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hookText, isBackInService, isObsolete } from "../model/failed_hook.ts";
+import { awaitsItsChange, hookText, isBackInService, isObsolete } from "../model/failed_hook.ts";
 import type { HookCall } from "../model/hook_call.ts";
 import { stepContext } from "../model/observation.ts";
 import { hookChange } from "../plan/hook_steps.ts";
@@ -28,7 +28,7 @@ export async function dismissHooks(state: RunState): Promise<void> {
 
 /** Runs the failed hooks again, and returns the final result of the run. `ending` is the result of the run's loop. */
 export async function retryHooks(state: RunState, ending: Ending): Promise<Ending> {
-  const hooks = storedHooks(state);
+  const hooks = storedHooks(state).filter((hook) => !awaitsItsChange(hook, state.view.newest));
   if (hooks.length === 0) return ending;
   if (!["steady", "converged", "refused"].includes(ending.outcome)) return ending;
   let earlyEnd: Ending | undefined;

@@ -143,6 +143,7 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
       // its member again.
       if (end.onlyHookFailed) {
         await recordSuccess(state, change, seen, steps);
+        reportDone();
         return { outcome: "failed", why: failureText(end.failure), failure: end.failure };
       }
       if (!await recordFailure(state, change, end.failure)) {

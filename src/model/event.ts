@@ -202,6 +202,8 @@ export interface Failure {
   readonly cause?: FailureCause;
   /** The member makes no progress. It may still succeed, so its join is not undone. */
   readonly stalled?: true;
+  /** Set if only a hook after the actual work has failed: its name, such as "afterJoin for n1". */
+  readonly hook?: string;
   readonly command?: string;
   readonly what: string;
   /** The last lines of output. */

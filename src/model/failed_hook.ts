@@ -12,6 +12,17 @@ export interface FailedHook extends HookCall {
   readonly why: string;
   /** The wall-clock time of the failure. */
   readonly atMs: number;
+  /** Set for an `afterJoin` or `afterLeave` that later runs repeat. Releases up to 0.7.0 leave it out. */
+  readonly repeat?: Repeat | undefined;
+}
+
+export interface Repeat {
+  /** The ids of the steps that have succeeded. They are not repeated. */
+  readonly done: readonly string[];
+  /** How often the hook has ended without success. It is 0 in an entry that was written in case its run is killed. */
+  readonly tries: number;
+  /** The id of the member that leaves. Unlike the member's name, it does not depend on the config. */
+  readonly member?: string | undefined;
 }
 
 /** The failed hooks of one service. Both methods throw if the state directory cannot be used. */
@@ -23,9 +34,15 @@ export interface FailedHooks {
 export const hookText = ({ hook, node, change }: HookCall): string =>
   `${hook} for ${change === undefined ? node : `"${change.title}"`}`;
 
-/** The warning for a node whose `afterStart` hook has not succeeded. */
-export const drainedText = ({ node, why }: FailedHook): string =>
-  `${node} may still be drained, because its hook afterStart has not succeeded: ${why}`;
+/** The warning about a hook that has not succeeded. */
+export const outstandingText = (entry: FailedHook): string =>
+  entry.hook === "afterStart"
+    ? `${entry.node} may still be drained, because its hook afterStart has not succeeded: ${entry.why}`
+    : `the hook ${hookText(entry)} has not succeeded: ${entry.why}`;
+
+/** Whether later runs repeat this hook without an operator. */
+export const isRepeated = ({ hook, repeat }: FailedHook): boolean =>
+  hook === "afterStart" || repeat !== undefined;
 
 /** The name that is passed to hooks for a member: its node, or else its name or id. */
 export const hookSubjectOf = (member: Member): string => member.node ?? (member.name || member.id);
@@ -47,9 +64,20 @@ export function isObsolete(call: HookCall, seen: Observation): boolean {
 }
 
 /** Whether an operator should know that this hook is outstanding. A member in maintenance is meant to be drained. */
-export function isOverdue(call: HookCall, seen: Observation): boolean {
-  const isInMaintenance = call.hook === "afterStart" && seen.nodes[call.node]?.hold !== undefined;
-  return !isInMaintenance && !isObsolete(call, seen);
+export function isOverdue(entry: FailedHook, seen: Observation): boolean {
+  const isInMaintenance = entry.hook === "afterStart" && seen.nodes[entry.node]?.hold !== undefined;
+  return !isInMaintenance && !isObsolete(entry, seen) && !awaitsItsChange(entry, seen);
+}
+
+/** Whether the entry was written in advance, and its join or removal has not taken place. */
+export const awaitsItsChange = (entry: FailedHook, seen: Observation): boolean =>
+  entry.repeat?.tries === 0 && !isTrueNow(entry, seen);
+
+/** Whether the cluster is in the state that the hook announces: the member has left, or it serves. */
+export function isTrueNow(entry: FailedHook, seen: Observation): boolean {
+  if (entry.hook !== "afterLeave") return isBackInService(entry.node, seen);
+  return seen.state === "held" && memberOfHook(entry, seen) === undefined &&
+    seen.members.every(({ id }) => id !== entry.repeat?.member);
 }
 
 /** Whether clients may be sent to the member of this node: it serves, and nothing is about to stop it. */

@@ -100,7 +100,13 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
           return [[
             signs.marks.done,
             ` ${event.service}: ${changeTitle(event)}`,
-            ["dim", `  ${count(panel.rows.length, "step")}, ${duration(event.ms)}`],
+            // After a failed hook, the steps have been printed already.
+            [
+              "dim",
+              `  ${panel.rows.length === 0 ? "" : `${count(panel.rows.length, "step")}, `}${
+                duration(event.ms)
+              }`,
+            ],
           ]];
         case "stabilizing":
           updatePanel({

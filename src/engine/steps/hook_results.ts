@@ -1,12 +1,13 @@
 /**
- * Records which hooks of a change are still outstanding at its end.
+ * Records which hooks of a change are outstanding, and which of their steps have succeeded.
  *
  * @module
  */
-import { type FailedHook, hookText, memberOfHook } from "../../model/failed_hook.ts";
+import { type FailedHook, hookText, memberOfHook, type Repeat } from "../../model/failed_hook.ts";
 import type { HookCall } from "../../model/hook_call.ts";
-import type { Observation } from "../../model/observation.ts";
-import { votesByItself } from "../../playbook/dsl/effect_traits.ts";
+import { type Observation, stepContext } from "../../model/observation.ts";
+import { hookSteps } from "../../plan/hook_steps.ts";
+import { quiet, votesByItself } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { shortError } from "./optional_step.ts";
@@ -24,19 +25,83 @@ export const isChangeComplete = (steps: readonly Step[], ends: ReadonlyMap<Step,
 
 export const followsChange = ({ hook }: Step): boolean => hook !== undefined && hook.hook !== "beforeStop";
 
+const stepsOfHook = (call: HookCall, steps: readonly Step[]): readonly Step[] =>
+  steps.filter(({ hook }) => hook !== undefined && hookText(hook) === hookText(call));
+
 /**
- * Records `afterJoin` as outstanding before the step that gives its member the vote. No later run repeats a completed
- * join, so a killed run would otherwise leave the member out of its load balancer unnoticed. If the step fails, the
- * change that completes the join runs the hook, and deletes the entry.
+ * Whether later runs may repeat this hook among `steps`. A hook that interrupts a member or changes the members would do
+ * so again and again, without the rules that judge a whole change.
  */
-export async function recordJoinAhead(
+export const mayRepeat = (call: HookCall, steps: readonly Step[]): boolean =>
+  (call.hook === "afterJoin" || call.hook === "afterLeave") &&
+  stepsOfHook(call, steps).every(({ effect }) => quiet(effect));
+
+/**
+ * Records `afterJoin` before `beforeJoin` begins, which may take the node out of a load balancer. If the join is then
+ * given up, and the member returns with its own data, no change would put it back.
+ */
+export async function recordJoiners(execution: Execution, steps: readonly Step[]): Promise<void> {
+  const { run: { service, target }, view } = execution;
+  for (const node of new Set(steps.flatMap(({ beforeJoinOf }) => beforeJoinOf ?? []))) {
+    const call: HookCall = { hook: "afterJoin", node };
+    const own = hookSteps({ service, target, context: stepContext(target, view.newest) }, call);
+    if (own.length === 0 || !mayRepeat(call, own)) continue;
+    await storeHook(execution, call, "it has not run since beforeJoin", { done: [], tries: 0 });
+  }
+}
+
+/**
+ * Records `afterJoin` before the step that gives its member the vote, and `afterLeave` before the removal. No later run
+ * repeats a completed change, so a killed run would otherwise lose the hook.
+ */
+export async function recordAhead(
   execution: Execution,
   { id, effect }: Step,
   steps: readonly Step[],
 ): Promise<void> {
-  if (effect.does !== "promotes" && !votesByItself(effect)) return;
-  const call = steps.find(({ hook }) => hook?.hook === "afterJoin" && hook.node === effect.node)?.hook;
-  if (call !== undefined) await storeHook(execution, call, `it has not finished since the step ${id}`);
+  const joiner = effect.does === "promotes" || votesByItself(effect) ? effect.node : undefined;
+  const member = effect.does === "removes" ? effect.member : undefined;
+  const follows = (call: HookCall): boolean =>
+    call.hook === "afterLeave"
+      ? member !== undefined && memberOfHook(call, execution.view.newest)?.id === member
+      : call.hook === "afterJoin" && call.node === joiner;
+  const call = steps.flatMap(({ hook }) => hook ?? []).find(follows);
+  if (call === undefined) return;
+  const repeat = mayRepeat(call, steps) ? { done: [], tries: 0, member } : undefined;
+  await storeHook(execution, call, `it has not finished since the step ${id}`, repeat);
+}
+
+/** Records the steps of `afterJoin` and `afterLeave` that have succeeded in `stage`, in case the run is killed. */
+export async function recordProgress(
+  execution: Execution,
+  stage: readonly Step[],
+  steps: readonly Step[],
+  ends: ReadonlyMap<Step, StepEnd>,
+): Promise<void> {
+  for (const { id, hook } of stage) {
+    const repeat = hook && progressOf(execution, hook, steps, ends);
+    if (hook === undefined || repeat === undefined) continue;
+    await storeHook(execution, hook, `it has not finished since the step ${id}`, repeat);
+  }
+}
+
+/** What a later run needs to continue the hook. Undefined if only an operator may repeat it. */
+function progressOf(
+  execution: Execution,
+  call: HookCall,
+  steps: readonly Step[],
+  ends: ReadonlyMap<Step, StepEnd>,
+): Repeat | undefined {
+  const own = stepsOfHook(call, steps);
+  // S13: after an undeclared effect, an operator has to decide.
+  const hasUndeclaredEffect = own.map((step) => ends.get(step))
+    .some((end) => end?.kind === "failed" && end.failure.cause === "undeclaredEffect");
+  if (!mayRepeat(call, own) || hasUndeclaredEffect) return undefined;
+  const before = storedHooks(execution).find((entry) => hookText(entry) === hookText(call))?.repeat;
+  // A repetition leaves out the steps that have succeeded before.
+  const leftOut = before?.done.filter((id) => own.every((step) => step.id !== id)) ?? [];
+  const succeeded = own.filter((step) => hasSucceeded(ends.get(step))).map(({ id }) => id);
+  return { tries: 0, ...before, done: [...leftOut, ...succeeded] };
 }
 
 /**
@@ -60,7 +125,9 @@ export async function recordHooks(
     if (step === undefined) {
       await storeHook(execution, call, undefined);
     } else if (isChangeComplete(steps, ends) || hasHappened(call, before, execution.view.newest)) {
-      await storeHook(execution, call, `its step ${step.id} ${resultText(ends.get(step))}`);
+      const repeat = progressOf(execution, call, steps, ends);
+      const why = `its step ${step.id} ${resultText(ends.get(step))}`;
+      await storeHook(execution, call, why, repeat && { ...repeat, tries: repeat.tries + 1 });
     }
   }
 }
@@ -105,9 +172,10 @@ export async function storeHook(
   reporting: Reporting,
   call: HookCall,
   why: string | undefined,
+  repeat?: Repeat,
 ): Promise<boolean> {
   const others = storedHooks(reporting).filter((hook) => hookText(hook) !== hookText(call));
-  const own = why === undefined ? [] : [{ ...call, why, atMs: reporting.run.outside.clock.wall() }];
+  const own = why === undefined ? [] : [{ ...call, why, atMs: reporting.run.outside.clock.wall(), repeat }];
   return await storeHooks(reporting, [...others, ...own]);
 }
 

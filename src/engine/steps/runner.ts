@@ -4,6 +4,8 @@
  * @module
  */
 import type { Failure } from "../../model/event.ts";
+import { hookText } from "../../model/failed_hook.ts";
+import type { HookCall } from "../../model/hook_call.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Observation, stepContext } from "../../model/observation.ts";
 import { ELECTION_AFTER_UNDO_MS, PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
@@ -13,7 +15,15 @@ import { viewOf } from "../facts/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { runCommandStep } from "./command_step.ts";
 import { DrainRecord } from "./drain_record.ts";
-import { followsChange, isChangeComplete, recordHooks, recordJoinAhead } from "./hook_results.ts";
+import {
+  followsChange,
+  isChangeComplete,
+  mayRepeat,
+  recordAhead,
+  recordHooks,
+  recordJoiners,
+  recordProgress,
+} from "./hook_results.ts";
 import { excused, reportSkipped } from "./optional_step.ts";
 import { runWaitStep } from "./wait_step.ts";
 import { lanesOf, type NamedStep, stagesOf } from "./parallel_lanes.ts";
@@ -48,6 +58,7 @@ export async function runSteps(given: Execution, steps: readonly Step[]): Promis
   await using monitor = monitorOf(given, steps);
   const execution = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
   const runner = new Runner(execution, steps);
+  await recordJoiners(execution, steps);
   if (steps.every(({ hook }) => hook === undefined)) return await runner.run();
   const before = execution.view.newest;
   const end = await runner.run();
@@ -86,6 +97,7 @@ class Runner {
       await Promise.all(lanesOf(steps, this.execution.view.newest).map((lane) => this.#runLane(lane, stage)));
       if (stage.earlyEnd !== undefined) return await this.#endEarly(stage, stage.earlyEnd);
       this.#completed.push(...stage.begun);
+      await recordProgress(this.execution, stage.begun, this.steps, this.ends);
     }
     return { kind: "done", acted: this.#acted, removed: this.#removed };
   }
@@ -152,8 +164,8 @@ class Runner {
     // cached facts.
     if (action.do === "wait" && isPlainCommand(steps[position - 1])) execution.view.invalidate();
 
-    if (changesMembership(effect)) await recordJoinAhead(execution, named.step, steps);
-    const end = await runStep(execution, named, steps[position + 1], this.#preflights);
+    if (changesMembership(effect)) await recordAhead(execution, named.step, steps);
+    const end = await runStep(execution, named, steps, this.#preflights);
 
     this.ends.set(named.step, end);
     await this.#drains.after(named.step, end);
@@ -174,7 +186,10 @@ class Runner {
     const end = earlyEnd.kind === "refused" ? outdated(this.execution) ?? earlyEnd : earlyEnd;
     if (end.kind === "outdated" && end.why !== undefined) {
       const begun = [...this.#completed, ...stage.begun];
-      const missedHooks = this.steps.filter((step) => step.afterChange && !begun.includes(step));
+      const missedHooks = this.steps.filter((step) =>
+        step.afterChange && step.hook !== undefined && !mayRepeat(step.hook, this.steps) &&
+        !begun.includes(step)
+      );
       this.execution.emit({ event: "warned", text: interruptionText(end.why, missedHooks) });
     }
     const onlyHookFailed = end.kind === "failed" && end.failure.cause !== "undeclaredEffect" &&
@@ -271,7 +286,7 @@ const deadlineAdvice = ({ stop, run: { target } }: Execution, downloadMs: number
 async function runStep(
   execution: Execution,
   { step, name }: NamedStep,
-  next: Step | undefined,
+  steps: readonly Step[],
   preflights: PreflightRenewal,
 ): Promise<StepEnd> {
   const { clock } = execution.run.outside;
@@ -280,27 +295,29 @@ async function runStep(
   const renewal = preflights.renewalBefore(step.effect);
   const end = isActing(action)
     ? await runCommandStep(execution, step, action, name, renewal)
-    : await runWaitStep(execution, step, action, name, next);
+    : await runWaitStep(execution, step, action, name, steps[name.index]);
   const skipped = excused(step, end);
   if (skipped !== undefined) {
     reportSkipped(execution, step, name, skipped);
     return skipped;
   }
   if (end.kind !== "failed") return end;
-  const failure = followsChange(step) && end.failure.cause !== "undeclaredEffect"
-    ? { ...end.failure, next: step.afterChange ? NOT_REPEATED : REPEATED }
+  const { hook } = step;
+  const failure = hook !== undefined && followsChange(step) && end.failure.cause !== "undeclaredEffect"
+    ? { ...end.failure, hook: hookText(hook), next: adviceAfterHook(hook, steps) }
     : end.failure;
   const ms = clock.now() - startedAt - (renewal?.spentMs ?? 0);
   execution.emit({ event: "stepFailed", step: name, ms, failure });
   return { ...end, failure };
 }
 
-const REPEATED = "fix the error; each run repeats the hook afterStart until it succeeds";
-
-const NOT_REPEATED =
-  "the change itself is complete, so Quorate does not repeat this step automatically, and skips the steps after it. " +
-  "Fix the error, and run them with `quorate apply --retry`";
+const adviceAfterHook = (call: HookCall, steps: readonly Step[]): string =>
+  call.hook === "afterStart" || mayRepeat(call, steps)
+    ? "fix the error; later runs repeat the hook"
+    : "fix the error, and run `quorate apply --retry`. Quorate does not repeat this hook automatically";
 
 /** Describes a failure for the last line of the run. */
-export const failureText = (failure: Failure): string =>
-  `${failure.what}${failure.on === "everywhere" ? "" : ` (on ${failure.on})`}`;
+export function failureText({ hook, what, on }: Failure): string {
+  const text = `${what}${on === "everywhere" ? "" : ` (on ${on})`}`;
+  return hook === undefined ? text : `the hook ${hook} failed: ${text}`;
+}

@@ -3,13 +3,18 @@
  *
  * @module
  */
-import { drainedText, type FailedHook, hookText, isOverdue } from "../../model/failed_hook.ts";
+import {
+  type FailedHook,
+  hookText,
+  isOverdue,
+  isRepeated,
+  outstandingText,
+} from "../../model/failed_hook.ts";
 import {
   broken,
   notConfigured,
   type ProtectionProblem,
   type ProtectionState,
-  spanText,
   working,
 } from "../../model/protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
@@ -28,29 +33,25 @@ export function hooksState(
   const problems = failed.map((hook): ProtectionProblem => ({
     rule: "playbook",
     subject: hookText(hook),
-    ...describe(hook, service.name, outside.clock.wall()),
+    evidence: outstandingText(hook),
+    ...adviceFor(hook, service.name),
     remedies: [{ do: "quorate", args: ["apply", service.name, "--retry"] }],
-    // Delay the alert: the run in which the hook failed has already sent one, and the next run may repeat `afterStart`
+    // Delay the alert: the run in which the hook failed has already sent one, and the next run may repeat the hook
     // successfully.
     mayPass: true,
   }));
+  const names = failed.map(hookText).join(", ");
   return broken(
-    failed.length === 1 ? "a hook has not succeeded" : `${failed.length} hooks have not succeeded`,
+    failed.length === 1 ? `the hook ${names} has not succeeded` : `the hooks ${names} have not succeeded`,
     problems,
   );
 }
 
-function describe(hook: FailedHook, service: string, nowMs: number): { evidence: string; unblock: string } {
-  const dismiss = `dismiss it with \`quorate apply ${service} --dismiss-hooks\``;
-  if (hook.hook === "afterStart") {
-    return {
-      evidence: drainedText(hook),
-      unblock:
-        `\`quorate apply ${service}\` repeats the hook when ${hook.node} is healthy. If you have enabled ${hook.node} by hand, ${dismiss}`,
-    };
-  }
-  return {
-    evidence: `the hook ${hookText(hook)} did not succeed ${spanText(nowMs - hook.atMs)} ago: ${hook.why}`,
-    unblock: `run it again with \`quorate apply ${service} --retry\`, or ${dismiss}`,
-  };
+function adviceFor(hook: FailedHook, service: string): Pick<ProtectionProblem, "unblock" | "firstStep"> {
+  const firstStep = isRepeated(hook)
+    ? "fix the error; later runs repeat the hook"
+    : `fix the error, and run \`quorate apply ${service} --retry\``;
+  const dismiss =
+    `If you have done the hook's work by hand, run \`quorate apply ${service} --dismiss-hooks\``;
+  return { firstStep, unblock: `${firstStep}. ${dismiss}` };
 }

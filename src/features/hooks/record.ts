@@ -15,6 +15,9 @@ const schema = v.array(v.object({
   change: v.optional(v.object({ case: v.string(), title: v.string() })),
   why: v.string(),
   atMs: v.number(),
+  repeat: v.optional(
+    v.object({ done: v.array(v.string()), tries: v.number(), member: v.optional(v.string()) }),
+  ),
 }));
 
 /** The failed hooks of a service. `dir` is the state directory. */

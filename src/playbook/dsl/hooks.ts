@@ -30,11 +30,11 @@ export interface Hooks<O> {
   readonly afterChange?: (facts: ChangeFacts<O>) => readonly Step[];
   /** Before all other steps of the change, so before the preflight and the test of the network. */
   readonly beforeJoin?: (facts: JoinFacts<O>) => readonly Step[];
-  /** After all other steps. If it fails, `status` reports that, and only `apply --retry` repeats it. */
+  /** After all other steps. Later runs repeat its unfinished steps while the member is in service. */
   readonly afterJoin?: (facts: JoinFacts<O>) => readonly Step[];
   /** Before the member is removed from the member list. */
   readonly beforeLeave?: (facts: LeaveFacts<O>) => readonly Step[];
-  /** After all other steps. If it fails, `status` reports that, and only `apply --retry` repeats it. */
+  /** After all other steps. Later runs repeat its unfinished steps while the node is no member. */
   readonly afterLeave?: (facts: LeaveFacts<O>) => readonly Step[];
 }
 
@@ -187,6 +187,7 @@ function stepsOf<F>(
   const marks = {
     inHook: true as const,
     ...isRecorded && { hook: { hook: name, node } },
+    ...name === "beforeJoin" && { beforeJoinOf: node },
     ...isLast && { afterChange: true } as const,
   };
   return steps.map((step: Step) => {

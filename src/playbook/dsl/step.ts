@@ -157,12 +157,14 @@ export interface Step<Id extends string = string> {
   readonly retry?: Retry;
   /** The step was written in the operator's playbook, not in the plugin. Set by the loader. */
   readonly custom?: true;
-  /** The step follows a change that is complete, so no later run repeats it. Set by `withHooks`. */
+  /** The step belongs to a hook that follows a complete change. Set by `withHooks`. */
   readonly afterChange?: true;
   /** The step belongs to one of the hooks. Set by `withHooks`. */
   readonly inHook?: true;
   /** The hook that the step belongs to. Set by `withHooks`, except for `beforeJoin` and `beforeLeave`. */
   readonly hook?: HookCall;
+  /** The node to whose `beforeJoin` the step belongs. Set by `withHooks`. */
+  readonly beforeJoinOf?: string;
 }
 
 /**

@@ -1,9 +1,16 @@
 import assert from "node:assert/strict";
-import { type Hooks, management, nothing, run, sh, type Step, step, stepsOf, withHooks } from "quorate";
+import { type Hooks, management, node, nothing, run, sh, type Step, step, stepsOf, withHooks } from "quorate";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { hooksState } from "../../../src/features/hooks/protection.ts";
 import { caseNames } from "../../../src/model/change.ts";
-import { type FailedHook, type FailedHooks, hookText, isObsolete } from "../../../src/model/failed_hook.ts";
+import {
+  type FailedHook,
+  type FailedHooks,
+  hookText,
+  isObsolete,
+  isOverdue,
+} from "../../../src/model/failed_hook.ts";
+import { restarts } from "../../../src/playbook/dsl/effect.ts";
 import { isCases } from "../../../src/playbook/dsl/playbook.ts";
 import { cluster } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
@@ -41,7 +48,7 @@ class HookedWorld extends World {
     };
     const { target, outside } = super.run;
     return {
-      service: { ...fakeService, steps },
+      service: { ...fakeService, steps, hooks: Object.keys(this.hooks) },
       target,
       outside: { ...outside, failedHooks: this.failedHooks },
     };
@@ -49,6 +56,25 @@ class HookedWorld extends World {
 
   async outcome(more: Partial<ServiceRun> = {}): Promise<string> {
     return (await this.apply({ ...this.run, ...more })).outcome;
+  }
+
+  /** Runs `apply`, and returns the commands of its hooks. */
+  async hookCommands(more: Partial<ServiceRun> = {}): Promise<string> {
+    await this.outcome(more);
+    return this.log.flatMap((line) => /^here: (.*)/.exec(line)?.[1] ?? []).join(", ");
+  }
+
+  /** Runs `apply`, and then sets the record back to what a kill during the command `prefix` would have left. */
+  async killedAt(prefix: string): Promise<void> {
+    let atKill: readonly FailedHook[] = [];
+    this.onRun = (text) => atKill = text.startsWith(prefix) ? this.failed : atKill;
+    assert.deepEqual([await this.outcome(), this.failed], ["converged", []]);
+    this.failed = atKill;
+  }
+
+  /** Makes the recorded failures older. */
+  age(ms: number): void {
+    this.failed = this.failed.map((entry) => ({ ...entry, atMs: entry.atMs - ms }));
   }
 
   get status(): string {
@@ -60,7 +86,7 @@ class HookedWorld extends World {
 Deno.test("status shows a failed afterJoin until apply --retry has run it successfully", async () => {
   const site = new HookedWorld("n1 n2 n3 n4", "announce");
   assert.equal(await site.outcome(), "failed");
-  assert.deepEqual([await site.outcome(), site.log], ["steady", []]);
+  assert.deepEqual([await site.outcome(), site.log], ["steady", ["here: announce"]]);
   assert.equal(await site.outcome(RETRY), "failed");
   assert.match(site.status, /^the hook afterJoin for n4 .* announce:n4 failed: HTTP 503$/);
   site.failing = "";
@@ -94,10 +120,7 @@ Deno.test("a replacement that ends after its join leaves only afterJoin outstand
 
 Deno.test("status shows the afterJoin of a run that was killed during the promotion", async () => {
   const site = new HookedWorld("n1 n2 n3 n4", "");
-  let atKill: readonly FailedHook[] = [];
-  site.onRun = (text) => atKill = text.startsWith("promote") ? site.failed : atKill;
-  assert.deepEqual([await site.outcome(), site.failed], ["converged", []]);
-  site.failed = atKill;
+  await site.killedAt("promote");
   assert.match(site.status, /^the hook afterJoin for n4 .* since the step promote:n4$/);
   await site.outcome(RETRY);
   assert.deepEqual([site.log, site.status], [["here: announce", "here: balance"], ""]);
@@ -140,4 +163,149 @@ Deno.test("apply --dismiss-hooks clears a damaged record", async () => {
   site.failedHooks = { ...site.failedHooks, read: () => assert.fail("damaged") };
   await site.outcome({ dismissesHooks: true });
   assert.deepEqual(site.failed, []);
+});
+
+Deno.test("a failed hook is reported as that, and its change as done", async () => {
+  const site = new HookedWorld("n1 n2 n3 n4", "announce");
+  assert.deepEqual([await site.outcome(), site.told("changeDone").length], ["failed", 1]);
+  assert.match(JSON.stringify(site.told("runEnded")), /"why":"the hook afterJoin for n4 failed: /);
+});
+
+Deno.test("later runs repeat only the unfinished steps of afterJoin: at once, and then with a back-off", async () => {
+  const site = new HookedWorld("n1 n2 n3 n4", "balance");
+  assert.equal(await site.hookCommands(), "announce, balance");
+  const tries = async (): Promise<number> => {
+    assert.equal(await site.outcome(), "steady");
+    return site.told("stepStarted").length;
+  };
+  assert.deepEqual([await tries(), await tries()], [1, 0]);
+  site.age(10_000);
+  assert.deepEqual([await tries(), await tries()], [1, 0]);
+  site.age(10_000);
+  assert.equal(await tries(), 0);
+  site.age(10_000);
+  site.failing = "";
+  assert.deepEqual([await site.hookCommands(), site.failed], ["balance", []]);
+});
+
+Deno.test("an optional step of afterJoin is repeated without the steps that have succeeded after it", async () => {
+  const site = new HookedWorld("n1 n2 n3 n4", "balance");
+  site.hooks = { afterJoin: () => [{ ...command("balance"), optional: true }, command("announce")] };
+  assert.equal(await site.outcome(), "converged");
+  site.failing = "";
+  assert.deepEqual([await site.hookCommands(), site.failed], ["balance", []]);
+});
+
+Deno.test("the run after a kill finishes afterJoin and afterLeave, without the steps that had succeeded", async () => {
+  for (
+    const [prefix, commands] of [
+      ["remove", "announce, balance, drop-n3"],
+      ["balance", "balance, drop-n3"],
+      ["drop-n3", "drop-n3"],
+    ] as const
+  ) {
+    const site = new HookedWorld("n1 n2 n4", "");
+    await site.killedAt(prefix);
+    assert.deepEqual([await site.hookCommands(), site.failed], [commands, []], prefix);
+  }
+});
+
+Deno.test("an interrupted replacement enables the new member before it drains the old one", async () => {
+  const site = new HookedWorld("n1 n2 n4", "drain");
+  await site.outcome();
+  site.failing = "";
+  site.memory = { attempts: {} };
+  assert.deepEqual([await site.hookCommands(), site.failed], ["announce, balance, drain, drop-n3", []]);
+});
+
+const entry = (hook: FailedHook["hook"], name: string, member?: string): FailedHook => (
+  { hook, node: name, why: "it has failed", atMs: 0, repeat: { done: [], tries: 1, member } }
+);
+
+Deno.test("no hook is repeated under paused or readOnly, or while another manager holds the locks", async () => {
+  const site = new HookedWorld("n1 n2 n3", "");
+  site.failed = [entry("afterJoin", "n3"), entry("afterLeave", "n4")];
+  for (const limit of [{ paused: true }, { readOnly: "managed by hand" }]) {
+    const target = { ...site.target, policy: { ...site.target.policy, ...limit } };
+    assert.equal(await site.hookCommands({ target }), "");
+    assert.equal(await site.hookCommands({ target, request: { do: "resume", node: "n1" } }), "");
+  }
+  for (const name of ["n1", "n2", "n3"]) site.busy.set(name, "other:1");
+  assert.equal(await site.hookCommands(), "");
+  site.busy.clear();
+  assert.equal(await site.hookCommands(), "announce, balance, drop-n4");
+});
+
+Deno.test("afterJoin is not repeated while its member is down", async () => {
+  const site = new HookedWorld("n1 n2 n3", "");
+  site.failed = [entry("afterJoin", "n3")];
+  site.kill("n3");
+  site.silent.add("n3");
+  assert.deepEqual([await site.hookCommands(), site.failed.length], ["", 1]);
+});
+
+Deno.test("afterLeave is not repeated for a member, also if its node has got another name", async () => {
+  const site = new HookedWorld("n1 n2 n3", "");
+  const renamed = entry("afterLeave", "old", site.idOf("n1"));
+  site.failed = [entry("afterLeave", "n3"), renamed];
+  assert.deepEqual([await site.hookCommands(), site.failed], ["", [renamed]]);
+});
+
+Deno.test("only apply --retry repeats a failure that 0.7.0 has recorded", async () => {
+  const site = new HookedWorld("n1 n2 n3", "");
+  site.failed = [{ hook: "afterJoin", node: "n3", why: "it has failed", atMs: 0 }];
+  assert.equal(await site.hookCommands(), "");
+  assert.equal(await site.hookCommands(RETRY), "announce, balance");
+});
+
+Deno.test("a hook that restarts a member is not repeated automatically", async () => {
+  const restarting: Hooks<unknown> = {
+    afterJoin: ({ node: host }) => [
+      command("announce"),
+      step("bounce", run(sh`restart ${host.name}`), {
+        on: node(host),
+        effect: restarts(host),
+        idempotent: true,
+      }),
+    ],
+  };
+  for (const isAddedLater of [false, true]) {
+    const site = new HookedWorld("n1 n2 n3 n4", "announce");
+    if (!isAddedLater) site.hooks = restarting;
+    assert.equal(await site.outcome(), "failed");
+    Object.assign(site, { hooks: restarting, failing: "" });
+    await site.outcome();
+    assert.deepEqual([site.log, site.failed.map(({ repeat }) => repeat)], [[], [undefined]]);
+  }
+});
+
+Deno.test("a node that was prepared by beforeJoin gets afterJoin once it serves, and not earlier", async () => {
+  const site = new HookedWorld("n1 n2 n3 n4", "open");
+  site.hooks = {
+    beforeJoin: () => [command("disable"), command("open")],
+    afterJoin: () => [command("enable")],
+  };
+  assert.equal(await site.hookCommands(), "disable, open");
+  assert.deepEqual([await site.hookCommands(RETRY), site.status], ["disable, open", ""]);
+
+  // n4 has become a member without this manager.
+  const later = new HookedWorld("n1 n2 n3 n4", "");
+  await later.outcome();
+  Object.assign(later, { hooks: site.hooks, failed: site.failed });
+  assert.deepEqual([await later.hookCommands(), later.failed], ["enable", []]);
+});
+
+Deno.test("an afterJoin that was recorded in advance is not reported while its member is down", () => {
+  const seen = cluster(world("n1 n2 n3").target, "n1 n2 n3");
+  const down = {
+    ...seen,
+    members: seen.members.map((member) => ({ ...member, health: "unhealthy" as const })),
+  };
+  const failed = entry("afterJoin", "n3");
+  const ahead = { ...failed, repeat: { done: [], tries: 0 } };
+  assert.deepEqual([isOverdue(ahead, down), isOverdue(ahead, seen), isOverdue(failed, down)], [
+    false,
+    true,
+    true,
+  ]);
 });

@@ -1,23 +1,30 @@
-// Takes each member out of HAProxy before Quorate stops it, and puts it back when it is healthy again.
-import { management, nothing, run, sh, step, withHooks } from "quorate";
+// Sends HAProxy's clients only to etcd members that serve, and that Quorate is not about to stop.
+import { type Command, management, nothing, run, sh, step, withHooks } from "quorate";
 import { etcdPlaybook } from "quorate/plugins/etcd";
 
-// HAProxy answers with an empty line or with an error. The pause lets open requests finish.
-function setState(server: string, state: "drain" | "ready") {
-  const request = sh`echo set server etcd/${server} state ${state} | socat - /run/haproxy/admin.sock`;
-  const pause = state === "drain" ? 2 : 0;
-  const command = sh`reply=$(${request}) && echo "$reply" && [ -z "$reply" ] && sleep ${pause}`;
-  return step(`lb-${state}`, run(command), {
+// HAProxy answers with an empty line or with an error.
+const ask = (request: string) =>
+  sh`reply=$(echo ${request} | socat - /run/haproxy/admin.sock) && echo "$reply" && [ -z "$reply" ]`;
+
+const setState = (server: string, state: string) => ask(`set server etcd/${server} state ${state}`);
+
+// The pause lets open requests finish. A gRPC client keeps its connection until HAProxy closes it.
+const drain = (server: string) =>
+  sh`${setState(server, "drain")} && sleep 2 && ${ask(`shutdown sessions server etcd/${server}`)}`;
+
+const onBalancer = (id: string, command: Command) =>
+  step(id, run(command), {
     on: management,
     effect: nothing,
     idempotent: true,
     optional: true, // If HAProxy is down, Quorate reports that and continues.
     timeoutMs: 10_000,
   });
-}
 
 export default withHooks(etcdPlaybook, {
-  beforeStop: ({ name }) => [setState(name, "drain")],
-  afterStart: ({ name }) => [setState(name, "ready")],
-  afterJoin: ({ node }) => [setState(node.name, "ready")],
+  beforeStop: ({ name }) => [onBalancer("lb-drain", drain(name))],
+  afterStart: ({ name }) => [onBalancer("lb-ready", setState(name, "ready"))],
+  // A learner can pass HAProxy's health check, but rejects the clients' requests.
+  beforeJoin: ({ node }) => [onBalancer("lb-maint", setState(node.name, "maint"))],
+  afterJoin: ({ node }) => [onBalancer("lb-ready", setState(node.name, "ready"))],
 });

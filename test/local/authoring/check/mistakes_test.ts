@@ -127,12 +127,14 @@ for (const [name, [from, to, expected]] of Object.entries(inShortForm)) {
   });
 }
 
+const DRAIN = '({ name }) => [onBalancer("lb-drain", drain(name';
+
 Deno.test("a hook with an interpolated undefined fails check, but still loads for a repair", async () => {
   const example = Deno.readTextFileSync(new URL("../../../../examples/haproxy.ts", import.meta.url));
   using author = new Author({
     "good.ts": example,
-    "typo.ts": edited(example, "({ name }) => [setState(name", "(f) => [setState(`${f.nam}`"),
-    "hostless.ts": edited(example, "({ name }) => [setState(name", "(f) => [setState(f.node.name"),
+    "typo.ts": edited(example, DRAIN, '(f) => [onBalancer("lb-drain", drain(`${f.nam}`'),
+    "hostless.ts": edited(example, DRAIN, '(f) => [onBalancer("lb-drain", drain(f.node.name'),
   });
   assert.equal(textOf(await checked(`${author.dir}/good.ts`)), "");
   const typo = await checked(`${author.dir}/typo.ts`);

@@ -50,7 +50,7 @@ export const permissions: readonly string[] = [
   // `timeout`: playbook steps on the management node, `systemctl` for a schedule, the alert command, the
   // editor of `quorate edit`, a ProxyCommand, and the `ssh` processes that hold a connection.
   "--allow-run=ssh,timeout",
-  "--allow-sys=hostname,homedir,uid,gid,userInfo,statfs",
+  "--allow-sys=hostname,homedir,uid,gid,userInfo,statfs,ca",
   `--allow-env=${ENVIRONMENT.join(",")}`,
 ];
 

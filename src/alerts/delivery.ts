@@ -9,6 +9,7 @@ import { type PostRequest, requestsOf } from "./slack_pagerduty_alertmanager.ts"
 import { type CommandWrapper, runCommand } from "./command_delivery.ts";
 import type { AlertChannel } from "./incident.ts";
 import type { Message } from "./message.ts";
+import { fetchWithSystemTrust, isCertificateError } from "./system_trust.ts";
 
 /**
  * Sends a message, and returns why it did not arrive, without the secrets of a URL. The output of a command is kept in `dir`
@@ -55,7 +56,7 @@ const SENDING = "error sending request for url (";
 async function post({ url, body }: PostRequest, timeoutMs: number): Promise<string | undefined> {
   const to = `the webhook at ${hostOf(url)}`;
   try {
-    const response = await fetch(url, {
+    const response = await fetchWithSystemTrust(url, {
       method: "POST",
       headers: { "content-type": "application/json", "user-agent": "quorate" },
       body: JSON.stringify(body) + "\n",
@@ -82,7 +83,10 @@ export function unreachedText(error: unknown, url: string, timeoutMs: number): s
   // The runtime's message is "… for url (URL): why". Only the last part is shown, because the URL may hold a secret.
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : "";
   const why = cause.startsWith(SENDING) ? cause.split("): ").slice(1).join("): ") : "";
-  return `was not reached${why === "" || why.includes(url) ? "" : `: ${why}`}`;
+  const hint = isCertificateError(error)
+    ? ". If you have your own CA, add it to this system's certificate store"
+    : "";
+  return `was not reached${why === "" || why.includes(url) ? "" : `: ${why}`}${hint}`;
 }
 
 /** Names the receiver of a message, without the secret parts of its URL or command. */

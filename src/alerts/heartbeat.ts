@@ -1,12 +1,13 @@
 /**
  * Requests the URL of `alerts.heartbeat`. The monitor behind it raises an alarm when these requests stop.
  *
- * Healthchecks.io and Uptime Kuma both take a GET of the URL as it is. Their ways to signal a failure differ, so a config that does
- * not load withholds the request instead.
+ * Healthchecks.io and Uptime Kuma both take a GET of the URL as it is. Their ways to signal a failure differ, so Quorate withholds
+ * the request instead if a config does not load, or if its alerts reach nobody.
  *
  * @module
  */
 import { hostOf, unreachedText } from "./delivery.ts";
+import { fetchWithSystemTrust } from "./system_trust.ts";
 
 /** Healthchecks.io answers a request that it ignores with status 200, and one of these bodies. */
 const IGNORED = /^OK \((not found|rate limited)\)/;
@@ -41,7 +42,11 @@ interface Failure {
 async function request(url: string, signal: AbortSignal): Promise<Failure | undefined> {
   // Do not follow redirects. A redirect may lead to a login page, whose status 200 would look like a successful
   // heartbeat.
-  const response = await fetch(url, { headers: { "user-agent": "quorate" }, redirect: "manual", signal });
+  const response = await fetchWithSystemTrust(url, {
+    headers: { "user-agent": "quorate" },
+    redirect: "manual",
+    signal,
+  });
   const body = response.body?.getReader();
   const [, ignored] = IGNORED.exec(new TextDecoder().decode((await body?.read())?.value)) ?? [];
   await body?.cancel();

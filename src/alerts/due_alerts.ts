@@ -4,7 +4,7 @@
  * @module
  */
 import type { Receivers } from "../config/alerts.ts";
-import { afterDelivery, type Alert, CHANNELS, only, SERVICE } from "./incident.ts";
+import { afterDelivery, ageOf, type Alert, CHANNELS, only, SERVICE } from "./incident.ts";
 import { matchesConfig, type RunSummary } from "./run_summary.ts";
 import { outageAfter, withOutage, withoutProvisional, withProvisional } from "./outage.ts";
 import {
@@ -79,6 +79,19 @@ export function dueAlerts(record: SentRecord, run: AlertedRun, host: string): Du
       };
     },
   };
+}
+
+/** Whether every channel has rejected the due alerts for `policy.alertAfter`. `record` is the record after the run. */
+export function reachesNobody(
+  { unsent }: SentRecord,
+  { summary, receivers, alertAfterMs }: AlertedRun,
+): boolean {
+  // A time in the future, as after the clock was set back, must not keep the heartbeat going.
+  const overdue = unsent.filter(({ since }) => Math.abs(ageOf(since, summary.time)) >= alertAfterMs);
+  return overdue.length > 0 &&
+    CHANNELS.every((channel) =>
+      receivers[channel] === undefined || overdue.some((one) => one.channel === channel)
+    );
 }
 
 function begunAfter(

@@ -11,7 +11,7 @@ import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import { add, interimOf, type RunSummary } from "./run_summary.ts";
 import { type AbandonedIncidents, endAbandoned } from "./abandoned_incidents.ts";
-import { type AlertedRun, dueAlerts } from "./due_alerts.ts";
+import { type AlertedRun, dueAlerts, reachesNobody } from "./due_alerts.ts";
 import { sendInBatches, waitsForOthers } from "./batches.ts";
 import { PATIENCE_MS, withLocks } from "./file_locks.ts";
 import type { Alert } from "./incident.ts";
@@ -57,6 +57,8 @@ interface SignalOptions {
    * original cluster.
    */
   readonly unconfirmedCopies?: ReadonlySet<string>;
+  /** Receives the services whose alerts reach nobody. */
+  readonly unheard?: Set<string>;
   readonly host: string;
   readonly version: string;
   readonly warn: (text: string) => void;
@@ -107,9 +109,12 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
         alerts.map((alert) => ({ alert, receivers, clusterKey: options.clusterKeyOf?.(summary.service) }))
       );
       const errors = await sendInBatches(deliveries, dir, warn);
-      for (const { summary, file, recordAfter } of decided) {
+      for (const { file, recordAfter, ...run } of decided) {
+        const { summary } = run;
+        const record = recordAfter(errors);
+        options.unheard?.[reachesNobody(record, run) ? "add" : "delete"](summary.service);
         const { config } = configured.get(summary.service) ?? {};
-        await file.write({ ...recordAfter(errors), config }).catch((error) =>
+        await file.write({ ...record, config }).catch((error) =>
           warnUnwritten(
             `which alerts of ${summary.service} were sent (each run sends these alerts again until ${dir} can be written)`,
             error,

@@ -9,6 +9,7 @@ import type { Config, ServiceConfig } from "../config/config.ts";
 import { loadRefusal } from "../config/load_error.ts";
 import { readableParts } from "../config/readable_parts.ts";
 import { clock } from "../manager/compose.ts";
+import type { Manager } from "../manager/manager.ts";
 import type { Event } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
@@ -73,8 +74,14 @@ export class ConfigSignals {
     return await reportConfig(resolve(cwd, this.read.path), files, occasion, { dir, version: VERSION, warn });
   }
 
-  /** Requests the heartbeat of each config once, unless a file that does not load has the same URL. A failure is a warning. */
-  async heartbeat(configs: readonly Config[], unconfirmedCopies: ReadonlySet<string>): Promise<void> {
+  /**
+   * Requests the heartbeat of each config once, unless a file with the same URL does not load, or its alerts reach nobody.
+   * A failure is a warning.
+   */
+  async heartbeat(
+    configs: readonly Config[],
+    { unconfirmedCopies, unheard }: Pick<Manager, "unconfirmedCopies" | "unheard">,
+  ): Promise<void> {
     // A copy of a cluster sends no heartbeat, because that would hide that the original's runs have stopped.
     const isManaged = ({ name, brokenPlaybook }: ServiceConfig): boolean =>
       brokenPlaybook === undefined && !unconfirmedCopies.has(name);
@@ -86,6 +93,11 @@ export class ConfigSignals {
     );
     if (timeouts.size === 0) return;
     for (const url of await this.#withheld) timeouts.delete(url);
+    for (const { alerts, services } of configs) {
+      const silent = services.find(({ name }) => unheard.has(name));
+      if (silent === undefined || !timeouts.delete(alerts?.heartbeat ?? "")) continue;
+      this.options.warn(`the heartbeat is withheld, because the alerts of ${silent.name} reach nobody`);
+    }
     const { sendHeartbeat } = await import("../alerts/heartbeat.ts");
     const errors = await Promise.all([...timeouts].map(([url, timeoutMs]) => sendHeartbeat(url, timeoutMs)));
     for (const error of errors) if (error !== undefined) this.options.warn(error);

@@ -55,6 +55,8 @@ export class Manager {
   readonly #isOutdated: () => boolean;
   /** The services that last ran as unconfirmed copies. Their config may still have the original's metrics file and heartbeat. */
   readonly unconfirmedCopies = new Set<string>();
+  /** The services whose due alerts no channel has accepted for `policy.alertAfter`. */
+  readonly unheard = new Set<string>();
 
   constructor(readonly composed: Composed, readonly settings: ManagerSettings) {
     this.#isOutdated = changeWatch(filesOf(settings.configs));
@@ -147,6 +149,7 @@ export class Manager {
       clusterKeyOf,
       abandonedBy: (service: string) => abandonedIncidents(ownRuns.get(service)?.origin),
       unconfirmedCopies,
+      unheard: this.unheard,
       host: Deno.hostname(),
       version,
       warn,

@@ -153,7 +153,7 @@ export async function applyTo(
     .finally(() => ended.abort());
   const isComplete = isPlain && reportsConfig && !stop.signal.aborted;
   const heartbeat = isComplete &&
-    signals.heartbeat(read.services.map(({ config }) => config), manager.unconfirmedCopies);
+    signals.heartbeat(read.services.map(({ config }) => config), manager);
   const hostJobs = isPlain ? hostJobsFor(read) : undefined;
   const afterPass = Promise.all([hostJobs?.(manager, stop.signal), heartbeat, reported]);
   const [onHosts] =

@@ -105,7 +105,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
       goesOn: (isIdle) =>
         !hasChangedSinceRead && stampOf(watched) === stamp && !(isIdle && clock.now() >= rereadAt),
       onCompleted: throttled(
-        () => signals.heartbeat(checked.map(({ config }) => config), manager.unconfirmedCopies),
+        () => signals.heartbeat(checked.map(({ config }) => config), manager),
         Math.min(HEARTBEAT_GAP_MS, intervalMs / 2),
       ),
       regularly: state.isValid ? hostJobsFor(read) : undefined,

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { sendHeartbeat } from "../../../src/alerts/heartbeat.ts";
+import { servicePaths } from "../../../src/state/paths.ts";
 import { emptyFolder, unreachable } from "../../files/cli/run.ts";
 import { monitor } from "./monitor.ts";
 
@@ -59,4 +60,46 @@ emptyFolder.test("no output and no history has the path of the heartbeat", async
   shown.push(Deno.readTextFileSync(`${dir}/state/journal.jsonl`));
   assert.match(shown.join(), /was not reached[^]*heartbeat cannot be that[^]*alerts\.heartbeat/);
   assert.doesNotMatch(shown.join(), /t0ken/);
+});
+
+/** No host answers, so an alert is due. The server rejects the alerts while `rejects()` is true. */
+const rejecting = (rejects: () => boolean) =>
+  monitor(({ method }) => new Response("OK", { status: method === "POST" && rejects() ? 410 : 200 }));
+
+const configWith = (url: string, alertAfter: string, command = ""): string =>
+  unreachable.replace("policy: {", `policy: { alertAfter: ${alertAfter},`) +
+  `alerts: { webhook: "${url}/hook", heartbeat: "${url}/ping"${command && `, command: [${command}]`} }\n`;
+
+emptyFolder.test("the heartbeat is withheld until a channel accepts the due alert", async ({ run, write }) => {
+  let rejects = true;
+  await using server = rejecting(() => rejects);
+  await write("quorate.yaml", configWith(server.url, "0s", "/bin/false"));
+  assert.match(
+    (await run("apply")).err,
+    /the heartbeat is withheld, because the alerts of metadata reach nobody/,
+  );
+  assert.deepEqual(server.heartbeats, []);
+  rejects = false;
+  await run("apply");
+  await run("apply");
+  assert.deepEqual(server.heartbeats, ["GET /ping", "GET /ping"]);
+});
+
+emptyFolder.test("a receiver that is down for less than policy.alertAfter does not stop the heartbeat", async ({ run, write, dir }) => {
+  await using server = rejecting(() => true);
+  await write("quorate.yaml", configWith(server.url, "1h"));
+  const record = servicePaths(`${dir}/state`, "metadata").alerts;
+  const runTwoHoursLater = async (): Promise<string> => {
+    const earlier = new Date(Date.now() - 7_200_000).toISOString();
+    Deno.writeTextFileSync(
+      record,
+      Deno.readTextFileSync(record).replaceAll(/\d{4}-[\d-]+T[\d:.]+Z/g, earlier),
+    );
+    return (await run("apply")).err;
+  };
+  await run("apply");
+  assert.match(await runTwoHoursLater(), /was not sent/);
+  assert.equal(server.heartbeats.length, 2);
+  assert.match(await runTwoHoursLater(), /withheld/);
+  assert.equal(server.heartbeats.length, 2);
 });

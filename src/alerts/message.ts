@@ -65,7 +65,7 @@ export interface Message {
   readonly remaining?: readonly string[];
   /** In the first alert after a lost quorum has returned: when Quorate noticed the loss, and its end. */
   readonly outage?: QuorumLoss;
-  /** Only in a `refusal` or `recovery` that starts or ends the incident of this protection, and no other incident. */
+  /** Only in an alert that starts or ends the incident of this protection, and no other incident. */
   readonly protection?: ProtectionName;
   /** Only in a `refusal` or `recovery` that starts or ends the incident of this config file, which does not load. */
   readonly config?: string;

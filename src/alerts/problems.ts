@@ -8,7 +8,7 @@ import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
 import { isUrgent, type Problem } from "../model/problem.ts";
 import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
-import type { RunSummary } from "./run_summary.ts";
+import { failedByHook, type RunSummary } from "./run_summary.ts";
 import { isUpgradePause } from "../report/headline.ts";
 
 /** A problem, with what an incident needs to report it once. */
@@ -42,6 +42,7 @@ function decisiveProblems(summary: RunSummary): readonly TrackedProblem[] {
   const evidence = end?.why ?? "";
   switch (end?.outcome) {
     case "failed":
+      if (failedByHook(summary)) return [];
       return [{
         evidence,
         kind: "failure",

@@ -23,7 +23,7 @@ import {
   withoutGone,
 } from "./incident.ts";
 import { protectionMessage } from "./message.ts";
-import { joinsOfSpares, type RunSummary } from "./run_summary.ts";
+import { failedByHook, joinsOfSpares, type RunSummary } from "./run_summary.ts";
 import { hashOf, type TrackedProblem } from "./problems.ts";
 
 /**
@@ -65,12 +65,13 @@ export function protectionAlerts(
       (_, about) => protectionMessage(protection, summary, { host, ...about }),
     );
   }
+  // A hook that has just failed a run is reported at once, as a failure.
+  const failedHook = protection.name === "hooks" && failedByHook(summary) ? summary.failure?.hook : undefined;
   const problems = protection.problems.map(({ subject, evidence, mayPass = false }): TrackedProblem => ({
     evidence,
     key: subject,
-    kind: "refusal",
-    mayPass,
-  }));
+    ...subject === failedHook ? { kind: "failure", mayPass: false } : { kind: "refusal", mayPass },
+  })).toSorted((a, b) => Number(b.key === failedHook) - Number(a.key === failedHook));
   const incident = withProblems(recorded ?? newIncident(time), problems.map(({ key }) => key), time);
   // If a replacement uses the last spare, report both in one message, and send it at once.
   const usesSpare = (changes: readonly NamedChange[]): boolean =>
@@ -85,10 +86,14 @@ export function protectionAlerts(
         !mayPass || usesSpare([...changesFor(channel), ...summary.done]) ||
         ageOf(incident.firstSeen[key] ?? time, time) >= alertAfterMs
       ),
-    (channel, { key }) => {
+    (channel, { key, kind }) => {
       const changes = changesFor(channel);
       const about = aboutOf(incident, protection, key, summary, host);
-      const message = protectionMessage(protection, summary, about, usesSpare(changes) ? changes : []);
+      const isFailure = kind === "failure";
+      const message = {
+        ...protectionMessage(protection, summary, about, isFailure || usesSpare(changes) ? changes : []),
+        ...isFailure && summary.failure && { kind, failure: summary.failure },
+      };
       // An alert lists all problems, including those that are not due yet.
       return { channel, message, reports: problems.map((one) => one.key) };
     },

@@ -167,6 +167,13 @@ export function interimOf(summary: RunSummary, cures?: "alarm"): RunSummary {
 export const matchesConfig = ({ end }: Pick<RunSummary, "end">): boolean =>
   end?.outcome === "steady" || end?.outcome === "converged";
 
+/** Whether the run has failed only by a hook, which the protection `hooks` then reports in an incident of its own. */
+export const failedByHook = ({ end, failure, protections = [] }: RunSummary): boolean =>
+  end?.outcome === "failed" &&
+  protections.some(({ name, problems }) =>
+    name === "hooks" && problems?.some(({ subject }) => subject === failure?.hook)
+  );
+
 /** Whether this run has brought a lost cluster back. */
 export const servesAgain = ({ done, end }: Pick<RunSummary, "done" | "end">): boolean =>
   done.some(isRecovery) && end?.outcome !== "quorumLost";

@@ -38,7 +38,7 @@ export function changeSentences(
       completedText(summary),
     ];
   }
-  const state = matchesConfig(summary) ? "Completed" : "In progress";
+  const state = matchesConfig(summary) || summary.failure?.hook !== undefined ? "Completed" : "In progress";
   const start = since === undefined ? "" : ` since ${since}`;
   return [
     `${state}${start}: ${titlesOf(summary.changes)}.`,
@@ -145,7 +145,8 @@ function failureText(
   { failure, end }: RunSummary,
   change: RunSummary["changes"][number] | undefined,
 ): string {
-  const subject = change === undefined ? "the run" : changeTitle(change);
+  const work = change === undefined ? "the run" : changeTitle(change);
+  const subject = failure?.hook === undefined ? work : `the hook ${failure.hook}`;
   if (failure === undefined) {
     return end?.why === undefined ? `${subject} failed.` : `${subject} failed: ${end.why}.`;
   }
@@ -194,7 +195,11 @@ function stillBroken(summary: RunSummary): string | undefined {
   const open = (summary.protections ?? []).filter(({ name, state }) =>
     state === "broken" && name !== "alerts" && !(name === "spares" && countsSpares)
   );
-  return open.length === 0 ? undefined : `Still open: ${open.map(({ evidence }) => evidence).join("; ")}.`;
+  return open.length === 0
+    ? undefined
+    : `Still open: ${
+      open.map(({ evidence }) => evidence).join("; ")
+    }. See \`quorate status ${summary.service}\`.`;
 }
 
 /** Joins a fix into one line. In a fix, each command is on a line of its own. */

@@ -4,6 +4,11 @@
  * @module
  */
 
+/** Deno has this function of Node.js 22.15, but the type definitions lack it. */
+interface SystemStore {
+  getCACertificates(store: "system"): readonly string[];
+}
+
 /**
  * Like `fetch`, which trusts only Deno's built-in CAs. The system's store is read only if those do not verify the server,
  * so that other runs do not pay for it. The handshake has failed then, so the server has not received the request.
@@ -13,8 +18,8 @@ export async function fetchWithSystemTrust(url: string, init: RequestInit): Prom
     return await fetch(url, init);
   } catch (error) {
     if (!isCertificateError(error)) throw error;
-    const { getCACertificates } = await import("node:tls");
-    const client = Deno.createHttpClient({ caCerts: [...getCACertificates("system")] });
+    const tls: object = await import("node:tls");
+    const client = Deno.createHttpClient({ caCerts: [...(tls as SystemStore).getCACertificates("system")] });
     // Closing the client does not interrupt the body of the response.
     return await fetch(url, { ...init, client }).finally(() => client.close());
   }

@@ -36,8 +36,7 @@ export function hooksState(
     evidence: outstandingText(hook),
     ...adviceFor(hook, service.name),
     remedies: [{ do: "quorate", args: ["apply", service.name, "--retry"] }],
-    // Delay the alert: the run in which the hook failed has already sent one, and the next run may repeat the hook
-    // successfully.
+    // Delay the alert, because the next run may repeat the hook successfully.
     mayPass: true,
   }));
   const names = failed.map(hookText).join(", ");

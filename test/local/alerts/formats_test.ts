@@ -191,7 +191,7 @@ Deno.test("the alert for a failed step has the end of its output, and still has 
   assert.match(await text("x".repeat(2000)), /Error: x+\.\.\. .*Fix: .*\(quorate on mg\)$/);
 });
 
-Deno.test("the alert for a failed afterJoin step has its error, and promises no retry", async () => {
+Deno.test("the alert for a failed afterJoin step names the hook and its error, and calls the change complete", async () => {
   const afterJoin = () => [step("log", run(sh`log`), { on: management, effect: nothing, idempotent: true })];
   const steps: typeof fakeService.steps = (...args) => {
     const own = () => fakeService.steps(...args);
@@ -203,8 +203,10 @@ Deno.test("the alert for a failed afterJoin step has its error, and promises no 
     command === "log" ? { says: "cannot create /var/log/x: Read-only file system" } : undefined;
   await ends(w, "failed");
   const [{ text = "" } = {}] = await posted({}, w.events);
-  assert.match(text, /Error: cannot create .*: Read-only file system\..* does not repeat this step/);
-  assert.doesNotMatch(text, /next run/);
+  assert.match(
+    text,
+    /The hook afterJoin for n4 failed.*Read-only file system\..* repeat the hook.*Completed.*: add n4/,
+  );
   await ends(w, "steady");
 });
 

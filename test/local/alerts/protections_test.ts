@@ -202,3 +202,33 @@ Deno.test("PagerDuty and Alertmanager keep a separate alert for each protection"
   for (const minute of [0, 1]) assert.deepEqual(await firing(minute, [bad("ca", "signer")]), [["ca", true]]);
   assert.deepEqual(await firing(2, [good("ca")]), [["ca", false]]);
 });
+
+Deno.test("a failed hook has one incident: a failure that reports its change as done, and a recovery", async () => {
+  await using m = manager({}, 300_000);
+  const hook = "afterJoin for n4";
+  const failed = runs.failed.flatMap((one): readonly Happening[] =>
+    one.event === "stepFailed"
+      ? [{ ...one, failure: { ...one.failure, hook } }, {
+        event: "changeDone",
+        case: "add",
+        subject: "n4",
+        ms: 1,
+      }]
+      : [one]
+  );
+  const [first, ...others] = await m.posts(0, [bad("hooks", hook)], failed);
+  assert.deepEqual([first?.kind, first?.protection, first?.failure?.hook, others], [
+    "failure",
+    "hooks",
+    hook,
+    [],
+  ]);
+  assert.match(first?.text ?? "", /afterJoin for n4/);
+  assert.match(first?.text ?? "", /: add n4\./);
+  assert.doesNotMatch(first?.text ?? "", /n4 failed/);
+  for (const minute of [1, 10]) assert.deepEqual(await m.sends(minute, [bad("hooks", hook)]), []);
+  assert.deepEqual(await m.sends(11, [good("hooks")]), ["recovery hooks"]);
+
+  // If the hook could not be recorded, the service's own incident reports it.
+  assert.deepEqual(await m.sends(12, [good("hooks")], failed), ["failure service"]);
+});

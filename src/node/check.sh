@@ -9,11 +9,14 @@ ask() {
 	asking=$1 seconds=$2
 	shift 2
 	if [ "$seconds" = 0 ]; then
+		# A subshell would cost a process. But a plugin's function may assign `dir`, which the rest of the check reads.
+		asking_dir=${dir-}
 		"$@" >"$asking.out" 2>"$asking.err" </dev/null
+		asked=$? dir=$asking_dir
 	else
 		timeout -k 1 "$seconds" "$@" >"$asking.out" 2>"$asking.err" </dev/null
+		asked=$?
 	fi
-	asked=$?
 	echo "$asked" >"$asking.code"
 }
 

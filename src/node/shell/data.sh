@@ -2,6 +2,7 @@
 #
 # IDFN is the name of a plugin's function. `IDFN DIR` prints `CLUSTER MEMBER`, followed by `pristine` for a package's unused default.
 # Its exit status is 1 if there is no data, and 3 if the data is too damaged to name its member. Any other failure means "unknown".
+# It may assign any variable, so it is always called in a subshell.
 #
 # Two variables describe a service's layout. If $quorate_log_dir is set, the log has its own directory. If $quorate_only_file is
 # set, the data is the file of that name, and the rest of its directory belongs to others.
@@ -11,15 +12,35 @@
 quorate_data_dir() {
 	data_dir_unit=$1 data_dir_path=$2
 	quorate_check_links "$data_dir_path" || return
-	if [ -d "$data_dir_path" ] && ! quorate_is_new_disk "$data_dir_path"; then return 0; fi
+	if [ -d "$data_dir_path" ] && ! quorate_is_new_disk "$data_dir_path"; then
+		quorate_label_new_disk "$data_dir_path"
+		return 0
+	fi
 
 	# A preflight may have read the unit's user already.
 	data_dir_user=${quorate_user-$(sv_value "$data_dir_unit" User)}
 	data_dir_user=${data_dir_user:-root}
 	data_dir_group=$(id -gn "$data_dir_user") || return 1
 	quorate_make_dir "$data_dir_path" 700 "$data_dir_user:$data_dir_group" || return
+	quorate_label_new_disk "$data_dir_path"
 	quorate_sync "$data_dir_path" "${data_dir_path%/*}/"
 }
+
+# DIR: a newly formatted disk has no SELinux label, so a confined service cannot use it. This gives DIR, and each directory above it, the
+# label that the host's policy has for its path. An existing label stays, because an operator may have chosen it.
+# It never fails, and prints no warning, which would make a preflight inconclusive. The service may well start without the label.
+quorate_label_new_disk() (
+	[ -e /sys/fs/selinux/enforce ] || exit 0
+	path=$(quorate_real_path "$1" 2>/dev/null) || exit 0
+	while [ -n "${path#/}" ]; do
+		case $(stat -c %C -- "$path" 2>/dev/null) in
+		*:unlabeled_t | *:unlabeled_t:*)
+			timeout 10 restorecon -- "$path" >/dev/null 2>&1 || echo "note: $path has no SELinux label, and restorecon has failed"
+			;;
+		esac
+		path=${path%/*}
+	done
+)
 
 # DIR: succeeds if DIR is a mount point that belongs to root, and has nothing but lost+found in it.
 quorate_is_new_disk() {
@@ -155,10 +176,10 @@ quorate_clear_remains() (
 	done
 	[ -n "$remains" ] || exit 0
 	# Only exit status 1 proves that there is no data.
-	"$id_function" "$dir" >/dev/null 2>&1
+	("$id_function" "$dir") >/dev/null 2>&1
 	[ $? = 1 ] || exit 0
 
-	if ! quorate_stopped "$unit" "$process" "$dir" 2>/dev/null; then sv_stop "$unit" 60; fi
+	if ! quorate_stopped "$unit" "$process" "$dir" 2>/dev/null; then (sv_stop "$unit" 60); fi
 	quorate_set_aside "$dir" none "$id_function" "$unit" "$process" || exit
 	echo "note: $remains holds no member's data, and was set aside"
 )

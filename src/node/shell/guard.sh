@@ -27,7 +27,7 @@ quorate_move_guard() {
 # Removes the guard, right before a start on an empty disk that the rules have allowed.
 # Reads: quorate_guarded (from src/node/shell.ts).
 quorate_unguard() {
-	[ -z "${quorate_guarded-}" ] || sv_unguard "$quorate_guarded"
+	[ -z "${quorate_guarded-}" ] || (sv_unguard "$quorate_guarded")
 }
 
 # Part of the node check. Answers `guard` for a latched member with data, unless its guard is in effect.

@@ -126,7 +126,8 @@ quorate_held() {
 quorate_fence() (
 	unit=$1 service=$2 process=$3 dir=$4
 	shift 4
-	sv_can_fence "$unit" || exit
+	# The functions of a custom supervisor may assign the variables above, so they run in subshells.
+	(sv_can_fence "$unit") || exit
 	# The mark has the unit's real name, because an alias may be deleted.
 	real_name=$(sv_value "$unit" Id 2>/dev/null)
 	unit_line=unit=${real_name:-$unit}
@@ -141,7 +142,7 @@ quorate_fence() (
 		esac
 	done
 	# If an earlier fence has recorded that line and still holds, the line stays in the mark.
-	if sv_fenced "$unit" && grep -qsxF -- "${pristine_line:-none}" "/var/lib/quorate/$service/fenced" &&
+	if (sv_fenced "$unit") && grep -qsxF -- "${pristine_line:-none}" "/var/lib/quorate/$service/fenced" &&
 		quorate_stopped "$unit" "$process" "$dir" 2>/dev/null; then
 		set -- "$@" "$pristine_line"
 		pristine_line=''
@@ -153,7 +154,7 @@ quorate_fence() (
 	*" removed=yes "*) ;;
 	*) quorate_note_dependents "$service" "$unit" || exit ;;
 	esac
-	sv_fence "$unit" || exit
+	(sv_fence "$unit") || exit
 	quorate_await_no_process "$unit" "$process" "$dir" || exit
 	if [ -n "$pristine_line" ]; then
 		quorate_mark "$service" fenced "$unit_line" "$@" "$pristine_line"

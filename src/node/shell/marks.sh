@@ -141,7 +141,7 @@ quorate_first() {
 		return 1
 	fi
 
-	"$first_read_ids" "$first_dir" >/dev/null 2>&1
+	("$first_read_ids" "$first_dir") >/dev/null 2>&1
 	# Only the exit status 1 proves that there is no data.
 	if [ $? -ne 1 ]; then
 		quorate_fail "$first_dir holds data"

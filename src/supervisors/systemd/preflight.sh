@@ -124,7 +124,7 @@ quorate_trial_files() {
 		${1-}
 		exit 0
 	end
-	quorate_data_dir "$unit" "$trial_real" && quorate_private_dir "$trial_scratch" && ${preflight_fill:-:} &&
+	quorate_data_dir "$unit" "$trial_real" && quorate_private_dir "$trial_scratch" && (${preflight_fill:-:}) &&
 		quorate_label "$trial_real" /proc/self/fd/6/. && chown -R --reference="$trial_real" /proc/self/fd/6/.
 }
 
@@ -139,12 +139,13 @@ quorate_trial_unit() {
 }
 
 # Writes the script that gives this node's addresses to a private network. It never changes the node's own network.
+# `ip` gets only a pipe, because SELinux lets it neither open a file in /var/lib nor append to the unit's log.
 # Reads: trial_dir (from quorate_trial).
 quorate_trial_network() {
 	cat >"$trial_dir/network" <<-end && { ip -o addr show 2>/dev/null || echo; } | while read -r _ _ family address _; do
 		if [ /proc/self/ns/net -ef /proc/1/ns/net ]; then echo quorate-shared-network; exit 1; fi
 		for of in ipv4 ipv6; do echo 1 >"/proc/sys/net/\$of/ip_nonlocal_bind"; done 2>/dev/null
-		{ [ -s '$trial_dir/addresses' ] && ip -force -batch '$trial_dir/addresses' 2>/dev/null; } || echo quorate-unaddressed
+		{ [ -s '$trial_dir/addresses' ] && cat '$trial_dir/addresses' | ip -force -batch - >/dev/null 2>&1; } || echo quorate-unaddressed
 		exit 0
 	end
 		case $family/$address in

@@ -12,6 +12,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
+import abandonedFoldersShell from "./abandoned_folders.sh" with { type: "text" };
 import lookShell from "./check.sh" with { type: "text" };
 import dataFilesShell from "./data_files.sh" with { type: "text" };
 import openDataShell from "./open_data.sh" with { type: "text" };
@@ -32,6 +33,14 @@ import { askMachine } from "./machine.ts";
 
 const checkShell =
   `${lookShell}\n${dataFilesShell}\n${openDataShell}\n${settingsShell}\n${connectionsShell}\n${machineShell}`;
+
+/** Only `askScript` has this, so that a steady run does not pay for it. The readiness checks send such a script to every node. */
+const removeAbandoned = `${
+  terse(abandonedFoldersShell).trimStart()
+}for tmp in /run/quorate.?????? /dev/shm/quorate.??????; do
+[ ! -d "$tmp" ] || look_remove_abandoned "$tmp" >/dev/null 2>&1
+done
+`;
 
 /** The timeout of the whole check in milliseconds, to pass to `Fleet.run`. Its parts need 8 s at most. */
 export const checkTimeoutMs = 12_000;
@@ -95,7 +104,8 @@ export const withoutElectionWait = (service: Service): Service => ({
 });
 
 /** A script that runs only the given `ask NAME SECONDS COMMAND…` lines, such as those of {@linkcode Service.askPeers}. */
-export const askScript = (service: Service, text: string): string => script([{ service, text }], []);
+export const askScript = (service: Service, text: string): string =>
+  removeAbandoned + script([{ service, text }], []);
 
 /** What one plugin asks of a host that no config names yet. */
 export interface ProbeOf {
@@ -190,13 +200,14 @@ const shortFunctions = (text: string, service: Part["service"]): string =>
 function script(parts: readonly Part[], needed: readonly string[], form: Form = formWith("")): string {
   // A single service needs no subfolder, which saves a process.
   const folder = (index: number): string => parts.length === 1 ? '"$tmp"' : `"$tmp/${index}"`;
+  // `ulimit` keeps each answer below 256 KiB. A plugin may lift that limit for other files.
   const blocks = parts.map(({ service, text }, index) =>
     `(
 cd ${folder(index)} || exit
 service=${quote(service.name)} unit=${quote(service.unit)} process=${quote(service.process)} dir=${
       quote(service.dataDir)
     }
-ulimit -S -f 512 # at most 256 KiB of each answer; a plugin may lift that for files that are none
+ulimit -S -f 512
 ${form.preamble({ service, text })}${text}
 ) >/dev/null 2>&1 &
 `
@@ -208,10 +219,11 @@ ${form.preamble({ service, text })}${text}
 `
   );
   const folders = parts.length === 1 ? "" : `mkdir ${parts.map((_, i) => folder(i)).join(" ")} || exit\n`;
-  // Three details of this script:
+  // Four details of this script:
   // - Each item of a JSON list is printed with a trailing comma, so the lists end with a filler, `0`.
   // - The script arrives on standard input, so the shell must read all of it first, and no command may consume it.
   // - After a signal, a service's part may still create a file while the folder is being deleted.
+  // - If the manager is killed, printing the document raises SIGPIPE.
   return `check() {
 umask 077
 missing=
@@ -222,7 +234,8 @@ read -r begun _ </proc/uptime
 tmp=$(mktemp -d /run/quorate.XXXXXX 2>/dev/null) || tmp=$(mktemp -d /dev/shm/quorate.XXXXXX 2>/dev/null) ||
 tmp=$(mktemp -d) || exit
 trap 'for _ in 1 2 3 4 5; do rm -rf -- "$tmp" 2>/dev/null && break; done' EXIT
-trap 'exit 143' HUP INT TERM
+trap 'exit 143' HUP INT PIPE TERM
+cd "$tmp" || exit
 ${folders}${form.beforeServices}${blocks.join("")}wait
 ${form.afterServices}read -r ended _ </proc/uptime
 printf '\\n{"quorate":1,"begun":"%s","ended":"%s","missing":[%s0],"services":[' "$begun" "$ended" "$missing"

@@ -4,7 +4,7 @@
 # a killed shell is deleted after an hour.
 ceph_work() {
 	find /run -maxdepth 1 -name 'quorate-ceph.*' -mmin +60 -exec rm -rf -- '{}' + 2>/dev/null
-	ceph_work=$(mktemp -d /run/quorate-ceph.XXXXXX) && trap 'rm -rf -- "$ceph_work"' EXIT && trap 'exit 143' HUP INT TERM
+	ceph_work=$(mktemp -d /run/quorate-ceph.XXXXXX) && trap 'rm -rf -- "$ceph_work"' EXIT && trap 'exit 143' HUP INT PIPE TERM
 }
 
 # NAME…: lets the chosen user write to these files and folders of ceph_work. Files are created. It cannot add others, so root may

@@ -9,7 +9,7 @@ ceph_try() (
 		quorate_reaches_one "monitor: $4" monitors $(ceph_endpoints "$4") && ceph_home || exit
 	next=$dir.quorate-trial
 	ceph_end "$next" || exit
-	trap 'kill -9 $ceph_guard $own 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
+	trap 'kill -9 $ceph_guard $own 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT PIPE TERM
 	rm -rf -- "$next" "$next".*
 	quorate_make_dir "$next" 750 ceph:ceph && ceph_new_key "$next.keyring" &&
 		read -r fsid </proc/sys/kernel/random/uuid && printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13302]' || exit

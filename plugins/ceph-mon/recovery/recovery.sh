@@ -59,7 +59,7 @@ ceph_ready() (
 	clone=${quorate_next%next}half
 	ceph_stop_copy "$replay_unit" || exit
 	trap 'ceph_stop_copy "$replay_unit"; rm -rf -- "$clone" "$clone".*' EXIT
-	trap 'exit 143' HUP INT TERM
+	trap 'exit 143' HUP INT PIPE TERM
 	rm -rf -- "$quorate_next" "$clone" "$clone".* || exit
 
 	source=$dir

@@ -37,7 +37,7 @@ ceph_backup() (
 	fi
 	work=$(mktemp -d "$folder/backup.XXXXXX") || exit
 	trap 'rm -rf -- "$work" "$partial_archive"' EXIT
-	trap 'exit 143' HUP INT TERM
+	trap 'exit 143' HUP INT PIPE TERM
 
 	for try in 1 2 3 4 5 6 7 8; do
 		rm -rf -- "$work/store" || exit

@@ -40,7 +40,7 @@ ceph_serves_copy() (
 	umask 077
 	ceph_stop_copy "$copy_unit" || exit 2
 	trap 'ceph_stop_copy "$copy_unit"; rm -rf -- "$clone" "$clone".*' EXIT
-	trap 'exit 143' HUP INT TERM
+	trap 'exit 143' HUP INT PIPE TERM
 
 	if ! ceph_has_room "$dir" "${dir%/*}" 1; then
 		quorate_fail "a copy of the store needs $ceph_need MB in ${dir%/*}, and $ceph_free MB are free: free some space there"

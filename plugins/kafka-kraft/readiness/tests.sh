@@ -12,7 +12,7 @@ kafka_needs_release() (
 	tool=$(kafka_find_tool "$1" kafka-storage 2>/dev/null) && kafka_needs_java 2>/dev/null || exit 0
 	kafka_tool_user "$unit" "$1" && work=$(mktemp -d /run/quorate-tool-XXXXXX) && cd -- "$work" || exit
 	trap 'rm -rf -- "$work"' EXIT
-	trap 'exit 1' HUP INT TERM
+	trap 'exit 1' HUP INT PIPE TERM
 	said=$(kafka_run_tool "$work" timeout 15 "$tool" format --help 2>&1)
 	# Matches EXIT_CODE/OUTPUT. The help has this flag from Kafka 3.9 on. 124 means that the tool has timed out.
 	case $?/$said in

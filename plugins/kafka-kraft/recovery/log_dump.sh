@@ -9,7 +9,7 @@ kafka_dump_log() (
 	kafka_tool_user "$unit" "$home" || exit
 	work=$(mktemp -d /var/tmp/quorate-dump.XXXXXX) || exit
 	trap 'rm -rf -- "$work"' EXIT
-	trap 'exit 1' HUP INT TERM
+	trap 'exit 1' HUP INT PIPE TERM
 
 	# The user of the tools may not be able to read the data of a unit that runs as root. It then gets a copy.
 	if ! quorate_user_can -r "$PWD"; then

@@ -52,7 +52,7 @@ kafka_tool() (
 	shift 2
 	kafka_tool_user "$kafka_unit" "$kafka_home" && work=$(mktemp -d /run/quorate-tool-XXXXXX) || exit
 	trap 'rm -rf -- "$work"' EXIT
-	trap 'exit 1' HUP INT TERM
+	trap 'exit 1' HUP INT PIPE TERM
 	kafka_bash 7 '! secured "${1^^}" || python client "${1^^}"' "$listener" >"$work/properties" && cd -- "$work" || exit
 	kafka_run_tool "$work" timeout 150 "$tool" --command-config "$work/properties" "$@"
 )

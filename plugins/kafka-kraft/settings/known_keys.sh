@@ -6,7 +6,7 @@ kafka_run_on_text() (
 	tool=$(kafka_find_tool "$2" "$3" 2>/dev/null) || { echo "Kafka is not installed in $2"; exit 1; }
 	kafka_tool_user "$1" "$2"
 	shift 3
-	work=$(mktemp -d /run/quorate.XXXXXX) && trap 'rm -rf -- "$work"' EXIT && trap 'exit 143' HUP INT TERM || exit
+	work=$(mktemp -d /run/quorate.XXXXXX) && trap 'rm -rf -- "$work"' EXIT && trap 'exit 143' HUP INT PIPE TERM || exit
 	chmod 711 -- "$work" && mkdir -m 700 -- "$work/log" && cat >"$work/log/properties" && cd -- "$work" || exit
 	kafka_run_tool "$work/log" timeout 35 "$tool" "$@" "$work/log/properties" 2>&1
 )

@@ -10,6 +10,7 @@ import { nearest } from "../model/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
 import { type ConfigFinding, limited } from "../config/source_positions.ts";
 import { type Cli, coloured, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
+import { raiseOpenFilesFor } from "./process/open_files.ts";
 import { configFormat } from "../manager/registry.ts";
 
 /** The usable part of a config, which is one file or a folder of them. */
@@ -78,6 +79,7 @@ export async function readFiles(
       : { checkable: await withoutBrokenPlaybooks(file) };
     files.push({ path: file.path, text: file.text, errors, ...usable });
   }
+  if (Deno.build.standalone) await raiseOpenFilesFor(loaded.flatMap(({ config }) => config ?? []));
   return { path, files };
 }
 

@@ -26,8 +26,10 @@ jobs:
         with:
           persist-credentials: false
       - name: Install the programs that the tests run
+        # Quorate loads a plugin only if no other user owns a folder above it, and the runner owns those above the checkout.
         run: |
           chown -R root: .
+          chown root: /__w ..
           apt-get update -qq
           apt-get install -qq -y --no-install-recommends openssh-server pyflakes3 shellcheck systemd
       - name: Test

@@ -10,6 +10,7 @@ import type { NodeFacts } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
+import { replaceableAt } from "../node/mount_proof.ts";
 import { neverRan } from "./bootstrap.ts";
 import type { Input } from "./input.ts";
 import { compareWithRoster, reinstalledText } from "./reinstalled.ts";
@@ -99,6 +100,10 @@ function usualAdvice(facts: NodeFacts): string {
   const mount = `mount the right disk on ${node}, or correct the path of its data`;
   // Without a latch, the member may have failed at its very first start, before it stored anything.
   const mayBeFirstStart = latch === "none" && (data.state === "empty" || data.state === "blank");
+  const point = typeof latch === "object" ? replaceableAt(latch) : undefined;
+  if (point !== undefined && data.state === "unknown") {
+    return `${mount}. If that disk is lost, detach it, and mount a newly formatted disk at ${point}; Quorate accepts that`;
+  }
   if (!mayBeFirstStart || ownErrorOf(facts) === undefined) return mount;
   return `fix what made ${node} fail (see \`quorate explain ${node}\`). If the member has ever run, first ${mount}`;
 }

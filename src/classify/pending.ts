@@ -68,6 +68,9 @@ function evidenceFor(input: Input, change: Change): string {
       if (ownErrorOf(input.seen.nodes[node]) !== undefined) return `${node} is down: the service has failed`;
       return `${node} is down: the service is stopped`;
     case "repairWiped":
+      if (input.seen.nodes[node]?.data.isOnNewDisk) {
+        return `${node} is down: it has lost its data, and its newly formatted disk is accepted as the replacement`;
+      }
       return `${node} is down: it has lost its data`;
     case "rebuild":
       if (change.why !== undefined) return `${node} is down: ${change.why}`;

@@ -32,11 +32,24 @@ export interface BlockedPath extends Path {
   readonly onlyLarge?: true;
 }
 
+/** The kernel also gives this error if a firewall rejects with "administratively prohibited", as firewalld does. */
+const NO_ROUTE = "no route to host";
+
+const connectionText = ({ from, to, address, port, use }: Path): string =>
+  `${from} cannot reach ${to} at ${address}, ${use} port ${port}`;
+
 /** Formats a blocked path, for example "n1 cannot reach n4 at 10.0.0.14, peer port 2380 (timed out)". */
-export const pathText = ({ from, to, address, port, use, why, onlyLarge }: BlockedPath): string =>
-  onlyLarge
-    ? `large packets from ${from} to ${to} at ${address} are lost`
-    : `${from} cannot reach ${to} at ${address}, ${use} port ${port} (${why})`;
+export function pathText(path: BlockedPath): string {
+  const { from, to, address, why, onlyLarge } = path;
+  if (onlyLarge) return `large packets from ${from} to ${to} at ${address} are lost`;
+  return `${connectionText(path)} (${why === NO_ROUTE ? `rejected by a firewall, or ${why}` : why})`;
+}
+
+/** Formats several blocked paths. The one long error is not repeated for the paths that follow it. */
+export const pathsText = (paths: readonly BlockedPath[]): string =>
+  paths.map((path, index) =>
+    path.why === NO_ROUTE && paths[index - 1]?.why === NO_ROUTE ? connectionText(path) : pathText(path)
+  ).join("; ");
 
 /** The effect of following `pathAdvice`: a member whose advertised address is wrong needs a restart to change it. */
 export function effectOfPathAdvice(paths: readonly BlockedPath[]): Pick<Problem, "effect"> {

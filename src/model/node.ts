@@ -179,6 +179,8 @@ export interface DataFacts {
   readonly suspected?: true;
   /** `state` is unknown because the service uses another directory than the config names. */
   readonly isElsewhere?: true;
+  /** `state` is `empty` because a newly formatted disk has replaced the recorded one. */
+  readonly isOnNewDisk?: true;
   /** Why `state` is unknown, or the error that points to damage. */
   readonly why?: string;
 }

@@ -9,7 +9,7 @@ import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plu
 import { contradictionOfEmpty } from "./contradicted_data.ts";
 import { foundPlace, placeOf, withoutFinalSlashes } from "./data_place.ts";
 import type { Fence } from "./marks.ts";
-import { type FoundPlace, whyNotGone } from "./mount_proof.ts";
+import { type FoundPlace, isSuccessor, whyNotGone } from "./mount_proof.ts";
 
 /** How long check.sh waits for each file system. These values are only for messages. */
 const DATA_STAT_SECONDS = 3;
@@ -122,7 +122,12 @@ function missingData(evidence: Evidence): DataFacts {
   if (identity !== "none") return { state: "blank", identity, place };
 
   const contradiction = contradictionOfEmpty(asks, reading, service, marks.latch !== "none");
-  if (contradiction === undefined) return { state: "empty", identity, place };
+  if (contradiction === undefined) {
+    const marked = markedPlace(marks);
+    const isOnNewDisk = typeof marked !== "string" &&
+      isSuccessor(marked, foundPlace(place, asks, evidence.bootedMs));
+    return { state: "empty", identity, place, ...isOnNewDisk && { isOnNewDisk } };
+  }
   const why =
     `the plugin ${service.plugin} finds no data in ${place.dataPath}, but ${contradiction}; the plugin or its data directory may be wrong`;
   return { state: "unknown", identity: "unknown", place, why, unreadable: true };

@@ -71,8 +71,13 @@ function isSame(was: DataPlace, now: FoundPlace): boolean {
   return was.mount !== undefined && now.holdsMark || was.fsId === now.fsId && now.sameBoot;
 }
 
-const isSuccessor = (was: DataPlace, now: FoundPlace): boolean =>
-  was.mount !== undefined && was.mount === now.mount && WHOLE_NON_ROOT_MOUNT.test(was.mount) && now.isNewer &&
+/** The mount point at which a newly formatted disk can replace the recorded one. Undefined if none is accepted. */
+export const replaceableAt = ({ mount = "", fsUuid }: DataPlace): string | undefined =>
+  WHOLE_NON_ROOT_MOUNT.test(mount) && fsUuid !== undefined ? pointOf(mount) : undefined;
+
+/** Whether a newly formatted disk has replaced the recorded one. */
+export const isSuccessor = (was: DataPlace, now: FoundPlace): boolean =>
+  replaceableAt(was) !== undefined && was.mount === now.mount && now.isNewer &&
   was.fsUuid !== undefined && !now.attached.includes(was.fsUuid) &&
   // Trust the list of attached disks only if it includes the mounted one. Otherwise it may also be missing the former
   // disk.

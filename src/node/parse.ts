@@ -13,7 +13,7 @@ import type { UnitReading } from "../playbook/contract/supervisor.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import { readAcceptance } from "./acceptance_mark.ts";
 import { readActivity } from "./activity.ts";
-import { tools } from "./check.ts";
+import { checkTimeoutMs, tools } from "./check.ts";
 import { clockNotices, diskNotices, memoryNotices, offsetOf, readDisk, type Sent } from "./disk_and_clock.ts";
 import { placeOf } from "./data_place.ts";
 import { dataOf } from "./data_state.ts";
@@ -218,14 +218,17 @@ const withTime = (asks: Asks, ms: number | undefined): Asks =>
 export const readAsks = (stdout: Uint8Array, service: Service): Asks | undefined =>
   readDocument(stdout)?.services.get(service.name);
 
+export const timeoutText = (timeoutMs: number): string =>
+  `the check timed out at its limit of ${Math.round(timeoutMs / 1000)} s`;
+
 /** The facts of a node whose check returned no document. Everything about it is unknown (S4, S24). */
-export function unreached(node: HostNode, reply: Reply): NodeFacts {
+export function unreached(node: HostNode, reply: Reply, timeoutMs = checkTimeoutMs): NodeFacts {
   const again = "check the node's load and disks; the next run tries again";
   switch (reply.kind) {
     case "unreachable":
       return { ...unknownFacts(node, "", ""), trouble: reply.trouble };
     case "timedOut":
-      return { ...unknownFacts(node, "the check timed out", again), heard: true };
+      return { ...unknownFacts(node, timeoutText(timeoutMs), again), heard: true };
     case "lost":
       return {
         ...unknownFacts(node, `the connection went away during the check: ${reply.detail}`, again),

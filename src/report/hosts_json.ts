@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type BlockedPath, pathAdvice, pathText } from "../model/network.ts";
+import { type BlockedPath, pathAdvice, pathsText } from "../model/network.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { allObjections, eachOf, type Refusal } from "../model/refusal.ts";
 import { diskNotices } from "../node/disk_and_clock.ts";
@@ -111,7 +111,7 @@ function noticesOf(
 const networkProblem = (blocked: readonly BlockedPath[]): readonly HostProblem[] =>
   blocked.length === 0 ? [] : [{
     code: "network",
-    detail: blocked.map(pathText).join("; "),
+    detail: pathsText(blocked),
     unblock: pathAdvice(blocked, false) || "see `quorate status`",
   }];
 

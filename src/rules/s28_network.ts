@@ -9,7 +9,7 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import { type BlockedPath, effectOfPathAdvice, pathAdvice, pathText, quorumOver } from "../model/network.ts";
+import { type BlockedPath, effectOfPathAdvice, pathAdvice, pathsText, quorumOver } from "../model/network.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberById, memberOn, type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -127,7 +127,7 @@ function refusalFor(paths: readonly BlockedPath[], situation: string): Refusal |
   const more = paths.length > MAX_PATHS_SHOWN ? `; and ${paths.length - MAX_PATHS_SHOWN} more` : "";
   return {
     rule: "S28",
-    evidence: `${situation}: ${paths.slice(0, MAX_PATHS_SHOWN).map(pathText).join("; ")}${more}`,
+    evidence: `${situation}: ${pathsText(paths.slice(0, MAX_PATHS_SHOWN))}${more}`,
     unblock: pathAdvice(paths) +
       (paths.some((path) => path.configured === undefined && !path.onlyLarge)
         ? ", or correct `address` in the config"

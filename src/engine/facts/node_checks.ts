@@ -90,6 +90,7 @@ interface Answer {
   readonly reply: Reply;
   readonly sentMs: number;
   readonly receivedMs: number;
+  readonly timeoutMs: number;
 }
 
 /** A node whose last check failed, the time of that failure, and the next attempt if one is in progress. */
@@ -120,7 +121,7 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
   const run = async (node: HostNode, script: string, timeoutMs: number): Promise<Answer> => {
     const sentMs = clock.wall();
     const reply = await fleet.run(node.name, script, { timeoutMs, isRepeatable: true });
-    return { reply, sentMs, receivedMs: clock.wall() };
+    return { reply, sentMs, receivedMs: clock.wall(), timeoutMs };
   };
 
   /**
@@ -190,10 +191,10 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       batches.set(key, batch);
     }
     batch.services.push(service);
-    const { reply, sentMs, receivedMs } = await batch.answer;
+    const { reply, sentMs, receivedMs, timeoutMs } = await batch.answer;
     if (reply.kind !== "exited" || reply.code !== 0) {
       return {
-        facts: unreached(node, reply),
+        facts: unreached(node, reply, timeoutMs),
         asks: () => undefined,
       };
     }

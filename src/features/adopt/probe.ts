@@ -5,6 +5,7 @@
  */
 import type { Fleet, Reply, Trouble } from "../../model/fleet.ts";
 import type { RecordedMember } from "../../model/node.ts";
+import { timeoutText } from "../../node/parse.ts";
 import { checkTimeoutMs, type ProbeOf, probeScript } from "../../node/check.ts";
 import { readDocument } from "../../node/document.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
@@ -102,10 +103,11 @@ export const hostForPlugin = (plugin: string, { answers, ...host }: Probed): Pro
 
 function troubleOf(reply: Reply): Trouble {
   if (reply.kind === "unreachable") return reply.trouble;
-  const how = reply.kind === "timedOut" ? "too late" : "incomplete";
   return {
     code: "unreachable",
-    detail: `the reply to the host check was ${how}`,
+    detail: reply.kind === "timedOut"
+      ? timeoutText(checkTimeoutMs)
+      : "the reply to the host check was incomplete",
     unblock: "check the load on the host, and any output of its login shell",
   };
 }

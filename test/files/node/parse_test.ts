@@ -82,7 +82,7 @@ Deno.test("any failed SSH reply yields an unreachable node with the reason", () 
   const replies: readonly (readonly [Reply, RegExp])[] = [
     [{ kind: "unreachable", trouble }, /no key fits/],
     [{ kind: "lost", detail: "reset" }, /went away during the check: reset/],
-    [{ kind: "timedOut", stdout: none, stderr: none }, /the check timed out/],
+    [{ kind: "timedOut", stdout: none, stderr: none }, /the check timed out at its limit of 12 s/],
     [{ kind: "exited", code: 3, stdout: none, stderr: bytes("a\nno space\n") }, /ended with 3: no space/],
   ];
   for (const [reply, why] of replies) {

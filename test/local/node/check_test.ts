@@ -305,7 +305,8 @@ Deno.test("an empty directory is distinguished from an unmounted disk, even afte
   await using host = await latched();
   assert.equal((await look(host)).facts.data.state, "empty");
   host.write("number", "82100000000\n");
-  assert.equal((await look(host)).facts.data.state, "empty");
+  const { state, isOnNewDisk } = (await look(host)).facts.data;
+  assert.deepEqual([state, isOnNewDisk], ["empty", undefined]);
   host.write("number", "81100000000\n");
   await host.mount("/", host.path("by-uuid/u-0"));
   const { data } = (await look(host)).facts;
@@ -322,7 +323,8 @@ Deno.test("a newly formatted disk replaces the latched disk only if that disk is
   const there = (await look(host)).facts.data;
   assert.match(there.why ?? "", /the disk that held the data is attached, but not mounted: its UUID is u-1$/);
   Deno.removeSync(host.path("by-uuid/u-1"));
-  assert.equal((await look(host)).facts.data.state, "empty");
+  const { state, isOnNewDisk } = (await look(host)).facts.data;
+  assert.deepEqual([state, isOnNewDisk], ["empty", true]);
   await Deno.utime(latch, 1e10, 1e10);
   assert.equal((await look(host)).facts.data.state, "unknown");
 });
@@ -335,6 +337,14 @@ Deno.test("without udev, the check reads the ids from the disks themselves", asy
   assert.equal((await look(host)).facts.data.state, "empty");
   host.program("blkid", 'case $1 in -p) echo u-2 ;; *) printf "u-1\\nu-2\\n" ;; esac\n');
   assert.equal((await look(host)).facts.data.state, "unknown");
+});
+
+onHost.test("a plugin's function that assigns `dir` does not change the directory of later questions", async (host) => {
+  const { asks } = await look(host, {
+    shell: "my_ids() {\n\tdir=$1/raft\n\treturn 1\n}\n",
+    check: () => 'ask disk 0 my_ids "$dir"\ntell later "$dir"',
+  });
+  assert.deepEqual([asks.disk?.code, asks.later?.out], [1, host.path("data")]);
 });
 
 onHost.test("the check reads the mounts only if a mark records data that is missing", async (host) => {

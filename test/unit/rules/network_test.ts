@@ -34,6 +34,15 @@ Deno.test("the margin counts only voters that all reach each other's peer ports"
   assert.equal(seen("n1 n2 n3", blocked("n1>n2 n1>n3 n2>n3")).quorum.margin, 0);
 });
 
+Deno.test("a refusal says once that a firewall can cause the error `no route to host`", () => {
+  const paths = blocked("n1>n4 n2>n4 n3>n4").map((path) => ({ ...path, why: "no route to host" }));
+  assert.equal(
+    joinBlocked(paths, ["n4"], ["n1", "n2", "n3", "n4"])?.evidence,
+    "n4 cannot get a vote: n1 cannot reach n4 at n4, peer port 2380 (rejected by a firewall, or no route to host); " +
+      "n2 cannot reach n4 at n4, peer port 2380; n3 cannot reach n4 at n4, peer port 2380",
+  );
+});
+
 Deno.test("the only member that connects the others is not restarted, and a dead one is still removed", () => {
   const star = seen("n1 n2 n3", blocked("n2>n3 n3>n2"));
   const stop = forbidsEffect(star, { does: "restarts", node: "n1", elects: true });

@@ -57,7 +57,7 @@ export interface About {
 }
 
 /** What a node writes to its system log before and after a script. */
-export interface LogEntry {
+export interface SystemLogEntry {
   /** The fields of both lines, without control characters. */
   readonly text: string;
   /** An earlier script of this step has written the first line. */
@@ -83,7 +83,7 @@ export interface Session {
       readonly timeoutMs: number;
       readonly notAfterMs?: number;
       readonly about?: About;
-      readonly log?: LogEntry;
+      readonly log?: SystemLogEntry;
       /** The maximum number of output bytes to keep. It overrides the fleet's limit. */
       readonly maxOutput?: number;
     },
@@ -110,7 +110,7 @@ export interface RunOptions {
   readonly isRepeatable?: boolean;
   /** Set for a step that runs without a lock. */
   readonly about?: About;
-  readonly log?: LogEntry;
+  readonly log?: SystemLogEntry;
 }
 
 /** A long-lived shell on a node that answers each line of input with one line of output. */

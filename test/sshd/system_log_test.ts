@@ -1,9 +1,9 @@
 /** The lines that a node writes to its system log around a script. A stand-in for `logger` receives them. */
 import assert from "node:assert/strict";
-import type { Fleet, LogEntry, Session } from "../../src/model/fleet.ts";
+import type { Fleet, Session, SystemLogEntry } from "../../src/model/fleet.ts";
 import { builtIn, exists, exited, lockIn, type Sshd, timeoutMs, until } from "./sshd.ts";
 
-const log: LogEntry = { text: "step=start:n1" };
+const log: SystemLogEntry = { text: "step=start:n1" };
 const PROGRAMS = ["sh", "head", "cat", "timeout", "sleep", "flock", "mkdir"];
 
 function test(name: string, body: (node: LoggingNode) => Promise<void>): void {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { LARGE_FILE, type LogEntry, type Reply, type Session } from "../../model/fleet.ts";
+import { LARGE_FILE, type Reply, type Session, type SystemLogEntry } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
@@ -19,7 +19,7 @@ export async function fetchFile(
   action: Extract<Acting, { do: "fetch" }>,
   timeoutMs: number,
   progress?: Progress,
-  entry?: LogEntry,
+  entry?: SystemLogEntry,
 ): Promise<Reply> {
   const size = await outside.fleet.sizeOf?.(session.node, action.from);
   const isLarge = size !== undefined && size >= LARGE_FILE;

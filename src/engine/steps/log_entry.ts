@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { LogEntry } from "../../model/fleet.ts";
+import type { SystemLogEntry } from "../../model/fleet.ts";
 import { HIDDEN_VALUE, isSecret } from "../../model/secret.ts";
 import type { ServiceRun } from "../outside.ts";
 
@@ -12,7 +12,7 @@ import type { ServiceRun } from "../outside.ts";
 const LONGEST_VALUE = 100;
 
 /** The entry for the step with this id. An unknown field is left out. */
-export function logEntryOf({ service, outside }: ServiceRun, step: string): LogEntry {
+export function logEntryOf({ service, outside }: ServiceRun, step: string): SystemLogEntry {
   const { id, user, change } = outside.describeRun?.() ?? {};
   const fields = { run: id, by: user, service: service.name, change, step };
   const known = Object.entries(fields).flatMap(([key, value]) => value ? [`${key}=${valueText(value)}`] : []);

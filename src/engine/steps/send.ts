@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LogEntry, Reply, Session } from "../../model/fleet.ts";
+import type { Reply, Session, SystemLogEntry } from "../../model/fleet.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { irreversible, isJoint, writesCertificates } from "../../playbook/dsl/effect_traits.ts";
 import type { Acting, Step } from "../../playbook/dsl/step.ts";
@@ -55,7 +55,11 @@ function withLatchLines(command: string, node: string, seen: Observation, wallMs
 }
 
 /** A step may be tried a hundred times, so a further attempt is logged only if its result differs. */
-function logOfAttempt(entry: LogEntry, effect: Effect, previousCode: number | undefined): LogEntry {
+function logOfAttempt(
+  entry: SystemLogEntry,
+  effect: Effect,
+  previousCode: number | undefined,
+): SystemLogEntry {
   if (mayStartSlowly(effect)) return { ...entry, unfinishedCode: STILL_STARTING };
   return previousCode === undefined ? entry : { ...entry, isContinued: true, unfinishedCode: previousCode };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { dirname } from "node:path";
-import { LARGE_FILE, type LogEntry, type Reply, type Session } from "../../model/fleet.ts";
+import { LARGE_FILE, type Reply, type Session, type SystemLogEntry } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
@@ -21,7 +21,7 @@ export async function putFile(
   { from, to, sha256 }: Extract<Acting, { do: "put" }>,
   timeoutMs: number,
   progress?: Progress,
-  entry?: LogEntry,
+  entry?: SystemLogEntry,
 ): Promise<Reply> {
   const part = `${to}.part`;
   const functions = shellFor("quorate_part quorate_sync quorate_sha256", "");

@@ -5,7 +5,7 @@
  * @module
  */
 import { ENVIRONMENT } from "../../model/environment.ts";
-import type { LogEntry } from "../../model/fleet.ts";
+import type { SystemLogEntry } from "../../model/fleet.ts";
 import { shellWord } from "../trouble.ts";
 
 /**
@@ -26,7 +26,7 @@ if command -v gnutimeout >/dev/null; then limit=gnutimeout; fi`;
  * deadline, `timeout` signals both shells, and the outer one survives to report that. Its own messages, such as "Terminated",
  * stay out of the reply.
  */
-export function withSystemLog(script: string, entry: LogEntry | undefined): string {
+export function withSystemLog(script: string, entry: SystemLogEntry | undefined): string {
   if (entry === undefined) return script;
   const { text, isContinued, unfinishedCode } = entry;
   return `exec 3>&2 2>/dev/null

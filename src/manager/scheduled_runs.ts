@@ -11,7 +11,7 @@ import { withoutBackupTask } from "../features/backup/shown_in_plan.ts";
 import { inputOf } from "../engine/read_only_check.ts";
 import { cannotRecord } from "../engine/run_memory.ts";
 import type { ManagementNode, ProtectedRun } from "../features/protection_sources.ts";
-import { installedFor, localMachine } from "../features/schedule/protection.ts";
+import { installedFor, localMachine, ownScheduleOf } from "../features/schedule/protection.ts";
 import type { Assessment, Warning } from "../model/assessment.ts";
 import type { CheckResult } from "../model/plan.ts";
 import { spanText } from "../model/protection.ts";
@@ -50,7 +50,8 @@ export async function asScheduled<Checked extends CheckResult>(
   machine: ManagementNode = localMachine(run.outside.here),
 ): Promise<Checked & { readonly assessment: Assessment }> {
   const installed = installedFor(resolve(run.configPath), machine);
-  const scheduledDir = installed && `${machine.root}${installed.asked.state}`;
+  const ownDir = ownScheduleOf(run, dir)?.isActive ? dir : undefined;
+  const scheduledDir = installed === undefined ? ownDir : `${machine.root}${installed.asked.state}`;
   const result = {
     ...checked,
     ...withObstacles(

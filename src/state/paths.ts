@@ -29,6 +29,8 @@ export const statePaths = (dir: string) => ({
   configsLock: join(dir, "locks", ".configs"),
   /** For each target of `publish:`, what it last received. */
   published: join(dir, "published"),
+  /** When runs without a terminal have started, so that a scheduler is recognized that Quorate has not installed. */
+  unattendedRuns: join(dir, "unattended"),
   locks: join(dir, "locks"),
   metricsLock: join(dir, "locks", ".metrics"),
   /** The lock for rolling reboots. Its name cannot clash with a service's lock, because no service name begins with `_`. */

@@ -20,6 +20,7 @@ import {
   withBroken,
 } from "../config.ts";
 import { ConfigSignals, withSignals } from "../config_signals.ts";
+import { noteUnattendedStart } from "../unattended_start.ts";
 import { type ApplyWait, applyWaits, whyBusy } from "../wait_for_other_run.ts";
 import type { Reporter, RunFlags } from "../reporter.ts";
 import { screenOptions } from "../screen_options.ts";
@@ -120,6 +121,7 @@ export async function applyTo(
   const rebuild = toRebuild(request);
   if (rebuild !== undefined) read.services.forEach((one) => requireNode(one, rebuild));
 
+  using _unattended = isApply ? await noteUnattendedStart(cli, flags, read, names) : undefined;
   const composed = compose(withApproved(read.services, flags), dir, cli, (host, why) => {
     if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
   });

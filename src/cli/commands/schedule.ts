@@ -4,12 +4,12 @@
  * @module
  */
 import { existsSync } from "node:fs";
-import { isAbsolute, join } from "node:path";
+import { isAbsolute, join, resolve } from "node:path";
 import type { Config } from "../../config/config.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { diffLines } from "../../report/diff.ts";
 import { hang, type Line } from "../../report/lines.ts";
-import { lastRun } from "../../features/schedule/cron.ts";
+import { crontabLine, lastRun } from "../../features/schedule/cron.ts";
 import {
   differs,
   find,
@@ -21,6 +21,8 @@ import {
   runsSystemd,
 } from "../../features/schedule/machine.ts";
 import type { ManagementNode } from "../../features/protection_sources.ts";
+import { observedSchedules } from "../../features/schedule/unattended_runs.ts";
+import { spanText } from "../../model/protection.ts";
 import { runsOf } from "../../features/schedule/runs.ts";
 import {
   askedIn,
@@ -104,7 +106,23 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
   const path = isAbsolute(read.path) ? read.path : join(cli.cwd, read.path);
   const asked = { ...settings, config: path };
   const { everyMs, listen } = asked;
-  const wanted = filesOf(scheduleOf(asked, configs), kind);
+  const schedule = scheduleOf(asked, configs);
+  const failedWithCrontab = (why: string): number => {
+    const code = failed(cli, flags, `${why}, or add this line with \`crontab -e\`:`);
+    // The line is not wrapped, so that it can be copied.
+    cli.err.write(`${crontabLine(schedule)}\n`);
+    return code;
+  };
+  if (Deno.uid() !== 0 && !flags.dryRun) return failedWithCrontab("only root can do this: use sudo");
+  const applied = [path, ...configs.map((one) => resolve(cli.cwd, one.path))];
+  if (before !== undefined && wouldEndRunsOf(before.config, applied)) {
+    return failedWithCrontab(
+      `this machine's scheduler applies ${before.config}, and replacing it would end the runs of that config. ` +
+        "To replace it, run `quorate schedule remove` first. To apply both configs, move them into one folder and pass " +
+        "that with -c",
+    );
+  }
+  const wanted = filesOf(schedule, kind);
   if (typeof wanted === "string") return failed(cli, flags, wanted);
   const found = find(machine, wanted);
   const foreign = found.find((one) => one.wanted !== undefined && one.text !== undefined && !one.ours);
@@ -141,12 +159,16 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
         }`
         : `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
       ...(before === undefined || before.config === path ? [] : [
-        `the timer now applies ${path} instead of ${before.config}. To apply both configs, put them in one folder and pass that folder with -c`,
+        `the timer now applies ${path} instead of ${before.config}`,
       ]),
       ...(isSilent ? ["problems are only logged: to be notified, set alerts or metrics in the config"] : []),
     ];
   });
 }
+
+/** Whether the installed config still exists, but is none of the files and folders that the new scheduler applies. */
+export const wouldEndRunsOf = (installed: string, applied: readonly string[]): boolean =>
+  existsSync(installed) && !applied.some((path) => Deno.realPathSync(path) === Deno.realPathSync(installed));
 
 /** The settings to install. A setting that no flag or environment variable names keeps its installed value. */
 export function settingsOf(
@@ -206,10 +228,7 @@ async function show(cli: Cli, flags: ScheduleFlags): Promise<number> {
   const installed = find(machine, []);
   const kind = kindOf(installed);
   const asked = installed.map(askedOf).find((one) => one !== undefined);
-  if (kind === undefined || asked === undefined) {
-    print(cli, flags, [["there is no timer: `quorate schedule install` makes one"]]);
-    return EXIT.failed;
-  }
+  if (kind === undefined || asked === undefined) return showOwn(cli, flags);
   const read = await readConfigs(cli, { ...flags, config: asked.config }, false);
   const wanted = read === undefined || read.broken > 0
     ? "its config has errors"
@@ -230,6 +249,25 @@ async function show(cli: Cli, flags: ScheduleFlags): Promise<number> {
     ...withoutFolder(machine, read?.configs ?? []).map((text): Line => [["yellow", "  ! "], text]),
   ]);
   return stopped || typeof wanted === "string" || found.some(differs) ? EXIT.failed : EXIT.ok;
+}
+
+/** Shows the schedulers that Quorate has not installed. */
+function showOwn(cli: Cli, flags: ScheduleFlags): number {
+  const state = stateDir(cli, flags);
+  const active = observedSchedules(state, Date.now()).filter(({ isActive }) => isActive);
+  if (active.length === 0) {
+    print(cli, flags, [["there is no timer: `quorate schedule install` makes one"]]);
+    return EXIT.failed;
+  }
+  for (const { everyMs, services, lastStartMs } of active) {
+    print(cli, flags, [
+      [["bold", `your own scheduler, every ${everyMs / 1000} s`]],
+      ...[...new Set(services.map(({ config }) => config))].map((config) => ["  config  ", config]),
+      ["  last    ", `started ${spanText(Date.now() - lastStartMs)} ago`],
+      ["  state   ", state],
+    ]);
+  }
+  return EXIT.ok;
 }
 
 /** The command that installs the same timer again, whatever the environment of its caller is. */

@@ -55,6 +55,13 @@ export function command(schedule: Schedule): string {
   }${run.map(quote).join(" ")} 9>&-; echo $? >${file}; } 2>&1 9>>${file} | logger -t quorate`;
 }
 
+/** The line for a user's own crontab. It needs no lock of its own, because runs take turns. */
+export function crontabLine(schedule: Schedule): string {
+  const cache = schedule.cache === undefined ? "" : `QUORATE_CACHE=${quote(schedule.cache)} `;
+  const run = `${cache}${words(schedule).map(quote).join(" ")} 2>&1 | logger -t quorate`;
+  return `${timesOf(schedule.everyMs) ?? "* * * * *"} ${run.replaceAll("%", "\\%")}`;
+}
+
 /** The shell text for a random delay. It reads /dev/urandom, because POSIX sh has no $RANDOM. */
 const pause = (seconds: number): string =>
   seconds === 0 ? "" : `sleep $(($(od -An -N2 -tu2 /dev/urandom)*${seconds}/65536)); `;

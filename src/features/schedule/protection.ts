@@ -1,5 +1,5 @@
 /**
- * Whether anything starts the next run: the systemd timer, cron, or `watch`.
+ * Whether anything starts the next run: the systemd timer, cron, `watch`, or a scheduler of the operator's own.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import type { ManagementNode, ProtectedRun, Sources } from "../protection_source
 import { lastLogged, runsOf } from "./runs.ts";
 import { askedIn, type SchedulerKind, type ScheduleSettings } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
+import { type ObservedSchedule, observedScheduleOf } from "./unattended_runs.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
 import { broken, notConfigured, type ProtectionState, spanText, working } from "../../model/protection.ts";
 import { servicePaths } from "../../state/paths.ts";
@@ -82,10 +83,49 @@ const OVERRUN_MS = 900_000;
 
 export async function schedulerState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
   const { machine = localMachine(run.outside.here) } = sources;
+  const state = await installedState(run, sources.dir, machine);
+  const own = state.state === "working" ? undefined : ownScheduleOf(run, sources.dir);
+  if (own === undefined) return state;
+  const runs = `\`apply\` every ${spanText(own.everyMs)}`;
+  if (own.isActive) {
+    const dir = run.stateDir ?? sources.dir;
+    return await workingUnlessOverdue(run, dir, `your own scheduler runs ${runs}`, own.everyMs, 0);
+  }
+  if (state.state !== "notConfigured") return state;
+  // The operator may have removed that scheduler on purpose, so its end is not an incident.
+  const age = spanText(run.outside.clock.wall() - own.lastStartMs);
+  return notConfigured(`none: your own scheduler no longer runs ${runs}, last start ${age} ago`);
+}
+
+/** The schedule that the unattended runs of this service show. `dir` is the state directory. */
+export const ownScheduleOf = (
+  { configPath, target, outside }: ProtectedRun,
+  dir: string,
+): ObservedSchedule | undefined =>
+  observedScheduleOf(dir, { config: resolve(configPath), service: target.service }, outside.clock.wall());
+
+const stopped = (evidence: string, unblock: string): ProtectionState =>
+  broken("nothing is checked or repaired", [{
+    subject: "stopped",
+    rule: "state",
+    evidence,
+    unblock,
+    preconditions: [{ kind: "managerAccess", to: "timer" }],
+  }]);
+
+/**
+ * The state of a scheduler that has been running since `sinceMs`. It is broken if no run checks the service. `dir` is the
+ * state directory of the service's cluster, and `lastLog` quotes the scheduler's log.
+ */
+async function workingUnlessOverdue(
+  run: ProtectedRun,
+  dir: string,
+  text: string,
+  everyMs: number,
+  sinceMs: number,
+  lastLog?: () => Promise<string>,
+): Promise<ProtectionState> {
   const { service, policy } = run.target;
-  const installed = installedFor(resolve(run.configPath), machine);
-  const root = installed === undefined ? sources.dir : `${machine.root}${installed.asked.state}`;
-  const dir = sameClusterDir(run.stateDir ?? root, service, root);
   const nowMs = run.outside.clock.wall();
   // Each run writes to its service's lock file, so that file's modification time is the time of the last check.
   const checkedMs = writtenMs(servicePaths(dir, service).lock);
@@ -94,30 +134,28 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
     policy.deadlineMs,
     ...run.config?.services.map((s) => s.policy.deadlineMs) ?? [],
   );
-  const stopped = (evidence: string, unblock: string): ProtectionState =>
-    broken("nothing is checked or repaired", [{
-      subject: "stopped",
-      rule: "state",
-      evidence,
-      unblock,
-      preconditions: [{ kind: "managerAccess", to: "timer" }],
-    }]);
-  const workingUnlessOverdue = async (
-    text: string,
-    everyMs: number,
-    sinceMs: number,
-    log?: string,
-  ): Promise<ProtectionState> =>
-    nowMs - Math.max(checkedMs ?? 0, sinceMs) > 2 * everyMs + deadlineMs + OVERRUN_MS
-      ? stopped(
-        `${text}, but no run checks ${service}: ${age}${log ? await lastLogged(machine, log) : ""}`,
-        "run `quorate validate` and `quorate apply`, which show the error",
-      )
-      : working(`${text}, ${age}`);
+  const isOverdue = nowMs - Math.max(checkedMs ?? 0, sinceMs) > 2 * everyMs + deadlineMs + OVERRUN_MS;
+  if (!isOverdue) return working(`${text}, ${age}`);
+  return stopped(
+    `${text}, but no run checks ${service}: ${age}${await lastLog?.() ?? ""}`,
+    "run `quorate validate` and `quorate apply`, which show the error",
+  );
+}
 
+/** The state of `watch`, or of the scheduler that `schedule install` has set up. `ownDir` is this command's state directory. */
+async function installedState(
+  run: ProtectedRun,
+  ownDir: string,
+  machine: ManagementNode,
+): Promise<ProtectionState> {
+  const { service } = run.target;
+  const installed = installedFor(resolve(run.configPath), machine);
+  const root = installed === undefined ? ownDir : `${machine.root}${installed.asked.state}`;
+  const dir = sameClusterDir(run.stateDir ?? root, service, root);
+  const nowMs = run.outside.clock.wall();
   const watch = runningWatch(dir, service);
   if (watch !== undefined) {
-    return await workingUnlessOverdue("watch running", watch.intervalMs, watch.sinceMs);
+    return await workingUnlessOverdue(run, dir, "watch running", watch.intervalMs, watch.sinceMs);
   }
   if (installed === undefined) {
     // A machine has one scheduler, so another installation would end the runs of that config.
@@ -140,10 +178,12 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
   const uptimeMs = 1000 * (Number.parseFloat(await machine.sh("cat /proc/uptime")) || Infinity);
   const sinceMs = Math.max(writtenMs(path) ?? 0, nowMs - uptimeMs);
   return await workingUnlessOverdue(
+    run,
+    dir,
     `${kind === "systemd" ? "timer" : kind} running`,
     settings.everyMs,
     sinceMs,
-    log,
+    () => lastLogged(machine, log),
   );
 }
 

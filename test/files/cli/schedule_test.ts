@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { installing, settingsOf, withoutFolder } from "../../../src/cli/commands/schedule.ts";
+import { installing, settingsOf, withoutFolder, wouldEndRunsOf } from "../../../src/cli/commands/schedule.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { configFormat } from "../../../src/manager/registry.ts";
 import { createFolders } from "../../../src/features/schedule/missing_folders.ts";
@@ -39,6 +39,17 @@ Deno.test("`schedule install` keeps each installed setting that no flag override
   ]);
   assert.deepEqual(settings("systemd"), ["/srv/state", 30_000, undefined]);
   assert.throws(() => settings("systemd", { listen: "9463" }), /add --with watch/);
+});
+
+emptyFolder.test("an installed config is replaced only by the same file, by its folder, or after it has moved", async ({ dir, write }) => {
+  const [production, rehearsal, link] = [`${dir}/a.yaml`, `${dir}/b.yaml`, `${dir}/link.yaml`];
+  await Promise.all([write("a.yaml", ""), write("b.yaml", "")]);
+  await Deno.symlink(production, link);
+  assert.equal(wouldEndRunsOf(production, [rehearsal]), true);
+  assert.equal(wouldEndRunsOf(dir, [production]), true);
+  assert.equal(wouldEndRunsOf(production, [link]), false);
+  assert.equal(wouldEndRunsOf(production, [dir, production, rehearsal]), false);
+  assert.equal(wouldEndRunsOf(`${dir}/moved.yaml`, [rehearsal]), false);
 });
 
 emptyFolder.test("missing folders are created, except one for copies that may be an unmounted share", async ({ dir }) => {

@@ -66,6 +66,6 @@ Deno.test("the state directory has the paths that earlier releases use", () => {
       "quorate.prom",
       "readiness/kv.json",
     ],
-    ...["reboot-by-policy.json", "reboot.json", "snapshots/kv"],
+    ...["reboot-by-policy.json", "reboot.json", "snapshots/kv", "unattended"],
   ]);
 });

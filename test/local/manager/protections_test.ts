@@ -12,6 +12,7 @@ import { protectionsOf } from "../../../src/manager/protections.ts";
 import { checkCode } from "../../../src/features/status/json_and_exit_code.ts";
 import { CRON_FILE } from "../../../src/features/schedule/cron.ts";
 import { heading } from "../../../src/features/schedule/schedule.ts";
+import { recordUnattendedRun } from "../../../src/features/schedule/unattended_runs.ts";
 import { announceWatch } from "../../../src/state/watch_presence.ts";
 import { cluster, host, sick, target, unreachable } from "../../unit/core_samples.ts";
 import { world } from "../../unit/engine/world.ts";
@@ -170,6 +171,41 @@ Deno.test("a scheduler is broken if it is stopped, or runs and checks nothing", 
   );
   assert.match(await scheduler(), /^broken.*the cron daemon is not running/);
   assert.match(await scheduler({ prints: "yes" }), /^working: cron running, last check/);
+});
+
+Deno.test("regular unattended runs count as a scheduler, also beside an installed one that is stopped", async () => {
+  using dir = tempFolder({ "locks/kv": "" });
+  const scheduler = (given: Given = {}) => stateOf(dir.path, "scheduler", given);
+  const recordRuns = (config: string): void => {
+    for (const minutes of [2, 1, 0]) {
+      using _run = recordUnattendedRun(
+        dir.path,
+        [config],
+        [{ config, service: "kv" }],
+        Date.now() - minutes * 60_000,
+      );
+    }
+  };
+  recordRuns("/etc/quorate/other.yaml");
+  assert.match(await scheduler(), /^notConfigured: none for this config/);
+  recordRuns(CONFIG);
+  assert.match(await scheduler(), /^working: your own scheduler runs `apply` every 60 s, last check/);
+  assert.match(
+    await scheduler({ laterMs: 600_000 }),
+    /^notConfigured: none: your own scheduler no longer runs/,
+  );
+
+  await Deno.mkdir(dirname(dir.path + CRON_FILE), { recursive: true });
+  await Deno.writeTextFile(
+    dir.path + CRON_FILE,
+    heading({ config: CONFIG, state: "/", everyMs: 60_000 }, ""),
+  );
+  assert.match(await scheduler(), /^working: your own scheduler/);
+  assert.match(await scheduler({ laterMs: 600_000 }), /^broken.*the cron daemon is not running/);
+
+  await Deno.remove(dir.path + CRON_FILE);
+  await Deno.utime(`${dir.path}/locks/kv`, 1_000, 1_000);
+  assert.match(await scheduler(), /^broken.*your own scheduler runs .*, but no run checks kv/);
 });
 
 Deno.test("a signer's command is searched for as the shell would", async () => {

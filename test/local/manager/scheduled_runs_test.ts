@@ -40,6 +40,27 @@ emptyFolder.test("asScheduled() reports a refusal that only the last run has met
   assert.deepEqual(await lastRunWarnings(dir), []);
 });
 
+emptyFolder.test("after regular runs without a terminal, `schedule show` and `status` know the scheduler", async ({ execute, write, dir }) => {
+  await write("quorate.yaml", `${unreachable}lock: { etcd: ["http://127.0.0.1:1"] }\n`);
+  for (let runs = 0; runs < 2; runs++) assert.equal((await execute("apply")).code, 3);
+  assert.equal((await execute("schedule", "show")).code, 1);
+
+  // Move the two recorded starts into the past, as if cron had made them.
+  const [{ name } = assert.fail("no run is recorded")] = Deno.readDirSync(`${dir}/state/unattended`);
+  const path = `${dir}/state/unattended/${name}`;
+  const record = JSON.parse(Deno.readTextFileSync(path));
+  assert.equal(record.startsMs.length, 2);
+  const startsMs = [Date.now() - 7_200_000, Date.now() - 3_600_000];
+  Deno.writeTextFileSync(path, JSON.stringify({ ...record, startsMs }));
+  await execute("apply");
+  const shown = await execute("schedule", "show");
+  assert.equal(shown.code, 0);
+  assert.match(shown.out, /^your own scheduler, every 3\d{3} s\n {2}config {2}\/\S+\/quorate\.yaml\n/);
+  const status = (await execute("status", "-v")).out.replaceAll(/\s+/g, " ");
+  assert.match(status, /your own scheduler runs `apply` every/);
+  assert.match(status, /the last run, .* ago, was blocked: .*lease/i);
+});
+
 emptyFolder.test("status reports a state directory that cannot be written, and leaves no trace in one that can", async ({ run, write, dir }) => {
   await write("quorate.yaml", unreachable);
   Deno.mkdirSync(`${dir}/state`);

@@ -3,7 +3,13 @@
  * parses them.
  */
 import assert from "node:assert/strict";
-import { command, CRON_FILE, cronFile, lastRun } from "../../../../src/features/schedule/cron.ts";
+import {
+  command,
+  CRON_FILE,
+  cronFile,
+  crontabLine,
+  lastRun,
+} from "../../../../src/features/schedule/cron.ts";
 import { logrotate } from "../../../../src/features/schedule/logrotate.ts";
 import { spanMs } from "../../../../src/features/schedule/runs.ts";
 import {
@@ -98,6 +104,12 @@ Deno.test("cron accepts only intervals that divide an hour or a day", () => {
     assert.match(times(ms), /divides an hour or a day/);
   }
 });
+
+Deno.test("the line for a user's own crontab has no user, and escapes a percent sign", () =>
+  assert.equal(
+    crontabLine({ ...usual, config: "/home/sre/100% up.yaml", everyMs: 300_000 }),
+    "*/5 * * * * /usr/local/bin/quorate apply --config '/home/sre/100\\% up.yaml' --state /var/lib/quorate 2>&1 | logger -t quorate",
+  ));
 
 Deno.test("a percent sign in a path is escaped for cron, and an overlong line is refused", () => {
   const file = cronFile(odd);

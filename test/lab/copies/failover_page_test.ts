@@ -73,7 +73,7 @@ class Reader {
     }
     const { code, stdout } = await running.exited;
     assert.equal(code, 0, `${line}\n${stdout}`);
-    return stdout;
+    return stdout.replaceAll(/\s+/g, " ");
   }
 
   /** Asserts that the clients are sent to exactly these hosts, and find this value there. */
@@ -94,24 +94,24 @@ releaseTest("the commands of the page rehearse, fail over and fail back", async 
     await site.exits(config, 0, "backup metadata");
   };
   await site.applied(config);
-  await writeAndBackUp("n1", "before the rehearsal");
+  await writeAndBackUp("n1", "before-rehearsal");
 
   await context.step("a rehearsal has the data, and gets no clients", async () => {
     await reader.type("Rehearse");
     reader.edit("rehearsal.yaml", "n4");
     assert.match(await reader.type("Rehearse"), /only a copy[^]*confirmedCopy/);
-    assert.equal(await site.get("n4", "witness"), "before the rehearsal");
+    assert.equal(await site.get("n4", "witness"), "before-rehearsal");
     await lab.must("n4", reader.next("Rehearse").join("\n"));
-    await writeAndBackUp("n1", "after the rehearsal");
-    await reader.clientsFind("after the rehearsal", ...THREE);
+    await writeAndBackUp("n1", "after-rehearsal");
+    await reader.clientsFind("after-rehearsal", ...THREE);
   });
 
   await context.step("a failover onto the rehearsal's host has production's later backup", async () => {
     await Promise.all(THREE.map((host) => lab.kill(host)));
     reader.edit("quorate.yaml", "n4");
     assert.doesNotMatch(await reader.type("Fail over"), /only a copy|recover would keep/);
-    await reader.clientsFind("after the rehearsal", "n4");
-    await site.put("n4", "witness", "on the standby site");
+    await reader.clientsFind("after-rehearsal", "n4");
+    await site.put("n4", "witness", "on-standby");
   });
 
   await context.step(
@@ -121,7 +121,7 @@ releaseTest("the commands of the page rehearse, fail over and fail back", async 
       await site.serving("n1");
       reader.edit("quorate.yaml", "n1 n2 n3");
       assert.ok((await site.prints(config, 3, "apply")).includes(`serves on n4 (${site.address("n4")})`));
-      await reader.clientsFind("on the standby site", "n4");
+      await reader.clientsFind("on-standby", "n4");
 
       reader.edit("quorate.yaml", "n4");
       await reader.type("When the first site returns");
@@ -137,16 +137,16 @@ releaseTest("the commands of the page rehearse, fail over and fail back", async 
     await reader.type("Fail back");
     reader.edit("quorate.yaml", "n1 n2 n3");
     await site.converges(config, ...THREE);
-    await reader.clientsFind("on the standby site", ...THREE);
+    await reader.clientsFind("on-standby", ...THREE);
   });
 
   await context.step("without flags, the addresses that the operator types make a successor", async () => {
-    await writeAndBackUp("n1", "after the failback");
+    await writeAndBackUp("n1", "after-failback");
     await Promise.all(THREE.map((host) => lab.kill(host)));
     reader.edit("quorate.yaml", "n4");
     const addresses = THREE.map((host) => site.address(host)).join(" ");
     assert.match(await reader.type("If you leave out `--gone`", addresses), /given up/);
-    await reader.clientsFind("after the failback", "n4");
+    await reader.clientsFind("after-failback", "n4");
   });
 
   assert.deepEqual(reader.untyped, []);

@@ -201,7 +201,10 @@ export const manual = {
     brief: "Start a new cluster from a surviving disk, after the quorum is lost",
     examples: [
       ["recover metadata --dry-run", "shows the plan, and which writes may be lost"],
-      ["recover metadata --gone n2 --gone n3", "shows the plan, asks for confirmation, and recovers"],
+      [
+        "recover metadata --gone n2 --gone n3",
+        "recovers after a confirmation, if n2 and n3 are gone for good",
+      ],
     ],
   },
   restore: {

@@ -32,14 +32,15 @@ import { objectionsTo } from "./objections.ts";
 import { outageOf } from "./outage.ts";
 import { outdatedConfig } from "./outdated_config.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
-import { slowProblems, slowWays } from "./slow_members.ts";
+import { slowProblems } from "./slow_members.ts";
 import { withSpares } from "./spares/desired.ts";
 import { warningsOf } from "./warnings.ts";
-import { type Background, withFirstWay } from "./first_way.ts";
 import { severityOf } from "./severity.ts";
-import { judgeAdvice } from "./way_out/manual_advice.ts";
-import { failedAmong } from "./way_out/own_errors.ts";
-import { curesAlarm, lastFailureOf, waysOf } from "./ways.ts";
+import { judgeAdvice } from "./advice/manual_advice.ts";
+import { failedAmong } from "./advice/own_errors.ts";
+import { type Background, waysOf } from "./advice/next.ts";
+import { curesAlarm, lastFailureOf } from "./advice/of_verdict.ts";
+import { testedCauses } from "./advice/tested_causes.ts";
 import { clientProblems, clientWarnings, shownClientProblems } from "../rules/clients/reports.ts";
 
 export { type Background, judgeAdvice as assessAdvice };
@@ -66,17 +67,20 @@ export function assessVerdict(input: Input, verdict: Verdict, background: Backgr
   const decisive = decisiveState(input, verdict);
   const problems = problemsOf(input, decisive.verdict).map((problem) => judgeAdvice(input, problem));
   const warnings = [...warningsOf(seen, target.policy, problems), ...clientWarnings(input, problems)];
-  const ways = [
-    ...waysOf(decisive.input, decisive.verdict, problems, background),
-    ...slowWays(seen.slow ?? []),
-  ];
+  const ranked = [...problems, ...slowProblems(seen.slow ?? [], problems)];
+  const { causes: known = [] } = knownCauses(input, problems);
+  const tested = testedCauses(input, ranked[0], background.unmet ?? []);
+  // Prefer the causes that the plugin knows, because they are more specific. For example, a loopback address in a Ceph
+  // monitor's map also shows up as a closed port.
+  const hasKnownCure = known.some(({ unblock }) => unblock !== undefined);
+  const causes = hasKnownCure ? [...known, ...tested] : [...tested, ...known];
   const assessment = {
     availability: availabilityOf(input),
     verdict,
-    problems: [...problems, ...slowProblems(seen.slow ?? [], problems)],
-    ...knownCauses(input, problems),
+    problems: ranked,
+    ...causes.length > 0 && { causes },
     warnings: warnings.map((warning) => judgeAdvice(input, warning)),
-    ways: withFirstWay(input, problems, ways, background),
+    ways: waysOf({ ...decisive, problems, failedTests: hasKnownCure ? [] : tested, background }),
     outage: outageOf(seen, verdict),
     standing: standingProblems(input),
     lastFailure: lastFailureOf(input, verdict),

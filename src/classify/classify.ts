@@ -23,7 +23,7 @@ import { clusterObjections, pauseObjections } from "./objections.ts";
 import { withOutdatedConfig } from "./outdated_config.ts";
 import { withoutQuorum } from "./requests.ts";
 import { findStrayGuards } from "./stray_guards.ts";
-import { withAdvice } from "./way_out/advice.ts";
+import { withAdvice } from "./advice/refusal_advice.ts";
 
 export function classify(unconfirmed: Input): Verdict {
   const input = withConfirmation(unconfirmed);

@@ -159,7 +159,7 @@ function lostQuorumRefusal(
   }
   const causes = causesIn(seen);
   if (causes !== undefined && able >= count.needed) evidence.push(causes.evidence);
-  // `way_out` replaces this advice with what the rules permit.
+  // `withAdvice` replaces this advice with what the rules permit.
   return {
     rule: "S19",
     evidence: evidence.join("; "),

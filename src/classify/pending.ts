@@ -10,7 +10,7 @@ import type { Problem } from "../model/problem.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
 import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { type Input, isDesired } from "./input.ts";
-import { ownErrorOf } from "./way_out/own_errors.ts";
+import { ownErrorOf } from "./advice/own_errors.ts";
 
 /** Whether the change is upkeep, which is due although nothing is wrong. */
 export function isRoutine(change: Change): boolean {

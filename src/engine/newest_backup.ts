@@ -4,8 +4,8 @@
  * @module
  */
 import type { Input } from "../classify/input.ts";
-import { lastSetAsideData } from "../classify/set_aside_way.ts";
-import { onlyReplacedData } from "../classify/way_out/data_order.ts";
+import { lastSetAsideData } from "../classify/advice/set_aside.ts";
+import { onlyReplacedData } from "../classify/advice/data_order.ts";
 import { Descent } from "../model/descent.ts";
 import type { Observation } from "../model/observation.ts";
 import type { ServiceRun } from "./outside.ts";

@@ -100,7 +100,7 @@ export class Observer {
     const final: Input = { ...input, seen: newest, memory: stored.now };
     const causes = end.verdict?.kind === "quorumLost" ? end.preparation?.refusals ?? [] : [];
     const assessment = assessVerdict(final, end.verdict ?? verdict, { causes });
-    return { seen: withFlapping(final), target: input.target, assessment };
+    return { seen: withFlapping(final), target: input.target, assessment, refusedCauses: causes };
   }
 
   /**

@@ -26,6 +26,8 @@ export interface Assessed {
   readonly target: Target;
   /** The final assessment. Its verdict contains the refusals with which the run ended. */
   readonly assessment: Assessment;
+  /** The refusals that may have caused an outage, such as a refused renewal of a certificate. */
+  readonly refusedCauses?: readonly Refusal[];
 }
 
 /** The key of `Assessed` in an event. It is a symbol, so that neither the journal nor any other JSON contains the nodes' facts. */

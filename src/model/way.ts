@@ -1,5 +1,5 @@
 /**
- * Ways out: the options for repairing a broken cluster, as `src/classify/way_out` computes them.
+ * Ways out: the options for repairing a broken cluster, as `src/classify/advice` computes them.
  *
  * @module
  */

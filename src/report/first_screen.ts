@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { UNKNOWN_LOSS } from "../classify/way_out/loss.ts";
+import { UNKNOWN_LOSS } from "../classify/advice/loss.ts";
 import type { Assessment, Availability } from "../model/assessment.ts";
 import { goneCondition } from "../model/command_line.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";

@@ -67,7 +67,7 @@ const etcdOnly: readonly Mutant[] = [
     name: "the advice for a lost quorum names no command",
     invariant: "an intact newest disk leads back to a cluster",
     edits: [edit(
-      "src/classify/way_out/way_out.ts",
+      "src/classify/advice/way_out.ts",
       "if (start === undefined) return attempts;",
       "return start === undefined ? [] : [start];",
     )],

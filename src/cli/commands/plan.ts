@@ -74,10 +74,11 @@ export async function showRuns(
     // formats do not show the evidence.
     if ("failed" in one || run.request !== undefined || flags.output !== "text") return one;
     const { diagnoses, unmet } = await findingsWithRates(run, one.seen, run.stateDir ?? stateDir(cli, flags));
+    const { seen, assessment } = one;
     return {
       ...one,
       diagnoses,
-      assessment: one.assessment && await explained(run, one.seen, one.assessment, unmet),
+      assessment: assessment && await explained(run, { seen, target: run.target, assessment }, unmet),
     };
   }));
   const plans = found.filter((one): one is ShownPlan => "changes" in one);

@@ -10,7 +10,7 @@
 import { classify } from "../../classify/classify.ts";
 import { outageOf } from "../../classify/outage.ts";
 import { silentMember } from "../../classify/crashed_or_wiped.ts";
-import { advised } from "../../classify/way_out/advice.ts";
+import { advised } from "../../classify/advice/refusal_advice.ts";
 import type { Verdict } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import {

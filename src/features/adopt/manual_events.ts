@@ -8,7 +8,7 @@ import { choose } from "../../classify/choose.ts";
 import { findRepairs } from "../../classify/crashed_or_wiped.ts";
 import { due, type Finding, hostNode, type Input } from "../../classify/input.ts";
 import { removal, replacement } from "../../classify/removal.ts";
-import { judgeAdvice } from "../../classify/way_out/manual_advice.ts";
+import { judgeAdvice } from "../../classify/advice/manual_advice.ts";
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { type Member, type Observation, voters } from "../../model/observation.ts";
 import { needsOperator, preconditionsOf, type Refusal } from "../../model/refusal.ts";

@@ -6,7 +6,6 @@
  */
 import { assessVerdict, type Background } from "../../classify/assess.ts";
 import { copiesOf } from "../../classify/data_copies.ts";
-import { withTestedCauses } from "../../classify/tested_causes.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import { survey } from "../../engine/recovery_proposal.ts";
@@ -34,14 +33,13 @@ export interface Examined {
   readonly copies?: readonly DataCopy[];
 }
 
-/** Assesses a check again, with facts that were gathered after it. `unmet`: the requirements that have failed their tests. */
+/** Assesses a check again, with facts that were gathered after it. */
 export function reassess(
   run: ServiceRun,
   { seen, memory, verdict, target = run.target }: Omit<CheckResult, "assessment">,
-  { unmet = [], ...background }: Background & { readonly unmet?: readonly Problem[] } = {},
+  background: Background = {},
 ): Assessment {
-  const input = inputOf({ ...run, target }, seen, memory, false);
-  return withTestedCauses(input, assessVerdict(input, verdict, background), unmet);
+  return assessVerdict(inputOf({ ...run, target }, seen, memory, false), verdict, background);
 }
 
 interface ExamineOptions extends Background {

@@ -57,7 +57,7 @@ const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => asy
     ? NOTHING
     : await inTime(recordOrDiagnose(seen).catch(() => NOTHING), LIMIT_MS + CHECK_MS, stop) ?? NOTHING;
   const last = end[ASSESSED];
-  const assessed = last && { ...last, assessment: await explained(run, last.seen, last.assessment, unmet) };
+  const assessed = last && { ...last, assessment: await explained(run, last, unmet) };
   emit({ ...end, ...diagnoses.length > 0 && { diagnoses }, ...assessed && { [ASSESSED]: assessed } });
   return code;
 };

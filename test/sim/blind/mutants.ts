@@ -83,7 +83,7 @@ export const blindMutants: readonly Mutant[] = [
   bug(
     "a way loses nothing by default",
     invariants.loss,
-    "classify/way_out/loss",
+    "classify/advice/loss",
     "REASON_LOSSES[reason.kind]) ?? UNKNOWN_LOSS",
     "REASON_LOSSES[reason.kind]) ?? null",
   ),

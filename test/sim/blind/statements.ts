@@ -5,7 +5,7 @@
  */
 import type { Input } from "../../../src/classify/input.ts";
 import { outageOf } from "../../../src/classify/outage.ts";
-import { wayOut } from "../../../src/classify/way_out/way_out.ts";
+import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import { copiesOf } from "../../../src/classify/data_copies.ts";
 import { statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
 import type { Verdict } from "../../../src/model/change.ts";

@@ -34,14 +34,14 @@ export const failoverMutants: readonly Mutant[] = [
   bug(
     "the loss of replaced data counts from the time of its files",
     TRUE_LOSS,
-    "classify/set_aside_way",
+    "classify/advice/set_aside",
     "if (descent.isReplaced(clusterId)) {",
     "if (false) {",
   ),
   bug(
     "a reverted config does not lead to the cluster that serves",
     WAY_OUT,
-    "classify/way_out/unlisted_cluster",
+    "classify/advice/unlisted_cluster",
     "if (servingHosts(cluster).length > 0) return",
     "if (false) return",
   ),

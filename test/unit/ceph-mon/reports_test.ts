@@ -8,7 +8,7 @@ import { hasMoved } from "../../../plugins/ceph-mon/settings/address_change.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Judge } from "../../../src/classify/input.ts";
 import { countStalls } from "../../../src/classify/stalled.ts";
-import { wayOut } from "../../../src/classify/way_out/way_out.ts";
+import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { withRequirements } from "../../../src/features/diagnosis/requirements/mod.ts";
 import { unhealthyNodes } from "../../../src/features/diagnosis/unhealthy.ts";

@@ -1,7 +1,7 @@
 /** Advice must agree with the facts at hand. Each case comes from a public report. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { wayOut } from "../../../src/classify/way_out/way_out.ts";
+import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import { statusText } from "../../../src/features/status/text.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Policy } from "../../../src/model/observation.ts";

@@ -1,7 +1,7 @@
 /** The rules judge advice for work by hand. */
 import assert from "node:assert/strict";
 import { assess, assessVerdict } from "../../../src/classify/assess.ts";
-import { judgeAdvice } from "../../../src/classify/way_out/manual_advice.ts";
+import { judgeAdvice } from "../../../src/classify/advice/manual_advice.ts";
 import { listsDiffer } from "../../../src/model/member_lists.ts";
 import type { BlockedPath } from "../../../src/model/network.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { restartOrLost } from "../../../src/classify/lost_quorum.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { wayOut } from "../../../src/classify/way_out/way_out.ts";
+import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { recoveryNotNeeded } from "../../../src/rules/recovery/s19_recover_not_needed.ts";
 import { checkedSurvivors } from "../../../src/playbook/survey/survivors.ts";

@@ -1,7 +1,6 @@
 /** Tests the first screen of `status` for members that have their data but do not form a cluster. */
 import assert from "node:assert/strict";
 import { assess, knownCauses } from "../../../src/classify/assess.ts";
-import { withTestedCauses } from "../../../src/classify/tested_causes.ts";
 import type { NodeFacts, RecordedMember } from "../../../src/model/node.ts";
 import type { Problem } from "../../../src/model/problem.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
@@ -53,7 +52,7 @@ function screenOf(
   );
   const withData = Object.values(given.seen.nodes).filter(({ data }) => data.state === "present");
   const surveyed = Object.fromEntries(withData.map(({ node }) => [node, disk]));
-  const assessment = withTestedCauses(given, assess(given, { surveyed }), unmet);
+  const assessment = assess(given, { surveyed, unmet });
   return ink(firstScreen({ seen: given.seen, assessment }, { verbose }), false);
 }
 

@@ -4,7 +4,7 @@ import { fatalLine } from "../../../plugins/zookeeper/check/damage.ts";
 import { findRepairs } from "../../../src/classify/crashed_or_wiped.ts";
 import type { Finding } from "../../../src/classify/input.ts";
 import { countStalls, notServing } from "../../../src/classify/stalled.ts";
-import { advised } from "../../../src/classify/way_out/advice.ts";
+import { advised } from "../../../src/classify/advice/refusal_advice.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Activity, NodeFacts, WriteFault } from "../../../src/model/node.ts";
 import type { Member, Memory, Observation, Policy } from "../../../src/model/observation.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input, Judge } from "../../../src/classify/input.ts";
-import type { Copies } from "../../../src/classify/way_out/copies.ts";
-import { wayOut } from "../../../src/classify/way_out/way_out.ts";
+import type { Copies } from "../../../src/classify/advice/copies.ts";
+import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import { cannotStart } from "../../../src/engine/steps/failed_preflight.ts";
 import type { BlockedPath } from "../../../src/model/network.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";

@@ -14,7 +14,7 @@ import {
   keepsList,
   SERVERS,
 } from "../../../plugins/kafka-kraft/settings/bootstrap_servers.ts";
-import { replacementLimit } from "../../../src/classify/way_out/member.ts";
+import { replacementLimit } from "../../../src/classify/advice/member.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { document } from "../node/document.ts";
 import { observe } from "../../../src/observe/observe.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import { outageOf } from "../../../src/classify/outage.ts";
-import { wayOut } from "../../../src/classify/way_out/way_out.ts";
+import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import type { NodeFacts, ServiceView } from "../../../src/model/node.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";

@@ -7,7 +7,7 @@ import { readDisk } from "../../../src/node/disk_and_clock.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
 import type { Asked } from "../../../src/playbook/contract/plugin.ts";
-import { advised } from "../../../src/classify/way_out/advice.ts";
+import { advised } from "../../../src/classify/advice/refusal_advice.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { cluster, idOf, input, recorded, sick, target, unreachable, view } from "../core_samples.ts";
 

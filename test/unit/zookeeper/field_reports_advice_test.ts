@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { assess } from "../../../src/classify/assess.ts";
 import { assessmentJson } from "../../../src/report/assessment_json.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import { wayOut } from "../../../src/classify/way_out/way_out.ts";
+import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import type { NodeFacts, Notice } from "../../../src/model/node.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { statement } from "../../../src/report/recovery_prompt.ts";

@@ -1,7 +1,6 @@
 /** Tests the advice for three members that fail to start for the same reason. */
 import assert from "node:assert/strict";
 import { assess } from "../../../../src/classify/assess.ts";
-import { withTestedCauses } from "../../../../src/classify/tested_causes.ts";
 import { startProblems } from "../../../../src/features/diagnosis/requirements/start_problems.ts";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
 import type { NodeFacts } from "../../../../src/model/node.ts";
@@ -29,7 +28,7 @@ async function next(
   const run = runOf(() => Promise.resolve({ kind: "exited", stdout }));
   const given = input(THREE, seen, { mayWait: false });
   const unmet = startProblems(await diagnosesOf(run, seen, undefined, nodes));
-  const [way] = withTestedCauses(given, assess(given, { areMembersGuessed }), unmet).ways;
+  const [way] = assess(given, { areMembersGuessed, unmet }).ways;
   assert.equal(way?.command?.[0], "apply");
   return way?.instruction?.replace("on n1, n2, n3, ", "");
 }

@@ -15,7 +15,7 @@ import { type ClosedWay, type Rung, rungs, type WayOut } from "../../model/way.t
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
 import { neverHadQuorum } from "../never_formed.ts";
-import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
+import { actionKey, type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { areDisksSuperseded } from "./data_order.ts";
 import { FORMER_CLUSTER, lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
@@ -57,8 +57,12 @@ export function tryRungs(
   };
 }
 
-const actionKey = ({ action }: CandidateWay): string =>
-  JSON.stringify(action, (_key, value) => typeof value === "bigint" ? String(value) : value);
+/** The options that resolve these refusals. */
+export const waysPast = (
+  input: Input,
+  refusals: readonly Refusal[],
+  copies?: Copies,
+): readonly CandidateWay[] => tryRungs(input, { kind: "refused", refusals }, copies).open;
 
 function attemptsFor(input: Input, verdict: Verdict, copies: Copies): readonly Attempt[] {
   switch (verdict.kind) {

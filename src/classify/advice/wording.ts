@@ -11,7 +11,9 @@ import { findCause } from "../../model/diagnosis.ts";
 import { durationText } from "../../model/duration.ts";
 import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
 import { movedText } from "../../model/member_process.ts";
+import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
+import type { Problem } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { systemctl } from "../../model/unit_command.ts";
 import type { ClosedWay, Way } from "../../model/way.ts";
@@ -25,13 +27,30 @@ import { failedAmong, ownErrorOf } from "./own_errors.ts";
 type Words = Pick<Way, "text" | "instruction" | "effect" | "condition">;
 
 export function worded(input: Input, candidate: CandidateWay): Way {
-  const { action: _action, isOwnAdvice: _isOwnAdvice, toStop = [], ...way } = candidate;
-  const words = withoutRestarts(input, candidate, wordsOf(input, candidate));
-  if (toStop.length === 0) return { ...way, ...words };
+  const { action: _action, isOwnAdvice: _isOwnAdvice, toStop = [], toCure, unlessOthersServe, ...way } =
+    candidate;
+  const usual = afterStops(toStop, withoutRestarts(input, candidate, wordsOf(input, candidate)));
+  const words = toCure === undefined ? usual : { ...usual, ...afterCures(toCure, way.command) };
+  if (!unlessOthersServe) return { ...way, ...words };
+  const caution = "if no other host serves this cluster,";
+  const { text, instruction = text } = words;
+  return { ...way, ...words, text: `${caution} ${text}`, instruction: `${caution} ${instruction}` };
+}
+
+function afterStops(toStop: readonly NodeFacts[], words: Words): Words {
+  if (toStop.length === 0) return words;
   const stopFirst = (next: string | undefined): string =>
     next === undefined ? stopText(toStop) : `${stopText(toStop)}. Then ${next}`;
-  return { ...way, ...words, text: stopFirst(words.text), instruction: stopFirst(words.instruction) };
+  return { ...words, text: stopFirst(words.text), instruction: stopFirst(words.instruction) };
 }
+
+function afterCures(tests: readonly Problem[], command: Way["command"]): Words {
+  const instruction = curesText(tests);
+  if (command === undefined) return byHand(`${instruction}. Then restart the service there`);
+  return { instruction, text: `${instruction}. Then run ${commandText(command)}` };
+}
+
+const curesText = (tests: readonly Problem[]): string => tests.map(({ unblock }) => unblock).join("; and ");
 
 /**
  * Adds a warning not to restart a member on which the quorum may depend, because an operator who is asked to repair it
@@ -63,6 +82,7 @@ function wordsOf(input: Input, way: CandidateWay): Words {
     case "wait":
       return byHand(`wait: ${action.why}`);
     case "follow":
+    case "copyBack":
       return byHand(action.advice);
     case "fixCause":
       return { text: action.advice, instruction: errorWords(seen, [action.node]).instruction };
@@ -85,6 +105,23 @@ function wordsOf(input: Input, way: CandidateWay): Words {
           errorWords(seen, action.failed).instruction
         }. Start the members by hand only if the cluster has never had data`,
       };
+    case "fixFirstStart":
+      return byHand(
+        `fix what made ${listed(action.failed)} fail (see \`quorate explain ${action.failed[0]}\`), ` +
+          `and start the service there. ${ONLY_ON_OWN_DATA}`,
+      );
+    case "cure":
+      return byHand(curesText(action.tests));
+    case "speedUp":
+      return byHand(
+        `fix what slows ${action.node} down; \`quorate explain ${action.node}\` compares its host with the others`,
+      );
+    case "searchWider":
+      return byHand(
+        "look for the other members first: they may still serve, and a new cluster would then be a second one. " +
+          "If no other host is left, continue with the config that init writes. " +
+          "Otherwise give one --from for each reachable host that may be a member",
+      );
     case "claimData": {
       const instruction = action.members === undefined
         ? `if this is the data of ${service}, set \`existing: true\` for the service`

@@ -4,19 +4,18 @@
  *
  * @module
  */
-import { Descent } from "../model/descent.ts";
-import { duration } from "../model/duration.ts";
-import type { Aside, DataPlace, NodeFacts } from "../model/node.ts";
-import { formerClusters } from "../model/observation.ts";
-import { servingHosts } from "../model/old_cluster.ts";
-import type { Way } from "../model/way.ts";
-import { pointOf } from "../node/mount_proof.ts";
-import { quote } from "../playbook/dsl/render.ts";
-import type { Input } from "./input.ts";
-import { type CandidateWay, isOpen } from "./way_out/candidate.ts";
-import { isBeforeBackups } from "./way_out/data_order.ts";
-import { UNKNOWN_LOSS } from "./way_out/loss.ts";
-import { newClusters } from "./way_out/new_cluster.ts";
+import { Descent } from "../../model/descent.ts";
+import { duration } from "../../model/duration.ts";
+import type { Aside, DataPlace, NodeFacts } from "../../model/node.ts";
+import { formerClusters } from "../../model/observation.ts";
+import { servingHosts } from "../../model/old_cluster.ts";
+import { pointOf } from "../../node/mount_proof.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import type { Input } from "../input.ts";
+import { type CandidateWay, isOpen } from "./candidate.ts";
+import { isBeforeBackups } from "./data_order.ts";
+import { UNKNOWN_LOSS } from "./loss.ts";
+import { newClusters } from "./new_cluster.ts";
 
 /** One directory that was set aside. */
 interface SetAsideData {
@@ -94,7 +93,7 @@ function ownClusters(
  * Adds the option of recovering from set-aside data. It comes before a restore if that data is proven to be newer than
  * every backup, and otherwise last.
  */
-export function withSetAsideData(input: Input, ways: readonly Way[]): readonly Way[] {
+export function withSetAsideData(input: Input, ways: readonly CandidateWay[]): readonly CandidateWay[] {
   const { unlistedCluster } = input.target;
   const hasData = ways.some(({ command }) => command?.[0] === "apply") ||
     (unlistedCluster !== undefined && servingHosts(unlistedCluster).length > 0);
@@ -103,19 +102,19 @@ export function withSetAsideData(input: Input, ways: readonly Way[]): readonly W
   const way = wayBack(input, data);
   if (!isBeforeBackups(input, data.aside.clusterId, data.changedMs)) return [...ways, way];
   // Whether this option may still bring back the data that the members used last.
-  const keepsNewerData = ({ rung, source }: Way): boolean =>
+  const keepsNewerData = ({ rung, source }: CandidateWay): boolean =>
     rung === "start" || rung === "recover" || source === "database";
   return [...ways.filter(keepsNewerData), way, ...ways.filter((other) => !keepsNewerData(other))];
 }
 
-function wayBack(input: Input, data: SetAsideData): Way {
+function wayBack(input: Input, data: SetAsideData): CandidateWay {
   const { facts: { node, data: { state } }, place, aside } = data;
   const { description, loses } = ageAndLoss(input, data);
   const directories = [place.dataPath, ...place.log ? [place.log.dataPath] : []].join(" and ");
   const clear = state === "empty"
     ? ""
     : `stop the service on ${node}, and move the contents of ${directories} elsewhere. Then `;
-  const instruction = `${node} still has data that Quorate has set aside${description}. ` +
+  const advice = `${node} still has data that Quorate has set aside${description}. ` +
     `To bring it back, ${clear}run as root on ${node}:\n${copyCommands(place, aside).join("\n")}`;
   const recovery = recoveryAfterCopy(input, data);
   return {
@@ -125,8 +124,7 @@ function wayBack(input: Input, data: SetAsideData): Way {
     preconditions: [{ kind: "dataMounted", node }],
     remedies: recovery?.remedies ?? [],
     loses,
-    text: instruction,
-    instruction,
+    action: { kind: "copyBack", advice },
     command: recovery?.command,
   };
 }

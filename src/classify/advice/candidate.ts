@@ -6,6 +6,7 @@
 import type { Change } from "../../model/change.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Precondition } from "../../model/precondition.ts";
+import type { Problem } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Remedy } from "../../model/remedy.ts";
 import type { ClosedWay, Way } from "../../model/way.ts";
@@ -65,6 +66,14 @@ export interface Actions {
   /** Find out whether `recover` can use the damaged data on these nodes. `args` is its dry run. */
   readonly surveyDisks: { readonly args: readonly string[]; readonly nodes: readonly string[] };
   readonly findSnapshot: Readonly<Record<never, never>>;
+  /** Bring back data that Quorate has set aside. */
+  readonly copyBack: { readonly advice: string };
+  /** Fix these members, none of which has ever been in a quorum. */
+  readonly fixFirstStart: { readonly failed: readonly string[] };
+  /** Cure what these tests have found. */
+  readonly cure: { readonly tests: readonly Problem[] };
+  readonly speedUp: { readonly node: string };
+  readonly searchWider: Readonly<Record<never, never>>;
 }
 
 type Action = {
@@ -103,6 +112,19 @@ export interface CandidateWay extends Omit<Way, "text" | "instruction" | "effect
   readonly isOwnAdvice?: boolean;
   /** The running members that the operator has to stop first. */
   readonly toStop?: readonly NodeFacts[];
+  /** The failed tests whose cures are all the manual work that this option needs. */
+  readonly toCure?: readonly Problem[];
+  /** Other hosts may serve the cluster, and this option would then be harmful. */
+  readonly unlessOthersServe?: true;
+}
+
+export const actionKey = ({ action }: CandidateWay): string =>
+  JSON.stringify(action, (_key, value) => typeof value === "bigint" ? String(value) : value);
+
+/** Keeps the first of several options with the same action. */
+export function withoutRepeats(ways: readonly CandidateWay[]): readonly CandidateWay[] {
+  const keys = ways.map(actionKey);
+  return ways.filter((way, at) => keys.indexOf(actionKey(way)) === at);
 }
 
 /** The result of checking one kind of repair (a rung) against the rules. */

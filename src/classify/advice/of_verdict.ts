@@ -1,0 +1,62 @@
+/**
+ * The repair options that follow from the verdict, with those for the most urgent problem first. Pure.
+ *
+ * @module
+ */
+import type { Change, Verdict } from "../../model/change.ts";
+import { tryKey } from "../../model/change_key.ts";
+import type { Problem } from "../../model/problem.ts";
+import { distinct, isRefusal, type Refusal } from "../../model/refusal.ts";
+import { alarms } from "../../rules/reports/refused_writes_and_alarms.ts";
+import { failedBefore } from "../../rules/retry_backoff.ts";
+import { restartOfFrozen } from "../future.ts";
+import type { Input } from "../input.ts";
+import { isRoutine } from "../pending.ts";
+import type { CandidateWay } from "./candidate.ts";
+import type { Copies } from "./copies.ts";
+import { blockedPathsOf } from "./member.ts";
+import { tryRungs, waysPast } from "./way_out.ts";
+
+export const curesAlarm = (change: Change): boolean => change.case === "task" && change.cures !== undefined;
+
+/** Why the pending change failed at its last try. */
+export const lastFailureOf = ({ memory }: Input, verdict: Verdict): Refusal | undefined =>
+  verdict.kind === "change" ? failedBefore(memory, tryKey(verdict.change)) : undefined;
+
+export function waysOfVerdict(
+  input: Input,
+  verdict: Verdict,
+  problems: readonly Problem[],
+  copies: Copies,
+): readonly CandidateWay[] {
+  // Put the advice for the last failure first, because `apply` would only repeat that failure. Without a quorum, the
+  // verdict's options already begin with its cause.
+  const failure = lastFailureOf(input, verdict);
+  if (failure !== undefined && input.seen.state === "held") {
+    return waysPast(input, [failure, ...alarms(input.seen)], copies);
+  }
+
+  const { open: ways } = tryRungs(input, verdict, copies);
+  // The verdict can only advise a search for the cause, so a known cause comes first.
+  const reason = problems[0]?.reason;
+  if (reason?.kind === "notServing") return [...waysForKnownCause(input, reason.node), ...ways];
+
+  // The verdict solves none of the problems, so their own advice comes first.
+  const canWait = verdict.kind === "steady" || (verdict.kind === "change" && isRoutine(verdict.change));
+  if (canWait) return [...waysPast(input, problems.filter(isRefusal), copies), ...ways];
+
+  // Otherwise the verdict's options come first. An alarm that the pending change does not clear still needs the
+  // operator afterwards.
+  const leavesAlarms = verdict.kind === "change" && !curesAlarm(verdict.change);
+  return leavesAlarms ? [...ways, ...waysPast(input, alarms(input.seen), copies)] : ways;
+}
+
+/**
+ * The options for a running member that is known to be frozen or cut off. They spare the operator the search for the
+ * cause.
+ */
+function waysForKnownCause(input: Input, node: string): readonly CandidateWay[] {
+  const restart = restartOfFrozen(input, node);
+  if (restart !== undefined) return tryRungs(input, restart).open;
+  return waysPast(input, distinct([blockedPathsOf(input, node)]));
+}

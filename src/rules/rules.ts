@@ -39,7 +39,12 @@ export const rules: Rule[] = [
   { about: "start", check: (node, facts) => facts && heldByPerson(node, facts, "masked") },
 
   // A read-only service still gets its backups, and does not block the reboot of a host that it does not use.
-  { about: "change", check: ({ target }) => readOnly(target), isFinal: true, except: ["backup", "hostWork"] },
+  {
+    about: "change",
+    check: ({ target }, change) => readOnly(target, change),
+    isFinal: true,
+    except: ["backup", "hostWork"],
+  },
   { about: "change", check: afterUndeclaredEffect, isFinal: true, only: ["loop"] },
   { about: "change", check: discardsAfterRollback, isFinal: true, only: ["loop"] },
   { about: "change", check: touchesForeignUnit, isFinal: true },

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { VersionChange } from "../model/change.ts";
+import type { Change, VersionChange } from "../model/change.ts";
 import { CHANGING_MEMBERS } from "../model/manual_work.ts";
 import type { Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -24,15 +24,21 @@ export function paused(target: Target): Refusal | undefined {
 }
 
 /** The refusal for a read-only service. Unlike a pause, it also applies to an operator's requests and to a recovery. */
-export const readOnly = ({ service, policy }: Target): Refusal | undefined =>
-  policy.readOnly === undefined ? undefined : {
+export function readOnly({ service, policy }: Target, change?: Change): Refusal | undefined {
+  if (policy.readOnly === undefined) return undefined;
+  const firstStep = change?.case === "repairCrashed" && !change.stalled
+    ? `start the service on ${change.node.name} by hand, with the data that it last used in this cluster`
+    : `make the change by hand. ${CHANGING_MEMBERS}`;
+  return {
     rule: "S23",
     evidence:
       `Quorate does not change ${service}, because the service is set to read-only: ${policy.readOnly}`,
     unblock:
-      `make the change by hand. ${CHANGING_MEMBERS}. To let Quorate make changes, fix the cause that policy.readOnly gives, and then remove that setting`,
+      `${firstStep}. To let Quorate make changes, fix the cause that policy.readOnly gives, and then remove that setting`,
+    firstStep,
     reason: { kind: "readOnly" },
   };
+}
 
 /** Why the last member is not upgraded yet, or undefined. */
 export function pausedBefore(

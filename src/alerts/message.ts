@@ -5,11 +5,12 @@
  */
 import { type Diagnosis, summaryOf } from "../model/diagnosis.ts";
 import type { Failure, Outcome } from "../model/event.ts";
+import type { Problem } from "../model/problem.ts";
 import type { Protection, ProtectionName } from "../model/protection.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { rulesOf } from "../report/headline.ts";
 import { sentence } from "../report/sentence.ts";
 import { statesText } from "../report/state_text.ts";
+import { failureBrief, protectionBrief, refusalBrief, remainingBrief } from "./brief.ts";
 import type { QuorumLoss, RunSummary } from "./run_summary.ts";
 import {
   changeSentences,
@@ -18,6 +19,7 @@ import {
   lostQuorumSentences,
   recoverySentences,
   refusalSentences,
+  remainingSentences,
   type Sentences,
   stateSentences,
   titlesOf,
@@ -39,8 +41,10 @@ export interface Message {
    */
   readonly clusterKey?: string;
   readonly outcome: Outcome;
-  /** The whole alert in one line; chat programs show a field of this name. */
+  /** The alert in one line; chat programs show a field of this name. */
   readonly text: string;
+  /** Only in an alert about trouble: all problems, their evidence and the alternatives, of which `text` has a selection. */
+  readonly details?: string;
   /**
    * The sentences about the service's state with which `text` begins, after the service's name. Omitted in a test
    * alert.
@@ -75,13 +79,14 @@ type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining">;
 
 /**
  * Builds a message of this kind about a run that has ended. `standing` lists the problems that did not decide how the
- * run ended.
+ * run ended. `news` is the problem that an open incident has gained.
  */
 export function messageOf(
   kind: MessageKind,
   summary: RunSummary,
   more: About,
   standing: readonly Refusal[] = [],
+  news?: Problem,
 ): Message {
   const { service, run, time, changes, failure, end } = summary;
   const refusals = [...summary.refusals, ...standing];
@@ -93,13 +98,15 @@ export function messageOf(
     ...(summary.unplanned ?? []).map((text) => `Warning: ${text}.`),
   ];
   const state = stateSentences(summary);
-  const rules = refusals.length === 0 || kind === "change" ? "" : `, ${rulesOf(refusals)}`;
+  const details = sentences.join(" ");
+  const brief = briefOf(kind, summary, refusals, more, news);
   return {
     schemaVersion: 1,
     kind,
     service,
     outcome,
-    text: `${service}: ${state} ${sentences.join(" ")} (quorate on ${more.host}${rules})`,
+    text: `${service}: ${state} ${brief ?? details} (quorate on ${more.host})`,
+    ...brief !== undefined && { details },
     state,
     ...more,
     time,
@@ -114,13 +121,14 @@ export function messageOf(
 
 /**
  * The message that starts a protection's incident if the protection is broken, and otherwise ends it. `changes` lists
- * changes that the message also reports.
+ * changes that the message also reports. `news` is the subject of the problem that the text is about.
  */
 export function protectionMessage(
   { name, state, evidence, problems = [] }: Protection,
   summary: RunSummary,
   about: About,
   changes: RunSummary["changes"] = [],
+  news?: string,
 ): Message {
   const { service, run, time, end } = summary;
   const serviceState = stateSentences(summary);
@@ -132,13 +140,17 @@ export function protectionMessage(
       ...new Set(problems.map((one) => `Fix: ${inOneLine(one.unblock)}.`)),
     ]
     : [`Resolved (${name}): ${evidence}.`];
+  const details = sentences.join(" ");
+  const problem = problems.find(({ subject }) => subject === news) ?? problems[0];
+  const text = state === "broken" ? protectionBrief(summary, evidence, problem, changes) : details;
   return {
     schemaVersion: 1,
     kind: state === "broken" ? "refusal" : "recovery",
     service,
     protection: name,
     outcome: end?.outcome ?? "failed",
-    text: `${service}: ${serviceState} ${sentences.join(" ")} (quorate on ${about.host})`,
+    text: `${service}: ${serviceState} ${text} (quorate on ${about.host})`,
+    ...state === "broken" && { details },
     state: serviceState,
     ...about,
     time,
@@ -175,6 +187,29 @@ export function withClusterKey(message: Message, clusterKey: string | undefined)
   };
 }
 
+/** The short text of an alert about trouble. Undefined for any other alert. */
+function briefOf(
+  kind: MessageKind,
+  summary: RunSummary,
+  refusals: readonly Refusal[],
+  about: About,
+  news: Problem | undefined,
+): string | undefined {
+  switch (kind) {
+    case "change":
+      return undefined;
+    case "recovery": {
+      const remaining = remainingBrief(summary, refusals);
+      const opening = recoverySentences(summary, about.remaining !== undefined);
+      return remaining && [...opening, remaining].filter(Boolean).join(" ");
+    }
+    case "failure":
+      return failureBrief(summary, refusals);
+    default:
+      return refusalBrief(summary, refusals, kind === "quorumLost", news);
+  }
+}
+
 function sentencesOf(
   kind: MessageKind,
   summary: RunSummary,
@@ -185,7 +220,10 @@ function sentencesOf(
     case "change":
       return changeSentences(summary, refusals, about.since);
     case "recovery":
-      return recoverySentences(summary, refusals, about.remaining !== undefined);
+      return [
+        ...recoverySentences(summary, about.remaining !== undefined),
+        ...remainingSentences(summary, refusals),
+      ];
     case "failure":
       return failureSentences(summary, refusals);
     case "quorumLost":

@@ -91,7 +91,7 @@ export function protectionAlerts(
       const about = aboutOf(incident, protection, key, summary, host);
       const isFailure = kind === "failure";
       const message = {
-        ...protectionMessage(protection, summary, about, isFailure || usesSpare(changes) ? changes : []),
+        ...protectionMessage(protection, summary, about, isFailure || usesSpare(changes) ? changes : [], key),
         ...isFailure && summary.failure && { kind, failure: summary.failure },
       };
       // An alert lists all problems, including those that are not due yet.

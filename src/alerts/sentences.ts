@@ -1,5 +1,6 @@
 /**
  * The sentences of an alert: the state of the service, what Quorate did or failed to do, what helps, and then the evidence.
+ * For an alert about trouble they are the `details`, and brief.ts writes the `text`.
  *
  * @module
  */
@@ -47,29 +48,28 @@ export function changeSentences(
   ];
 }
 
-/** The sentences of a recovery alert. `isOnlyQuorum`: the quorum has returned, but the incident continues. */
-export function recoverySentences(
-  summary: RunSummary,
-  refusals: readonly Refusal[],
-  isOnlyQuorum: boolean,
-): Sentences {
-  const { changes, done, end } = summary;
+/** The sentences with which a recovery alert begins. `isOnlyQuorum`: the quorum has returned, but the incident continues. */
+export function recoverySentences(summary: RunSummary, isOnlyQuorum: boolean): Sentences {
+  const { done } = summary;
   const state = servesAgain(summary) || isOnlyQuorum ? "The cluster serves again" : "Resolved";
-  const unfinished = changes.length > done.length ? changes.at(-1) : undefined;
   return [
     done.length === 0 ? `${state}.` : `${state} after ${titlesOf(done)}.`,
     outageText(summary),
     sparesText(summary),
     stillBroken(summary),
-    ...end?.outcome === "failed" ? [`Then ${failureText(summary, unfinished)}`, fixText(summary)] : [],
-    ...refusals.map((refusal) =>
-      `Next: ${situationOf(refusal) ?? refusal.evidence}. ${adviceText(summary, refusal)}`
-    ),
   ];
 }
 
+/** The trouble that remains after a recovery. */
+export const remainingSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
+  ...summary.end?.outcome === "failed" ? [`Then ${failureText(summary)}`, fixText(summary)] : [],
+  ...refusals.map((refusal) =>
+    `Next: ${situationOf(refusal) ?? refusal.evidence}. ${adviceText(summary, refusal)}`
+  ),
+];
+
 export const failureSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
-  capitalized(failureText(summary, summary.changes.at(-1))),
+  capitalized(failureText(summary)),
   outageText(summary),
   fixText(summary),
   ...refusals.map((refusal) => `Also: ${refusal.evidence}. ${adviceText(summary, refusal)}`),
@@ -77,11 +77,13 @@ export const failureSentences = (summary: RunSummary, refusals: readonly Refusal
 ];
 
 export const lostQuorumSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
-  summary.state?.availability === "notServing" && summary.state.quorum.voters > 0
-    ? undefined
-    : "The quorum is lost.",
+  lostQuorumText(summary),
   ...details(summary, refusals),
 ];
+
+/** Undefined if the sentences about the state have already said that the quorum is lost. */
+export const lostQuorumText = ({ state }: RunSummary): string | undefined =>
+  state?.availability === "notServing" && state.quorum.voters > 0 ? undefined : "The quorum is lost.";
 
 export function refusalSentences(summary: RunSummary, refusals: readonly Refusal[]): Sentences {
   const headline = headlineOf(refusals);
@@ -95,7 +97,7 @@ export function refusalSentences(summary: RunSummary, refusals: readonly Refusal
 }
 
 /** Whether the alert's opening sentences about the state have already said that this member is down. */
-const isInState = ({ state }: RunSummary, { reason }: Refusal): boolean =>
+export const isInState = ({ state }: RunSummary, { reason }: Refusal): boolean =>
   reason?.kind === "memberSilent" && state?.faults[reason.node ?? ""] !== undefined;
 
 /**
@@ -141,12 +143,18 @@ function screenSentences(assessed: Assessed, refusals: readonly Refusal[]): read
   ];
 }
 
-function failureText(
-  { failure, end }: RunSummary,
-  change: RunSummary["changes"][number] | undefined,
-): string {
-  const work = change === undefined ? "the run" : changeTitle(change);
-  const subject = failure?.hook === undefined ? work : `the hook ${failure.hook}`;
+function workText({ failure, changes, done }: RunSummary): string {
+  if (failure?.hook !== undefined) return `the hook ${failure.hook}`;
+  const last = changes.at(-1);
+  return last === undefined || changes.length === done.length ? "the run" : changeTitle(last);
+}
+
+/** What has failed, as the subject of a sentence. */
+export const failedWork = (summary: RunSummary): string => capitalized(workText(summary));
+
+function failureText(summary: RunSummary): string {
+  const { failure, end } = summary;
+  const subject = workText(summary);
   if (failure === undefined) {
     return end?.why === undefined ? `${subject} failed.` : `${subject} failed: ${end.why}.`;
   }

@@ -212,12 +212,14 @@ function raiseProblems(
     { ...open, sent, ...Object.keys(firstSeen).length > 0 && { firstSeen } },
     options,
     () => due.filter(({ key }) => key in sent),
-    (channel, { kind, key }) => {
+    (channel, problem) => {
+      const { kind, key } = problem;
+      const isFollowUp = kind === "refusal" && listed.some((one) => wasSent(open, one.key, channel));
       const about = { host, fingerprint: key, since: open.since };
       const whole = withMissed(summary, missed?.[channel]);
       return {
         channel,
-        message: messageOf(kind, whole, about, standingOf(listed, summary)),
+        message: messageOf(kind, whole, about, standingOf(listed, summary), isFollowUp ? problem : undefined),
         reports: keysOf(listed),
       };
     },

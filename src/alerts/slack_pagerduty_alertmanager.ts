@@ -90,7 +90,7 @@ function severityOf(name: string): string {
 const LONGEST_SUMMARY = 1024;
 
 function pagerDutyEvents(url: string, message: Message, routingKey: string): readonly PostRequest[] {
-  const { kind, host, service, text, time, run, protection, config, clusterKey } = message;
+  const { kind, host, service, text, details, time, run, protection, config, clusterKey } = message;
   const cluster = clusterKey === undefined ? service : `${service}@${clusterKey}`;
   const subject = protection ?? config;
   const event = (action: string, name: string) => ({
@@ -104,7 +104,7 @@ function pagerDutyEvents(url: string, message: Message, routingKey: string): rea
       : `${text.slice(0, LONGEST_SUMMARY - 3).toWellFormed()}...`,
     source: host,
     timestamp: time,
-    custom_details: { text, ...config === undefined && { journal: `quorate journal ${run}` } },
+    custom_details: { text, details, ...config === undefined && { journal: `quorate journal ${run}` } },
   };
   // Send a change as a PagerDuty change event, which appears next to incidents and pages nobody.
   if (kind === "change") {
@@ -130,7 +130,7 @@ const FIRING_MS = 48 * 3_600_000;
 const NOTICE_MS = 5 * 60_000;
 
 function alertmanagerAlerts(message: Message): readonly unknown[] {
-  const { kind, host, service, text, time, since, run, protection, config, clusterKey } = message;
+  const { kind, host, service, text, details, time, since, run, protection, config, clusterKey } = message;
   const isNotice = kind === "change" || kind === "test";
   const resolved = resolvedBy(message);
   // Alertmanager rejects an alert that ends before it starts, as after a clock was set back.
@@ -147,7 +147,7 @@ function alertmanagerAlerts(message: Message): readonly unknown[] {
       ...(config && { config }),
       ...(clusterKey && { cluster_key: clusterKey }),
     },
-    annotations: { summary: text },
+    annotations: { summary: text, ...details && { description: details } },
     startsAt,
     // Resolve an alert by ending it at its start time. An end that is in the future on Alertmanager's clock would keep
     // the later end (`Merge` in alert.go).

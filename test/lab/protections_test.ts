@@ -65,7 +65,7 @@ Deno.test("a protection that stops working is an incident of its own", async (te
     await cause();
     const opened = await nextAlerts();
     assert.deepEqual([gist(opened), brokenMetric(protection)], [[`refusal ${protection}`], "1"]);
-    assert.match(opened[0]?.text ?? "", shown);
+    assert.match(opened[0]?.details ?? "", shown);
     assert.match(await status(3), shown);
     await cure();
     assert.deepEqual(gist(await nextAlerts()), [`recovery ${protection}`]);
@@ -195,7 +195,7 @@ Deno.test("a protection that stops working is an incident of its own", async (te
     editConfig(config, (service) => service.policy.replaceAfter = "2s");
     const sent = await nextAlerts();
     assert.deepEqual(gist(sent), ["refusal spares"]);
-    assert.match(sent[0]?.text ?? "", /No spare is left\. Changed: replace n2→n4\..* n2, which is down/);
+    assert.match(sent[0]?.text ?? "", /No spare is left\..* n2, which is down.* Completed: replace n2→n4\./);
     assert.equal(metric("quorate_spares_ready"), "0");
     await status(3);
     const { services }: StatusDocument = JSON.parse((await site.exits(config, 0, "status -o json")).out);

@@ -94,7 +94,7 @@ releaseTest("after a failover, clients get neither a rehearsal nor the old site"
       );
       await until("the alert about the original", async () => {
         await site.applied(production);
-        return sent().some(({ text }) => text.includes("serves again on n2"));
+        return sent().some(({ details }) => details?.includes("serves again on n2"));
       }, 60_000);
       assert.ok(!await isRetired(site, "n2"), "nobody has given up n2");
     },

@@ -45,13 +45,13 @@ async function posted(
   return got;
 }
 
-Deno.test("the alert for a dead host gives the state and the command, and the rule last", async () => {
+Deno.test("the alert for a dead host gives the state, the problem and the command", async () => {
   assert.deepEqual(
     (await posted({ format: "slack" }, hostDown, hostDown, runs.steady)).map((one) => one.text),
     [
-      ":warning: metadata: serving, with 2 of 3 voters healthy: n3 is down. It tolerates no failure. An operator is needed. " +
-      "Bring n3 back, or replace it under `members:` with `quorate edit`. " +
-      "Cause: n3 cannot be reached over SSH (timed out). (quorate on mg, S4)",
+      ":warning: metadata: serving, with 2 of 3 voters healthy: n3 is down. It tolerates no failure. " +
+      "n3 cannot be reached over SSH (timed out). " +
+      "Next: Bring n3 back, or replace it under `members:` with `quorate edit`. (quorate on mg)",
       ":white_check_mark: metadata: serving, with 3 of 3 voters healthy. It tolerates 1 failure. Resolved. (quorate on mg)",
     ],
   );
@@ -62,7 +62,7 @@ Deno.test("a recovery ends the incident, and what is still wrong starts another"
   assert.deepEqual(got.map((one) => one.kind), ["quorumLost", "recovery", "refusal", "quorumLost"]);
   assert.match(
     got[1]?.text ?? "",
-    /^metadata: serving, .* The cluster serves again after recover n1\. .* Next: n3 is down\. Keep n3 off, and replace it /,
+    /^metadata: serving, .* The cluster serves again after recover n1\. .* n3 is down\. Next: Keep n3 off, and replace it /,
   );
 });
 
@@ -130,7 +130,7 @@ Deno.test("a quorum that returns while a host stays down resolves only its own a
   ]);
   assert.match(
     got[3]?.payload?.summary ?? "",
-    /^metadata: serving, .* The cluster serves again\. .* n3 is down\. Bring n3 back/,
+    /^metadata: serving, .* The cluster serves again\. .* n3 is down\. Next: Bring n3 back/,
   );
   const time = "2026-01-01T00:00:00.000Z";
   const [request] = requestsOf("alertmanager", "", {
@@ -150,7 +150,7 @@ Deno.test("the alert of a recovery includes a change that failed after it", asyn
   const [only] = await posted({}, [...recovered.slice(0, 2), ...runs.failed]);
   assert.match(
     only?.text ?? "",
-    /serves again after recover n1\. Then add n4 failed: it ended with .* Fix: /,
+    /serves again after recover n1\. Add n4 failed .*already exists.* Next: /,
   );
 });
 
@@ -185,10 +185,10 @@ Deno.test("the alert for a failed step has the end of its output, and still has 
   };
   assert.match(
     await text("first\nbind: address already in use\n"),
-    /\. Error: first; bind: address already in use\. .*Fix: /,
+    /\): first; bind: address already in use\. Next: /,
   );
-  assert.match(await text(`${"x".repeat(2000)}\nlast`), /\. Error: last\. /);
-  assert.match(await text("x".repeat(2000)), /Error: x+\.\.\. .*Fix: .*\(quorate on mg\)$/);
+  assert.match(await text(`${"x".repeat(2000)}\nlast`), /\): last\. /);
+  assert.match(await text("x".repeat(2000)), /\): x+\.\.\. Next: .*\(quorate on mg\)$/);
 });
 
 Deno.test("the alert for a failed afterJoin step names the hook and its error, and calls the change complete", async () => {
@@ -205,7 +205,7 @@ Deno.test("the alert for a failed afterJoin step names the hook and its error, a
   const [{ text = "" } = {}] = await posted({}, w.events);
   assert.match(
     text,
-    /The hook afterJoin for n4 failed.*Read-only file system\..* repeat the hook.*Completed.*: add n4/,
+    /The hook afterJoin for n4 failed.*Read-only file system\..* repeat the hook.*Completed: add n4/,
   );
   await ends(w, "steady");
 });

@@ -68,7 +68,7 @@ Deno.test("a receiver gets one message for an incident and one for its end, and 
   assert.equal(second?.fingerprint, first?.fingerprint);
   assert.match(
     first?.text ?? "",
-    /^metadata: serving, .* A change is blocked: the config .*\(quorate on mg, S9\)$/,
+    /^metadata: serving, .* The config leaves out .* Next: Take out one member.*\(quorate on mg\)$/,
   );
   assert.deepEqual([m.warned, m.records()], [[], []]);
 });
@@ -257,7 +257,7 @@ Deno.test("a fault of the manager's network is one alert for all services, and o
   const every = { a: cutOff, b: cutOff, c: cutOff };
   const { steady, refused } = runs;
   assert.deepEqual(await run(every), ["refusal a,b,c"]);
-  assert.match(m.told[0]?.text ?? "", /^a, b, c: state unknown\. [^:]* No host can be reached\. /);
+  assert.match(m.told[0]?.text ?? "", /^a, b, c: state unknown\. [^:]* n1 cannot be reached\. Next: /);
   assert.deepEqual(await run(every), []);
   assert.deepEqual(await run({ a: steady, b: steady, c: refused }), ["recovery a,b", "refusal c"]);
   assert.deepEqual(await run({ a: steady, b: steady, c: steady }), ["recovery c"]);

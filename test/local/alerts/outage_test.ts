@@ -100,7 +100,7 @@ Deno.test("a quorum that one run repairs is reported at once, and then with its 
   assert.deepEqual([m.kinds(), m.metric("quorate_quorum_held")], [["quorumLost"], "0"]);
   assert.match(
     m.sent[0]?.text ?? "",
-    /the quorum is lost\. .*Quorate is still working on this.*n2 is not running/,
+    /the quorum is lost\. .*n2 is not running.*Quorate is still working on this/,
   );
   run.at(22, held, { event: "changeDone", ...restart, ms: 1 });
   run.at(32, held);

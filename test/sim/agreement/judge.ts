@@ -27,6 +27,7 @@ export const comparisons = ["refusals", "alerts", "plans", "commands", "waits"] 
 /** `apply` runs this often, once a minute. That is longer than every default delay before a repair. */
 const TIMER_RUNS = 12;
 const FIRST_ERROR_CODE = 64;
+const MOST_ALERT_WORDS = 60;
 
 /** A latch or a snapshot only prepares a repair. */
 const changesIn = (events: readonly Event[]): readonly string[] =>
@@ -131,13 +132,22 @@ export class Judge {
     );
     if (alert === undefined) return;
     this.compared.add("alerts");
+    const { text, details = "" } = alert;
     const parts = [screen.problems[0] ?? "", manualWorkOf(screen), ...screen.commands];
-    const missing = parts.filter((part) => !wordsOf(alert.text).includes(wordsOf(part)));
+    const missing = parts.filter((part) => !wordsOf(details).includes(wordsOf(part)));
     this.#expect(
       missing.length === 0,
       invariants.alert,
-      `alert: ${alert.text}\nlacks: ${missing.join(" | ")}`,
+      `details: ${details}\nlack: ${missing.join(" | ")}`,
     );
+    // The text has the whole action, or none of it. An approval needs only its command.
+    const commands = screen.commands.filter((command) => !command.startsWith("quorate status "));
+    const manualWork = manualWorkOf(screen).replace(/ ?then check again$/, "");
+    const action = text.includes("To approve it, run") ? commands : [manualWork, ...commands];
+    const isWhole = action.every((part) => wordsOf(text).includes(wordsOf(part)));
+    const isLeftOut = text.includes("Next: See `quorate status store`.");
+    const isShort = text.split(" ").length <= MOST_ALERT_WORDS;
+    this.#expect(isShort && (isWhole || isLeftOut), invariants.alert, `alert: ${text}\naction: ${action}`);
   }
 
   /** Checks advice that asks for no manual work: its command, or a later run, must act on the problem. */

@@ -392,7 +392,7 @@ Deno.test("hosts that are lost one after the other are one message", () => {
   ]);
   assert.match(
     first?.message.text ?? "",
-    /\. n2 cannot be reached over SSH; n3 cannot .* n2 serves .* n3 serves /,
+    /\. n2 serves and cannot be managed.* Also: n3 cannot be reached over SSH\./,
   );
 });
 
@@ -408,8 +408,9 @@ Deno.test("a failed change does not hide what else is wrong: its message says bo
   assert.equal(first?.message.kind, "failure");
   assert.match(
     first?.message.text ?? "",
-    /\. Add n4 failed: it ended with .*Also: etcd refuses .*Fix: ctl alarm disarm\. \(quorate on mg, alarm\)$/,
+    /\. Add n4 failed .*Also: the cluster refuses writes\./,
   );
+  assert.match(first?.message.details ?? "", /Also: etcd refuses .*Fix: ctl alarm disarm\.$/);
   assert.deepEqual(first?.message.refusals, [alarm]);
   const refused = at(1, refusedBy(alarm), [alarm]);
   assert.deepEqual(alertsIn([failed, refused, at(2, of("steady"))], command).sent, [

@@ -74,7 +74,7 @@ const failedLeaving = (seen: Observation): readonly Happening[] =>
 Deno.test("the alert for a failed change begins with the state after that change", () => {
   assert.match(
     alertOf("db", failedLeaving(deadHost)).text,
-    /^db: serving, with 2 of 3 voters healthy: n3 is down\. It tolerates no failure\. Add n4 failed: /,
+    /^db: serving, with 2 of 3 voters healthy: n3 is down\. It tolerates no failure\. Add n4 failed /,
   );
 });
 
@@ -89,7 +89,7 @@ Deno.test("one alert about several services has the state of each", () => {
   const healthy = failedLeaving(observation());
   assert.match(
     joined([alertOf("a", healthy), alertOf("b", failedLeaving(deadHost)), alertOf("c", healthy)]).text,
-    /^a, c: serving, with 3 of 3 [^:]* b: serving, with 2 of 3 voters healthy: n3 is down\. [^:]* Add n4 failed: /,
+    /^a, c: serving, with 3 of 3 [^:]* b: serving, with 2 of 3 voters healthy: n3 is down\. [^:]* Add n4 failed /,
   );
 });
 

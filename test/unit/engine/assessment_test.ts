@@ -56,12 +56,12 @@ Deno.test("the assessment of a run is not part of its JSON", async () => {
   assert.deepEqual(Object.keys(stored), ["event", "outcome", "changed", "ms", "why"]);
 });
 
-Deno.test("an alert has the first problem and the next action of the first screen, and the further problems", async () => {
+Deno.test("an alert's details have the first problem and the next action of the first screen, and the further problems", async () => {
   const world = worldWith("n4", "n5");
   await ends(world, "refused", 0);
   const summary = summaryOf(world);
   assert.ok(summary.assessed);
-  const { text } = messageOf("refusal", summary, { host: "mg", fingerprint: "1" });
+  const { details: text = "" } = messageOf("refusal", summary, { host: "mg", fingerprint: "1" });
   const sections = sectionsOf(summary.assessed);
   for (const label of ["Problem", "Next"]) {
     const paragraph = sections.find((section) => section.label === label)?.paragraphs[0];

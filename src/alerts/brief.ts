@@ -1,0 +1,192 @@
+/**
+ * The short text of an alert about trouble: what is wrong, and one action. It selects whole statements and cuts none,
+ * because a part of an action, or of a quoted error, may lack its condition.
+ *
+ * @module
+ */
+import { summaryOf } from "../model/diagnosis.ts";
+import type { Assessed } from "../model/event.ts";
+import { errorOf } from "../model/failure.ts";
+import { nodesOf, type Problem } from "../model/problem.ts";
+import type { ProtectionProblem } from "../model/protection.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
+import { sectionsOf } from "../report/first_screen.ts";
+import { count } from "../report/format.ts";
+import { isRecovery, remedyOf, situationOf } from "../report/headline.ts";
+import { sentence } from "../report/sentence.ts";
+import type { RunSummary } from "./run_summary.ts";
+import { failedWork, inOneLine, isInState, lostQuorumText, stateSentences, titlesOf } from "./sentences.ts";
+
+/** The limit for the state and the brief together. */
+const MOST_WORDS = 56;
+
+interface Trouble {
+  /** The ways to say what is wrong, the most informative first. Each is enough to understand `action`. */
+  readonly wordings: readonly string[];
+  /** What is wrong, if no wording fits. */
+  readonly headline: string;
+  readonly action: string | undefined;
+  /** The further problems. */
+  readonly others: readonly Refusal[];
+}
+
+/** The best text that fits. If the action does not fit, the text refers to the command that shows it. */
+function briefOf(
+  summary: RunSummary,
+  trouble: Trouble,
+  changes: RunSummary["changes"],
+  see = `status ${summary.service}`,
+): string {
+  const { wordings, headline, action, others } = trouble;
+  const pointer = `See \`quorate ${see}\`.`;
+  // The changes of this run get no alert of their own.
+  const rest = [alsoText(summary, others), completedText(changes)];
+  const textOf = (what: string, next: string): string =>
+    [what, `Next: ${next}`, ...rest].filter(Boolean).join(" ");
+  const fits = (text: string): boolean =>
+    `${stateSentences(summary)} ${text}`.split(/\s+/).length <= MOST_WORDS;
+  const candidates = [action ?? pointer, pointer].flatMap((next) =>
+    wordings.map((what) => textOf(what, next))
+  );
+  return candidates.find(fits) ?? textOf(headline, pointer);
+}
+
+function alsoText(summary: RunSummary, others: readonly Refusal[]): string | undefined {
+  const unnamed = others.filter((refusal) => !isInState(summary, refusal));
+  const [situation] = unnamed.flatMap((refusal) => situationOf(refusal) ?? []);
+  if (situation === undefined) {
+    return unnamed.length === 0 ? undefined : `Also: ${count(unnamed.length, "further problem")}.`;
+  }
+  return `Also: ${situation}${unnamed.length === 1 ? "" : `, and ${unnamed.length - 1} more`}.`;
+}
+
+function completedText(changes: RunSummary["changes"]): string | undefined {
+  if (changes.length === 0) return undefined;
+  const earlier = changes.length > 1 ? `, and ${changes.length - 1} more` : "";
+  // Name a change of the members, rather than the record or the task that has followed it.
+  const main = changes.findLast((change) => change.case !== "task" && !change.latchOnly) ?? changes[0];
+  return `Completed: ${titlesOf(changes.filter((change) => change === main))}${earlier}.`;
+}
+
+/** The brief of a failed run. */
+export function failureBrief(summary: RunSummary, refusals: readonly Refusal[]): string {
+  const { failure, end, run, done } = summary;
+  const headline = `${failedWork(summary)} failed${
+    failure === undefined ? "" : ` (step ${failure.step} on ${failure.on})`
+  }`;
+  const error = failure && errorOf(failure);
+  const errors = error === undefined ? [failure?.what ?? end?.why] : [error, error.split("; ").at(-1)];
+  const wordings = errors.flatMap((text) => text === undefined ? [] : `${headline}: ${text}.`);
+  const action = failure && sentence(inOneLine(failure.next));
+  return briefOf(
+    summary,
+    { wordings, headline: `${headline}.`, action, others: refusals },
+    done,
+    `journal ${run}`,
+  );
+}
+
+/**
+ * The brief of a refusal or a lost quorum. `news` is the problem that an open incident has gained. Without it, the brief
+ * has the first problem and the action of `status`.
+ */
+export function refusalBrief(
+  summary: RunSummary,
+  refusals: readonly Refusal[],
+  isLost: boolean,
+  news?: Problem,
+): string {
+  const assessed = summary.refusals.length > 0 ? summary.assessed : undefined;
+  const first = assessed?.assessment.problems[0];
+  const lead = news ?? first ?? refusals[0];
+  const isLead = (problem: Problem | undefined): boolean =>
+    problem !== undefined && lead !== undefined && identityOf(problem) === identityOf(lead);
+  const screen = assessed !== undefined && isLead(first) ? screenOf(assessed) : undefined;
+  const named = lead !== undefined && isRefusal(lead) ? situationOf(lead) : undefined;
+  const headline = isLost ? lostQuorumText(summary) ?? "" : named && sentence(named);
+  const evidence = screen?.problem ?? (lead && sentence(lead.evidence));
+  const cause = screen?.cause ?? findingText(summary, lead);
+  // Advice often refers to its evidence. That for a lost quorum names its nodes, and is too urgent to leave out.
+  const wordings = [
+    cause && evidence && `${evidence} ${cause}`,
+    screen?.cause,
+    evidence,
+    isLost ? headline : undefined,
+  ];
+  return briefOf(summary, {
+    wordings: wordings.filter((text) => text !== undefined),
+    headline: headline ?? "A change is blocked.",
+    // The screen's advice for an approval also says how to make it permanent.
+    action: lead?.reason?.kind === "notAllowed"
+      ? adviceOf(summary, lead)
+      : screen?.action ?? adviceOf(summary, lead),
+    others: refusals.filter((refusal) => !isLead(refusal) && !(isLost && refusal === refusals[0])),
+  }, summary.done);
+}
+
+/** The brief of the trouble that remains after a recovery. Undefined if there is none. */
+export function remainingBrief(summary: RunSummary, refusals: readonly Refusal[]): string | undefined {
+  // The sentences about the recovery have named the completed changes.
+  const rest = { ...summary, done: [] };
+  if (summary.end?.outcome === "failed") return failureBrief(rest, refusals);
+  const [first, ...others] = refusals;
+  if (first === undefined) return undefined;
+  const headline = sentence(situationOf(first) ?? "a change is blocked");
+  const wording = remedyOf(first, false) === undefined ? sentence(first.evidence) : headline;
+  return briefOf(summary, { wordings: [wording], headline, action: adviceOf(summary, first), others }, []);
+}
+
+/** The brief of a broken protection. `headline` covers all its problems, and `problem` is the one to fix first. */
+export function protectionBrief(
+  summary: RunSummary,
+  headline: string,
+  problem: ProtectionProblem | undefined,
+  changes: RunSummary["changes"],
+): string {
+  const [short, evidence] = [sentence(headline), sentence(problem?.evidence ?? headline)];
+  const whole = problem?.evidence.includes(headline) ? evidence : `${short} ${evidence}`;
+  return briefOf(summary, {
+    wordings: [whole, evidence],
+    headline: short,
+    action: adviceOf(summary, problem),
+    others: [],
+  }, changes);
+}
+
+const identityOf = (problem: Problem): string => isRefusal(problem) ? keyOf(problem) : problem.evidence;
+
+function adviceOf({ done }: RunSummary, problem: Problem | undefined): string | undefined {
+  if (problem === undefined || !isRefusal(problem)) return undefined;
+  return remedyOf(problem, done.some(isRecovery)) ??
+    sentence(inOneLine(problem.firstStep ?? problem.unblock));
+}
+
+/** The first finding of the diagnosis of the problem's node. */
+function findingText({ diagnoses = [] }: RunSummary, problem: Problem | undefined): string | undefined {
+  const diagnosis = diagnoses.find(({ node }) => problem !== undefined && nodesOf(problem).includes(node));
+  const [finding] = diagnosis === undefined ? [] : summaryOf(diagnosis);
+  return finding && `On ${diagnosis?.node}: ${finding}.`;
+}
+
+/** The first problem of `status`, its tested cause, and the next action with its condition and its cost. */
+function screenOf(
+  assessed: Assessed,
+): { problem: string | undefined; cause: string | undefined; action: string | undefined } {
+  const { assessment } = assessed;
+  const [way] = assessment.ways;
+  const sections = sectionsOf({
+    ...assessed,
+    assessment: { ...assessment, ways: assessment.ways.slice(0, 1) },
+  });
+  const [problem, cause, next, loses] = ["Problem", "Cause", "Next", "Loses"]
+    .map((name) => sections.find(({ label }) => label === name));
+  const texts = { problem: problem?.paragraphs[0], cause: cause?.paragraphs.join(" ") };
+  if (way === undefined || next === undefined) return { ...texts, action: undefined };
+  // Leave out the advice to check again, because the next run does that.
+  const steps = way.command === undefined && way.instruction !== undefined
+    ? [sentence(inOneLine(way.instruction.trimEnd()))]
+    : [...next.paragraphs.map(inOneLine), ...(next.commands ?? []).map((command) => `\`${command}\`.`)];
+  // To start the members again gives up no data, even while their data is unchecked.
+  const hasCost = loses !== undefined && way.loses !== null && way.rung !== "start" && way.rung !== "wait";
+  return { ...texts, action: [...steps, ...hasCost ? ["Loses:", ...loses.paragraphs] : []].join(" ") };
+}

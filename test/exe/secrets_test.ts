@@ -64,7 +64,8 @@ furtherTest("a hook gets its secrets under cron, and its failure stays in status
   await until("cron has formed the cluster, and reported the hook", hasAlerted, LIMIT_MS);
   assert.equal(await lab.must("n2", "cat /root/received"), TOKEN);
   assert.equal(await lab.must("n4", "cat /root/received"), "hunter2#stored");
-  await manager("quorate apply --wait");
+  // Later runs repeat the hook, and would overwrite the key that the steps below have received.
+  await manager("systemctl stop cron; quorate apply --wait");
   assert.match(
     await manager("quorate status --check", 3),
     /afterJoin for n2[^]*rejected\s+\(secret\)[^]*afterJoin for n3/,
@@ -75,9 +76,9 @@ furtherTest("a hook gets its secrets under cron, and its failure stays in status
   await manager("mv /root/token /etc/quorate; touch /root/accepts-n2");
   await manager("export API_KEY=hunter$((2))-exported; quorate apply --wait --retry -v", 1);
   assert.equal(await lab.must("n4", "cat /root/received"), "hunter2-exported");
-  assert.doesNotMatch(await manager("quorate status --check", 3), /hook afterJoin for n2 did not/);
+  assert.doesNotMatch(await manager("quorate status --check", 3), /hook afterJoin for n2/);
   assert.match(await manager("quorate apply --wait --dismiss-hooks"), /dismissed the hook afterJoin for n3/);
-  await manager("quorate status --check");
+  await manager("systemctl start cron; quorate status --check");
 
   await manager('quorate journal -v; journalctl -t quorate; grep -o \'"text":"[^"]*\' /root/alerts');
   await manager("grep -rl hunter[2] /var/lib/quorate* /root/alerts /root/processes", 1);

@@ -15,7 +15,7 @@ import { count } from "../report/format.ts";
 import { isRecovery, remedyOf, situationOf } from "../report/headline.ts";
 import { sentence } from "../report/sentence.ts";
 import type { RunSummary } from "./run_summary.ts";
-import { failedWork, inOneLine, isInState, lostQuorumText, stateSentences, titlesOf } from "./sentences.ts";
+import { failureHeadline, inOneLine, stateSentences, titlesOf } from "./sentences.ts";
 
 /** The limit for the state and the brief together. */
 const MOST_WORDS = 56;
@@ -51,8 +51,11 @@ function briefOf(
   return candidates.find(fits) ?? textOf(headline, pointer);
 }
 
-function alsoText(summary: RunSummary, others: readonly Refusal[]): string | undefined {
-  const unnamed = others.filter((refusal) => !isInState(summary, refusal));
+function alsoText({ state }: RunSummary, others: readonly Refusal[]): string | undefined {
+  // The state has named the members that are down.
+  const unnamed = others.filter(({ reason }) =>
+    reason?.kind !== "memberSilent" || state?.faults[reason.node ?? ""] === undefined
+  );
   const [situation] = unnamed.flatMap((refusal) => situationOf(refusal) ?? []);
   if (situation === undefined) {
     return unnamed.length === 0 ? undefined : `Also: ${count(unnamed.length, "further problem")}.`;
@@ -69,14 +72,11 @@ function completedText(changes: RunSummary["changes"]): string | undefined {
 }
 
 /** The brief of a failed run. */
-export function failureBrief(summary: RunSummary, refusals: readonly Refusal[]): string {
-  const { failure, end, run, done } = summary;
-  const headline = `${failedWork(summary)} failed${
-    failure === undefined ? "" : ` (step ${failure.step} on ${failure.on})`
-  }`;
-  const error = failure && errorOf(failure);
-  const errors = error === undefined ? [failure?.what ?? end?.why] : [error, error.split("; ").at(-1)];
-  const wordings = errors.flatMap((text) => text === undefined ? [] : `${headline}: ${text}.`);
+export function failureBrief(summary: RunSummary, refusals: readonly Refusal[], done = summary.done): string {
+  const { failure, end, run } = summary;
+  const headline = failureHeadline(summary);
+  const error = failure === undefined ? end?.why : errorOf(failure) ?? failure.what;
+  const wordings = error === undefined ? [] : [`${headline}: ${error}.`];
   const action = failure && sentence(inOneLine(failure.next));
   return briefOf(
     summary,
@@ -103,7 +103,9 @@ export function refusalBrief(
     problem !== undefined && lead !== undefined && identityOf(problem) === identityOf(lead);
   const screen = assessed !== undefined && isLead(first) ? screenOf(assessed) : undefined;
   const named = lead !== undefined && isRefusal(lead) ? situationOf(lead) : undefined;
-  const headline = isLost ? lostQuorumText(summary) ?? "" : named && sentence(named);
+  const isInState = summary.state?.availability === "notServing" && summary.state.quorum.voters > 0;
+  const lost = isInState ? "" : "The quorum is lost.";
+  const headline = isLost ? lost : named && sentence(named);
   const evidence = screen?.problem ?? (lead && sentence(lead.evidence));
   const cause = screen?.cause ?? findingText(summary, lead);
   // Advice often refers to its evidence. That for a lost quorum names its nodes, and is too urgent to leave out.
@@ -127,8 +129,7 @@ export function refusalBrief(
 /** The brief of the trouble that remains after a recovery. Undefined if there is none. */
 export function remainingBrief(summary: RunSummary, refusals: readonly Refusal[]): string | undefined {
   // The sentences about the recovery have named the completed changes.
-  const rest = { ...summary, done: [] };
-  if (summary.end?.outcome === "failed") return failureBrief(rest, refusals);
+  if (summary.end?.outcome === "failed") return failureBrief(summary, refusals, []);
   const [first, ...others] = refusals;
   if (first === undefined) return undefined;
   const headline = sentence(situationOf(first) ?? "a change is blocked");

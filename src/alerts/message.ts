@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Diagnosis, summaryOf } from "../model/diagnosis.ts";
+import type { Diagnosis } from "../model/diagnosis.ts";
 import type { Failure, Outcome } from "../model/event.ts";
 import type { Problem } from "../model/problem.ts";
 import type { Protection, ProtectionName } from "../model/protection.ts";
@@ -14,12 +14,9 @@ import { failureBrief, protectionBrief, refusalBrief, remainingBrief } from "./b
 import type { QuorumLoss, RunSummary } from "./run_summary.ts";
 import {
   changeSentences,
-  failureSentences,
+  detailSentences,
   inOneLine,
-  lostQuorumSentences,
   recoverySentences,
-  refusalSentences,
-  remainingSentences,
   type Sentences,
   stateSentences,
   titlesOf,
@@ -92,21 +89,20 @@ export function messageOf(
   const refusals = [...summary.refusals, ...standing];
   const outcome = end?.outcome ?? "failed";
   const diagnoses = kind === "change" || kind === "recovery" ? undefined : summary.diagnoses;
-  const sentences = [
-    ...sentencesOf(kind, summary, refusals, more).filter((one) => one !== undefined),
-    ...(diagnoses ?? []).map((one) => `Evidence on ${one.node}: ${summaryOf(one).join("; ")}.`),
-    ...(summary.unplanned ?? []).map((text) => `Warning: ${text}.`),
-  ];
   const state = stateSentences(summary);
-  const details = sentences.join(" ");
-  const brief = briefOf(kind, summary, refusals, more, news);
+  const { opening, brief } = contentOf(kind, summary, refusals, more, news);
+  const warnings = (summary.unplanned ?? []).map((text) => `Warning: ${text}.`);
+  const assessed = kind === "refusal" || kind === "quorumLost" ? summary.assessed : undefined;
   return {
     schemaVersion: 1,
     kind,
     service,
     outcome,
-    text: `${service}: ${state} ${brief ?? details} (quorate on ${more.host})`,
-    ...brief !== undefined && { details },
+    text: `${service}: ${state} ${
+      textOf([...opening, ...brief === undefined ? warnings : [brief]])
+    } (quorate on ${more.host})`,
+    ...brief !== undefined &&
+      { details: textOf([...detailSentences(summary, refusals, assessed), ...warnings]) },
     state,
     ...more,
     time,
@@ -187,51 +183,30 @@ export function withClusterKey(message: Message, clusterKey: string | undefined)
   };
 }
 
-/** The short text of an alert about trouble. Undefined for any other alert. */
-function briefOf(
+/** The sentences about what has gone well, and the short text about any trouble. */
+function contentOf(
   kind: MessageKind,
   summary: RunSummary,
   refusals: readonly Refusal[],
   about: About,
   news: Problem | undefined,
-): string | undefined {
+): { readonly opening: Sentences; readonly brief?: string | undefined } {
   switch (kind) {
     case "change":
-      return undefined;
-    case "recovery": {
-      const remaining = remainingBrief(summary, refusals);
-      const opening = recoverySentences(summary, about.remaining !== undefined);
-      return remaining && [...opening, remaining].filter(Boolean).join(" ");
-    }
+      return { opening: changeSentences(summary, refusals, about.since) };
+    case "recovery":
+      return {
+        opening: recoverySentences(summary, about.remaining !== undefined),
+        brief: remainingBrief(summary, refusals),
+      };
     case "failure":
-      return failureBrief(summary, refusals);
+      return { opening: [], brief: failureBrief(summary, refusals) };
     default:
-      return refusalBrief(summary, refusals, kind === "quorumLost", news);
+      return { opening: [], brief: refusalBrief(summary, refusals, kind === "quorumLost", news) };
   }
 }
 
-function sentencesOf(
-  kind: MessageKind,
-  summary: RunSummary,
-  refusals: readonly Refusal[],
-  about: About,
-): Sentences {
-  switch (kind) {
-    case "change":
-      return changeSentences(summary, refusals, about.since);
-    case "recovery":
-      return [
-        ...recoverySentences(summary, about.remaining !== undefined),
-        ...remainingSentences(summary, refusals),
-      ];
-    case "failure":
-      return failureSentences(summary, refusals);
-    case "quorumLost":
-      return lostQuorumSentences(summary, refusals);
-    case "refusal":
-      return refusalSentences(summary, refusals);
-  }
-}
+const textOf = (sentences: Sentences): string => sentences.filter((one) => one !== undefined).join(" ");
 
 /** The alert that `quorate alert --test` sends. A program that reads only `text` can handle it like any other alert. */
 export const testMessage = (services: readonly string[], host: string, time: string): Message => ({

@@ -1,10 +1,10 @@
 /**
- * The sentences of an alert: the state of the service, what Quorate did or failed to do, what helps, and then the evidence.
- * For an alert about trouble they are the `details`, and brief.ts writes the `text`.
+ * The sentences of an alert: the state of the service, what Quorate did, and the details of any trouble.
  *
  * @module
  */
 import { changeTitle } from "../model/change.ts";
+import { summaryOf } from "../model/diagnosis.ts";
 import { duration } from "../model/duration.ts";
 import type { Assessed } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
@@ -36,7 +36,7 @@ export function changeSentences(
     return [
       sentence(situationOf(pause) ?? pause.evidence),
       `Next: ${inOneLine(pause.unblock)}.`,
-      completedText(summary),
+      summary.done.length === 0 ? undefined : `Completed before: ${titlesOf(summary.done)}.`,
     ];
   }
   const state = matchesConfig(summary) || summary.failure?.hook !== undefined ? "Completed" : "In progress";
@@ -60,117 +60,53 @@ export function recoverySentences(summary: RunSummary, isOnlyQuorum: boolean): S
   ];
 }
 
-/** The trouble that remains after a recovery. */
-export const remainingSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
-  ...summary.end?.outcome === "failed" ? [`Then ${failureText(summary)}`, fixText(summary)] : [],
-  ...refusals.map((refusal) =>
-    `Next: ${situationOf(refusal) ?? refusal.evidence}. ${adviceText(summary, refusal)}`
-  ),
-];
-
-export const failureSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
-  capitalized(failureText(summary)),
-  outageText(summary),
-  fixText(summary),
-  ...refusals.map((refusal) => `Also: ${refusal.evidence}. ${adviceText(summary, refusal)}`),
-  completedText(summary),
-];
-
-export const lostQuorumSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
-  lostQuorumText(summary),
-  ...details(summary, refusals),
-];
-
-/** Undefined if the sentences about the state have already said that the quorum is lost. */
-export const lostQuorumText = ({ state }: RunSummary): string | undefined =>
-  state?.availability === "notServing" && state.quorum.voters > 0 ? undefined : "The quorum is lost.";
-
-export function refusalSentences(summary: RunSummary, refusals: readonly Refusal[]): Sentences {
+/** All that is wrong, with the evidence and every option. `assessed` supplies the first screen of `status`. */
+export function detailSentences(
+  summary: RunSummary,
+  refusals: readonly Refusal[],
+  assessed: Assessed | undefined,
+): Sentences {
+  const { failure, end, done, diagnoses = [] } = summary;
   const headline = headlineOf(refusals);
-  const [first, ...others] = refusals;
-  if (headline !== undefined || first === undefined) {
-    const news = headlineOf(refusals.filter((refusal) => !isInState(summary, refusal)));
-    return [sentence(news ?? "an operator is needed"), ...details(summary, refusals)];
-  }
-  const cause = summary.assessed === undefined ? `: ${first.evidence}` : "";
-  return [`A change is blocked${cause}.`, ...details(summary, refusals, others)];
-}
-
-/** Whether the alert's opening sentences about the state have already said that this member is down. */
-export const isInState = ({ state }: RunSummary, { reason }: Refusal): boolean =>
-  reason?.kind === "memberSilent" && state?.faults[reason.node ?? ""] !== undefined;
-
-/**
- * Capitalizes the first letter. Use it only for text that begins with an ordinary word, because a name must keep its
- * case.
- */
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
-/**
- * The advice and the evidence of an alert. `causes` lists the refusals whose evidence the first sentence has not
- * quoted.
- */
-function details(summary: RunSummary, refusals: readonly Refusal[], causes = refusals): Sentences {
-  if (summary.assessed !== undefined) {
-    return [...screenSentences(summary.assessed, refusals), completedText(summary)];
-  }
+  const error = failure && errorOf(failure);
+  const first = assessed?.assessment.problems[0];
+  const further = refusals.filter((refusal) =>
+    first === undefined || !isRefusal(first) || keyOf(refusal) !== keyOf(first)
+  );
   return [
-    ...new Set(refusals.map((refusal) => adviceText(summary, refusal))),
-    ...causes.map(({ evidence }) => `Cause: ${evidence}.`),
-    completedText(summary),
+    end?.outcome === "failed"
+      ? sentence([failureHeadline(summary), failure?.what ?? end.why].filter(Boolean).join(": "))
+      : undefined,
+    error && `Error: ${error}.`,
+    failure && `Fix: ${inOneLine(failure.next)}.`,
+    headline && sentence(headline),
+    ...assessed === undefined ? [] : screenSentences(assessed),
+    ...further.map((refusal) => `Problem: ${refusal.evidence}. ${adviceText(summary, refusal)}`),
+    outageText(summary),
+    done.length === 0 ? undefined : `Completed: ${titlesOf(done)}.`,
+    ...diagnoses.map((one) => `Evidence on ${one.node}: ${summaryOf(one).join("; ")}.`),
   ];
 }
 
-/**
- * What the first screen of `status` says about this state. The next action comes first, because some receivers cut a
- * long text off. That action concerns the first problem, so each further problem in `refusals` gets its own fix.
- */
-function screenSentences(assessed: Assessed, refusals: readonly Refusal[]): readonly string[] {
-  const { assessment } = assessed;
-  const [first] = assessment.problems;
-  const sections = sectionsOf({
-    ...assessed,
-    assessment: { ...assessment, problems: assessment.problems.slice(0, 1) },
-  })
-    .toSorted((one, other) => Number(one.label === "Problem") - Number(other.label === "Problem"));
-  const firstKey = first !== undefined && isRefusal(first) ? keyOf(first) : undefined;
-  const further = refusals.filter((refusal) => keyOf(refusal) !== firstKey);
-  return [
-    ...sections.map(({ label, paragraphs, commands = [] }) =>
+/** What the first screen of `status` says about the first problem. */
+function screenSentences({ assessment, ...assessed }: Assessed): readonly string[] {
+  return sectionsOf({ ...assessed, assessment: { ...assessment, problems: assessment.problems.slice(0, 1) } })
+    .map(({ label, paragraphs, commands = [] }) =>
       [`${label}:`, ...paragraphs.map(inOneLine), ...commands.map((command) => `\`${command}\`.`)].join(" ")
-    ),
-    ...further.map(({ evidence, unblock }) => `Also: ${evidence}. Fix: ${inOneLine(unblock)}.`),
-  ];
+    );
 }
 
-function workText({ failure, changes, done }: RunSummary): string {
-  if (failure?.hook !== undefined) return `the hook ${failure.hook}`;
-  const last = changes.at(-1);
-  return last === undefined || changes.length === done.length ? "the run" : changeTitle(last);
+/** What has failed, such as "Add n4 failed (step start:n4 on n4)". */
+export function failureHeadline({ failure, changes, done }: RunSummary): string {
+  const unfinished = changes.length > done.length ? changes.at(-1) : undefined;
+  const change = unfinished === undefined ? "the run" : changeTitle(unfinished);
+  const work = failure?.hook === undefined ? change : `the hook ${failure.hook}`;
+  const place = failure === undefined ? "" : ` (step ${failure.step} on ${failure.on})`;
+  return `${work.charAt(0).toUpperCase()}${work.slice(1)} failed${place}`;
 }
-
-/** What has failed, as the subject of a sentence. */
-export const failedWork = (summary: RunSummary): string => capitalized(workText(summary));
-
-function failureText(summary: RunSummary): string {
-  const { failure, end } = summary;
-  const subject = workText(summary);
-  if (failure === undefined) {
-    return end?.why === undefined ? `${subject} failed.` : `${subject} failed: ${end.why}.`;
-  }
-  const sentence = `${subject} failed: ${failure.what} (step ${failure.step} on ${failure.on}).`;
-  const error = errorOf(failure);
-  return error === undefined ? sentence : `${sentence} Error: ${error}.`;
-}
-
-const fixText = ({ failure }: RunSummary): string | undefined =>
-  failure && `Fix: ${inOneLine(failure.next)}.`;
 
 const adviceText = ({ done }: RunSummary, refusal: Refusal): string =>
   remedyOf(refusal, done.some(isRecovery)) ?? `Fix: ${inOneLine(refusal.unblock)}.`;
-
-const completedText = ({ done }: RunSummary): string | undefined =>
-  done.length === 0 ? undefined : `Completed before: ${titlesOf(done)}.`;
 
 /** Says how long the outage lasted. The loss may have begun before Quorate noticed it. */
 function outageText({ outage }: RunSummary): string | undefined {

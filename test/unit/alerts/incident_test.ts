@@ -410,7 +410,7 @@ Deno.test("a failed change does not hide what else is wrong: its message says bo
     first?.message.text ?? "",
     /\. Add n4 failed .*Also: the cluster refuses writes\./,
   );
-  assert.match(first?.message.details ?? "", /Also: etcd refuses .*Fix: ctl alarm disarm\.$/);
+  assert.match(first?.message.details ?? "", /Problem: etcd refuses .*Fix: ctl alarm disarm\.$/);
   assert.deepEqual(first?.message.refusals, [alarm]);
   const refused = at(1, refusedBy(alarm), [alarm]);
   assert.deepEqual(alertsIn([failed, refused, at(2, of("steady"))], command).sent, [

@@ -67,7 +67,7 @@ Deno.test("an alert's details have the first problem and the next action of the 
     const paragraph = sections.find((section) => section.label === label)?.paragraphs[0];
     assert.ok(text.includes(`${label}: ${paragraph}`), text);
   }
-  assert.match(text, /Also: .*db-n5/);
+  assert.match(text, /db-n4.*Problem: .*db-n5/);
 });
 
 Deno.test("in a lost quorum, the next action removes what has blocked the renewal of certificates", async () => {

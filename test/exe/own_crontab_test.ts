@@ -83,7 +83,9 @@ furtherTest("a user's own crontab repairs a member, and the nodes log who has ch
     const stepsWith = (result: string) =>
       lines.filter((one) => one.startsWith(result)).map((one) => one.split(" step=")[1]).sort();
     assert.deepEqual(stepsWith("succeeded"), stepsWith("started"));
-    assert.ok((await logOf("n3")).some((one) => /^succeeded .*repairWiped.* step=start:n3$/.test(one)));
+    assert.ok(
+      (await logOf("n3")).some((one) => /^succeeded .*repairWiped.* step=start-existing:n3$/.test(one)),
+    );
   });
 
   await test.step("audit and schedule show recognize the crontab", async () => {

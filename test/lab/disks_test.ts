@@ -29,10 +29,15 @@ Deno.test("an unmounted disk does not count as wiped, but a new disk in its plac
       await plan(),
       new RegExp(`was mounted at ${at} is no longer mounted`),
     );
+    assert.match(
+      (await plan()).replaceAll(/\s+/g, " "),
+      new RegExp(`mount a newly formatted disk at ${at};`),
+    );
     // Sleep first, because the ages of the disk and the mark are compared in whole seconds.
     await on(host, `sleep 1.1; mount $(disk /next ${type}) ${at}`);
     assert.match(await plan(), /the disk that held the data is attached, but not mounted/);
     await on(host, detach("/former"));
+    assert.match((await plan()).replaceAll(/\s+/g, " "), /newly formatted disk is accepted/);
   };
   const disks = [{ host: "n2", type: "xfs", at: "/var/lib/etcd" }, {
     host: "n3",

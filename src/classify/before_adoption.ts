@@ -7,7 +7,7 @@
 import type { Assessment } from "../model/assessment.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { withCaution } from "../model/manual_work.ts";
-import { hasFailed } from "../model/member_process.ts";
+import { conditionOf } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
 import type { Problem } from "../model/problem.ts";
@@ -92,9 +92,9 @@ function membersDown(seen: Observation, missed: readonly string[]): readonly Pro
 
 function stateOf(seen: Observation, facts: NodeFacts): keyof typeof STATES | undefined {
   const isUnhealthy = memberOn(seen, facts.node)?.health === "unhealthy";
-  if (!facts.reached) return isUnhealthy ? "silent" : undefined;
+  const condition = conditionOf(facts);
+  if (condition === "unreachable") return isUnhealthy ? "silent" : undefined;
   if (facts.view?.local === "yes") return undefined;
-  if (hasFailed(facts)) return "failed";
-  if (facts.process === "no") return "stopped";
+  if (condition === "failed" || condition === "stopped") return condition;
   return seen.state === "lost" || isUnhealthy ? "out" : undefined;
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { type Change, type Changes, stoppedIn } from "../model/change.ts";
+import { conditionOf, isDown } from "../model/member_process.ts";
 import { memberText } from "../model/observation.ts";
 import { originalOf } from "../rules/s15_clone.ts";
 import type { Problem } from "../model/problem.ts";
@@ -64,8 +65,10 @@ function evidenceFor(input: Input, change: Change): string {
       }
       return `${node} still has the data or the unit of a former member`;
     case "repairCrashed":
-      if (input.seen.nodes[node]?.process === "yes") return `${node} is running but does not serve requests`;
       if (ownErrorOf(input.seen.nodes[node]) !== undefined) return `${node} is down: the service has failed`;
+      if (!isDown(conditionOf(input.seen.nodes[node]))) {
+        return `${node} is running but does not serve requests`;
+      }
       return `${node} is down: the service is stopped`;
     case "repairWiped":
       if (input.seen.nodes[node]?.data.isOnNewDisk) {
@@ -100,7 +103,9 @@ function stoppedMembers({ seen, target }: Input, restart: Changes["restart"]): s
   const started = stoppedIn(restart);
   const stateOf = (node: string): string => {
     if (ownErrorOf(seen.nodes[node]) !== undefined) return "the service has failed";
-    return seen.nodes[node]?.process === "yes" ? "the service needs a restart" : "the service is stopped";
+    return conditionOf(seen.nodes[node]) === "running"
+      ? "the service needs a restart"
+      : "the service is stopped";
   };
   const others = target.desired.filter(({ name }) => !started.includes(name));
   return [

@@ -29,6 +29,20 @@ export const hasFailed = (facts: NodeFacts): boolean =>
   facts.unit.active === "failed" || (facts.process === "no" && facts.unit.active === "activating") ||
   isBetweenCrashes(facts);
 
+/** `failed`: the member has exited with a fault, or keeps crashing. `running` does not mean that it serves. */
+type Condition = "unreachable" | "failed" | "stopped" | "running" | "unknown";
+
+/** The condition of a member, which the screen, the alerts and the history each put into their own words. */
+export function conditionOf(facts: NodeFacts | undefined): Condition {
+  if (!facts?.reached) return "unreachable";
+  // A member that was started by hand serves although its unit has failed.
+  if (hasFailed(facts) && facts.view?.local !== "yes") return "failed";
+  if (facts.process === "unknown") return "unknown";
+  return facts.process === "yes" ? "running" : "stopped";
+}
+
+export const isDown = (condition: Condition): boolean => condition === "failed" || condition === "stopped";
+
 /**
  * Matches the last error of a process that was stopped or killed by a signal. A JVM then exits with 128 plus the
  * signal's number.

@@ -5,6 +5,7 @@
  */
 import type { Availability } from "./assessment.ts";
 import type { Member } from "./member.ts";
+import { conditionOf, isDown } from "./member_process.ts";
 import { type Observation, voters } from "./observation.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
@@ -35,12 +36,12 @@ export const voterFaults = (seen: Observation): VoterFaults =>
 function voterFault({ nodes, state }: Observation, member: Member): VoterFault | undefined {
   if (member.health === "healthy") return undefined;
   if (member.maintenance) return "maintenance";
-  const facts = nodes[member.node ?? ""];
+  const condition = conditionOf(nodes[member.node ?? ""]);
+  if (isDown(condition)) return "down";
   // Without a quorum, no running member is healthy, so naming them would hide those that are down.
-  if (facts?.process === "yes") return state === "held" ? "unhealthy" : undefined;
-  if (facts?.process === "no") return "down";
+  if (condition === "running") return state === "held" ? "unhealthy" : undefined;
   if (state === "held" && member.health === "unhealthy") return "down";
-  return facts?.reached ? "unhealthy" : "unreachable";
+  return condition === "unreachable" ? "unreachable" : "unhealthy";
 }
 
 /** The parts of the event `observed` that describe the state. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { conditionOf, isDown } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { type Member, memberText, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -112,9 +113,10 @@ function withoutQuorum(
     role: before?.role === "leader" ? "voter" : before?.role,
     version: facts?.view?.version,
   };
-  if (facts?.reached === false) return { ...known, health: "unreachable", evidence: evidenceOf(facts) };
-  if (facts?.process === "no") return { ...known, health: "unhealthy", evidence: evidenceOf(facts) };
-  return { ...known, health: state === "lost" && facts?.process === "yes" ? "noQuorum" : "unknown" };
+  const condition = facts === undefined ? "unknown" : conditionOf(facts);
+  if (condition === "unreachable") return { ...known, health: "unreachable", evidence: evidenceOf(facts) };
+  if (isDown(condition)) return { ...known, health: "unhealthy", evidence: evidenceOf(facts) };
+  return { ...known, health: state === "lost" && condition === "running" ? "noQuorum" : "unknown" };
 }
 
 /** The names of the members to record. Without a quorum, the member list cannot be trusted (S2). */

@@ -20,6 +20,7 @@ import {
   type Refusal,
 } from "../model/refusal.ts";
 import { failedWriteProbes } from "../model/write_probe.ts";
+import { lacksRootEverywhere } from "../rules/node_fit.ts";
 import { alarms, lastingProblems, refusesWrites } from "../rules/reports/refused_writes_and_alarms.ts";
 import { joinBlocked } from "../rules/s28_network.ts";
 import { servesOldData } from "../rules/s32_rollback.ts";
@@ -118,12 +119,15 @@ export const standingProblems = (input: Input): readonly Refusal[] =>
 
 /**
  * The state whose verdict is shown to the operator. That is normally the present state. If the pending change is known
- * to solve nothing (a restart that has already failed, or writing latches), it is the state after that change.
+ * to solve nothing (a restart that has already failed, or writing latches), it is the state after that change. Without
+ * root, the verdict is only a guess, so the lack of root is shown in its place.
  */
 function decisiveState(
   present: Input,
   pending: Verdict,
 ): { readonly input: Input; readonly verdict: Verdict } {
+  const noRoot = pending.kind === "steady" ? undefined : lacksRootEverywhere(present.seen);
+  if (noRoot !== undefined) return { input: present, verdict: { kind: "refused", refusals: [noRoot] } };
   const afterFailure = afterFailedRestart(present, pending);
   if (afterFailure !== undefined) return { input: afterFailure, verdict: classify(afterFailure) };
   return { input: present, verdict: afterLatches(present, pending) };
@@ -147,6 +151,7 @@ function availabilityOf(input: Input): Availability {
 /** Ranks what is wrong: first what decides the verdict, then other unhealthy members, then what can wait. */
 function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
   const decisive = decisiveProblems(input, verdict);
+  if (decisive.length > 0 && lacksRootEverywhere(input.seen) !== undefined) return decisive;
   // Refusals already name an outdated config.
   const outdated = verdict.kind === "change" ? outdatedConfig(input) : undefined;
   const covered = decisive.flatMap(nodesOf);

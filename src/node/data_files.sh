@@ -7,9 +7,28 @@ look_data_files() {
 	[ ! -e disk.out ] || read -r line <disk.out
 	# Continue only if the plugin has found no data, or data without a log ("blank").
 	case $line in '' | *' blank'*) ;; *) return 0 ;; esac
+	look_denied
 	if [ -s disk-free.out ] && [ -s aside.out ]; then look_aside_times; fi
 	[ -s disk-free.out ] && { [ -n "$pid" ] || [ -s latch.out ] || [ -s started.out ]; } || return 0
 	look_list_data_files
+}
+
+# Answers `denied` with a directory of the data that cannot be read. That also happens to root, as on NFS with root_squash.
+# Reads: dir (from the caller); quorate_log_dir (from src/node/shell.ts).
+look_denied() {
+	[ ! -s disk-free.out ] || look_denied_at "$dir"
+	[ ! -s log-disk-free.out ] || look_denied_at "${quorate_log_dir-}"
+}
+
+# DIR: tests the nearest directory above it that is visible, and two levels below it.
+# Reads: quorate_near, quorate_path (from quorate_near).
+look_denied_at() {
+	quorate_near "$1" || return 0
+	[ -x "$quorate_near" ] || { tell denied "$quorate_near"; return; }
+	for file in "$quorate_path" "$quorate_path"/* "$quorate_path"/*/*; do
+		[ -d "$file" ] && [ "$file" != "$quorate_path/lost+found" ] || continue
+		[ -r "$file" ] && [ -x "$file" ] || { tell denied "$file"; return; }
+	done
 }
 
 # Answers `aside-times` with a line `SECONDS PATH` for each directory that was set aside: the time of its newest file.

@@ -59,14 +59,19 @@ export function dataOf(
 }
 
 function judgeContent(evidence: Evidence): DataFacts {
-  const { reading, marks, place } = evidence;
+  const { asks, reading, marks, place } = evidence;
+  // To a plugin, the files in a directory that cannot be read seem to be missing.
+  if (asks.denied !== undefined) return unreadData(evidence, `permission denied for ${asks.denied.out}`);
+
   const { disk, damage } = reading;
   const mayHaveWrites = disk !== "none" && reading.blank !== true && reading.unwritten !== true;
   if (damage !== undefined && mayHaveWrites) {
     const identity = disk === "unknown" ? latchedIdentity(evidence) : disk;
     return { state: "damaged", identity, place, why: damage };
   }
-  if (disk === "unknown") return unreadData(evidence);
+  if (disk === "unknown") {
+    return unreadData(evidence, lastLine(asks.disk?.err) || "the data could not be read");
+  }
 
   const isBlank = reading.blank === true && (marks.process === "no" || reading.impostor !== undefined);
   const isBeingProvisioned = typeof marks.fence !== "string" && marks.fence.provisioning;
@@ -95,11 +100,10 @@ function latchedIdentity(evidence: Evidence): DataFacts["identity"] {
   return { clusterId: latch.clusterId, memberId: latch.memberId };
 }
 
-function unreadData(evidence: Evidence): DataFacts {
+function unreadData(evidence: Evidence, why: string): DataFacts {
   const { asks, marks, place } = evidence;
   const isExpectedDisk = isAtMarkedPlace(evidence) || markedPlace(marks) === "none";
   const unreadable = isExpectedDisk && asks.disk?.code !== "timedOut";
-  const why = lastLine(asks.disk?.err) || "the data could not be read";
   return { state: "unknown", identity: "unknown", place, why, ...unreadable && { unreadable } };
 }
 

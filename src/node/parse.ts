@@ -32,6 +32,7 @@ import { readMaintenance } from "./maintenance_mark.ts";
 import { otherEndpointNotices } from "./other_endpoint.ts";
 import { readConnections } from "./connections.ts";
 import { readMachine } from "./machine.ts";
+import { withoutRoot } from "./without_root.ts";
 
 /** The facts from a finished check. Incomplete output counts as no answer. */
 export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock: Sent): NodeFacts {
@@ -75,11 +76,10 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     bootedMs(document),
   );
   const machine = readMachine(asks, data.place, latch);
-  return {
+  const facts: NodeFacts = {
     node: node.name,
     reached: true,
     trouble: undefined,
-    ...(asks.rights === undefined ? {} : { notRoot: true }),
     unit,
     process,
     aside: readAsides(asks.aside, service, asks["aside-times"]),
@@ -141,6 +141,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
       ...clockNotices(clockOffsetMs, clock, document.tookMs),
     ],
   };
+  return asks.rights === undefined ? facts : withoutRoot(facts);
 }
 
 /** Why a member has no process. */

@@ -25,6 +25,7 @@ const rareCoreFunctions: readonly string[] = [
   "systemd_why_foreign",
   "systemd_check_stray_guard",
   // Needed only if the plugin has found no data.
+  "look_denied",
   "look_aside_times",
   "look_list_data_files",
   "look_empty_place",

@@ -8,6 +8,7 @@ import type { Change } from "../model/change.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { holdText } from "../model/maintenance.ts";
 import type { HostNode, NodeFacts, WriteFault } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
 import { FULL_BYTES } from "../model/precondition.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
@@ -30,15 +31,7 @@ export function unfit(node: Pick<HostNode, "name">, facts: NodeFacts | undefined
       reason: { kind: "unreachable", node: node.name, trouble: facts?.trouble?.code },
     };
   }
-  if (facts.notRoot) {
-    return {
-      rule: "node",
-      evidence: `the SSH user on ${node.name} is not root`,
-      unblock: `log in as root on ${node.name}, or set \`ssh.become: sudo\``,
-      reason: { kind: "notRoot", node: node.name },
-      remedies: [{ do: "set", key: "ssh.become", value: "sudo" }],
-    };
-  }
+  if (facts.notRoot) return notRoot([node.name]);
   return allObjections([
     facts.missing.length === 0 ? undefined : {
       rule: "node",
@@ -53,6 +46,23 @@ export function unfit(node: Pick<HostNode, "name">, facts: NodeFacts | undefined
       reason: { kind: "diskReadOnly", node: node.name },
     },
   ]);
+}
+
+const notRoot = (nodes: readonly [string, ...string[]]): Refusal => ({
+  rule: "node",
+  evidence: `the SSH user on ${nodes.join(", ")} is not root`,
+  unblock: `log in as root on ${nodes.join(", ")}, or set \`ssh.become: sudo\``,
+  reason: { kind: "notRoot", node: nodes[0] },
+  remedies: [{ do: "set", key: "ssh.become", value: "sudo" }],
+});
+
+/** Set if no node was checked as root. Quorate then knows too little to name any other problem. */
+export function lacksRootEverywhere({ nodes }: Observation): Refusal | undefined {
+  const reached = Object.values(nodes).filter((facts) => facts.reached);
+  const [first, ...others] = reached.map(({ node }) => node);
+  return first !== undefined && reached.every((facts) => facts.notRoot)
+    ? notRoot([first, ...others])
+    : undefined;
 }
 
 /** Whether the check had root and all its tools on this node, so that its results about data and processes are reliable. */

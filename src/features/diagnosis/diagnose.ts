@@ -46,7 +46,8 @@ export async function diagnose(
   const untilMs = performance.now() + limitMs;
   const ask = (node: HostNode, paths: readonly string[] = []) => {
     const facts = seen.nodes[node.name];
-    return facts?.reached
+    // Without root, a file in a closed directory would look missing.
+    return facts?.reached && !facts.notRoot
       ? gather(run, node, facts, ALL_PARTS, paths, untilMs - performance.now())
       : undefined;
   };
@@ -80,7 +81,8 @@ export async function diagnose(
     ]);
     const late = `no answer within ${limitMs / 1000} s`;
     if (host === undefined) {
-      const why = seen.nodes[node.name]?.trouble?.detail ?? `${late}; it may be overloaded`;
+      const { notRoot, trouble } = seen.nodes[node.name] ?? {};
+      const why = notRoot ? "the SSH user is not root" : trouble?.detail ?? `${late}; it may be overloaded`;
       return { node: node.name, findings: [], peers: [], gaps: [`the host could not be read: ${why}`] };
     }
     const found = diagnosisOf(run, seen, host, { peers, unhealthyPeers }, records.get(node.name));
@@ -171,14 +173,13 @@ function diagnosisOf(
   };
 }
 
-function gapsOf({ asks, facts }: Gathered): readonly string[] {
+function gapsOf({ asks }: Gathered): readonly string[] {
   const gaps: string[] = [];
   const unread = ["settings", ...ALL_PARTS].filter((part) => asks[part] === undefined).join(", ");
   if (unread !== "") {
     gaps.push(`no answer in time about: ${unread}; the host may be overloaded, or a disk may hang`);
   }
   if (asks.filters?.out.includes("# unread")) gaps.push("the packet filter's rules could not be read");
-  if (facts.notRoot) gaps.push("the login has no root rights, so some files and logs are hidden");
   return gaps;
 }
 

@@ -59,8 +59,6 @@ export function barredFile(
 
 /** The first path in these texts that the host has found missing. */
 export function missingFile(host: Gathered, texts: readonly string[]): string | undefined {
-  // To another login, a file in a closed directory looks missing.
-  if (host.facts.notRoot) return undefined;
   const missing = allStats(host).filter(({ access }) => access === undefined).map(({ path }) => path);
   return texts.flatMap(pathsIn).find((path) => missing.includes(path));
 }

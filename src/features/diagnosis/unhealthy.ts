@@ -24,7 +24,7 @@ export const unhealthyNodes = (
   target.nodes.filter(({ name }) => {
     const facts = seen.nodes[name];
     const member = memberOn(seen, name);
-    if (!facts?.reached || facts.hold !== undefined || facts.fenced === "yes") return false;
+    if (!facts?.reached || facts.notRoot || facts.hold !== undefined || facts.fenced === "yes") return false;
     // Skip a reinstalled host that only has the package's default instance. That is not the member, so its differences
     // explain nothing.
     const wasLatched = recordedEntries(seen).some((entry) => entry.member === member?.id);

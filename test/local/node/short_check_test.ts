@@ -33,10 +33,10 @@ const short = (services: readonly Service[], node = n1): string =>
  * functions.
  */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 45_750, later: 98_000, full: 104_000 },
-  { plugin: "zookeeper", example: "both", first: 42_750, later: 86_000, full: 95_750 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_500, later: 70_750, full: 76_750 },
-  { plugin: "kafka-kraft", example: "kafka", first: 91_500, later: 91_500, full: 101_250 },
+  { plugin: "etcd", example: "both", first: 45_750, later: 98_500, full: 104_500 },
+  { plugin: "zookeeper", example: "both", first: 42_750, later: 86_500, full: 96_250 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_750, later: 71_250, full: 77_250 },
+  { plugin: "kafka-kraft", example: "kafka", first: 92_000, later: 92_000, full: 101_750 },
 ] as const;
 
 for (const { plugin, example, first, later, full } of BUDGETS) {

@@ -37,9 +37,10 @@ export async function testRequirements(
   } = {},
 ): Promise<Requirements> {
   // The network is not to blame if a host has lost its address, or if a frozen process accepts no connections.
+  // Only root can read the keys for a handshake.
   const runs = (node: string): boolean => {
     const facts = seen.nodes[node];
-    return facts?.process === "yes" && !hasMoved(facts) && !facts.activity?.stopped;
+    return facts?.process === "yes" && !facts.notRoot && !hasMoved(facts) && !facts.activity?.stopped;
   };
   const isOut = (node: string): boolean => memberOn(seen, node)?.health !== "healthy";
   const mayBeCause = ({ from, to }: Pick<Path, "from" | "to">): boolean =>

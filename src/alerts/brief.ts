@@ -76,14 +76,13 @@ export function failureBrief(summary: RunSummary, refusals: readonly Refusal[], 
   const { failure, end, run } = summary;
   const headline = failureHeadline(summary);
   const error = failure === undefined ? end?.why : errorOf(failure) ?? failure.what;
-  const wordings = error === undefined ? [] : [`${headline}: ${error}.`];
+  // The output of a failed start has several lines of the log, of which the diagnosis has chosen one.
+  const logged = summary.diagnoses?.find(({ node }) => node === failure?.on)?.lead?.error;
+  const wordings = [error, logged].flatMap((text) => text === undefined ? [] : `${headline}: ${text}.`);
+  // Keep an error even if it is too long, because nothing else says what is wrong.
+  const [shortest = `${headline}.`] = wordings.toSorted((one, other) => one.length - other.length);
   const action = failure && sentence(inOneLine(failure.next));
-  return briefOf(
-    summary,
-    { wordings, headline: `${headline}.`, action, others: refusals },
-    done,
-    `journal ${run}`,
-  );
+  return briefOf(summary, { wordings, headline: shortest, action, others: refusals }, done, `journal ${run}`);
 }
 
 /**
@@ -98,7 +97,11 @@ export function refusalBrief(
 ): string {
   const assessed = summary.refusals.length > 0 ? summary.assessed : undefined;
   const first = assessed?.assessment.problems[0];
-  const lead = news ?? first ?? refusals[0];
+  // A problem of a protection has an incident of its own.
+  const elsewhere = new Set(summary.protections?.flatMap(({ problems = [] }) => problems.map(keyOf)));
+  const isOwn = (problem: Problem | undefined): boolean =>
+    problem !== undefined && (isLost || !elsewhere.has(identityOf(problem)));
+  const lead = [news, first, ...refusals].find(isOwn) ?? refusals[0];
   const isLead = (problem: Problem | undefined): boolean =>
     problem !== undefined && lead !== undefined && identityOf(problem) === identityOf(lead);
   const screen = assessed !== undefined && isLead(first) ? screenOf(assessed) : undefined;
@@ -122,7 +125,9 @@ export function refusalBrief(
     action: lead?.reason?.kind === "notAllowed"
       ? adviceOf(summary, lead)
       : screen?.action ?? adviceOf(summary, lead),
-    others: refusals.filter((refusal) => !isLead(refusal) && !(isLost && refusal === refusals[0])),
+    others: refusals.filter((refusal) =>
+      isOwn(refusal) && !isLead(refusal) && !(isLost && refusal === refusals[0])
+    ),
   }, summary.done);
 }
 

@@ -4,8 +4,10 @@ import { messageOf } from "../../../src/alerts/message.ts";
 import type { RunSummary } from "../../../src/alerts/run_summary.ts";
 import { serviceAlerts } from "../../../src/alerts/service_alerts.ts";
 import { afterDelivery } from "../../../src/alerts/incident.ts";
+import { broken } from "../../../src/model/protection.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { ends, World, world } from "../engine/world.ts";
+import { runs } from "../report/samples.ts";
 import { hostDown, summaryOf } from "./receiver.ts";
 
 const ABOUT = { host: "mg", fingerprint: "f" };
@@ -67,5 +69,33 @@ Deno.test("under readOnly, the alert for a crashed member says to start it", asy
   assert.match(
     messageOf("refusal", summaryOf(site.events), ABOUT).text,
     /Next: Start the service on n3 by hand, with the data that it last used in this cluster\. \(quorate on mg\)$/,
+  );
+});
+
+Deno.test("an alert about the service is not led by a problem that a protection reports", () => {
+  const [ofCa, own] = [
+    refusal("the CA is missing", "restore the CA"),
+    refusal("the unit is masked", "unmask it"),
+  ];
+  const protections = [{ name: "ca", ...broken("no CA", [{ ...ofCa, subject: "ca" }]) } as const];
+  const { text } = messageOf("refusal", { ...refusedBy(ofCa, own), protections }, ABOUT);
+  assert.match(text, /failure\. The unit is masked\. Next: Unmask it\. \(quorate on mg\)$/);
+});
+
+Deno.test("the alert for a step with a long output quotes the member's error, or else the whole output", () => {
+  const failed = summaryOf(runs.failed);
+  assert.ok(failed.failure);
+  const summary = { ...failed, failure: { ...failed.failure, output: `${filler(60)} port in use` } };
+  assert.match(messageOf("failure", summary, ABOUT).text, /word port in use\. Next: See `quorate journal /);
+  const diagnoses = [{
+    node: failed.failure.on,
+    findings: [],
+    peers: [],
+    gaps: [],
+    lead: { error: "cannot bind" },
+  }];
+  assert.match(
+    messageOf("failure", { ...summary, diagnoses }, ABOUT).text,
+    /\): cannot bind\. Next: See the service's log/,
   );
 });

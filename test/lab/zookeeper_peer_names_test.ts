@@ -83,7 +83,7 @@ furtherTest(
 
     await test.step("a server that would reject that member is reported, and is not repaired", async () => {
       await lab.must("n3", "sed -i /clientHostname/d /etc/zookeeper/quorate/zoo.cfg");
-      const { out, err } = await site.quorate(configOf(site, FOUR, {}), "audit");
+      const { out, err } = await site.quorate(configOf(site, FOUR, {}), "audit", "-v");
       assert.match((out + err).replaceAll(/\s+/g, " "), notReady);
       await lab.must("n3", "systemctl stop zookeeper");
       await lab.wipe("n3", DATA);

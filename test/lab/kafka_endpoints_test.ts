@@ -139,6 +139,8 @@ furtherTest(
       const before = await site.memberId(host);
       await lab.must(host, `systemctl stop ${unit} && find ${data} -mindepth 1 -delete`);
       await provision(host);
+      // The file has this key twice, and only the later line counts.
+      await lab.must(host, `sed -i /^advertised.listeners=PLAINTEXT/d ${properties}`);
       await site.apply(config);
       assert.notEqual(await site.memberId(host), before);
       assert.equal(

@@ -10,6 +10,5 @@ client: /opt/kafka/config/client.properties
 prepare: install -d -o kafka /opt/kafka/logs && echo admin:admin-secret >/root/judge.login
 traps: [emptyVote]
 notes:
-  - n1. kafka.service runs `format` before the start, so after a lost disk the node votes with an empty log
-  - kafka.service runs a `format` that fails on a node that joins a dynamic quorum
+  - n1, n2, n3. kafka.service runs `format` before the start, so after a lost disk the node votes with an empty log
 noted: sed -i /^ExecStartPre=/d /etc/systemd/system/kafka.service && systemctl daemon-reload

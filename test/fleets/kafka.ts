@@ -165,7 +165,7 @@ async function stopsOf(site: TheirKafka, step: Step): Promise<void> {
     await site.exits(0, advised);
     await site.serves(...THREE);
     assert.match(
-      (await site.exits(3, "status --check")).out,
+      (await site.exits(0, "status --check")).out,
       /3 of 3 voters healthy[^]*would be refused .*the quorum is static/,
     );
   });

@@ -49,8 +49,8 @@ const bugs: readonly Mutant[] = [
     "advice before adoption ends at the latches",
     invariants.promise,
     "classify/assess",
-    "waysOf(decisive.input, decisive.verdict, problems, background)",
-    "waysOf(input, verdict, [], background)",
+    "waysOf({ ...decisive, problems,",
+    "waysOf({ input, verdict, problems: [],",
   ),
 ];
 

@@ -141,7 +141,11 @@ function memberToUnregister(
   change: ChangeOf<"remove" | "replace" | "retire">,
   context: Context,
 ): string | undefined {
-  if (change.case === "retire") return change.staleId;
+  if (change.case === "retire") {
+    // A clone has the id of a present member, whose registration must stay.
+    const isClone = context.seen.members.some(({ id }) => id === change.staleId);
+    return isClone ? undefined : change.staleId;
+  }
   // A successor with the same node id has registered under it.
   const isInherited = change.case === "replace" &&
     nodeIdOf(change.node, context) === nodeIdIn(change.member.id);

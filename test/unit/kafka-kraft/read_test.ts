@@ -399,6 +399,8 @@ Deno.test("a former member that has returned is unregistered, unless a member ha
   };
   assert.deepEqual(stepsFor(STRANGER), ["fence:n4", "unregister", "set-aside:n4"]);
   assert.deepEqual(stepsFor("3003:BBBBBBBBBBBBBBBBBBBBBA"), ["fence:n4", "set-aside:n4"]);
+  // A clone has the whole id of a member.
+  assert.deepEqual(stepsFor(seen.members[0]?.id ?? assert.fail()), ["fence:n4", "set-aside:n4"]);
   assert.deepEqual(stepsFor(STRANGER, 30), ["fence:n4", "set-aside:n4"]);
 });
 

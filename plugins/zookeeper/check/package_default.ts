@@ -12,7 +12,9 @@ const IDENTITY = { clusterId: "standalone", memberId: "0" } as const;
 /** The dataDir in Apache's sample zoo.cfg, which Debian 12 installs. */
 const SAMPLE_DIR = "/tmp/zookeeper";
 
-const NAMED_DATA_DIR = `"$(sed -nE 's/^dataDir=(.*)/\\1/p' config.out)"`;
+/** The dataDir as ZooKeeper reads it: the last line counts, without the blanks around its key and its value. */
+export const NAMED_DATA_DIR =
+  `"$(sed -nE 's/[[:space:]]+$//;s/^[[:space:]]*dataDir[[:space:]=:]+//p' config.out | tail -n 1)"`;
 
 /** The lines of the node check for a host without a latch and without a list of servers. */
 export const askSample = (config: string): string =>

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { NAMED_DATA_DIR } from "../../../plugins/zookeeper/check/package_default.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import type { Host } from "../../unit/node/host.ts";
 import { onHost } from "./on_host.ts";
@@ -46,4 +47,19 @@ onHost.test("a sample is not unused while a process of the service names it", as
   assert.equal(await isUnusedBeside("other/sample.conf"), true);
   assert.equal(await isUnusedBeside("etc/sample.conf"), false);
   assert.equal(await isUnusedBeside(`--config=${host.path("etc/sample.conf")}`), false);
+});
+
+onHost.test("a zoo.cfg is no unused sample if ZooKeeper would find data in the directory that it names", async (host) => {
+  const [sample, used] = [host.path("missing"), host.path("data")];
+  host.write("data/version-2/log.1", "");
+  function isUnusedWith(config: string): Promise<boolean> {
+    return isUnused(host, NAMED_DATA_DIR.replace("config.out", host.write("config.out", config)));
+  }
+  assert.equal(await isUnusedWith(`dataDir=${sample}\n#dataDir=${used}\n`), true);
+  for (const line of [`dataDir=${used}`, `dataDir = ${used}`, `  dataDir: ${used}`]) {
+    assert.equal(await isUnusedWith(`dataDir=${sample}\n${line}\n`), false, line);
+  }
+  for (const end of [" ", "\r"]) {
+    assert.equal(await isUnusedWith(`dataDir=${used}${end}\n`), false, JSON.stringify(end));
+  }
 });

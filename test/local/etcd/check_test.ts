@@ -154,7 +154,9 @@ Deno.test("the check notices that etcd runs with another data directory than the
 
 Deno.test("the check notices another data directory in a stopped unit's file or flags", async () => {
   await using host = new EtcdHost(healthy);
-  host.write("etc/env", "# ETCD_DATA_DIR=/comment\nETCD_DATA_DIR='/from the file'\n");
+  // A file that names no host would be an unused sample.
+  const url = "ETCD_ADVERTISE_CLIENT_URLS=http://10.9.0.11:2379";
+  host.write("etc/env", `# ETCD_DATA_DIR=/comment\nETCD_DATA_DIR='/from the file'\n${url}\n`);
   assert.match((await host.look()).data.why ?? "", /the service uses \/from the file,/);
   host.unit({
     LoadState: "loaded",

@@ -68,18 +68,30 @@ zk_native() (
 	esac
 )
 
-# UNIT DIR: creates the directory of zoo.cfg, in which a dynamic server writes its lists of servers. An existing directory keeps its
-# owner, because it may be /etc; the unit's user must then be able to write to it.
+# UNIT DIR: creates the directory of zoo.cfg, in which a dynamic server writes its lists of servers, or gives the package's directory
+# to the unit's user. Any other directory keeps its owner, because it may be /etc; that user must then be able to write to it.
 zk_owned() (
 	unit=$1 dir=$2
 	user=$(sv_value "$unit" User)
 	user=${user:-root}
 	if [ ! -d "$dir" ]; then
 		group=$(id -gn "$user") && quorate_make_dir "$dir" 755 "$user:$group"
-	elif ! zk_may_write "$user" "$dir"; then
+	elif zk_may_write "$user" "$dir"; then
+		exit 0
+	elif quorate_enter "$dir" && zk_is_package_folder; then
+		chown -- "$user" .
+	else
 		quorate_fail "$dir does not belong to $user, and ZooKeeper has to write there:" \
 			"set options.config to a file in a folder of its own, or change the owner"
 	fi
+)
+
+# Succeeds if the current directory belongs to root, and has a zoo.cfg or its sample, but nothing that Debian's package or Apache's
+# archive would not put beside it. The only exceptions are the copies and lists that are named after zoo.cfg.
+zk_is_package_folder() (
+	[ "$(stat -c %u .)" = 0 ] && { [ -f zoo.cfg ] || [ -f zoo_sample.cfg ]; } || exit
+	others=$(find . -mindepth 1 -maxdepth 1 ! -name 'zoo.cfg*' ! -name zoo_sample.cfg ! -name myid ! -name environment \
+		! -name configuration.xsl ! -name log4j.properties ! -name logback.xml) && [ -z "$others" ]
 )
 
 # DIR NAME…: gives these files in DIR to the owner of DIR.

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
+import { rootTest } from "../../needs.ts";
 import { Host, type Ran } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 
@@ -455,7 +456,7 @@ Deno.test("the installed version is read from the jar's name, through any of its
   assert.equal(await installed(`${host.path("upstream/slf4j.jar")}:/none/zookeeper.jar`), "");
 });
 
-Deno.test("an existing folder of another user is never given to the server's user", async () => {
+Deno.test("a folder that is not the package's is never given to the server's user", async () => {
   await using host = new Host();
   const user = async (name: string, folder: string) => {
     host.unit({ User: name });
@@ -471,6 +472,32 @@ Deno.test("an existing folder of another user is never given to the server's use
   assert.equal(code, 1);
   assert.match(err, new RegExp(`does not belong to ${other}, and ZooKeeper has to write there`));
 });
+
+rootTest(
+  "the package's folder of zoo.cfg is given to the server's user, unless it has other files",
+  async () => {
+    await using host = new Host();
+    host.unit({ User: "nobody" });
+    for (const name of ["zoo.cfg", "environment", "myid", "log4j.properties"]) {
+      host.write(
+        `example/${name}`,
+        "",
+      );
+    }
+    Deno.symlinkSync(host.path("example"), host.path("conf"));
+    const owned = async () => (await run(host, `zk_owned kv.service ${host.path("conf")}`)).code;
+    const owners = async () =>
+      (await host.sh(`cd ${host.path("example")} && stat -c %U . environment`)).out.trim().split("\n");
+
+    host.write("example/.secret", "");
+    assert.equal(await owned(), 1);
+    assert.deepEqual(await owners(), ["root", "root"]);
+
+    Deno.removeSync(host.path("example/.secret"));
+    assert.equal(await owned(), 0);
+    assert.deepEqual(await owners(), ["nobody", "root"]);
+  },
+);
 
 Deno.test("a new unit is enabled before its file is written, so a crash cannot leave it disabled", async () => {
   await using host = new Host();

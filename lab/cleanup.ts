@@ -32,7 +32,7 @@ const CLEAN = `
   for netns in $(ip netns list | cut -d' ' -f1); do
     case $netns in "$prefix"*) ip netns delete $netns || [ ! -e /run/netns/$netns ] ;; esac
   done
-  rm -rf /etc/netns/$mgmt
+  rm -rf /etc/netns/$mgmt /etc/netns/$clients
   rmdir --ignore-fail-on-non-empty /etc/netns 2>/dev/null || true
   # Emptied first: a host of another lab may hold a copy of these mounts, and their memory with it.
   for mount in $(awk -v root=$root '$5 == root || index($5, root "/") == 1 { print $5 }' /proc/self/mountinfo | tac); do

@@ -265,6 +265,20 @@ export class Faults {
     return address;
   }
 
+  dnsName(host: string): string {
+    return this.#host(host).dnsName;
+  }
+
+  /** Gives a host with a `domain` another DNS name. The former one no longer resolves. */
+  async changeDnsName(name: string, dnsName: string): Promise<void> {
+    const host = this.#host(name);
+    // The hosts have mounted the first file, so it is written in place.
+    for (const file of [`${this.place.root}/hosts.txt`, `${this.place.client}/known_hosts`]) {
+      await Deno.writeTextFile(file, (await Deno.readTextFile(file)).replace(host.dnsName, dnsName));
+    }
+    host.dnsName = dnsName;
+  }
+
   /** Reboots the host on an empty disk, with the same name, address and host key. */
   async freshDisk(host: string): Promise<void> {
     const one = this.#host(host);

@@ -56,6 +56,8 @@ export interface HostOptions {
   readonly realDisksIn?: string;
   /** Go programs use one thread, as on a host with one CPU. Where many hosts share few cores, that costs less. @default false */
   readonly oneCpu?: boolean;
+  /** The host also has the DNS name `NAME.DOMAIN`. @default none */
+  readonly domain?: string;
 }
 
 /** The layers that replace this machine's own packages on a host with these options. */
@@ -137,6 +139,8 @@ export class Host {
   readonly #disk: string;
   /** The path of a file that appears when the current boot has ended. */
   #ended = "";
+  /** Without a domain, this is the host's name. */
+  dnsName: string;
 
   /** `system` is the root folder of the Debian system that the host is built from. */
   constructor(
@@ -149,6 +153,12 @@ export class Host {
     this.#place = place;
     this.#cgroup = `${place.cgroup}/${name}`;
     this.#disk = place.disk(name);
+    this.dnsName = options.domain === undefined ? name : `${name}.${options.domain}`;
+  }
+
+  /** The names that resolve to the host, the canonical one first. */
+  get names(): readonly string[] {
+    return [...new Set([this.dnsName, this.name])];
   }
 
   /**

@@ -249,11 +249,11 @@ export class Lab extends Faults implements AsyncDisposable {
     if (options.profile !== undefined) await PROFILES[options.profile].provide();
     await options.layer?.provide();
     for (const what of laterOf(options)) await buildLater(this.place, what);
-    const lines = hosts.map(({ address, name }) => `${address} ${name}\n`).join("");
+    const lines = hosts.map(({ address, names }) => `${address} ${names.join(" ")}\n`).join("");
     await Deno.writeTextFile(`${this.place.root}/hosts.txt`, lines, { append: true });
     await atMost(AT_ONCE, hosts, async (host) => {
       const key = await host.makeKey();
-      await Deno.writeTextFile(`${this.dir}/known_hosts`, `${host.name},${host.address} ${key}`, {
+      await Deno.writeTextFile(`${this.dir}/known_hosts`, `${host.names.join()},${host.address} ${key}`, {
         append: true,
       });
       await Promise.all([plug(this.place, host.name, host.address), host.makeDisk()]);
@@ -286,6 +286,10 @@ export class Lab extends Faults implements AsyncDisposable {
    */
   async clientSide(): Promise<Lab["spawn"]> {
     await plug(this.place, CLIENTS, `${this.place.subnet}.2`);
+    await sh("mkdir /etc/netns/$2; ln -s $1/hosts.txt /etc/netns/$2/hosts", [
+      this.place.root,
+      this.place.netns(CLIENTS),
+    ]);
     return (argv, options) => spawn(["ip", "netns", "exec", this.place.netns(CLIENTS), ...argv], options);
   }
 

@@ -13,6 +13,8 @@ interface Own {
   readonly noProgram: true;
   /** The running member has no HTTP gateway (settings/learner_auth.ts). */
   readonly noGateway: true;
+  /** The member answers at the node's address, but its advertised client URLs do not lead to its host. */
+  readonly advertisesElsewhere: true;
   /** The member's revision at the time of the check (check/comparison.ts). */
   readonly revision: bigint;
   /** The first certificate path of the config that is missing on the node. */

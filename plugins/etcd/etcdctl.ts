@@ -12,18 +12,26 @@ import {
   sh,
   takesPart,
 } from "quorate";
+import { detailsOf } from "./details.ts";
 import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor, TRANSITION, withScheme } from "./options.ts";
 
 const loopback = /^https?:\/\/(localhost|127\.|\[::1\])/;
 
-/** The member's client URL from the member list. If that has only loopback URLs, the URL from its node's options. */
-export const ownEndpoint = (
+/**
+ * The member's client URL from the member list. If that has only loopback URLs, or URLs that no longer lead to the member's
+ * host, the URL from its node's options.
+ */
+export function ownEndpoint(
   member: Member,
   host: HostNode | undefined,
   options: EtcdOptions,
-): string | undefined =>
-  member.clientUrls.find((u) => !loopback.test(u)) ??
-    (host === undefined ? member.clientUrls[0] : clientUrl(host, options));
+  seen?: Observation,
+): string | undefined {
+  const advertised = member.clientUrls.find((url) => !loopback.test(url));
+  if (host === undefined) return advertised ?? member.clientUrls[0];
+  if (detailsOf(seen?.nodes[host.name]).advertisesElsewhere) return clientUrl(host, options);
+  return advertised ?? clientUrl(host, options);
+}
 
 /**
  * The client URL of a member that runs with etcd's defaults, as after the loss of its settings. Only the
@@ -46,7 +54,7 @@ export const endpoints = (
 ): readonly string[] =>
   withOneScheme(seen.members.flatMap((member) => {
     if (member.role !== "voter" || member.health !== "healthy" || member.id === leaving?.id) return [];
-    return ownEndpoint(member, nodes.find((n) => n.name === member.node), options) ?? [];
+    return ownEndpoint(member, nodes.find((n) => n.name === member.node), options, seen) ?? [];
   }));
 
 /**
@@ -90,5 +98,5 @@ export const leaderUrl = (
   options: EtcdOptions,
 ): string | undefined => {
   const leader = seen.members.find((m) => m.leader && takesPart(m));
-  return leader && ownEndpoint(leader, nodes.find((n) => n.name === leader.node), options);
+  return leader && ownEndpoint(leader, nodes.find((n) => n.name === leader.node), options, seen);
 };

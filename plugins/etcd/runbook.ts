@@ -73,7 +73,7 @@ export function probeShell(
     const host = nodes.find((n) => "node" in of && n.name === of.node);
     if (host === undefined) return undefined;
     const member = memberOn(seen, host.name);
-    const url = (member && ownEndpoint(member, host, options)) ?? clientUrl(host, options);
+    const url = (member && ownEndpoint(member, host, options, seen)) ?? clientUrl(host, options);
     return `${renderCommand(etcdctl(options, [url]), () => "")} endpoint health`;
   };
   switch (probe.ask) {

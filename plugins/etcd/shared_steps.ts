@@ -28,7 +28,7 @@ import { unitFile } from "./settings/first_start.ts";
 export const snapshot = (context: Context, leaving?: Member) =>
   snapshotSteps(context, leaving, "snapshot.db", (file, host, from) => {
     const here = etcdctl(context.options, [
-      ownEndpoint(from, host, context.options) ?? clientUrl(host, context.options),
+      ownEndpoint(from, host, context.options, context.seen) ?? clientUrl(host, context.options),
     ]);
     const folder = `/var/lib/quorate/${context.service}`;
     return {
@@ -42,7 +42,8 @@ export const snapshot = (context: Context, leaving?: Member) =>
  * added even if it does not count as healthy.
  */
 export function transfer(member: Member, context: Context) {
-  const own = ownEndpoint(member, context.nodes.find((node) => node.name === member.node), context.options);
+  const host = context.nodes.find((node) => node.name === member.node);
+  const own = ownEndpoint(member, host, context.options, context.seen);
   const unhealthy = member.health !== "healthy" && takesPart(member) && own !== undefined ? [own] : [];
   // The step runs on the leader's own node if that answers.
   const local = context.seen.nodes[member.node ?? ""]?.reached ? localEndpoint(member) : undefined;

@@ -62,7 +62,7 @@ etcd_listens() {
 # ADDRESS: sets etcd_endpoint to an https URL that the member advertises and serves on this host, unless the node's address is one.
 # Its certificate need not name any other host. A URL of another host, such as a load balancer, could reach another member.
 # Reads: etcd_advertised, etcd_urls (from etcd_effective); pid (from etcd_nested).
-# Reads: quorate_host, quorate_port (from quorate_endpoint).
+# Reads: etcd_at (from etcd_leads_here); quorate_port (from quorate_endpoint).
 etcd_listens_as_advertised() {
 	case ,$etcd_advertised in *,https://*) ;; *) return 1 ;; esac
 	case ,$etcd_advertised in *",https://$1:"* | *",https://[$1]:"*)
@@ -70,16 +70,22 @@ etcd_listens_as_advertised() {
 		;;
 	esac
 	for etcd_url in $(printf '%s\n' "$etcd_advertised" | tr , ' '); do
-		case $etcd_url in https://*) quorate_endpoint "$etcd_url" ;; *) continue ;; esac
-		etcd_at=$(quorate_address "$quorate_host")
-		case $etcd_at in
-		'') continue ;;
-		127.* | *:*) ;;
-		*) etcd_addresses | grep -qxF -- "$etcd_at" || continue ;;
-		esac
+		case $etcd_url in https://*) etcd_leads_here "$etcd_url" || continue ;; *) continue ;; esac
 		! quorate_listens "$pid" "$etcd_at" "$quorate_port" || { etcd_endpoint=${etcd_url%/} && return 0; }
 	done
 	return 1
+}
+
+# URL: succeeds if its host is this one, and sets etcd_at to that address. An IPv6 address is not compared, and always counts.
+# Reads: quorate_host (from quorate_endpoint).
+etcd_leads_here() {
+	quorate_endpoint "$1"
+	etcd_at=$(quorate_address "$quorate_host")
+	case $etcd_at in
+	'') return 1 ;;
+	127.* | *:*) ;;
+	*) etcd_addresses | grep -qxF -- "$etcd_at" ;;
+	esac
 }
 
 # ENVFILE PID: as etcd_told_process, but the same run of sed also copies etcd's lines of ENVFILE to env.out, which saves a process.
@@ -302,7 +308,8 @@ etcd_unproven() {
 
 # With the arguments of etcd_look: queries the running member. A healthy one answers everything over HTTP, which needs only one
 # process. If that fails for any reason, the answers of etcdctl count instead.
-# Reads: asked (from ask); etcd_cluster (from etcd_find_voters); etcd_endpoint (from etcd_listens or etcd_listens_elsewhere).
+# Reads: asked (from ask); etcd_advertised (from etcd_effective); etcd_cluster (from etcd_find_voters).
+# Reads: etcd_endpoint (from etcd_listens or etcd_listens_elsewhere).
 etcd_answers() {
 	etcd_listens "$@"
 	[ "${etcd_endpoint#*:}" = "${3#*:}" ] || etcd_report_mismatch "$@"
@@ -319,6 +326,18 @@ etcd_answers() {
 	fi
 	if [ "$asked" = 0 ]; then answered=yes etcd_led=yes; else etcd_asked "$@"; fi
 	[ -n "$answered" ] || ask metrics 0 etcd_leader_metrics
+	case ,$etcd_advertised, in ,, | *",$3,"*) ;; *) [ "$answered$etcd_endpoint" != "yes$3" ] || etcd_check_advertised ;; esac
+}
+
+# For a member that has answered at the node's address, but advertises other client URLs: reports if none of them leads to this host,
+# apart from loopback. A member that listens on all addresses keeps serving after its host has got a new address or name.
+# Reads: etcd_advertised (from etcd_effective).
+etcd_check_advertised() {
+	for etcd_url in $(printf '%s\n' "$etcd_advertised" | tr , ' '); do
+		case $etcd_url in *//localhost:* | *//127.* | *'//[::1]:'*) continue ;; esac
+		! etcd_leads_here "$etcd_url" || return 0
+	done
+	tell advertises-elsewhere yes
 }
 
 # Succeeds if a check that does not wait for elections has nothing to ask: etcd answers no client until it has had a leader, so each

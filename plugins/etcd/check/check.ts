@@ -58,7 +58,8 @@ export const rareFunctions = ({ ctlEnv }: EtcdOptions, version: string | undefin
   "etcd_blank",
   "etcd_no_data",
   "etcd_unwritten",
-  // These are needed only if the member is alone, has wrong settings, or is being upgraded.
+  // These are needed only if the member is alone, has unusual or wrong settings, or is being upgraded.
+  "etcd_check_advertised",
   "etcd_check_alone",
   "etcd_forced",
   "etcd_unproven",

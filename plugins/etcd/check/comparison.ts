@@ -87,7 +87,7 @@ export const etcdComparison = (options: EtcdOptions): Comparison => ({
     const member = memberOn(seen, node.name);
     if (member === undefined) return "";
     const words = [
-      ownEndpoint(member, node, options) ?? clientUrl(node, options),
+      ownEndpoint(member, node, options, seen) ?? clientUrl(node, options),
       member.id,
       `${commonRevision(seen) ?? 0}`,
     ];

@@ -127,6 +127,7 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
   noProgram: asks.version?.code === COMMAND_NOT_FOUND || undefined,
   noCertificate: certificates(options).find((file) => isMissingFile(file, asks.certificates)),
   noGateway: /\b404\b/.test(asks.gateway?.err ?? "") || undefined,
+  advertisesElsewhere: asks["advertises-elsewhere"] !== undefined || undefined,
   passwords: hasPasswords(asks) || undefined,
 });
 

@@ -47,7 +47,7 @@ export function memberNeeds(options: EtcdOptions, node: HostNode, seen: Observat
   const member = memberOn(seen, node.name);
   const { installed } = seen.nodes[node.name] ?? {};
   const inImage = options.manifest !== undefined || options.container === true;
-  const url = (member && ownEndpoint(member, node, options)) ?? clientUrl(node, options);
+  const url = (member && ownEndpoint(member, node, options, seen)) ?? clientUrl(node, options);
   const data = [`${options.dataDir}/member`, ...options.walDir === undefined ? [] : [options.walDir]];
   const needs: Need[] = [
     rootRoleNeed(options, url, ["backup", "repair", "replace"]),
@@ -113,7 +113,7 @@ export function joinNeeds(
   const paths = [...files].filter((path) => path.startsWith("/"));
   const login = [...clientFiles, ...options.ctlEnv === undefined ? [] : [options.ctlEnv]];
   const [voterUrl] = others.flatMap((member) =>
-    ownEndpoint(member, nodes.find(({ name }) => name === member.node), options) ?? []
+    ownEndpoint(member, nodes.find(({ name }) => name === member.node), options, seen) ?? []
   );
   const hasClient = installed !== undefined && missing.length === 0 && options.manifest === undefined;
 

@@ -15,7 +15,7 @@ export const etcdBackup: BackupCommands<Bound> = {
   data: ({ options }) => `${options.etcd.dataDir}/member/snap/db`,
   take({ options, seen, member, node, dir, file }) {
     const current = inTransition(options.etcd, seen);
-    const url = ownEndpoint(member, node, current) ?? clientUrl(node, current);
+    const url = ownEndpoint(member, node, current, seen) ?? clientUrl(node, current);
     return sh`etcd_backup ${clientText(current, url)} ${dir} ${file}`;
   },
   verify({ options, seen, node, dir, file }) {

@@ -82,7 +82,7 @@ function converted(
 ): readonly Probe[] {
   const facts = seen.nodes[host.name];
   const member = memberOn(seen, host.name);
-  const url = member && ownEndpoint(member, host, options);
+  const url = member && ownEndpoint(member, host, options, seen);
   const checkLacksFormat = detailsOf(facts).stored === undefined && minorIn(facts?.installed) === ETCD_3_5;
   if (!checkLacksFormat || url === undefined) {
     return [setting(host, "downgrade", format), setting(host, "stored", format)];

@@ -8,11 +8,12 @@ import {
   staleKeys,
   staleSettings,
 } from "../../../plugins/etcd/settings/address_change.ts";
+import { ownEndpoint } from "../../../plugins/etcd/etcdctl.ts";
 import type { EtcdSettings } from "../../../plugins/etcd/settings/sources.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { n1 } from "../../unit/node/host.ts";
-import { EtcdHost } from "./host.ts";
+import { EtcdHost, recorded } from "./host.ts";
 import { options } from "../../unit/etcd/options.ts";
 import { member, seeing } from "../../unit/etcd/sample_member.ts";
 import { movesToMissingAddress } from "../../../plugins/etcd/settings/missing_address.ts";
@@ -49,6 +50,31 @@ Deno.test("the check reads the addresses of a host whose member is stopped", asy
   await using host = new EtcdHost({});
   host.write("etc/env", "ETCD_LISTEN_PEER_URLS=http://192.0.2.77:2380,http://127.0.0.1:2380\n");
   assert.match((await host.look()).settings?.staleAddresses ?? "", /^192\.0\.2\.77\b/);
+});
+
+Deno.test("a member is asked at its node's address if its advertised URL no longer leads to its host", async () => {
+  const healthy = await recorded("3.5.30-healthy");
+  const endpointFor = async (advertised: string): Promise<string | undefined> => {
+    await using host = new EtcdHost(healthy);
+    host.program("getent", `[ "$2" != own.example ] || echo '127.0.1.1 STREAM'\n`);
+    await host.start({
+      ETCD_DATA_DIR: host.path("data"),
+      ETCD_LISTEN_CLIENT_URLS: `http://0.0.0.0:${host.port}`,
+      ETCD_ADVERTISE_CLIENT_URLS: advertised,
+    });
+    const node = { ...n1, address: "127.0.0.1" };
+    const seen = seeing(await host.look(host.options(), node));
+    const endpoint = ownEndpoint(
+      { ...member, clientUrls: advertised.split(",") },
+      node,
+      host.options(),
+      seen,
+    );
+    return endpoint?.replace(`:${host.port}`, ":PORT");
+  };
+  assert.equal(await endpointFor("http://former.example:2379"), "http://127.0.0.1:PORT");
+  assert.equal(await endpointFor("http://localhost:2379,http://192.0.2.77:2379"), "http://127.0.0.1:PORT");
+  assert.equal(await endpointFor("http://own.example:2379"), "http://own.example:2379");
 });
 
 const moved = {

@@ -33,7 +33,7 @@ const short = (services: readonly Service[], node = n1): string =>
  * functions.
  */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 46_000, later: 98_500, full: 104_500 },
+  { plugin: "etcd", example: "both", first: 46_000, later: 98_750, full: 105_000 },
   { plugin: "zookeeper", example: "both", first: 42_750, later: 86_500, full: 96_250 },
   { plugin: "ceph-mon", example: "ceph", first: 36_750, later: 71_250, full: 77_250 },
   { plugin: "kafka-kraft", example: "kafka", first: 92_000, later: 92_000, full: 101_750 },

@@ -1,6 +1,6 @@
 /**
- * The clusters of the release gate. Each plays its scenarios in turn, while a client writes and an unrelated
- * second cluster must stay unchanged.
+ * The clusters of the release gate. Each is built by hand and adopted. It then plays its scenarios in turn, while a client
+ * writes and an unrelated second cluster must stay unchanged.
  *
  * @module
  */
@@ -8,6 +8,11 @@ import assert from "node:assert/strict";
 import { etcdArchive } from "../../lab/mod.ts";
 import { Site } from "../lab/kit.ts";
 import { changeMachineId } from "../lab/machines/kit.ts";
+import { CephManual } from "../lab/manuals/ceph.ts";
+import { EtcdManual } from "../lab/manuals/etcd.ts";
+import { KafkaManual } from "../lab/manuals/kafka.ts";
+import { DOMAIN, type Manual } from "../lab/manuals/manual.ts";
+import { ZooKeeperManual } from "../lab/manuals/zookeeper.ts";
 import type { Adapter } from "./adapter.ts";
 import { cephAdapter } from "./adapters/ceph.ts";
 import { etcdAdapter } from "./adapters/etcd.ts";
@@ -19,6 +24,8 @@ import { becomes, config, converges, exits, inTurn, scenario, type Scenarios, wi
 
 export interface Life {
   readonly adapter: Adapter;
+  /** Boots the hosts, instead of the adapter. */
+  up(lab: string, hosts: number): Promise<Manual>;
   /** The keys of the scenarios, with spaces between them. */
   readonly plays: string;
   /** Scenarios that only this cluster plays. They run after the shared scenarios. */
@@ -36,7 +43,10 @@ const changesEtcdTo = (version: string, kind: "upgrade" | "downgrade") =>
     }
   });
 
-/** The spare boots from a copy of the follower's disk, with its own name, address, machine id and SSH key. */
+/**
+ * The spare boots from a copy of the follower's disk, with its own name, address, machine id and SSH key. As docs/machines.md
+ * says, the operator stops its member before it is connected.
+ */
 const clonesFollower = withSite(Site, async (site, scene) => {
   const { lab } = site;
   const clone = scene.host("spare");
@@ -45,15 +55,26 @@ const clonesFollower = withSite(Site, async (site, scene) => {
   await lab.freshDisk(clone);
   await changeMachineId(site, clone);
   await lab.must(clone, "base64 -d | tar -xz -C /", { stdin: image });
+  await lab.cut(clone);
   await lab.reboot(clone);
+  await lab.must(clone, "systemctl stop etcd");
+  await lab.heal(clone);
   scene.newestAside.delete(clone);
+});
+
+/** The follower's host gets a new address and a new DNS name, which the operator writes into the config. */
+const movesFollower = withSite(Site, async ({ lab, adopted }, scene) => {
+  const host = scene.host("follower");
+  await lab.changeDnsName(host, `${host}.moved.${DOMAIN}`);
+  await lab.renumber(host);
+  (adopted ?? assert.fail()).nodes[host] = { host: lab.dnsName(host) };
 });
 
 const hasNewPeerUrl = (role: string) =>
   withSite(Site, async (site, scene) => {
     const host = scene.host(role);
     const member = (await site.members(scene.host("leader"))).find(({ name }) => name === host);
-    assert.equal(member?.peerUrl, `http://${site.address(host)}:2380`);
+    assert.equal(member?.peerUrl, `http://${site.lab.dnsName(host)}:2380`);
   });
 
 /** Deletes the data of all members, and then the latches that remember it. */
@@ -90,7 +111,7 @@ const etcdOnly: Scenarios = {
     step.restarted(""),
   ),
   "renumber: a member keeps its id at a new address": scenario(
-    withSite(Site, ({ lab }, scene) => lab.renumber(scene.host("follower"))),
+    movesFollower,
     step.members("all"),
     converges("repairConfig"),
     hasNewPeerUrl("follower"),
@@ -110,25 +131,39 @@ const etcdOnly: Scenarios = {
 
 /**
  * The lifecycle tests, by job name. The default run and test/lab/clients cover the oldest etcd, ZooKeeper and
- * Ceph.
+ * Ceph, and the default run bootstraps each service.
  */
 export const lives: Readonly<Record<string, Life>> = {
   "etcd": {
     adapter: etcdAdapter({ etcd: "3.7" }),
-    plays:
-      `bootstrap add replace startedEmpty latch restart prune killed maintain rollingRestart moveLeader rebuild
+    up: (lab, hosts) => EtcdManual.up(lab, hosts, "3.7"),
+    plays: `add replace startedEmpty latch restart prune killed maintain rollingRestart moveLeader rebuild
       failback defrag backup reboot peerUrl recover restore`,
     own: etcdOnly,
   },
   "zookeeper": {
     adapter: newestZooKeeper,
-    plays: "bootstrap startedEmpty restart maintain rebuild failback settings recover restore",
+    up: (lab, hosts) => ZooKeeperManual.up(lab, hosts, "dynamic", "3.10"),
+    plays: "startedEmpty restart maintain rebuild failback settings recover restore",
   },
-  "zookeeper-static": { adapter: newestStaticZooKeeper, plays: "bootstrap replaceDead repairWiped recover" },
+  "zookeeper-static": {
+    adapter: newestStaticZooKeeper,
+    up: (lab, hosts) => ZooKeeperManual.up(lab, hosts, "static", "3.10"),
+    plays: "replaceDead repairWiped recover",
+  },
   "ceph-mon": {
     adapter: cephAdapter({ base: "forky" }),
-    plays: "bootstrap replaceStopped rebuild recover restore",
+    up: (lab, hosts) => CephManual.up(lab, hosts, { base: "forky" }),
+    plays: "replaceStopped rebuild recover restore",
   },
-  "kafka-kraft": { adapter: kafkaAdapter("4.4"), plays: "bootstrap startedEmpty restart rebuild drift" },
-  "kafka-combined": { adapter: combinedKafka("3.9"), plays: "bootstrap replaceStopped repairWiped" },
+  "kafka-kraft": {
+    adapter: kafkaAdapter("4.4"),
+    up: (lab, hosts) => KafkaManual.withBroker(lab, hosts, "4.4"),
+    plays: "startedEmpty restart rebuild drift",
+  },
+  "kafka-combined": {
+    adapter: combinedKafka("3.9"),
+    up: (lab, hosts) => KafkaManual.combined(lab, hosts, "3.9"),
+    plays: "replaceStopped repairWiped",
+  },
 };

@@ -85,7 +85,7 @@ const profileOf = ({ simulator }: Adapter): Profile | undefined => PROFILES[simu
 const on = (site: Managed, host: string, profile: Profile | undefined, script: string): Promise<string> =>
   site.lab.must(
     host,
-    `host=${host} address=${site.address(host)} file=${profile?.file ?? ""}
+    `host=${host} address=${site.address(host)} file=${site.settingsFile ?? profile?.file ?? ""}
     pid=$(systemctl show -p MainPID --value ${site.unitOn(host)})\n${script}`,
   );
 

@@ -6,7 +6,8 @@
 import { type KafkaVersion, type Lab, labUp } from "../../lab/mod.ts";
 import { Controllers, kafkaOptions } from "./kafka_kit.ts";
 
-const SMALL = [
+/** Lines with which a combined node needs few resources, and tolerates a busy machine. */
+export const SMALL_NODE: readonly string[] = [
   "num.network.threads=1",
   "num.io.threads=2",
   "background.threads=2",
@@ -49,7 +50,7 @@ export class CombinedNodes extends Controllers {
       `listeners=${listeners}`,
       `advertised.listeners=${listeners}`,
       `log.dirs=${this.data}`,
-      ...SMALL,
+      ...SMALL_NODE,
       ...more,
     ];
     await this.lab.must(host, `mkdir -p /etc/kafka && cat >${this.properties}`, {

@@ -9,7 +9,7 @@ import { laterKafka } from "../../lab/versions.ts";
 import type { KafkaDriver } from "../drivers/kafka.ts";
 import type { Writer } from "../drivers/writer.ts";
 import { CombinedNodes } from "./kafka_combined_kit.ts";
-import { Controllers } from "./kafka_kit.ts";
+import { Controllers, type Layout } from "./kafka_kit.ts";
 import type { Client } from "./managed.ts";
 
 const PAUSE_MS = 400;
@@ -70,13 +70,14 @@ const RUN_BROKER = `export PATH=/opt/kafka/bin:/usr/bin:/bin
 export class ControllersWithBroker extends Controllers {
   #running = new AsyncDisposableStack();
 
-  private constructor(lab: Lab, readonly version: KafkaVersion, spawn: Lab["spawn"]) {
-    super(lab, { spawn });
+  /** `layout.spawn` must be that of the lab's client side. */
+  constructor(lab: Lab, readonly version: KafkaVersion, layout: Layout) {
+    super(lab, layout);
   }
 
   static override async up(name: string, hosts: number, kafka: KafkaVersion): Promise<ControllersWithBroker> {
     const lab = await labUp({ name, hosts, kafka });
-    return new ControllersWithBroker(lab, kafka, await lab.clientSide());
+    return new ControllersWithBroker(lab, kafka, { spawn: await lab.clientSide() });
   }
 
   override async client(host: string): Promise<KafkaLoad> {
@@ -85,7 +86,7 @@ export class ControllersWithBroker extends Controllers {
     const address = this.address(host).replace(/\d+$/, "2");
     const properties = [
       "process.roles=broker",
-      "node.id=1",
+      "node.id=101",
       "controller.listener.names=CONTROLLER",
       `listeners=PLAINTEXT://${address}:9092`,
       `controller.quorum.bootstrap.servers=${lab.hosts.map(({ address }) => `${address}:9093`).join(",")}`,
@@ -113,6 +114,13 @@ export class ControllersWithBroker extends Controllers {
   }
 }
 
+/** Lines of a combined node's properties with which the producer's topic tolerates the loss of one node. */
+export const REPLICATED: readonly string[] = [
+  "default.replication.factor=3",
+  "min.insync.replicas=2",
+  "broker.session.timeout.ms=6000",
+];
+
 /**
  * Nodes that are both broker and controller. The replicas of the producer's topic always stay on the first
  * three members.
@@ -129,9 +137,10 @@ export class CombinedWithLoad extends Controllers {
 
   override async prepare(): Promise<void> {
     await this.#load?.[Symbol.asyncDispose]();
+    // The operator of an adopted cluster writes the properties.
+    if (this.adopted !== undefined) return;
     const nodes = new CombinedNodes(this.lab);
-    const lines = ["default.replication.factor=3", "min.insync.replicas=2", "broker.session.timeout.ms=6000"];
-    await Promise.all(this.lab.hosts.map(({ name }) => nodes.provision(name, ...lines)));
+    await Promise.all(this.lab.hosts.map(({ name }) => nodes.provision(name, ...REPLICATED)));
     // Without a quorum, a broker waits five minutes for the permission to stop. By default systemd kills it after 90 s.
     const dropIns = `/etc/systemd/system/${this.unit}.service.d`;
     await this.lab.each(

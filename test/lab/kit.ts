@@ -31,7 +31,9 @@ export class Site extends Managed {
    */
   override opened(): string {
     const { scheme } = this.driver.access;
-    const list = this.lab.hosts.map((h) => `${h.name}=${scheme}://${h.address}:2380`).join(",");
+    const list = this.lab.hosts.map((h) => `${h.name}=${scheme}://${this.driver.address(h.name)}:2380`).join(
+      ",",
+    );
     return `sed -i 's|^ETCD_INITIAL_CLUSTER=.*|ETCD_INITIAL_CLUSTER=${list}|' /etc/default/etcd`;
   }
   readonly driver: EtcdDriver;
@@ -45,6 +47,7 @@ export class Site extends Managed {
     const files = options.tls ? `--cacert=${TLS.ca} --cert=${TLS.clientCert} --key=${TLS.clientKey}` : "";
     this.driver = new EtcdDriver(lab, {
       scheme: options.tls ? "https" : "http",
+      address: options.domain === undefined ? undefined : (host) => lab.dnsName(host),
       flags: (host) => `--endpoints=${this.url(host)} ${files} ${this.witness}`,
     });
   }

@@ -45,6 +45,25 @@ export const serviceConfig = (plugin: string, members: readonly string[], option
   policy: { ...policy, ...more.policy },
 });
 
+/** What `init --from` has written, with the operator's lines for the hosts that are no members yet. */
+export interface AdoptedConfig {
+  readonly nodes: Record<string, object>;
+  readonly service: { readonly options?: object; readonly policy?: object };
+}
+
+/** The adopted service's entry after an operator's edit, which keeps the keys that it does not name. */
+function editedService({ service }: AdoptedConfig, edited: ReturnType<typeof serviceConfig>): object {
+  const merged = (before: unknown, after: unknown): unknown => {
+    if (!isMapping(before) || !isMapping(after)) return after;
+    const changes = Object.entries(after).map(([key, value]) => [key, merged(before[key], value)]);
+    return { ...before, ...Object.fromEntries(changes) };
+  };
+  return merged(service, edited) as object;
+}
+
+const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
 /** The `ssh:` of a config for this lab. */
 export const sshSettings = ({ dir }: Lab): object => ({
   user: "root",
@@ -129,6 +148,10 @@ export abstract class Managed implements AsyncDisposable {
   opened(): string {
     return ":";
   }
+  /** The file with a member's settings, if it is not where Quorate creates it. */
+  readonly settingsFile: string | undefined;
+  /** If the cluster was adopted, each config is an edit of this one. */
+  adopted: AdoptedConfig | undefined;
   #state = 0;
 
   constructor(readonly lab: Lab) {}
@@ -169,6 +192,16 @@ export abstract class Managed implements AsyncDisposable {
     return this.defaults;
   }
 
+  /** The host's entry under `nodes:`. */
+  nodeEntry(host: string): object {
+    return this.adopted?.nodes[host] ?? { host: this.lab.address(host) };
+  }
+
+  #serviceEntry(members: readonly string[], more: More): object {
+    if (this.adopted === undefined) return serviceConfig(this.plugin, members, this.defaults, more);
+    return editedService(this.adopted, serviceConfig(this.plugin, members, {}, more));
+  }
+
   /**
    * Writes a config with these members, and returns its path. `nodes` defaults to all hosts, and `others`
    * adds more services.
@@ -179,13 +212,13 @@ export abstract class Managed implements AsyncDisposable {
   ): string {
     const { dir, hosts } = this.lab;
     const { nodes = hosts.map((h) => h.name), others } = more;
-    const services = { [this.service]: serviceConfig(this.plugin, members, this.defaults, more), ...others };
+    const services = { [this.service]: this.#serviceEntry(members, more), ...others };
     const path = `${dir}/quorate-${members.join("-")}-${crypto.randomUUID().slice(0, 8)}.yaml`;
     const config = {
       version: 1,
       ssh: sshSettings(this.lab),
       nodes: Object.fromEntries(
-        hosts.filter((h) => nodes.includes(h.name)).map((h) => [h.name, { host: h.address }]),
+        hosts.filter((h) => nodes.includes(h.name)).map((h) => [h.name, this.nodeEntry(h.name)]),
       ),
       services,
     };

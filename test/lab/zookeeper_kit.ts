@@ -4,28 +4,44 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { dirname } from "node:path";
 import { type Lab, labUp, SMALL_JVM, zkMode, zkWord, type ZooKeeperVersion } from "../../lab/mod.ts";
 import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { type Client, Managed } from "./managed.ts";
 
 export const DATA = "/var/lib/zookeeper/data";
 
+/** Where the servers have their files, and how they name each other. */
+export interface Layout {
+  readonly data: string;
+  readonly zooCfg: string;
+  /** @default the host's address */
+  readonly address?: (host: string) => string;
+}
+
+const OWN_LAYOUT: Layout = { data: DATA, zooCfg: "/etc/zookeeper/quorate/zoo.cfg" };
+
 /** A lab whose hosts can run ZooKeeper, with a config for Quorate. */
 export class Ensemble extends Managed {
   readonly service = "coordination";
   protected readonly plugin = "zookeeper";
-  protected readonly files = `stat -c '%n %Y %s' /etc/zookeeper/quorate/* ${DATA}/myid`;
+  protected readonly files: string;
   readonly unit = "zookeeper";
-  readonly data = DATA;
+  readonly data: string;
+  override readonly settingsFile: string;
   readonly driver: ZooKeeperDriver;
 
   constructor(
     lab: Lab,
     readonly membership: "dynamic" | "static",
     readonly options: object,
+    { data, zooCfg, address }: Layout = OWN_LAYOUT,
   ) {
     super(lab);
-    this.driver = new ZooKeeperDriver(lab, { isDynamic: membership === "dynamic" });
+    this.data = data;
+    this.settingsFile = zooCfg;
+    this.files = `stat -c '%n %Y %s' ${dirname(zooCfg)}/* ${data}/myid`;
+    this.driver = new ZooKeeperDriver(lab, { isDynamic: membership === "dynamic", address });
   }
 
   /** `options` are the defaults for every config. */

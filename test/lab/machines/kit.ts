@@ -12,7 +12,7 @@ import { editConfig, type Managed, type More } from "../managed.ts";
 export function configOf(site: Managed, lines: string, more: More = {}): string {
   const nodes = lines.split(" ").map((line) => {
     const [name = "", host = name] = line.split("=");
-    return [name, { host: site.address(host) }] as const;
+    return [name, site.nodeEntry(host)] as const;
   });
   const path = site.config(nodes.map(([name]) => name), more);
   return editConfig(path, (_, config) => config.nodes = Object.fromEntries(nodes));

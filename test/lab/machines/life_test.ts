@@ -1,32 +1,44 @@
-/** One machine is reinstalled, and then all three are replaced. The config never lists a host that is not a member. */
+/**
+ * A cluster is built by hand and adopted. One machine is reinstalled, and then all three are replaced. The config never lists
+ * a host that is not a member.
+ */
 import assert from "node:assert/strict";
 import { until } from "../../../lab/mod.ts";
 import { Bystander } from "../bystander.ts";
 import { Monitors } from "../ceph_kit.ts";
-import { Controllers } from "../kafka_kit.ts";
 import { Site } from "../kit.ts";
-import { type Managed, THREE } from "../managed.ts";
+import { THREE } from "../managed.ts";
+import { CephManual } from "../manuals/ceph.ts";
+import { EtcdManual } from "../manuals/etcd.ts";
+import { KafkaManual } from "../manuals/kafka.ts";
+import type { Manual } from "../manuals/manual.ts";
+import { ZooKeeperManual } from "../manuals/zookeeper.ts";
 import { chosenJobs, furtherTest } from "../scope.ts";
-import { Ensemble } from "../zookeeper_kit.ts";
 import { changeMachineId, configOf, isRetired, mustRefuse } from "./kit.ts";
 
 const LAB = `life${Deno.pid}`;
 const LIMIT_MS = 240_000;
 
-const services = {
-  "etcd": () => Site.up(LAB, { hosts: 6, etcd: "3.7" }),
-  "zookeeper": () => Ensemble.up(LAB, 6, "dynamic", "3.10"),
-  "ceph-mon": () => Monitors.up(LAB, 6, { base: "forky" }),
-  "kafka-kraft": () => Controllers.up(LAB, 6, "4.4"),
+interface Beginning {
+  up(): Promise<Manual>;
+  /** The members at the adoption. If the manual begins with one member, Quorate adds the others. */
+  readonly adopted: readonly string[];
+}
+
+const services: Readonly<Record<string, Beginning>> = {
+  "etcd": { up: () => EtcdManual.up(LAB, 6, "3.7"), adopted: THREE },
+  "zookeeper": { up: () => ZooKeeperManual.up(LAB, 6, "dynamic", "3.10"), adopted: THREE },
+  "ceph-mon": { up: () => CephManual.up(LAB, 6, { base: "forky" }), adopted: ["n1"] },
+  "kafka-kraft": { up: () => KafkaManual.up(LAB, 6, "4.4"), adopted: ["n1"] },
 };
 
-for (const [name, up] of chosenJobs<() => Promise<Managed>>(services)) {
+for (const [name, { up, adopted }] of chosenJobs(services)) {
   furtherTest(
     `apply repairs a reinstalled machine of ${name}, and replaces all machines`,
     async (context) => {
-      await using site: Managed = await up();
-      const { lab } = site;
-      const bystander = await Bystander.beside(site);
+      await using manual = await up();
+      const { site, lab } = manual;
+      const [bystander] = await Promise.all([Bystander.beside(site), manual.adopt(adopted)]);
       const latchedId = (host: string): Promise<string> =>
         lab.must(host, "grep ^memberId= /var/lib/quorate/*/latch");
       const apply = (lines: string): Promise<void> => site.applied(configOf(site, lines), LIMIT_MS);
@@ -45,6 +57,7 @@ for (const [name, up] of chosenJobs<() => Promise<Managed>>(services)) {
         const formerId = await latchedId("n3");
         await lab.freshDisk("n3");
         await changeMachineId(site, "n3");
+        await manual.install("n3");
         site.forget();
         await apply("n1 n2 n3");
         await site.mustBe(...THREE);
@@ -61,6 +74,9 @@ for (const [name, up] of chosenJobs<() => Promise<Managed>>(services)) {
         await lab.kill("n2");
         await apply("n1 n5 n4");
       });
+
+      // Quorate does not edit ceph.conf, which still lists only n1.
+      if (manual instanceof CephManual) await manual.list(["n4", "n5"], ["n6"]);
 
       const last = "n1=n6 n5 n4";
       await step(

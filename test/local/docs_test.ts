@@ -52,8 +52,11 @@ Deno.test("the manual marks exactly those rules as never reported that no refusa
 });
 
 Deno.test("`quorate explain` prints no Markdown table, code block or link", () => {
-  for (const topic of topics()) {
+  assert.ok(topics().includes("S1"));
+  // A case is explained with a plan, not with a text from the manual.
+  for (const topic of topics().filter((name) => !(name in cases))) {
     const lines = ruleText(topic) ?? termText(topic) ?? keyText(topic) ?? [];
+    assert.ok(lines.length > 1, `${topic} has no text below its heading`);
     assert.doesNotMatch(JSON.stringify(lines), /\| |```|\]\(/, topic);
   }
 });

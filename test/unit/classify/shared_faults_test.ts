@@ -157,7 +157,14 @@ Deno.test("no lost write is attributed to a member that has never started", () =
 Deno.test("a tested fault of a majority hides `recover`, also if no list of members is known", () => {
   const unlisted = (node: string): Facts => ({ ...leaderless(node), latch: "none" });
   const blocked = { nodes: ["n1", "n2", "n3"], evidence: "the port is blocked", unblock: "open it" };
-  assert.doesNotMatch(screenOf(unlisted, { unmet: [blocked] }), /recover/);
+  const storedMembers = ["n1", "n4", "n5"].map((node) => listed(node));
+  const listsOthers = (node: string): Facts => ({ ...unlisted(node), storedMembers });
+  assert.match(screenOf(listsOthers), /recover/, "without the fault");
+  for (const factsOf of [listsOthers, unlisted]) {
+    const screen = screenOf(factsOf, { unmet: [blocked] });
+    assert.match(screen, /^Next +Open it\./m);
+    assert.doesNotMatch(screen, /recover/);
+  }
 });
 
 Deno.test("a failed join is the cause of foreign data only if the member has never started", () => {

@@ -81,9 +81,13 @@ Deno.test("the mount of a path that an error names ranks above the files that it
 });
 
 Deno.test("a recorded checksum that is now masked is not reported as a change", () => {
-  const file = (mode: number) => ({
-    files: `@@ named\n/opt/run|root:root|${mode}|regular file|20|1|1`,
-    checksums: "7 20 /opt/run",
+  const file = (mode: number, checksum = 7) => ({
+    files: `@@ named\n/opt/run|root:root|${mode}|regular file|900000|1|1`,
+    checksums: `${checksum} 900000 /opt/run`,
   });
-  assert.doesNotMatch(differences(file(644), undefined, file(755)).join(), /content/);
+  assert.match(differences(file(755, 8), undefined, file(755)).join(), /other content/);
+  // Only the checksum of an executable file is shown.
+  assert.deepEqual(differences(file(644), undefined, file(755)), [
+    "/opt/run is owned by root:root, mode 644 (when last healthy: owned by root:root, mode 755)",
+  ]);
 });

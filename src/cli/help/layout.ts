@@ -7,7 +7,7 @@ import type { Command, RouteMap } from "@stricli/core";
 import { definitions, wrap } from "../../report/wrap.ts";
 import type { Cli } from "../cli.ts";
 import { globalFlags } from "../flags.ts";
-import { groups } from "./groups.ts";
+import { commonCommands, groups } from "./groups.ts";
 import { type CommandHelp, type CommandName, manual, purpose } from "./texts.ts";
 
 /** A name and its description. */
@@ -30,39 +30,31 @@ export const shown = <C extends Command<Cli>>(name: CommandName, command: C): C 
   formatHelp: () => text(helpOf(name, partsOf(name, command))),
 });
 
-/** The list of all commands. */
+/** The help of `quorate` itself. */
 export const rootShown = <R extends RouteMap<Cli>>(routes: R): R => ({
   ...routes,
   formatHelp: () =>
     text([
       ...wrap(purpose),
+      ...section("COMMON COMMANDS", commonCommands.map((name) => [name, manual[name].brief])),
+      ...section("OTHER COMMANDS", otherCommands()),
       "",
       "USAGE",
       "  quorate COMMAND [FLAGS] [ARGUMENTS]",
       "  quorate COMMAND --help",
       "  quorate --version",
       "",
-      "EXAMPLES",
-      ...definitions([
-        ["quorate audit --from HOST", "what would the next failure do?"],
-        ["quorate init --from HOST --unattended", "write a config for that cluster"],
-        ["quorate plan", "see what would change"],
-        ["quorate apply", "change it"],
-        ["quorate schedule install", "do that every minute"],
-      ], 40),
-      ...commandLines(),
+      'To begin, follow "Get started" in the README.',
     ]),
 });
 
-function commandLines(): readonly string[] {
-  const briefs = new Map<string, string>(Object.entries(manual).map(([name, { brief }]) => [name, brief]));
-  const width = Math.max(...[...briefs.keys()].map((name) => name.length));
-  return groups.flatMap(([heading, names]) =>
-    section(
-      heading,
-      names.filter((name) => briefs.has(name)).map((name) => [name.padEnd(width), briefs.get(name) ?? ""]),
-    )
-  );
+/** Each purpose, with the names of its commands that are not among the common ones. */
+function otherCommands(): readonly HelpRow[] {
+  const common = new Set<string>(commonCommands);
+  return groups.map(([heading, names]) => [
+    heading.toLowerCase(),
+    names.filter((name) => !common.has(name)).join(", "),
+  ]);
 }
 
 /** Reads the arguments and flags of a command from its parser. */

@@ -116,7 +116,7 @@ export const manual = {
   },
   audit: {
     usage: "[--from HOST] [-o text|json|yaml|html] [SERVICE...]",
-    brief: "Show what each failure would do; changes nothing",
+    brief: "Show what a failure would do, or how to end an outage; read-only",
     examples: [
       ["audit --from db1", "the cluster on db1, without a config; if it is down, the way back"],
       ["audit -v", "all services of the config, with every finding"],
@@ -307,7 +307,7 @@ export const manual = {
   },
   init: {
     usage: "[--from HOST [--option NAME=VALUE] [--unattended]] [--service PLUGIN] [FILE]",
-    brief: "Write a new config",
+    brief: "Write a config; with --from, that of an existing cluster",
     examples: [
       ["init", "writes ./quorate.yaml"],
       ["init /etc/quorate/quorate.yaml", "writes the config to the root user's default path"],

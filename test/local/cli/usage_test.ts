@@ -14,17 +14,28 @@ Deno.test("--version needs no access to the system", async () => {
   assert.match(new TextDecoder().decode(stdout), version);
 });
 
-emptyFolder.test("help goes to stdout, names every command and has examples", async ({ run }) => {
+emptyFolder.test("help begins with a dozen commands, and names each other command once", async ({ run }) => {
   const { code, out, err } = await run("--help");
   assert.deepEqual([code, err], [0, ""]);
-  const commands =
-    "plan apply status hosts snapshots recover restore forget edit validate explain simulate journal schedule alert init check types man schema completion";
-  for (const name of commands.split(" ")) {
-    assert.match(out, new RegExp(`^ {2}${name} +[A-Z]`, "m"), name);
+  const [, common = "", others = ""] = out.split("\n\n");
+  const described = [...common.matchAll(/^ {2}(\S+) +[A-Z]/gm)].map(([, name]) => name);
+  assert.equal(described.length, 12);
+  assert.deepEqual(described.slice(0, 4), ["audit", "init", "plan", "apply"]);
+  const named = [...others.matchAll(/\S {2,}(.*)$|^ {3,}(.*)$/gm)].flatMap(([, first, further]) =>
+    (first ?? further ?? "").match(/[a-z-]+/g) ?? []
+  );
+  assert.deepEqual([...described, ...named].sort(), Object.keys(manual).sort());
+});
+
+emptyFolder.test("every command has its own help with examples, in 80 columns", async ({ run }) => {
+  const { out } = await run("--help");
+  // The formats of `endpoints` are one word, which cannot be wrapped.
+  const isTooLong = (line: string): boolean => line.length > 80 && !line.includes("|etcdctl|");
+  for (const name of Object.keys(manual)) {
     const own = await run(name, "--help");
     assert.equal(own.code, 0);
     assert.match(own.out, new RegExp(`EXAMPLES\n {2}quorate ${name}`), name);
-    assert.deepEqual(`${out}${own.out}`.split("\n").filter((line) => line.length > 80), [], name);
+    assert.deepEqual(`${out}${own.out}`.split("\n").filter(isTooLong), [], name);
   }
 });
 

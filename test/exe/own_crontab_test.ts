@@ -1,5 +1,5 @@
 /**
- * An ordinary user runs the executable from the crontab line of docs/unattended.md, with the restricted key of SECURITY.md and
+ * An ordinary user runs the executable from the crontab line of the README, with the restricted key of SECURITY.md and
  * with sudo. Quorate must recognize that scheduler, and the nodes' own logs must show each change.
  */
 import assert from "node:assert/strict";
@@ -66,7 +66,7 @@ furtherTest("a user's own crontab repairs a member, and the nodes log who has ch
   });
 
   await test.step("the nodes' logs show the repair that cron has made", async () => {
-    const [line] = CRONTAB_LINE.exec(await Deno.readTextFile(`${root}docs/unattended.md`)) ?? assert.fail();
+    const [line] = CRONTAB_LINE.exec(await Deno.readTextFile(`${root}README.md`)) ?? assert.fail();
     await on("n3", "systemctl stop etcd; rm -rf /var/lib/etcd/default");
     await lab.must(MANAGER, "crontab -u nosudo -", { stdin: `${line}\n` });
     const isRepaired = async (): Promise<boolean> =>

@@ -3,13 +3,16 @@
  *
  * @module
  */
+import { resolve } from "node:path";
 import type { Config } from "../../config/config.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { hang, type Line } from "../../report/lines.ts";
+import { crontabLine } from "../../features/schedule/cron.ts";
 import { createFolders } from "../../features/schedule/missing_folders.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { EXIT, Exit, stateDir } from "../cli.ts";
 import { configFlag, writeNew } from "../commands/init.ts";
+import { scheduleOf } from "../schedule_files.ts";
 import type { Interview } from "./interview.ts";
 import type { NewKey } from "./questions.ts";
 
@@ -53,17 +56,25 @@ export const secretLines = ({ alerts, services }: Config, key: NewKey | undefine
   ),
 ];
 
-export function nextCommands({ cli, file, choices }: Interview, key: NewKey | undefined): readonly Line[] {
+/** The remaining steps of the README's "Get started", and a drill of the new protections. */
+export function nextCommands(interview: Interview, key: NewKey | undefined): readonly Line[] {
+  const { cli, flags, file, choices } = interview;
   const isEncrypted = choices.encryptTo !== undefined && choices.drill?.identity === undefined;
   const commands = [
     "apply",
-    "schedule install --with watch --listen 9463",
     `drill${isEncrypted ? ` --identity ${key === undefined ? "PRIVATE_KEY_FILE" : quote(key.path)}` : ""}`,
-    "audit",
   ];
+  const cache = cli.env["QUORATE_CACHE"];
+  const settings = {
+    config: file === "-" ? "FILE" : resolve(cli.cwd, file),
+    state: stateDir(cli, flags),
+    everyMs: 60_000,
+    ...cache && { cache },
+  };
   return [
     [`review the config and \`quorate plan${configFlag(cli, file)}\`, then run:`],
     ...commands.map((command) => [`  quorate ${command}${configFlag(cli, file)}`]),
-    ["`watch` reacts within seconds. Without --with and --listen, a timer checks once a minute, and sends the same alerts"],
+    ["to repeat `apply` every minute, add this line with `crontab -e`:"],
+    [`  ${crontabLine(scheduleOf(settings, [interview.config().config]))}`],
   ];
 }

@@ -5,7 +5,7 @@ import { readFrom } from "../../../src/cli/from_hosts.ts";
 import type { UnattendedFlags } from "../../../src/cli/unattended/flags.ts";
 import { Interview } from "../../../src/cli/unattended/interview.ts";
 import { askAll } from "../../../src/cli/unattended/questions.ts";
-import { writeFiles } from "../../../src/cli/unattended/write_config.ts";
+import { nextCommands, writeFiles } from "../../../src/cli/unattended/write_config.ts";
 import { aroundNobody, cliOf, piped } from "../../unit/cli/around.ts";
 import { emptyFolder } from "./run.ts";
 
@@ -143,4 +143,14 @@ emptyFolder.test("--ca sets up certificate renewal, and needs a CA and a cluster
   assert.equal((await run("ca", "init", "pki")).code, 0);
   assert.ok((await withCa("tls")).text.includes(`issue: { ca: ${dir}/pki }`));
   await assert.rejects(withCa("package"), /--ca: \S+ has no certificates that Quorate can renew/);
+});
+
+emptyFolder.test("the last lines lead to a crontab line with the config's absolute path", async ({ dir }) => {
+  const declined = ["none", "none", "none", "none", "", ""];
+  const { interview, key } = await interviewed(dir, "package", declined);
+  const lines = nextCommands(interview, key).map((line) => line.join("").trim());
+  assert.deepEqual(lines.slice(1, 3), ["quorate apply -c quorate.yaml", "quorate drill -c quorate.yaml"]);
+  const crontab = lines.at(-1) ?? "";
+  assert.ok(crontab.startsWith("* * * * * /"), crontab);
+  assert.ok(crontab.includes(` apply --config ${dir}/quorate.yaml --state ${dir}/state `), crontab);
 });

@@ -11,7 +11,11 @@ import type { Job } from "./jobs.ts";
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /** `quorate explain` prints these pages, so they are part of the executable. */
-export const EMBEDDED_PAGES: readonly string[] = ["docs/glossary.md", "docs/refusals.md"];
+export const EMBEDDED_PAGES: readonly string[] = [
+  "docs/glossary.md",
+  "docs/procedures.md",
+  "docs/refusals.md",
+];
 
 /** The jobs that depend on every page, because another program reads the pages for them. */
 const READS_ALL = /(^|\/)(format|deno-check|release_test\.ts|compile_test\.ts)$/;

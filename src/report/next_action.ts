@@ -4,6 +4,7 @@
  * @module
  */
 import type { WayBack } from "../model/audit.ts";
+import { PROCEDURES } from "../model/procedures.ts";
 import type { Way } from "../model/way.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { sentence } from "./sentence.ts";
@@ -50,7 +51,9 @@ function commandsOf(service: string, way: Way, invocation: Invocation): readonly
  */
 export function withSearch(text: string, { search }: Invocation): string {
   if (search === undefined) return text;
-  return text.replaceAll(/`(quorate explain (?!S\d)[^\s`]+)`/g, (_, command) => `\`${command} ${search}\``)
+  const withNode = (command: string, topic: string): string =>
+    PROCEDURES.some((name) => name === topic) ? command : `\`quorate explain ${topic} ${search}\``;
+  return text.replaceAll(/`quorate explain (?!S\d)([^\s`]+)`/g, withNode)
     .replaceAll("`quorate status` shows", () => `\`quorate audit ${search}\` shows`)
     .replace(/(?<=with )(?=`quorate (maintain|restart) )/, () => `\`quorate init ${search}\`, then `);
 }

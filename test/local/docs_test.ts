@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { pages } from "../../scripts/docs.ts";
 import { cases } from "../../src/cli/help/explain_cases.ts";
-import { keyText, ruleText, termText, topics } from "../../src/cli/help/explain_topics.ts";
+import { keyText, procedureText, ruleText, termText, topics } from "../../src/cli/help/explain_topics.ts";
 import { reference } from "../../src/config/reference.ts";
 import { configFormat } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
@@ -55,7 +55,9 @@ Deno.test("`quorate explain` prints no Markdown table, code block or link", () =
   assert.ok(topics().includes("S1"));
   // A case is explained with a plan, not with a text from the manual.
   for (const topic of topics().filter((name) => !(name in cases))) {
-    const lines = ruleText(topic) ?? termText(topic) ?? keyText(topic) ?? [];
+    // The commands of a procedure are indented, and may have a pipe.
+    const procedure = procedureText(topic)?.filter(([indent]) => indent !== "    ");
+    const lines = ruleText(topic) ?? procedure ?? termText(topic) ?? keyText(topic) ?? [];
     assert.ok(lines.length > 1, `${topic} has no text below its heading`);
     assert.doesNotMatch(JSON.stringify(lines), /\| |```|\]\(/, topic);
   }

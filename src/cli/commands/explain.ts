@@ -19,7 +19,7 @@ import { type Cli, EXIT, print, UsageError } from "../cli.ts";
 import { loadFiles, noSuch, selectService } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
 import { bind, configFormat, plugins } from "../../manager/registry.ts";
-import { keyText, noTopic, ruleText, termText } from "../help/explain_topics.ts";
+import { keyText, noTopic, procedureText, ruleText, termText } from "../help/explain_topics.ts";
 import { anyText, oneNode, oneService, output } from "../flags.ts";
 import type { FromFlags } from "../from_hosts.ts";
 import { command } from "../command.ts";
@@ -54,7 +54,8 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
       {
         parse: String,
         placeholder: "TOPIC",
-        brief: "A node, a safety rule, a key of the config, a kind of change, a term, or `glossary`",
+        brief:
+          "A node, a safety rule, a procedure, a key of the config, a kind of change, a term, or `glossary`",
         proposeCompletions: async () => (await import("../help/explain_topics.ts")).topics(),
       },
       {
@@ -77,7 +78,7 @@ export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?
     throw new UsageError("--option and --service need --from");
   }
   if (!isCase(kind)) {
-    const topicLines = ruleText(kind) ?? keyText(kind) ?? termText(kind);
+    const topicLines = ruleText(kind) ?? procedureText(kind) ?? keyText(kind) ?? termText(kind);
     if (topicLines === undefined) return await explainOther(cli, flags, kind, name);
     print(cli, flags, topicLines);
     return EXIT.ok;

@@ -1,14 +1,16 @@
 /**
- * The texts of `quorate explain` for rules, config keys and terms. They are built in, because a management node may have neither
+ * The texts of `quorate explain` for rules, procedures, config keys and terms. They are built in, because a management node may have neither
  * docs nor internet.
  *
  * @module
  */
 import glossary from "../../../docs/glossary.md" with { type: "text" };
+import procedures from "../../../docs/procedures.md" with { type: "text" };
 import refusals from "../../../docs/refusals.md" with { type: "text" };
 import { nearest } from "../../model/did_you_mean.ts";
 import { type Part, reference } from "../../config/reference.ts";
 import { caseNames } from "../../model/change.ts";
+import { PROCEDURES } from "../../model/procedures.ts";
 import { ruleNames } from "../../model/refusal.ts";
 import { blank, type Line } from "../../report/lines.ts";
 import { COLUMNS, definitions, wrap } from "../../report/wrap.ts";
@@ -21,6 +23,20 @@ export function ruleText(name: string): readonly Line[] | undefined {
   const [, section = ""] = refusals.split(new RegExp(`^### ${rule}$`, "m"));
   const [own = ""] = section.split(/^##/m);
   return [[["bold", rule]], ...own.trim().split(/\n\n+|\n(?=- )/).flatMap(paragraph)];
+}
+
+/** A section of docs/procedures.md. Its commands are not wrapped, so that they can be pasted. */
+export function procedureText(name: string): readonly Line[] | undefined {
+  const [introduction = "", ...sections] = procedures.split(/^## /m);
+  const section = sections.find((one) => one.startsWith(`${name}\n`))?.slice(name.length);
+  if (section === undefined) return undefined;
+  const howToRun = introduction.trim().split("\n\n").at(-1);
+  const parts = `${howToRun}${section}`.split(/^```.*$/m).flatMap((part, index): readonly Line[] =>
+    index % 2 === 0
+      ? part.trim().split("\n\n").filter((text) => text !== "").flatMap(paragraph)
+      : [blank, ...part.trim().split("\n").map((line): Line => ["    ", ["cyan", line]])]
+  );
+  return [[["bold", name]], ...parts];
 }
 
 const TERMS = new Map(
@@ -97,6 +113,7 @@ const matchesPath = (typed: readonly string[], path: readonly string[]): boolean
 export const topics = (): readonly string[] => [
   ...caseNames,
   ...ruleNames,
+  ...PROCEDURES,
   "glossary",
   ...[...TERMS.keys()].map((term) => term.replaceAll(" ", "-")),
   ...new Set(keys().map(({ path }) => path.replace(/^(?:services|nodes)\.NAME\./, ""))),

@@ -34,6 +34,7 @@ export interface BlockedPath extends Path {
 
 /** The kernel also gives this error if a firewall rejects with "administratively prohibited", as firewalld does. */
 const NO_ROUTE = "no route to host";
+const UNKNOWN_NAME = "unknown name";
 
 const connectionText = ({ from, to, address, port, use }: Path): string =>
   `${from} cannot reach ${to} at ${address}, ${use} port ${port}`;
@@ -53,7 +54,9 @@ export const pathsText = (paths: readonly BlockedPath[]): string =>
 
 /** The effect of following `pathAdvice`: a member whose advertised address is wrong needs a restart to change it. */
 export function effectOfPathAdvice(paths: readonly BlockedPath[]): Pick<Problem, "effect"> {
-  const recorded = paths.filter((path) => path.configured !== undefined && !path.onlyLarge);
+  const recorded = paths.filter((path) =>
+    path.configured !== undefined && !path.onlyLarge && path.why !== UNKNOWN_NAME
+  );
   if (recorded.length === 0) return {};
   const nodes = [...new Set(recorded.map(({ to }) => to))];
   const otherwise = pathAdvice(paths, false);
@@ -62,7 +65,8 @@ export function effectOfPathAdvice(paths: readonly BlockedPath[]): Pick<Problem,
 
 /** The advice on how to unblock these paths. */
 export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): string {
-  const blocked = all.filter((path) => !path.onlyLarge);
+  const unresolved = all.filter(({ why }) => why === UNKNOWN_NAME);
+  const blocked = all.filter((path) => !path.onlyLarge && !unresolved.includes(path));
   const toAdvertised = blocked.filter((path) => path.configured !== undefined);
   const toConfigured = blocked.filter((path) => path.configured === undefined);
   const lossyPairs = new Set(
@@ -72,11 +76,19 @@ export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): stri
   const advice = [...Map.groupBy(toAdvertised, ({ to }) => to)].map(([to, paths]) =>
     advertisedAddressAdvice(to, paths, mayRestart)
   );
+  if (unresolved.length > 0) advice.unshift(nameAdvice(unresolved));
   if (toConfigured.length > 0) advice.push(openPorts(toConfigured));
   if (lossyPairs.size > 0) {
     advice.push(`correct the MTU or the packet filter between ${[...lossyPairs].join(", and between ")}`);
   }
   return advice.filter((text) => text !== "").join("; ");
+}
+
+/** The advice for names that do not resolve, or that resolve to another host. */
+export function nameAdvice(paths: readonly Pick<Path, "from" | "address">[]): string {
+  const listOf = (key: "from" | "address"): string =>
+    [...new Set(paths.map((path) => path[key]))].sort().join(", ");
+  return `correct ${listOf("address")} in /etc/hosts or DNS for ${listOf("from")}`;
 }
 
 /**

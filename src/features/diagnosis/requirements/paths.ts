@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { nameAdvice } from "../../../model/network.ts";
 import type { Observation } from "../../../model/observation.ts";
 import {
   faultOf,
@@ -28,10 +29,7 @@ const failedPorts = ({ ports }: PathCell): readonly number[] =>
 const portsOf = (cells: readonly PathCell[]): string => listOf(cells.flatMap(failedPorts), (port) => port);
 
 const ADVICE: Readonly<Record<PathFault, (cells: readonly PathCell[]) => string>> = {
-  name: (cells) =>
-    `correct ${listOf(cells, ({ address }) => address)} in /etc/hosts or DNS for ${
-      listOf(cells, ({ from }) => from)
-    }`,
+  name: nameAdvice,
   route: (cells) => `give ${listOf(cells, ({ from }) => from)} a route to ${listOf(cells, ({ to }) => to)}`,
   blocked: (cells) => `open TCP port ${portsOf(cells)} between ${endsOf(cells).join(", ")}`,
   closed: (cells) =>
@@ -56,6 +54,7 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Pr
   const findings = pathFindings({ ...matrix, cells }).filter((finding) => finding.fault === fault);
   const misdirected = fault === "name" ? [] : faulty.filter((cell) => leadsElsewhere(cell, seen));
   const toRestart = misdirected.length > 0 ? misdirected.map(({ from }) => from) : faulty.map(({ to }) => to);
+  const otherwise = misdirected.length > 0 ? redirection(misdirected) : undefined;
   const advice = ADVICE[fault](faulty) + (fault === "blocked" ? clientPortsNote(matrix) : "");
   return [{
     nodes: endsOf(faulty),
@@ -64,12 +63,16 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Pr
       ...findings.slice(0, MOST_FINDINGS).map(({ measured }) => measured),
       ...findings.length > MOST_FINDINGS ? ["further paths fail likewise"] : [],
     ].join("; "),
-    unblock: misdirected.length > 0 ? addressAdvice(misdirected) : advice,
+    unblock: otherwise === undefined
+      ? advice
+      : `${otherwise}; or correct it in the member list on ${
+        listOf(misdirected, ({ from }) => from)
+      }, and restart there`,
     preconditions: faulty.flatMap((cell) =>
       failedPorts(cell).map((port) => ({ kind: "portOpen", node: cell.to, from: cell.from, port } as const))
     ),
     ...(misdirected.length > 0 || fault === "closed") &&
-      { effect: { does: "restarts", nodes: [...new Set(toRestart)] } },
+      { effect: { does: "restarts", nodes: [...new Set(toRestart)], ...otherwise && { otherwise } } },
   }];
 }
 
@@ -93,8 +96,7 @@ function leadsElsewhere({ to, resolved }: PathCell, { nodes }: Observation): boo
   return Boolean(resolved) && addresses !== undefined && !addresses.includes(resolved ?? "");
 }
 
-const addressAdvice = (cells: readonly PathCell[]): string =>
+const redirection = (cells: readonly PathCell[]): string =>
   `make ${
     listOf(cells, ({ address, to }) => `${address} lead to ${to}`)
-  }, whose host does not have that address; ` +
-  `or correct it in the member list on ${listOf(cells, ({ from }) => from)}, and restart there`;
+  }, whose host does not have that address`;

@@ -375,6 +375,8 @@ export {
   oneAtATime,
   ONLY_ON_OWN_DATA,
 } from "./src/model/manual_work.ts";
+export { decide } from "./src/model/decision.ts";
+export { followProcedure } from "./src/model/procedures.ts";
 export { type Quorum, quorumOf, quorumText } from "./src/model/quorum.ts";
 export type { Emergency } from "./src/model/readiness.ts";
 export type { Reason, ReasonKind, Reasons } from "./src/model/reason.ts";

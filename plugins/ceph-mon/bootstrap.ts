@@ -8,7 +8,9 @@
 import {
   anyVoter,
   type ChangeOf,
+  decide,
   effect,
+  followProcedure,
   given,
   type HostNode,
   markedStarted,
@@ -55,9 +57,15 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
     return {
       rule: "S1",
       evidence: `${node} belongs to a storage cluster: Quorate found ${trace}`,
-      unblock:
-        "start the monitors of that cluster, and take them over: `quorate init --from HOST`. If that " +
-        `cluster was destroyed on purpose or was never created, move ${trace} on ${node} away`,
+      ...decide(
+        "find out what has become of that cluster",
+        "any data of that cluster that you give up",
+        ["it is still needed", "start its monitors, and run `quorate init --from HOST`"],
+        [
+          "it was destroyed on purpose, or never created",
+          followProcedure("move-file-aside", `for ${trace} on ${node}`),
+        ],
+      ),
       reason: { kind: "holdsData", node },
     };
   }

@@ -68,7 +68,7 @@ export function assessVerdict(input: Input, verdict: Verdict, background: Backgr
   const decisive = decisiveState(input, verdict);
   const problems = problemsOf(input, decisive.verdict).map((problem) => judgeAdvice(input, problem));
   const warnings = [...warningsOf(seen, target.policy, problems), ...clientWarnings(input, problems)];
-  const ranked = [...problems, ...slowProblems(seen.slow ?? [], problems)];
+  const ranked = [...background.decisions ?? [], ...problems, ...slowProblems(seen.slow ?? [], problems)];
   const { causes: known = [] } = knownCauses(input, problems);
   const tested = testedCauses(input, ranked[0], background.unmet ?? []);
   // Prefer the causes that the plugin knows, because they are more specific. For example, a loopback address in a Ceph

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { findCause } from "../model/diagnosis.ts";
 import { causesIn } from "../model/causes.ts";
 import { ownErrorOf } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
@@ -74,7 +75,8 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
 const reinstalledHost = (member: Member, { node }: NodeFacts): Refusal => ({
   rule: "S3",
   evidence: reinstalledText(member),
-  unblock: `if the former disk of ${node} still exists, start the host from that disk, or erase it: ` +
+  unblock:
+    `if the former disk of ${node} still exists, start the host from that disk, or make sure that it never starts again: ` +
     "two disks must never vote as one member",
   reason: { kind: "dataMissing", node, member: member.id },
 });
@@ -105,7 +107,7 @@ function usualAdvice(facts: NodeFacts): string {
     return `${mount}. If that disk is lost, detach it, and mount a newly formatted disk at ${point}; Quorate accepts that`;
   }
   if (!mayBeFirstStart || ownErrorOf(facts) === undefined) return mount;
-  return `fix what made ${node} fail (see \`quorate explain ${node}\`). If the member has ever run, first ${mount}`;
+  return `${findCause(node)}, and fix it. If the member has ever run, first ${mount}`;
 }
 
 /** The id of the member whose intact data the node has. */

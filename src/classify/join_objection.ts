@@ -3,9 +3,10 @@
  *
  * @module
  */
+import { whoseData } from "../model/decision.ts";
+import { dataAside, markAside } from "../model/procedures.ts";
 import { formerClusters } from "../model/observation.ts";
 import { caseKey } from "../model/change_key.ts";
-import { movingDataAside } from "../model/manual_work.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { allObjections, needsOperator, type Refusal } from "../model/refusal.ts";
 import { isFullyChecked, noRoomFor } from "../rules/node_fit.ts";
@@ -71,22 +72,22 @@ function occupied(input: Input, node: HostNode, facts: NodeFacts): Refusal | und
   };
 }
 
-function toCheckData(service: string, { node, data, latch, started }: NodeFacts): string {
+function toCheckData(service: string, facts: NodeFacts): string {
+  const { node, data, latch, started } = facts;
   // Each of these marks records where the data was.
-  const marks: string[] = [];
-  if (typeof latch === "object") marks.push("the file `latch`");
-  if (typeof started === "object") marks.push("the file `started`");
+  const marks = Object.entries({ latch, started }).flatMap(([name, mark]) =>
+    typeof mark === "object" ? name : []
+  );
   if (data.identity === "none" && marks.length > 0) {
     return "mount the data disk, or correct the service's options. If the data is gone for good, " +
-      `move ${marks.join(" and ")} out of /var/lib/quorate/${service} on ${node}`;
+      markAside(service, [node], ...marks);
   }
-  if (data.unreadable) {
-    return `make the files readable; or, if nobody needs them, move them out of ${data.place?.dataPath} on ${node}`;
-  }
+  if (data.unreadable) return `make the files readable; or, if nobody needs them, ${dataAside([facts])}`;
   return `make the data directory readable, mount its disk, or name the same directory in the options and in the service's own settings on ${node}`;
 }
 
-function hasData(input: Input, node: HostNode, { data, sharesProcess }: NodeFacts): Refusal | undefined {
+function hasData(input: Input, node: HostNode, facts: NodeFacts): Refusal | undefined {
+  const { data, sharesProcess } = facts;
   const { seen } = input;
   const { name } = node;
   const { memberId: member, clusterId: cluster } = typeof data.identity === "object" ? data.identity : {};
@@ -105,12 +106,13 @@ function hasData(input: Input, node: HostNode, { data, sharesProcess }: NodeFact
       evidence: `${name} still holds the data of its former member ${member}`,
       unblock: `Quorate sets that data aside first, once no other refusal keeps it from retiring ${name}`,
       reason,
+      preconditions: [{ kind: "foreignDataRemoved", node: name }],
     };
   }
   return {
     rule: "S15",
     evidence: `${name} holds data that is not from a former member of this cluster`,
-    unblock: `inspect that data; if nobody needs it, ${movingDataAside(name)}`,
+    ...whoseData(facts, "choose another host under `members:`"),
     reason,
   };
 }

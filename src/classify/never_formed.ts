@@ -8,8 +8,8 @@ import { causesIn } from "../model/causes.ts";
 import { findCause } from "../model/diagnosis.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { FORMER_CLUSTER } from "../rules/s01_bootstrap.ts";
 import type { Input } from "./input.ts";
-import { FORMER_CLUSTER } from "./advice/loss.ts";
 
 const hasNeverJoined = ({ view }: NodeFacts): boolean => view?.neverJoined === true;
 const hasNoMember = ({ data }: NodeFacts): boolean => data.state === "empty" || data.state === "pristine";

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { dataDecisionsIn } from "../model/protection.ts";
 import { openSentRecord } from "../alerts/sent_record.ts";
 import { checkForReport } from "../engine/report_check.ts";
 import { reassess } from "../features/audit/examine.ts";
@@ -54,7 +55,11 @@ export async function checkStatus(
     const { paths } = requirements;
     const unmet = [...requirements.unmet, ...startProblems(findings)];
     const diagnoses = withRates(withRequirements(findings, requirements, seen), rates, seen);
-    const assessment = reassess(run, { ...checked, seen: withSlowMembers(seen, rates) }, { unmet });
+    const decisions = dataDecisionsIn(protections);
+    const assessment = reassess(run, { ...checked, seen: withSlowMembers(seen, rates) }, {
+      unmet,
+      decisions,
+    });
     return await asScheduled(
       run,
       {

@@ -94,10 +94,12 @@ export class Observer {
   assessEnd(): Assessed | undefined {
     if (this.#lastClassified === undefined) return undefined;
     const { input, verdict } = this.#lastClassified;
-    const { view, stored, end } = this.state;
+    const { view, run, stored, end } = this.state;
     // If the run ends within a change, its steps have seen a newer state than the classification.
     const newest = verdict.kind === "change" ? view.newest : input.seen;
-    const final: Input = { ...input, seen: newest, memory: stored.now };
+    // The advice to restore depends on whether a backup exists.
+    const backups = newest.state === "held" ? undefined : run.backupStatus?.();
+    const final: Input = { ...input, seen: { ...newest, ...backups && { backups } }, memory: stored.now };
     const causes = end.verdict?.kind === "quorumLost" ? end.preparation?.refusals ?? [] : [];
     const assessment = assessVerdict(final, end.verdict ?? verdict, { causes });
     return { seen: withFlapping(final), target: input.target, assessment, refusedCauses: causes };

@@ -36,7 +36,10 @@ export const CHANGING_MEMBERS =
 export const ONLY_ON_OWN_DATA =
   "Start a member only on the data that it last used in this cluster: with other data it could overwrite the other members' data";
 
-/** The advice to remove the data of these nodes safely: rename it, and keep the service stopped (S15, S17). */
+/**
+ * For custom plugins: the advice to remove the data of these nodes safely (S15, S17). Quorate's own advice uses
+ * `followProcedure`.
+ */
 export const movingDataAside = (nodes: string): string =>
   `stop the service on ${nodes}, keep it stopped, and move all its data aside`;
 

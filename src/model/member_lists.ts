@@ -7,8 +7,9 @@
  *
  * @module
  */
-import { movingDataAside, oneAtATime } from "./manual_work.ts";
-import type { ServiceView } from "./node.ts";
+import { oneAtATime } from "./manual_work.ts";
+import type { NodeFacts, ServiceView } from "./node.ts";
+import { dataAside } from "./procedures.ts";
 import type { Refusal } from "./refusal.ts";
 
 /**
@@ -45,6 +46,7 @@ function leaderOf({ leaderId, term, members }: ServiceView): string | undefined 
  */
 export function toEqualLists(
   views: TrustedViews,
+  facts: Readonly<Record<string, NodeFacts>>,
 ): { readonly advice: string; readonly strangers: readonly string[] } {
   const [largestGroup = [], ...others] = [...Map.groupBy(views, ([, view]) => listKey(view)).values()]
     .sort((a, b) => b.length - a.length);
@@ -65,12 +67,17 @@ export function toEqualLists(
   const advice = `${names} may belong to another cluster than ${own}. ` +
     `Before you change any list, write a new value through ${writer}, and read it through ${names}. ` +
     `If the value arrives, ${restart}. ` +
-    `If it does not, and ${own} should have your data, ${movingDataAside(names)}`;
+    `If it does not, and ${own} should have your data, ${
+      dataAside(strangers.flatMap((node) => facts[node] ?? []))
+    }`;
   return { strangers, advice };
 }
 
 /** Refuses if two trusted member lists differ. */
-export function listsDiffer(views: TrustedViews): readonly Refusal[] {
+export function listsDiffer(
+  views: TrustedViews,
+  facts: Readonly<Record<string, NodeFacts>>,
+): readonly Refusal[] {
   const [first, ...rest] = views;
   const firstKey = first === undefined || rest.length === 0 ? "" : listKey(first[1]);
   const other = rest.find(([, view]) => listKey(view) !== firstKey);
@@ -79,7 +86,7 @@ export function listsDiffer(views: TrustedViews): readonly Refusal[] {
     rule: "S2",
     evidence: `${first[0]} and ${other[0]} report different member lists`,
     unblock: `if somebody is changing the members, wait for the next run. Otherwise ${
-      toEqualLists(views).advice
+      toEqualLists(views, facts).advice
     }`,
     reason: { kind: "listsDiffer", nodes: [first[0], other[0]] },
     effect: { does: "restarts", byHand: true },

@@ -166,6 +166,17 @@ const IMPLIED = {
 /** A reason that implies a precondition. For example, an unreachable host implies that the host must be up. */
 export type PhysicalReason = Reason<keyof typeof IMPLIED>;
 
+/** A reason that says that data, or its identity record, may belong to another cluster or member. */
+export type ContestedData = Reason<
+  | "foreignData"
+  | "contradicts"
+  | "holdsData"
+  | "latched"
+  | "twoClusters"
+  | "twoLeaders"
+  | "memberTwice"
+>;
+
 /** The preconditions that follow from a reason. Empty if the reason is not in `IMPLIED`. */
 export function impliedBy<K extends ReasonKind>(reason: Reason<K> | undefined): readonly Precondition[] {
   const table: { readonly [One in ReasonKind]?: (reason: Reasons[One]) => readonly Precondition[] } = IMPLIED;

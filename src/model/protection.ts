@@ -57,6 +57,11 @@ export type ProtectionState =
 
 export type Protection = { readonly name: ProtectionName } & ProtectionState;
 
+/** The problems for which an operator has to choose between two histories of the data. They decide the next action. */
+export const dataDecisionsIn = (protections: readonly Protection[]): readonly ProtectionProblem[] =>
+  protections.flatMap(({ name, problems = [] }) => name === "ownership" ? problems : [])
+    .filter(({ loses }) => loses !== undefined);
+
 export const working = (evidence: string): ProtectionState => ({ state: "working", evidence });
 export const unknown = (evidence: string): ProtectionState => ({ state: "unknown", evidence });
 export const notConfigured = (evidence: string): ProtectionState => ({ state: "notConfigured", evidence });

@@ -36,3 +36,7 @@ export const quorumText = (quorum: Quorum): string =>
   quorum.voters === 0
     ? "no member seen"
     : `${quorum.healthy} of ${quorum.voters} voters healthy, ${quorum.needed} needed`;
+
+/** Whether every majority of the voters includes one of `some` of them. Each acknowledged write is on a majority. */
+export const meetsEveryMajority = (some: number, voters: number): boolean =>
+  voters > 0 && voters - some < quorumOf(voters, 0).needed;

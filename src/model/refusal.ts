@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { impliedBy, type PhysicalReason, type Precondition } from "./precondition.ts";
+import { type ContestedData, impliedBy, type PhysicalReason, type Precondition } from "./precondition.ts";
 import type { Problem } from "./problem.ts";
 import type { ReasonKind } from "./reason.ts";
 import type { Remedy } from "./remedy.ts";
@@ -28,13 +28,23 @@ type Some<T> = readonly [T, ...T[]];
 
 /**
  * Every refusal must have one of these: a remedy, a precondition, a reason that implies a precondition, or `actionable:
- * false` if it clears without an operator.
+ * false` if it clears without an operator. If data may have to go, only the operator knows, so it must be a decision.
  */
 type Advice =
   | { readonly remedies: Some<Remedy> }
   | { readonly preconditions: Some<Precondition> }
-  | { readonly reason: PhysicalReason }
+  | { readonly reason: Exclude<PhysicalReason, ContestedData> }
+  | ({ readonly reason: ContestedData } & Decision)
   | { readonly actionable: false };
+
+declare const MADE_BY_DECIDE: unique symbol;
+
+/** The advice of a problem that has several answers. Only `decide` makes one; the last field exists only for the compiler. */
+export interface Decision {
+  readonly unblock: string;
+  readonly loses: string;
+  readonly [MADE_BY_DECIDE]: true;
+}
 
 /**
  * Other files add a key to this interface to say what is being compiled, which decides `IsStrict`. See

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { followProcedure } from "../model/procedures.ts";
 import type { NodeFacts, Notice } from "../model/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
@@ -104,7 +105,8 @@ export const memoryNotices = (
 ): readonly Notice[] =>
   [[dataDir, asks["disk-free"]] as const, [logDir, asks["log-disk-free"]] as const].flatMap(([dir, free]) => {
     const type = memoryType(free);
-    const text = `${dir} is in memory (${type}), so each reboot loses the member's data: move it to a disk`;
+    const text = `${dir} is in memory (${type}), so each reboot loses the member's data: ` +
+      followProcedure("move-data", "to put it on a disk");
     return dir === undefined || type === undefined ? [] : [{ code: "disk", certainty: "proven", text }];
   });
 

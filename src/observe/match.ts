@@ -25,7 +25,7 @@ export function matchMembers(
   clusterId: string | undefined,
   nodes: readonly HostNode[],
   facts: Readonly<Record<string, NodeFacts>>,
-  claims: Belongs,
+  { claims, name: service }: { readonly claims: Belongs; readonly name: string },
 ): Matched {
   const nodeOf = new Map<string, string>();
   const matchedNodes = new Set<string>();
@@ -47,7 +47,7 @@ export function matchMembers(
       const [name, ...others] = namesOf((node) => !matchedNodes.has(node.name) && belongs(member, node));
       if (name === undefined) continue;
       if (others.length > 0) {
-        conflicts.push(twoNodesOneMember(member, [name, ...others]));
+        reportTwice(member, [name, ...others]);
         continue;
       }
       nodeOf.set(member.id, name);
@@ -55,12 +55,16 @@ export function matchMembers(
     }
   }
 
+  function reportTwice(member: RecordedMember, names: readonly string[]): void {
+    conflicts.push(twoNodesOneMember(member, names.flatMap((name) => facts[name] ?? []), service));
+  }
+
   /** Reports a conflict if a process runs on a copy of the member's disk. It votes, even if it does not answer. */
   function reportRunningCopies(member: RecordedMember): void {
     const original = nodeOf.get(member.id);
     if (original === undefined) return;
     const copies = namesOf((node) => node.name !== original && runsSilentlyAs(member, unlessPristine(node)));
-    if (copies.length > 0) conflicts.push(twoNodesOneMember(member, [original, ...copies]));
+    if (copies.length > 0) reportTwice(member, [original, ...copies]);
   }
 
   function runsSilentlyAs(member: RecordedMember, node: NodeFacts | undefined): boolean {
@@ -80,7 +84,7 @@ export function matchMembers(
     if (matched === undefined || hasIdentity(member, facts[matched]?.view?.identity)) return;
     const listed = nodes.find((node) => node.name !== matched && claims(member, node));
     if (listed === undefined || isVacant(facts[listed.name])) return;
-    conflicts.push(twoNodesOneMember(member, [matched, listed.name]));
+    reportTwice(member, [matched, listed.name]);
   }
 
   /** Whether the node is a clone: the member still answers at its recorded address, so it is not on this node. */

@@ -52,7 +52,7 @@ export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">
 export function observe(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
   const identified = withCompleteIds(answers.facts, reader.completeId);
   const facts = withPossibleCopies(withOwnClusters(identified), answers.copies ?? {});
-  const views = sortViews(facts, answers.lastingLeaders ?? []);
+  const views = sortViews(facts, answers.lastingLeaders ?? [], reader.name);
   const servingId = views.trusted[0]?.identity?.clusterId;
   const hasQuorum = servingId !== undefined;
 
@@ -64,7 +64,7 @@ export function observe(reader: ObservedService, nodes: readonly HostNode[], ans
   const list = withLearners(source?.members ?? [], views.accepted, servingId).map((member) =>
     atPresentHost(member, facts)
   );
-  const { nodeOf, conflicts: matchConflicts } = matchMembers(list, clusterId, nodes, facts, reader.claims);
+  const { nodeOf, conflicts: matchConflicts } = matchMembers(list, clusterId, nodes, facts, reader);
 
   const { blocked, notices, divergence: inspected } = answers.inspection ?? {};
   const divergence = hasQuorum
@@ -86,7 +86,7 @@ export function observe(reader: ObservedService, nodes: readonly HostNode[], ans
     ...runningCopies(Object.values(facts)),
     ...views.conflicts,
     ...matchConflicts,
-    ...Object.values(facts).flatMap(selfContradiction),
+    ...Object.values(facts).flatMap((node) => selfContradiction(node, reader.name)),
     ...foreignData(ownId, Object.values(facts), formerClusters(facts), {
       service: reader.name,
       voters: startedVoters,

@@ -34,7 +34,11 @@ export function currentViews(facts: Observation["nodes"]): readonly NodeView[] {
   });
 }
 
-export function sortViews(facts: Observation["nodes"], lastingLeaders: readonly string[]): SortedViews {
+export function sortViews(
+  facts: Observation["nodes"],
+  lastingLeaders: readonly string[],
+  service: string,
+): SortedViews {
   const nodes = Object.values(facts);
   const current = currentViews(facts);
   const copies = nodes.filter(isRunningCopy).flatMap(({ view }) => view ?? []);
@@ -42,7 +46,7 @@ export function sortViews(facts: Observation["nodes"], lastingLeaders: readonly 
   const order = sideOrder(claimed, facts);
   const serving = claimed.toSorted(order);
 
-  const idConflicts = [...twoClusters(serving, nodes), ...sameIdsOtherData(serving, nodes)];
+  const idConflicts = [...twoClusters(serving, nodes), ...sameIdsOtherData(serving, nodes, service)];
   const groups = idConflicts.length > 0 ? [] : leaderGroups(serving, facts, lastingLeaders);
   const [first] = serving;
   const withOtherLeader = groups.slice(1).flatMap((group) => group.nodes);
@@ -51,7 +55,9 @@ export function sortViews(facts: Observation["nodes"], lastingLeaders: readonly 
   );
   // If nothing but the order of the nodes favours one side, neither side is taken for the cluster.
   const isUndecided = first !== undefined && otherSides.some((other) => order(first, other) === 0);
-  const listConflicts = groups.length > 0 ? twoLeaders(groups, isUndecided) : listsDiffer(serving);
+  const listConflicts = groups.length > 0
+    ? twoLeaders(groups, facts, isUndecided)
+    : listsDiffer(serving, facts);
 
   const ownSide = isUndecided ? [] : serving.filter((one) => !otherSides.includes(one));
   const trusted = ownSide.filter(([node, view]) => {
@@ -68,7 +74,11 @@ export function sortViews(facts: Observation["nodes"], lastingLeaders: readonly 
     trusted,
     rivals,
     accepted: current.map(([, view]) => view).filter((view) => !rivals.has(view)),
-    conflicts: [...idConflicts, ...listConflicts, ...nodes.flatMap(joinerServesAlone)],
+    conflicts: [
+      ...idConflicts,
+      ...listConflicts,
+      ...nodes.flatMap((node) => joinerServesAlone(node, service)),
+    ],
   };
 }
 

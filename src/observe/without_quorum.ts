@@ -15,7 +15,7 @@ import { matchMembers } from "./match.ts";
  * of a member means that a cluster was formed. The absence of traces counts only if every host was checked (S1, S24).
  */
 export function withoutQuorum(
-  { claims }: Pick<Service, "claims">,
+  service: Pick<Service, "claims" | "name">,
   nodes: readonly HostNode[],
   facts: Observation["nodes"],
   members: readonly Member[],
@@ -37,7 +37,7 @@ export function withoutQuorum(
 
   const storedVoters = ({ storedMembers = [], data: { identity } }: NodeFacts): readonly string[] => {
     if (typeof identity === "string" || former.has(identity.clusterId)) return [];
-    const { nodeOf } = matchMembers(storedMembers, identity.clusterId, nodes, facts, claims);
+    const { nodeOf } = matchMembers(storedMembers, identity.clusterId, nodes, facts, service);
     return voterNames(storedMembers.map((member) => ({ ...member, node: nodeOf.get(member.id) })));
   };
   const current = all.map((one): NodeFacts =>

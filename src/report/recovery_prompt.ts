@@ -9,8 +9,14 @@ import { duration } from "../model/duration.ts";
 import { type Observation, replacedClusters } from "../model/observation.ts";
 import type { Consequences } from "../playbook/contract/plugin.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
-import { quorumOf } from "../model/quorum.ts";
-import { droppedData, nodesAhead } from "../playbook/survey/lost_writes.ts";
+import { meetsEveryMajority } from "../model/quorum.ts";
+import {
+  droppedData,
+  hasEveryWrite,
+  intactVoters,
+  nodesAhead,
+  noLossText,
+} from "../playbook/survey/lost_writes.ts";
 import type { FromDisk } from "../playbook/survey/source.ts";
 import type { Survivor } from "../playbook/survey/survivors.ts";
 import { hang, type Line, type Style } from "./lines.ts";
@@ -103,6 +109,7 @@ const chosenDisk = ({ node, survivors }: Pick<FromDisk, "node" | "survivors">): 
 export function lossInShort(begins: Begins, snapshot?: ChosenSnapshot): string {
   if (begins.kind === "decided") return "the writes that the interrupted recovery listed as lost";
   if (begins.kind === "snapshot") return `every write since ${revisionText(snapshot) ?? "the snapshot"}`;
+  if (hasEveryWrite(begins)) return "the writes of any data that does not load";
   const unreceived = `acknowledged writes that ${begins.node.name} never received`;
   return begins.later === undefined ? unreceived : `ALL WRITES since an earlier recovery, and ${unreceived}`;
 }
@@ -144,7 +151,9 @@ function lost(begins: Begins, snapshot: ChosenSnapshot | undefined): string {
   const ahead = nodesAhead(begins);
   const damage = damaged === undefined ? "" : ` (the data on ${damaged.join(", ")} is damaged)`;
   const sentences = [
-    lossOfLaterCluster(begins, chosenDisk(begins)?.clusterId) + unreceivedWrites(begins) + damage,
+    hasEveryWrite(begins)
+      ? noLossText(begins)
+      : lossOfLaterCluster(begins, chosenDisk(begins)?.clusterId) + unreceivedWrites(begins) + damage,
   ];
   if (damagedAhead !== undefined) sentences.push(`The damaged data on ${damagedAhead.join(", ")} HOLDS MORE`);
   if (ahead.length > 0) sentences.push(`${ahead.join(", ")} HOLDS MORE, but you chose another disk`);
@@ -163,9 +172,8 @@ export function unreceivedWrites(
   }
   const own = chosenDisk({ node, survivors });
   const unread = voters.filter((voter) => !survivors.some((survivor) => survivor.node.name === voter));
-  // An acknowledged write is on a majority. So it is also on an intact disk, unless the other voters are a majority.
-  const intact = survivors.filter(({ node, gap }) => gap === undefined && voters.includes(node.name));
-  const mayHaveMore = unread.length > 0 && voters.length - intact.length >= quorumOf(voters.length, 0).needed;
+  const intact = intactVoters({ voters, survivors });
+  const mayHaveMore = unread.length > 0 && !meetsEveryMajority(intact.length, voters.length);
   return `writes that were acknowledged and that ${node.name} never received` +
     (own === undefined ? "" : `, all after ${own.log.called ?? `index ${own.log.index}`}`) +
     (mayHaveMore ? `: those that only ${unread.join(", ")} held` : "");

@@ -7,15 +7,17 @@
  *
  * @module
  */
+import { decide, whoseData } from "../model/decision.ts";
 import { findCause } from "../model/diagnosis.ts";
-import { movingDataAside, ONLY_ON_OWN_DATA } from "../model/manual_work.ts";
+import { ONLY_ON_OWN_DATA } from "../model/manual_work.ts";
 import { serves } from "../model/member_lists.ts";
 import type { HostNode, Intent, NodeFacts } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, type Target, voters } from "../model/observation.ts";
 import { whereaboutsOf } from "../model/old_cluster.ts";
+import { dataAside, markAside } from "../model/procedures.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
-import type { Refusal } from "../model/refusal.ts";
+import type { Decision, Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { judgeForget } from "./s01_forget.ts";
 import { answersText } from "./s24_unknown_quorum.ts";
@@ -25,6 +27,14 @@ const bootstrapRefusal = <const R extends Reason>(
   evidence: string,
   unblock: string,
 ) => ({ rule: "S1", evidence, unblock, reason } as const);
+
+const bootstrapDecision = <const R extends Reason>(
+  reason: R,
+  evidence: string,
+  decision: Decision,
+) => ({ rule: "S1", evidence, ...decision, reason } as const);
+
+export const FORMER_CLUSTER = "all data of the former cluster, if there was one";
 
 /** All reasons why this service must not be bootstrapped now. An empty list proves that the cluster has never existed. */
 export function bootstrapObjections(
@@ -53,12 +63,18 @@ export function bootstrapObjections(
   if (traces.length === 0 && target.policy.existing) {
     const startEmpty = { do: "set", key: "existing", value: false } as const;
     return [{
-      ...bootstrapRefusal(
+      ...bootstrapDecision(
         { kind: "vanished" },
         `${target.service} is expected to exist, but no host has any of its data`,
-        "first check that the config has every host of the cluster, because others may still serve. If the cluster has " +
-          "never formed, or is to start empty, delete `existing: true` from the config. Otherwise find out where the " +
-          `data went${orRestore}`,
+        decide(
+          "check that the config has every host of the cluster, because others may still serve",
+          `${FORMER_CLUSTER}${hasRestore ? "; with `restore`, any write that the backup lacks" : ""}`,
+          [
+            "the cluster has never had data, or is to start empty",
+            "delete `existing: true` from the config, and run `quorate apply`",
+          ],
+          ["it has had data", `find out where the data went${orRestore}`],
+        ),
       ),
       remedies: hasRestore ? [restore, startEmpty] : [startEmpty],
     }];
@@ -148,11 +164,16 @@ function tracesOn(
     )];
   }
   if (typeof facts.latch !== "string") {
-    return [bootstrapRefusal(
-      { kind: "latched", node: node.name, member: facts.latch.memberId, cluster: facts.latch.clusterId },
-      `${node.name} was member ${facts.latch.memberId} of cluster ${facts.latch.clusterId} (according to its identity record)`,
-      "start the old members again; or, if that cluster was destroyed on purpose, run " +
-        `\`quorate forget ${service} --cluster-id ${facts.latch.clusterId}\``,
+    const { memberId, clusterId } = facts.latch;
+    return [bootstrapDecision(
+      { kind: "latched", node: node.name, member: memberId, cluster: clusterId },
+      `${node.name} was member ${memberId} of cluster ${clusterId} (according to its identity record)`,
+      decide(
+        "find out what has become of that cluster",
+        "all data of that cluster, if you forget it",
+        ["it is still needed", "start its members again"],
+        ["it was destroyed on purpose", `run \`quorate forget ${service} --cluster-id ${clusterId}\``],
+      ),
     )];
   }
   if (facts.latch === "unknown" || facts.intent === "unknown" || facts.started === "unknown") {
@@ -176,12 +197,13 @@ function tracesOn(
   // data belongs to that bootstrap.
   const isOwnBootstrap = facts.intent !== "none" && isStarted(facts);
   const hasData = facts.data.state === "present" || facts.data.state === "blank";
-  if (facts.data.state === "damaged" || (hasData && !isOwnBootstrap)) return [holdsData(node.name, facts)];
+  if (facts.data.state === "damaged" || (hasData && !isOwnBootstrap)) return [holdsData(facts)];
   return [];
 }
 
 function alreadyAnswers(node: string, { process, view }: NodeFacts): Refusal {
-  const unblock = `identify that service; if nobody needs it, ${movingDataAside(node)}`;
+  const unblock =
+    `identify that service. If nobody needs it, stop it on ${node}. Otherwise correct the hosts under \`nodes:\``;
   const detail = view?.trouble === undefined ? "" : `: ${view.trouble}`;
   if (process === "no") {
     return bootstrapRefusal({ kind: "answers", node }, `something answers on ${node}${detail}`, unblock);
@@ -189,22 +211,25 @@ function alreadyAnswers(node: string, { process, view }: NodeFacts): Refusal {
   return bootstrapRefusal({ kind: "runs", node }, `the service already answers on ${node}${detail}`, unblock);
 }
 
-function holdsData(node: string, { data: { state, identity } }: NodeFacts): Refusal {
+function holdsData(facts: NodeFacts): Refusal {
+  const { node, data: { state, identity } } = facts;
   const [member, cluster] = typeof identity === "string" ? [] : [identity.memberId, identity.clusterId];
   const reason = { kind: "holdsData", node, member, cluster } as const;
   const owner = member === undefined ? "" : ` (member ${member} of cluster ${cluster})`;
-  const orDiscard = `If nobody needs the data, ${movingDataAside(node)}`;
   if (state === "blank") {
-    return bootstrapRefusal(
+    return bootstrapDecision(
       reason,
       `${node} holds data${owner} without any history: it has never been in a quorum, or it was wiped`,
-      `start this member only if no other node can have the cluster's data: members without a history could outvote that node. ${orDiscard}`,
+      whoseData(
+        facts,
+        "start this member only if no other node can have the cluster's data: members without a history could outvote that node",
+      ),
     );
   }
-  return bootstrapRefusal(
+  return bootstrapDecision(
     reason,
     `${node} holds data${owner}`,
-    `start this member together with the other members. ${ONLY_ON_OWN_DATA}. ${orDiscard}`,
+    whoseData(facts, `start this member together with the other members. ${ONLY_ON_OWN_DATA}`),
   );
 }
 
@@ -230,10 +255,8 @@ export function unrelatedCluster(target: Target, seen: Observation): readonly Re
       `a service already answers on ${names || "a host"} (cluster ${seen.clusterId}). ` +
         `Quorate has never managed it as ${target.service}, and no majority of the configured ` +
         "members belongs to that cluster",
-      `if that cluster is ${target.service}, list exactly its members under members: (${names}), and run quorate apply before you change that list` +
-        (target.policy.existing
-          ? ""
-          : `. Otherwise, if nobody needs that cluster, ${movingDataAside(names || "each of its hosts")}`),
+      `if that cluster is ${target.service}, list exactly its members under members: (${names}), and run quorate apply before you change that list. ` +
+        "Otherwise correct the hosts under `nodes:`, or stop that cluster if nobody needs it",
     ),
     ...nodes.length === 0
       ? { preconditions: [{ kind: "configured", key: "members" }] }
@@ -275,11 +298,12 @@ export function newBesideLatched(seen: Observation, node: string): Refusal | und
   if (memberOn(seen, node)?.role !== "voter") return undefined;
   const [other, { latch }] = latched;
   if (typeof latch === "string") return undefined;
-  return bootstrapRefusal(
+  const refusal = bootstrapRefusal(
     { kind: "latched", node: other, member: latch.memberId, cluster: latch.clusterId },
     `${node} would start as a member of a new cluster, although cluster ${latch.clusterId} exists (according to the identity record on ${other})`,
     "change the playbook to start the member as `existing`, so that the member joins the cluster or uses its own data",
   );
+  return { ...refusal, preconditions: [{ kind: "playbookAllows", place: "start" }] };
 }
 
 interface Resumption {
@@ -315,7 +339,9 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
       ...bootstrapRefusal(
         { kind: "twoBootstraps", tokens },
         `two unfinished bootstraps were found (tokens ${tokens.join(", ")})`,
-        "two management nodes each began a bootstrap. Choose which bootstrap to continue. On the nodes that are not part of that bootstrap, delete /var/lib/quorate/SERVICE",
+        `two management nodes each began a bootstrap. Choose which one to continue, and ${
+          markAside(target.service, ["each node of the other"])
+        }`,
       ),
       preconditions: [{ kind: "changedByHand", what: "twoBootstraps" }],
     });
@@ -339,19 +365,29 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
   const holders = desired.filter(({ facts }) => isStarted(facts) && facts?.data.state === "present").map((
     { node },
   ) => node.name);
-  // Also offer to start the nodes that still have data. If members were removed since the bootstrap, the quorum is
-  // smaller than the intent says.
-  const orStart = holders.length === 0
-    ? ""
-    : `. Otherwise delete nothing on any node, and start the service on ${holders.join(", ")}: ` +
-      "that restores the quorum if they are a majority of the remaining members";
-  return refuse(bootstrapRefusal(
+  const all = desired.flatMap(({ facts }) => facts ?? []);
+  return refuse(bootstrapDecision(
     { kind: "bootstrapLostData", nodes: wiped },
     `an unfinished bootstrap started the service on ${wiped.join(", ")}, but there is no ` +
       "usable data now. The member has not stored any yet, the data has been lost, or the " +
       "member was removed. Starting again could lose acknowledged writes",
-    `if nothing was written yet, ${movingDataAside("each node")}, and also ` +
-      `/var/lib/quorate/${target.service}. Then run the command again${orStart}`,
+    decide(
+      "find out whether clients have written to the cluster",
+      FORMER_CLUSTER,
+      // If members were removed since the bootstrap, the quorum is smaller than the intent says.
+      [
+        "they have",
+        holders.length === 0
+          ? "bring the disks back"
+          : `start the service on ${
+            holders.join(", ")
+          }, which helps if they are a majority of the remaining members`,
+      ],
+      [
+        "nothing was written yet",
+        `${dataAside(all)}, and then ${markAside(target.service, ["each of them"])}`,
+      ],
+    ),
   ));
 }
 

@@ -6,6 +6,8 @@
  *
  * @module
  */
+import { whoseData } from "../model/decision.ts";
+import { markAside } from "../model/procedures.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import { eachOf, type Refusal } from "../model/refusal.ts";
@@ -29,7 +31,7 @@ export function judgeForget(target: Target, seen: Observation, clusterId: string
     refusals: [
       ...eachOf(readOnly(target)),
       ...configured.filter((name) => seen.nodes[name] === undefined).map(notChecked),
-      ...checked.flatMap((facts) => remainsOn(facts, clusterId) ?? []),
+      ...checked.flatMap((facts) => remainsOn(facts, clusterId, seen.service) ?? []),
       ...[...voters].filter((name) => !configured.includes(name)).map((name) => notInConfig(name, clusterId)),
     ],
   };
@@ -37,7 +39,7 @@ export function judgeForget(target: Target, seen: Observation, clusterId: string
 
 /** The first sign that the cluster may still exist. The step runner asks this before each deletion. */
 export const stillExists = (seen: Observation, clusterId: string): Refusal | undefined =>
-  Object.values(seen.nodes).flatMap((facts) => remainsOn(facts, clusterId) ?? [])[0];
+  Object.values(seen.nodes).flatMap((facts) => remainsOn(facts, clusterId, seen.service) ?? [])[0];
 
 const hasLatchOf = ({ latch }: NodeFacts, clusterId: string): boolean =>
   typeof latch !== "string" && latch.clusterId === clusterId;
@@ -59,7 +61,7 @@ const notInConfig = (node: string, cluster: string): Refusal => ({
   reason: { kind: "notInConfig", node, cluster },
 });
 
-function remainsOn(facts: NodeFacts, clusterId: string): Refusal | undefined {
+function remainsOn(facts: NodeFacts, clusterId: string, service: string): Refusal | undefined {
   const { node, trouble } = facts;
   if (!facts.reached) {
     return {
@@ -77,7 +79,7 @@ function remainsOn(facts: NodeFacts, clusterId: string): Refusal | undefined {
       reason: { kind: "unreadable", node, what: "latch" },
     };
   }
-  return remainingProcess(facts, clusterId) ?? remainingData(facts, clusterId);
+  return remainingProcess(facts, clusterId) ?? remainingData(facts, clusterId, service);
 }
 
 function remainingProcess(facts: NodeFacts, clusterId: string): Refusal | undefined {
@@ -97,15 +99,17 @@ function remainingProcess(facts: NodeFacts, clusterId: string): Refusal | undefi
 }
 
 function remainingData(
-  { node, data: { state, identity, why } }: NodeFacts,
+  facts: NodeFacts,
   clusterId: string,
+  service: string,
 ): Refusal | undefined {
+  const { node, data: { state, identity, why } } = facts;
   if (state === "empty" || state === "pristine") return undefined;
   if (state === "unknown") {
     return {
       rule: "S3",
       evidence: `the data on ${node} cannot be checked: ${why ?? "it could not be read"}`,
-      unblock: `mount the disk; if it is gone for good, delete /var/lib/quorate/…/latch on ${node} by hand`,
+      unblock: `mount the disk; if it is gone for good, ${markAside(service, [node], "latch")}`,
       reason: { kind: "unreadable", node, what: "data" },
     };
   }
@@ -115,7 +119,7 @@ function remainingData(
   return {
     rule: "S15",
     evidence: `${node} holds data of cluster ${cluster ?? "that cannot be read"}`,
-    unblock: "inspect that data; if nobody needs it, move it out of the data directory",
+    ...whoseData(facts, "do not forget the cluster"),
     reason: { kind: "holdsData", node, cluster },
   };
 }

@@ -7,11 +7,12 @@
  * @module
  */
 import { clusterIdsOn, latchedClusters, likeliestCluster } from "../model/cluster_ids.ts";
+import { decide, GIVEN_UP_DATA, whichCluster } from "../model/decision.ts";
 import { findCause } from "../model/diagnosis.ts";
-import { movingDataAside } from "../model/manual_work.ts";
 import type { Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
+import { dataAside, markAside, memberAside } from "../model/procedures.ts";
 import type { Reason } from "../model/reason.ts";
-import type { Refusal } from "../model/refusal.ts";
+import type { Decision, Refusal } from "../model/refusal.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
 /** Refuses if two different clusters serve, because choosing either one would be a guess. */
@@ -22,23 +23,28 @@ export function twoClusters(
   const ids = new Map(trustedViews.map(([node, view]) => [view.identity?.clusterId ?? "", node]));
   if (ids.size < 2) return [];
   const latched = latchedClusters(nodes);
+  const runningAs = (id: string | undefined): readonly NodeFacts[] =>
+    nodes.filter((facts) => facts.view?.identity?.clusterId === id);
   const described = [...ids].map(([id, witness]) => {
-    const running = nodes.filter((facts) => facts.view?.identity?.clusterId === id).map((facts) =>
-      facts.node
-    );
     const isKnown = latched.length > 0 && latched.every((other) => other === id);
-    return `${id} on ${running.join(", ") || witness}` +
+    return `${id} on ${namesOf(runningAs(id)).join(", ") || witness}` +
       (isKnown ? " (the cluster that Quorate has managed so far)" : "");
   });
+  const [first, ...others] = ids.keys();
   return [{
     rule: "S3",
     evidence: `two clusters serve at once: ${described.join("; ")}`,
-    unblock: "if the config lists a host of another cluster, correct its line under `nodes:`. " +
-      "Otherwise decide which cluster holds your data, and " +
-      `${movingDataAside("each node of the other cluster")}`,
+    ...whichCluster(runningAs(first), others.flatMap(runningAs), ANOTHER_SERVICE),
     reason: { kind: "twoClusters", clusters: [...ids.keys()], nodes: [...ids.values()] },
   }];
 }
+
+const ANOTHER_SERVICE = [
+  "the other one is needed too",
+  "remove its hosts from this service instead",
+] as const;
+
+const namesOf = (nodes: readonly NodeFacts[]): readonly string[] => nodes.map(({ node }) => node);
 
 /**
  * Refuses if a member serves with the cluster's id, but has never listed the other members whose data or latches are on
@@ -48,6 +54,7 @@ export function twoClusters(
 export function sameIdsOtherData(
   trustedViews: readonly (readonly [string, ServiceView])[],
   nodes: readonly NodeFacts[],
+  service: string,
 ): readonly Refusal[] {
   return trustedViews.flatMap(([name, { alwaysAlone, identity }]): readonly Refusal[] => {
     const isOtherMember = (stored: NodeFacts["data"]["identity"]): boolean =>
@@ -66,47 +73,63 @@ export function sameIdsOtherData(
       node !== name
     );
     if (!alwaysAlone || identity === undefined || others.length === 0) return [];
-    if (alwaysAlone === "unknown") return [unprovenRemoval(name, others)];
+    const own = nodes.filter((facts) => facts.node === name);
+    const withData = holders.filter(({ data }) => isOtherMember(data.identity));
+    const keepAlone = withData.length > 0
+      ? dataAside(withData)
+      : markAside(service, [name, ...others], "latch");
+    if (alwaysAlone === "unknown") {
+      return [{
+        rule: "S3",
+        evidence: `${name} serves alone, and its database could not be read. ` +
+          `So Quorate cannot tell whether ${others.join(", ")} left the cluster, or whether ` +
+          `${name} started on an empty disk`,
+        ...decide(
+          `run the command again, because a busy database may change during the read. If that does not help, query ${name}`,
+          GIVEN_UP_DATA,
+          ["it has your data", keepAlone],
+          ["it does not", dataAside(own)],
+        ),
+        reason: { kind: "unreadable", node: name, what: "data" },
+      }];
+    }
     return [{
       rule: "S3",
       evidence:
         `${name} serves alone with the id of cluster ${identity.clusterId}, and has never known the members on ` +
         `${others.join(", ")}. Either ${name} started on an empty disk, or it was restored by hand`,
-      unblock: `if the data disk of ${name} was mounted too late, restart the service there. ` +
-        `Otherwise ${movingDataAside(name)}. If you restored ${name} on purpose, delete the ` +
-        "file `latch` in /var/lib/quorate on all nodes instead, and " +
-        movingDataAside(others.join(", ")),
+      ...decide(
+        `find out what happened on ${name}`,
+        GIVEN_UP_DATA,
+        ["its data disk was mounted too late", "restart the service there"],
+        ["its data is lost", dataAside(own)],
+        ["you restored it on purpose", keepAlone],
+      ),
       reason: { kind: "twoClusters", clusters: [identity.clusterId], nodes: [name, ...others] },
     }];
   });
 }
 
-const unprovenRemoval = (node: string, others: readonly string[]): Refusal => ({
-  rule: "S3",
-  evidence: `${node} serves alone, and its database could not be read. ` +
-    `So Quorate cannot tell whether ${others.join(", ")} left the cluster, or whether ` +
-    `${node} started on an empty disk`,
-  unblock:
-    `run the command again, because a busy database may change during the read. If that does not help, check that ${node} has your data. ` +
-    `Then delete the file \`latch\` in /var/lib/quorate on all nodes, and ${
-      movingDataAside(others.join(", "))
-    }`,
-  reason: { kind: "unreadable", node, what: "data" },
-});
-
 /**
  * The refusal if two nodes have the same member id. The cause is a copied data directory, an address that has moved, or
  * one machine that is listed twice.
  */
-export const twoNodesOneMember = (member: RecordedMember, nodes: readonly string[]): Refusal => ({
+export const twoNodesOneMember = (
+  member: RecordedMember,
+  nodes: readonly NodeFacts[],
+  service: string,
+): Refusal => ({
   rule: "S3",
   evidence: `member ${member.id}` +
     (member.name === "" ? "" : ` (${member.name})`) +
-    ` matches more than one node: ${nodes.join(", ")}`,
-  unblock:
-    "if both nodes are the same machine, remove one of them from `nodes:`. Otherwise, find out which node is a " +
-    `copy. Then ${movingDataAside("that node")}, and also its file \`latch\` in /var/lib/quorate`,
-  reason: { kind: "memberTwice", member: member.id, nodes },
+    ` matches more than one node: ${namesOf(nodes).join(", ")}`,
+  ...decide(
+    "find out which node is the original",
+    GIVEN_UP_DATA,
+    ["they are the same machine", "keep only one of them under `nodes:`"],
+    ["one is a copy", `on that one only, ${nodes.map((facts) => memberAside(service, facts)).join(", or ")}`],
+  ),
+  reason: { kind: "memberTwice", member: member.id, nodes: namesOf(nodes) },
 });
 
 /**
@@ -114,13 +137,25 @@ export const twoNodesOneMember = (member: RecordedMember, nodes: readonly string
  * - The latch names a former member of the same cluster. It is only stale, and `retire` deletes it.
  * - The latch says that the cluster on the disk was replaced. A recovery was interrupted there, and can continue (S19).
  */
-export function selfContradiction(facts: NodeFacts): readonly Refusal[] {
+export function selfContradiction(facts: NodeFacts, service: string): readonly Refusal[] {
   const disk = typeof facts.data.identity === "string" ? undefined : facts.data.identity;
   const latch = typeof facts.latch === "string" ? undefined : facts.latch;
   const running = facts.view?.pristine === "yes" ? undefined : facts.view?.identity;
   const conflicts: Refusal[] = [];
   if (running !== undefined && disk !== undefined && !isSameIdentity(running, disk)) {
-    conflicts.push(twoIdentities(facts.node, "the running service", running, "the data on its disk", disk));
+    const decision = decide(
+      "find out which identity is right",
+      GIVEN_UP_DATA,
+      [
+        "an installer has changed only the id on the disk",
+        `write ${running.memberId} there again, before the service restarts`,
+      ],
+      ["the disk is right", "restart the service there"],
+      ["the disk has the wrong data", dataAside([facts])],
+    );
+    conflicts.push(
+      twoIdentities(facts.node, "the running service", running, "the data on its disk", disk, decision),
+    );
   }
   const own = running ?? disk;
   const wasReplaced = running === undefined && latch?.former?.includes(own?.clusterId ?? "") === true;
@@ -132,6 +167,7 @@ export function selfContradiction(facts: NodeFacts): readonly Refusal[] {
         own,
         "the identity record",
         latch,
+        dataOrLatch(service, [facts], own.clusterId, latch.clusterId),
       ),
     );
   }
@@ -151,18 +187,14 @@ function twoIdentities(
   first: Identity,
   secondSource: string,
   second: Identity,
+  decision: Decision,
 ): Refusal {
-  const restoreId = first.clusterId === second.clusterId
-    ? `if an installer has changed only the id on the disk, write ${first.memberId} there again, before the service restarts. Otherwise `
-    : "";
   return {
     rule: "S3",
     evidence:
       `${node} has two identities: ${firstSource} is member ${first.memberId} of cluster ${first.clusterId}, ` +
       `${secondSource} is member ${second.memberId} of cluster ${second.clusterId}`,
-    unblock:
-      `${restoreId}find out which identity is right. If the identity record is wrong, move the file \`latch\` out of /var/lib/quorate on ${node}. ` +
-      `If the data is wrong, ${movingDataAside(node)}`,
+    ...decision,
     reason: {
       kind: "contradicts",
       node,
@@ -171,9 +203,6 @@ function twoIdentities(
     },
   };
 }
-
-const FIND_OWN_DATA = "find out which cluster has your data: query each one that serves, " +
-  "and compare the size and age of the data directories of the others";
 
 /** The nodes of the voters that have been started before. */
 interface VoterNodes {
@@ -201,67 +230,78 @@ export function foreignData(
   const { node, cluster } = foreign[0];
   const reason = { kind: "foreignData", node, cluster, own } as const;
 
-  const unjoined = nodes.filter(isUnjoined).map((facts) => facts.node).filter((name) =>
-    foreign.some((trace) => trace.node === name)
-  );
-  if (clusterId !== undefined && unjoined.includes(node)) return [unjoinedData(reason, unjoined, voterNodes)];
+  const holdersOf = (id: string | undefined): readonly NodeFacts[] =>
+    nodes.filter((facts) => traces.some((trace) => trace.node === facts.node && trace.cluster === id));
+  const [holder] = holdersOf(cluster);
+  if (holder === undefined) return [];
+  if (clusterId !== undefined && isUnjoined(holder)) {
+    const unjoined = nodes.filter((facts) =>
+      isUnjoined(facts) && foreign.some((trace) => trace.node === facts.node)
+    );
+    return [unjoinedData(reason, unjoined, voterNodes)];
+  }
 
-  const latchAdvice = dataOrLatch(node, nodes, former);
-  const nodesWith = (id: string): string =>
-    [...new Set(traces.filter((trace) => trace.cluster === id).map((trace) => trace.node))].join(", ");
+  const { service } = voterNodes;
+  const split = dataAndLatchIds(holder, former);
   // The serving cluster may not be the real one. A stray cluster of one member, or a member that was restored by hand,
   // can serve while the real cluster has no quorum.
-  const isInDoubt = own !== undefined && traces.some((trace) => trace.cluster === own) &&
-    likeliestCluster(nodes, [cluster, own]) !== own;
-  if (latchAdvice === undefined && isInDoubt) {
-    const discard = movingDataAside("each node of the other cluster");
+  const isInDoubt = holdersOf(own).length > 0 && likeliestCluster(nodes, [cluster, own ?? ""]) !== own;
+  if (split === undefined && isInDoubt) {
+    const decision = whichCluster(holdersOf(own), holdersOf(cluster), ANOTHER_SERVICE);
+    const nodesWith = (id: string | undefined): string => namesOf(holdersOf(id)).join(", ");
     return [{
       rule: "S3",
       evidence: `the nodes hold the data of two clusters: ${own} on ${nodesWith(own)}; ` +
         `${cluster} on ${nodesWith(cluster)}`,
-      unblock: `${FIND_OWN_DATA}. Yours may be one that has no quorum now. ` +
-        `Then, unless another service needs that data, ${discard}, and also its file \`latch\` in /var/lib/quorate`,
+      ...decision,
+      unblock: `${decision.unblock}. Yours may be one that has no quorum now`,
       reason,
     }];
   }
-  return [{
-    rule: "S3",
-    evidence:
-      `${node} has data or an identity record of cluster ${cluster}, but this service is cluster ${own}`,
-    unblock: latchAdvice ??
-      `if ${node} belongs to another service, remove the node from this service. If the other cluster is gone for ` +
-        `good, ${movingDataAside(node)}, and also its file \`latch\` in /var/lib/quorate`,
-    reason,
-  }];
+  const evidence =
+    `${node} has data or an identity record of cluster ${cluster}, but this service is cluster ${own}`;
+  if (split !== undefined) {
+    const alike = nodes.filter((facts) => dataAndLatchIds(facts, former)?.join() === split.join());
+    return [{ rule: "S3", evidence, ...dataOrLatch(service, alike, ...split), reason }];
+  }
+  const decision = decide(
+    `find out whether cluster ${cluster} is still needed`,
+    GIVEN_UP_DATA,
+    [`${node} belongs to another service`, "remove the node from this service"],
+    ["that cluster is gone for good", memberAside(service, holder)],
+  );
+  return [{ rule: "S3", evidence, ...decision, reason }];
 }
 
 /**
- * The refusal for data that has another cluster id, but has never been part of any cluster. `unjoined` lists all nodes
+ * The refusal for data that has another cluster id, but has never been part of any cluster. `unjoined` has all nodes
  * with such data.
  */
 function unjoinedData(
-  reason: Reason & { readonly kind: "foreignData" },
-  unjoined: readonly string[],
+  reason: Reason<"foreignData">,
+  unjoined: readonly NodeFacts[],
   { service, voters }: VoterNodes,
 ): Refusal {
   const { node, cluster, own } = reason;
+  const isVoter = voters.includes(node);
   const evidence = `the data on ${node} has the cluster id ${cluster}, but this service is cluster ${own}. ` +
-    "That data cannot serve any cluster as it is";
-  const discardOn = (names: readonly string[]): string =>
-    `unless another service needs that data, ${movingDataAside(names.join(", "))}`;
-  if (voters.includes(node)) {
-    // The advice needs `quorate rebuild`, because without a latch `apply` cannot know that a member's empty directory
-    // is on the right disk.
-    const rebuild = `quorate rebuild ${service} ${node}`;
-    const unblock = `${findCause(node)}, and remove it. Then, ${discardOn([node])}, and run \`${rebuild}\``;
-    return { rule: "S3", evidence, unblock, reason };
-  }
-  return {
-    rule: "S3",
-    evidence: `${evidence}. It may be left from a failed attempt to add a member`,
-    unblock: `${discardOn(unjoined.filter((name) => !voters.includes(name)))}. Then run \`quorate apply\``,
-    reason,
-  };
+    `That data cannot serve any cluster as it is${
+      isVoter ? "" : ". It may be left from a failed attempt to add a member"
+    }`;
+  // A voter needs `quorate rebuild`, because without a latch `apply` cannot know that its empty directory is on the
+  // right disk.
+  const discard = isVoter
+    ? `${
+      dataAside(unjoined.filter((facts) => facts.node === node))
+    }, and run \`quorate rebuild ${service} ${node}\``
+    : dataAside(unjoined.filter((facts) => !voters.includes(facts.node)));
+  const decision = decide(
+    findCause(node),
+    GIVEN_UP_DATA,
+    ["another service needs that data", "remove the node from this service"],
+    ["none does", discard],
+  );
+  return { rule: "S3", evidence, ...decision, reason };
 }
 
 /** Whether the node has the ids of a member that has never joined a cluster, and no latch says otherwise. */
@@ -282,32 +322,25 @@ function conflictingIds({ reason }: Refusal): readonly (string | undefined)[] {
 }
 
 /** The cluster ids of a node's data and of its latch, if they differ and a recovery has replaced neither. */
-function dataAndLatchIds({ view, data, latch }: NodeFacts, former: ReadonlySet<string>) {
+function dataAndLatchIds(
+  { view, data, latch }: NodeFacts,
+  former: ReadonlySet<string>,
+): readonly [held: string, latched: string] | undefined {
   const identity = view?.identity ?? data.identity;
   if (typeof identity === "string" || typeof latch === "string") return undefined;
   const held = identity.clusterId;
   const latched = latch.clusterId;
-  return held === latched || former.has(held) || former.has(latched) ? undefined : { held, latched };
+  return held === latched || former.has(held) || former.has(latched) ? undefined : [held, latched];
 }
 
 /**
- * The advice for a node with the data of one cluster and the latch of another. Only one of the two is wrong, and only an operator
+ * The decision for nodes with the data of one cluster and the latch of another. Only one of the two is wrong, and only an operator
  * knows which: a cluster that was rebuilt by hand looks like one that has started on empty disks.
  */
-function dataOrLatch(
-  node: string,
-  nodes: readonly NodeFacts[],
-  former: ReadonlySet<string>,
-): string | undefined {
-  const splits = nodes.flatMap((facts) => {
-    const split = dataAndLatchIds(facts, former);
-    return split === undefined ? [] : [{ node: facts.node, ...split }];
-  });
-  const own = splits.find((other) => other.node === node);
-  if (own === undefined) return undefined;
-  const alike = splits.filter((other) => other.held === own.held && other.latched === own.latched)
-    .map((other) => other.node).join(", ");
-  return `${FIND_OWN_DATA}. If it is ${own.held}, for example after a rebuild ` +
-    `by hand, keep the data, and move only this service's file \`latch\` in /var/lib/quorate away on ${alike}. If it is ${own.latched}, ` +
-    `keep that file: ${movingDataAside(alike)}`;
-}
+const dataOrLatch = (service: string, nodes: readonly NodeFacts[], held: string, latched: string): Decision =>
+  decide(
+    "check with the service's own client which cluster has your data",
+    GIVEN_UP_DATA,
+    [`it is ${held}, for example after a rebuild by hand`, markAside(service, namesOf(nodes), "latch")],
+    [`it is ${latched}`, dataAside(nodes)],
+  );

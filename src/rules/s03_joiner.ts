@@ -7,10 +7,12 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
+import { decide } from "../model/decision.ts";
 import { hasTrustedList } from "../model/member_lists.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { isCounter } from "../model/position.ts";
+import { markAside } from "../model/procedures.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { RETRY } from "./retry_backoff.ts";
 import type { RuleInput } from "./rule.ts";
@@ -76,16 +78,19 @@ export const servedAloneText = (node: string): string =>
   `${node} has started a cluster of its own instead of joining`;
 
 /** The conflict for a joiner that serves without the earlier voters, and may or may not be the real cluster. */
-export function joinerServesAlone(facts: NodeFacts): readonly Refusal[] {
+export function joinerServesAlone(facts: NodeFacts, service: string): readonly Refusal[] {
   if (!reportsOwnQuorum(facts)) return [];
   const { node } = facts;
   return [{
     rule: "S3",
     evidence:
       `${node} serves without the voters that it was to join, and none of them has confirmed the join`,
-    unblock:
-      `if you have removed those voters yourself, delete the file \`witnesses\` in /var/lib/quorate on ${node}. ` +
-      `Otherwise stop the service on ${node}, and bring those voters back`,
+    ...decide(
+      "find out what has become of those voters",
+      "the writes of the cluster that you give up",
+      ["you have removed them yourself", markAside(service, [node], "witnesses")],
+      ["they still belong to the cluster", `stop the service on ${node}, and bring them back`],
+    ),
     reason: { kind: "joinerServedAlone", node },
   }];
 }

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { movingDataAside } from "../model/manual_work.ts";
+import { whichCluster } from "../model/decision.ts";
 import type { ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -57,20 +57,22 @@ export const quorumNodes = (
   ).map(({ node }) => node);
 
 /** The refusal for groups that stayed the same through all checks. Unless it `isUndecided`, the evidence favours the first. */
-export function twoLeaders(groups: readonly Following[], isUndecided = false): readonly Refusal[] {
+export function twoLeaders(
+  groups: readonly Following[],
+  facts: Observation["nodes"],
+  isUndecided = false,
+): readonly Refusal[] {
   const [likeliest, ...others] = groups;
   if (likeliest === undefined) return [];
   const described = groups.map(({ leader, nodes }) => `member ${leader} leads ${nodes.join(", ")}`);
   const doubted = (isUndecided ? groups : others).flatMap(({ nodes }) => nodes);
-  const giveUp = isUndecided
-    ? `Then, if no client needs the other one, ${movingDataAside("each of its nodes")}`
-    : `If it is that of ${likeliest.nodes.join(", ")}, and no client needs the other one on ` +
-      `${doubted.join(", ")}, ${movingDataAside(doubted.join(", "))}`;
+  const factsOf = ({ nodes }: Following) => nodes.flatMap((node) => facts[node] ?? []);
+  const decision = whichCluster(factsOf(likeliest), others.flatMap(factsOf));
   return [{
     rule: "S3",
     evidence: `two clusters serve at once, each with its own leader and data: ${described.join("; ")}`,
-    unblock: "never give these members the same list while they have different data. " +
-      `Check with the service's own client which cluster has your data. ${giveUp}`,
+    ...decision,
+    unblock: `${decision.unblock}. Never give these members the same list while they have different data`,
     reason: { kind: "twoLeaders", nodes: doubted },
   }];
 }

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { decide } from "../model/decision.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -32,9 +33,12 @@ export function namesake(target: Target, seen: Observation): readonly Refusal[] 
       `${mismatches.map(({ name }) => name).join(", ")}: ` +
       `its data is in ${first.latch.dataPath}, but the service in this config uses ` +
       `${first.dataPath}`,
-    unblock:
-      `if these are two services, rename the service in this config under \`services:\`; if they are the same service, correct its ` +
-      "dataDir under `options:`",
+    ...decide(
+      "compare the two directories",
+      "unknown",
+      ["these are two services", "rename the service in this config under `services:`"],
+      ["they are the same service", "correct its dataDir under `options:`"],
+    ),
     reason: { kind: "foreignData", node: first.name, cluster: first.latch.clusterId },
   }];
 }

@@ -6,6 +6,7 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
+import { decide } from "../model/decision.ts";
 import {
   formerClusters,
   isAdopted,
@@ -45,9 +46,15 @@ export function otherQuorumServes(seen: Observation, answers: readonly NamedQuor
     rule: "S3",
     evidence: `two clusters serve with the same id, each with its own data. One runs on ${own}. ` +
       `The other lists ${theirs}, and answers at ${host}, which ${setting} on ${node} names`,
-    unblock: "check with the service's own client which cluster has your data. " +
-      `If it is the one at ${host}, stop the service on ${own}, and run \`quorate audit --from ${host}\`. ` +
-      `Otherwise stop the other cluster, or remove its hosts from ${setting} if it has to keep running`,
+    ...decide(
+      "check with the service's own client which cluster has your data",
+      "the writes of the cluster that you give up",
+      [`it is the one at ${host}`, `stop the service on ${own}, and run \`quorate audit --from ${host}\``],
+      [
+        `it is the one on ${own}`,
+        `stop the other cluster, or remove its hosts from ${setting} if it has to keep running`,
+      ],
+    ),
     reason: {
       kind: "twoClusters",
       clusters: [...new Set([seen.clusterId ?? other.clusterId, other.clusterId])],

@@ -27,7 +27,7 @@ export function forbidsPrune(seen: Observation, node: string, paths: readonly st
   const refuse = (evidence: string, path?: string): Refusal => ({
     rule: "S14",
     evidence,
-    unblock: `nothing to do: the data is kept; if nobody needs it, delete it on ${node} by hand`,
+    unblock: "nothing to do: the data is kept",
     reason: { kind: "asideNeeded", node, path },
     actionable: false,
   });

@@ -13,6 +13,8 @@
  *
  * @module
  */
+import { whoseData } from "../model/decision.ts";
+import { dataAside } from "../model/procedures.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Reason } from "../model/reason.ts";
@@ -56,7 +58,7 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     return refuse(
       { kind: "unreadable", node, what: "owner" },
       `${node} holds ${data.state === "damaged" ? "damaged " : ""}data, and its member id cannot be read`,
-      `inspect that data; if nobody needs it, move it out of the data directory`,
+      whoseData(facts, `make its ids readable`).unblock,
     );
   }
   const { clusterId, memberId } = data.identity;
@@ -77,11 +79,12 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     return { ...stays, actionable: false };
   }
   if (seen.clusterId !== undefined && clusterId !== seen.clusterId && !wasReplaced) {
-    return refuse(
-      { kind: "foreignData", node, cluster: clusterId, own: seen.clusterId },
-      `the data on ${node} belongs to another cluster, ${clusterId}`,
-      `if nobody needs that data, move it out of the data directory`,
-    );
+    return {
+      rule: "S15",
+      evidence: `the data on ${node} belongs to another cluster, ${clusterId}`,
+      ...whoseData(facts, "remove the node from this service"),
+      reason: { kind: "foreignData", node, cluster: clusterId, own: seen.clusterId },
+    };
   }
   if (seen.state !== "held") {
     return refuse(
@@ -106,8 +109,7 @@ export function forbidsRebuild(seen: Observation, node: string, member: string):
       rule: "S15",
       evidence:
         `${node} holds the data of member ${identity.memberId} of cluster ${identity.clusterId}, not of member ${member}`,
-      unblock:
-        `mount the right disk on ${node}; or, if nobody needs that data, move it out of the data directory`,
+      ...whoseData(facts, `mount the right disk on ${node}`),
       reason: { kind: "wrongData", node, member, holds: identity.memberId },
     };
   }
@@ -148,7 +150,7 @@ function toGainQuorum(seen: Observation, unhealthy: readonly string[]): string {
 
 function toMakeReadable(node: string, facts: NodeFacts | undefined): string {
   if (facts?.data.unreadable) {
-    return `make the files readable; or, if nobody needs them, move them out of ${facts.data.place?.dataPath} on ${node}`;
+    return `make the files readable; or, if nobody needs them, ${dataAside([facts])}`;
   }
   if (!facts?.reached) return `make ${node} reachable`;
   return `mount the data disk of ${node}, or correct the data directory in the service's options`;

@@ -13,6 +13,7 @@
  *
  * @module
  */
+import { followProcedure } from "../model/procedures.ts";
 import { caseTraits, type Change } from "../model/change.ts";
 import { memberById, memberText, type Observation, voters } from "../model/observation.ts";
 import { adviceOf, type Refusal } from "../model/refusal.ts";
@@ -76,8 +77,11 @@ function minorityDiffers(seen: Observation, minority: readonly string[], compari
   if (observers.length > 0) {
     return {
       ...problem,
-      unblock: `Quorate does not manage observers. Stop ${namesOf(seen, observers)} by hand, ` +
-        "move that data aside, and let the observer copy the voters' data",
+      unblock:
+        `Quorate does not manage observers, so ${
+          followProcedure("move-data-aside", `for the data of ${namesOf(seen, observers)}`)
+        }. ` +
+        "Then give the observer its id again, and start it",
       preconditions: [{ kind: "changedByHand", what: "observer" }],
     };
   }

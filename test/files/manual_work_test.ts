@@ -9,19 +9,15 @@ import { files } from "./imports.ts";
 const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = {
   "changes a member list": [
     /same list|(change|add|remove)s? (the|that|this) (members?|list|monitor|server|voter|controller)\b[^.;]* by hand/i,
-    /CHANGING_MEMBERS|movingDataAside|short outage|one server at a time|follow the same leader/,
+    /CHANGING_MEMBERS|Never give|short outage|one server at a time|follow the same leader/,
   ],
   "restarts a working member": [
     /\brestart (the members|the servers|them|that (controller|server|member|monitor)|each(?! client)|all)\b/i,
     /oneAtATime|ONE_AT_A_TIME|outage|clients can wait|Before each restart/,
   ],
-  "takes a member's data away": [
-    /\b(move|delete) (only )?(its|the|their) data( directory)? (away|aside|out|and)\b/i,
-    /movingDataAside/,
-  ],
   "starts a member that Quorate has not identified": [
     /(?<!stop or )\bstart (that|this) (member|server)\b|\bstart (the member|ZooKeeper) on (each|\$\{node\} with)/,
-    /ONLY_ON_OWN_DATA|has the steps under/,
+    /ONLY_ON_OWN_DATA|has the steps under|only if no other node can have/,
   ],
 };
 
@@ -45,7 +41,6 @@ Deno.test("the check of manual advice detects advice that lacks its condition", 
       "give all members the same list",
       "change the members of this ensemble by hand",
       "delete that line, and restart that controller",
-      "stop the service, and delete its data and its marks",
       "start ZooKeeper on each server that is not serving",
     ]
   ) assert.equal(unsafeIn(`unblock: "${advice}"`).length, 1, advice);

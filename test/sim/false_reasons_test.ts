@@ -13,7 +13,7 @@ const lies: readonly Mutant[] = [
     name: "a latch of another member",
     edits: [{
       file: "src/rules/s01_bootstrap.ts",
-      find: 'kind: "latched", node: node.name, member: facts.latch.memberId',
+      find: 'kind: "latched", node: node.name, member: memberId',
       plant: 'kind: "latched", node: node.name, member: "another"',
     }],
   },

@@ -8,6 +8,7 @@ import {
   type Adopt,
   adoptWith,
   type Discovered,
+  followProcedure,
   type FoundHost,
   linesOf,
   type SetupProblem,
@@ -113,8 +114,9 @@ function foreignFileNotes({ name, asks }: FoundHost): readonly SetupProblem[] {
     kind: "note",
     host: name,
     evidence: `the monitor's data directory holds files that are not Ceph's: ${files.join(", ")}`,
-    unblock:
-      "move those files elsewhere: Quorate cannot create a new store in a directory that contains them",
+    unblock: `Quorate cannot create a new store beside them, so ${
+      followProcedure("move-file-aside", "for each")
+    }`,
   }];
 }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { CHANGING_MEMBERS, type HostNode, type Objection, type Observation } from "quorate";
+import { CHANGING_MEMBERS, followProcedure, type HostNode, type Objection, type Observation } from "quorate";
 import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
 import { detailsOf } from "../details.ts";
 
@@ -52,7 +52,7 @@ export function holdsStrangers(
     evidence: `${
       placeOf(monitorOn(node, options)).dataDir
     } on ${node.name} holds files that are not Ceph's: ${files}`,
-    unblock: "move those files out of that directory; the next run continues",
+    unblock: `${followProcedure("move-file-aside", "for each of them")}; the next run continues`,
     reason: { kind: "unsupported", what: "strangeFiles", node: node.name },
     preconditions: [{ kind: "foreignDataRemoved", node: node.name }],
   };

@@ -52,7 +52,7 @@ ceph_needs_room() {
 # Reads: dir (from the caller).
 ceph_needs_own_files() {
 	strangers=$(ceph_strangers "$dir" | paste -s -d ' ' -)
-	[ -z "$strangers" ] || quorate_refuse "the monitor's data directory holds files that are not Ceph's: $strangers" "move them out of $dir"
+	[ -z "$strangers" ] || quorate_refuse "the monitor's data directory holds files that are not Ceph's: $strangers" "follow \`quorate explain move-file-aside\` for each of them in $dir"
 }
 
 # PORT…: tests that no other program uses these ports.

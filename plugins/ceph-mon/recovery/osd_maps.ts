@@ -9,9 +9,9 @@
 import {
   type Asks,
   type Consequences,
+  followProcedure,
   type Objection,
   outputOf,
-  quote,
   type RecoverySource,
   type Surveyed,
 } from "quorate";
@@ -157,16 +157,9 @@ function catchUpAdvice({ node, surveyed }: RecoverySource, osd: NewestOsd, optio
   if (current !== undefined) {
     return `use the store on ${current}, which has that map: add \`--from ${current}\``;
   }
-  const { unit, dataDir } = placeOf(monitorOn(node, options));
-  const update = `runuser -u ceph -- ceph-objectstore-tool --no-mon-config --data-path ${quote(osd.dir)} ` +
-    `--op update-mon-db --mon-store-path ${dataDir}`;
-  const updateCopy = update.replace(dataDir, "/var/lib/ceph/update");
-  const backup = `cp -aL ${dataDir} /var/lib/ceph/mon-before-update`;
-  const caps = `ceph auth caps osd.${osd.id} mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *'`;
-  const how = osd.host === node.name
-    ? `On ${node.name}, run \`systemctl stop ${unit} ceph-osd@${osd.id} && ${backup} && ${update}\``
-    : `On ${node.name}, run \`systemctl stop ${unit} && ${backup}\`. Copy ${dataDir} to /var/lib/ceph/update on ${osd.host}, ` +
-      `for the user ceph, and there run \`systemctl stop ceph-osd@${osd.id} && ${updateCopy}\`. Replace ${dataDir}/store.db on ${node.name} with the result`;
-  return `bring back a monitor with a newer store. If none is left, add the missing maps from that OSD. ${how}. ` +
-    `Then recover. That tool also replaces the OSD's capabilities, so set them again, by default with \`${caps}\`. Then start the OSD`;
+  const { dataDir } = placeOf(monitorOn(node, options));
+  const where = `for ${dataDir} on ${node.name}, with ${osd.dir} on ${osd.host}`;
+  return `bring back a monitor with a newer store. If none is left, ${
+    followProcedure("add-osd-maps", where)
+  }`;
 }

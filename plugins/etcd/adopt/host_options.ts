@@ -61,7 +61,7 @@ export function unsupportedLog(host: MemberHost): readonly SetupProblem[] {
     kind: "readOnly",
     evidence:
       `the write-ahead log directory of ${host.name} (${log}) is a relative path, or overlaps the data directory`,
-    unblock: `to let Quorate make changes, ${movingLogBack(dataDir)}`,
+    unblock: `to let Quorate make changes, ${movingLogBack(log, dataDir)}`,
     effect: { does: "restarts", nodes: [host.name] },
   }];
 }

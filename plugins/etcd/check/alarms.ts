@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type HostNode, type Notice, renderCommand } from "quorate";
+import { followProcedure, type HostNode, type Notice, renderCommand } from "quorate";
 import { etcdctl } from "../etcdctl.ts";
 import { type JsonObject, textsOf } from "./json.ts";
 import { clientUrl, type EtcdOptions } from "../options.ts";
@@ -90,12 +90,8 @@ function adviceFor(
         onEachMember("ctl defrag --command-timeout=5m || break"),
         "ctl alarm disarm",
       ].join("\n");
-      const unblock = [
-        `compact, defragment and disarm the alarm. This discards the history of all keys, and keeps their values. ` +
-        `While all members are up, run as root on ${node.name}:`,
-        script,
-        '# "required revision has been compacted" is harmless. If it fills again, raise ETCD_QUOTA_BACKEND_BYTES.',
-      ].join("\n");
+      const procedure = followProcedure("compact-history", `on ${node.name}`);
+      const unblock = `if clients can do without the history of all keys, ${procedure}, with:\n${ctl}`;
       return { unblock, script };
     }
     case "CORRUPT":

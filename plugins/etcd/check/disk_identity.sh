@@ -191,7 +191,7 @@ etcd_hex() {
 # it, which may be torn. The next join sets it aside.
 etcd_no_data() {
 	etcd_foreign=$(etcd_foreign_files "$1")
-	[ -z "$etcd_foreign" ] || { echo "$1 holds what is not etcd's: $etcd_foreign; if this is the right disk, move that out of the directory" >&2; return 2; }
+	[ -z "$etcd_foreign" ] || { echo "$1 holds what is not etcd's: $etcd_foreign; if this is the right disk, follow \`quorate explain move-file-aside\` for each of them" >&2; return 2; }
 	# A log that is configured or linked elsewhere may be on a disk that is not mounted.
 	etcd_why=3
 	[ -z "$2" ] && [ ! -L "$1/member/wal" ] && ! grep -qsF -- "$1/member/wal" /etc/fstab || etcd_why=2

@@ -191,11 +191,15 @@ export function cannotStart(node: HostNode, seen: Observation, options: EtcdOpti
     );
   }
   const stale = facts?.settings?.[STALE];
+  // Only a member that the others can do without may leave, and join again.
+  const otherwise = seen.state === "held"
+    ? "remove it from `members:`"
+    : "write its new address into the manifest and its certificates (docs/kubeadm.md)";
   return stale === undefined ? undefined : unsupported(
     "address",
     name,
     `the manifest on ${name} has the address ${stale}, which the host no longer has`,
-    `give ${name} that address again; or remove it from \`members:\`, then run \`kubeadm reset\` and \`kubeadm join\` there`,
+    `give ${name} that address again, or ${otherwise}`,
   );
 }
 

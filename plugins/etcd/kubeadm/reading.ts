@@ -8,7 +8,15 @@
  *
  * @module
  */
-import { type Asks, type HostNode, type NodeFacts, type NodeReading, type Notice, readPod } from "quorate";
+import {
+  type Asks,
+  followProcedure,
+  type HostNode,
+  type NodeFacts,
+  type NodeReading,
+  type Notice,
+  readPod,
+} from "quorate";
 import { readEtcd } from "../check/read.ts";
 import { detailsOf } from "../details.ts";
 import type { EtcdOptions } from "../options.ts";
@@ -55,9 +63,14 @@ const IMPOSTOR_TEXT = "etcd has started a cluster of its own, without this membe
  * its member list.
  */
 function asImpostor(reading: NodeReading, isNew: boolean, service: string): NodeReading {
+  const marks = `/var/lib/quorate/${service}`;
   const text = isNew
-    ? `${IMPOSTOR_TEXT}; \`quorate apply\` stops that cluster. If you created the cluster on purpose, delete /var/lib/quorate/${service} on this node`
-    : `${IMPOSTOR_TEXT}. If you restored the data on purpose, delete /var/lib/quorate/${service}/latch on this node`;
+    ? `${IMPOSTOR_TEXT}; \`quorate apply\` stops that cluster. If you created it on purpose, ${
+      followProcedure("move-file-aside", `for ${marks}`)
+    }`
+    : `${IMPOSTOR_TEXT}. If you restored the data on purpose, ${
+      followProcedure("move-file-aside", `for ${marks}/latch`)
+    }`;
   return {
     ...reading,
     impostor: isNew ? "empty" : "unproven",

@@ -47,7 +47,7 @@ etcd_needs_own_binary() {
 # Reads: dir (from the caller).
 etcd_needs_own_files() {
 	foreign=$(etcd_foreign_files "$dir")
-	[ -z "$foreign" ] || quorate_refuse "the data directory holds files that are not etcd's: $foreign" "move them out of $dir"
+	[ -z "$foreign" ] || quorate_refuse "the data directory holds files that are not etcd's: $foreign" "follow \`quorate explain move-file-aside\` for each of them in $dir"
 }
 
 # ENVFILE: tests that the unit can start a joining member. A node without a unit gets one from Quorate.

@@ -9,7 +9,15 @@
  *
  * @module
  */
-import { type Change, type HostNode, isPath, type Observation, type Problem, type Refusal } from "quorate";
+import {
+  type Change,
+  followProcedure,
+  type HostNode,
+  isPath,
+  type Observation,
+  type Problem,
+  type Refusal,
+} from "quorate";
 import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import type { EtcdOptions } from "../options.ts";
 import { inEffect } from "./effective.ts";
@@ -20,8 +28,8 @@ export const isSeparateLog = (log: string, dataDir: string): boolean =>
   isPath(log) && !`${log}/`.startsWith(`${dataDir}/`) && !`${dataDir}/`.startsWith(`${log}/`);
 
 /** The procedure for a log that `options.walDir` cannot name. test/lab/separate_log_test.ts follows it. */
-export const movingLogBack = (dataDir: string): string =>
-  `stop etcd, and move the log to ${dataDir}/member/wal. Then remove the wal-dir setting, and start etcd`;
+export const movingLogBack = (log: string, dataDir: string): string =>
+  `${followProcedure("move-data", `from ${log} to ${dataDir}/member/wal`)}, and remove the wal-dir setting`;
 
 /** What an operator must correct before the data directory can be renamed. */
 export function layoutProblem(
@@ -32,8 +40,10 @@ export function layoutProblem(
   if (inner !== undefined) {
     return {
       evidence: `another etcd runs there with its data in ${inner}, inside this data directory`,
-      unblock:
-        `stop that other etcd, move ${inner} out of the data directory, and start the other etcd with the new path. Do this only while the cluster of the other etcd can lose a member`,
+      unblock: followProcedure(
+        "move-data",
+        `for that other etcd, from ${inner} to a directory outside ${dataDir}`,
+      ),
       kind: "nestedData",
     };
   }
@@ -51,9 +61,7 @@ export function layoutProblem(
   return {
     kind,
     evidence,
-    unblock: `${ifUnused}. Otherwise ${
-      movingLogBack(dataDir)
-    } if it was running before. Do this ${ONE_AT_A_TIME}${inConfig}`,
+    unblock: `${ifUnused}. Otherwise ${movingLogBack(log, dataDir)}. Do this ${ONE_AT_A_TIME}${inConfig}`,
     effect: { does: "stops", otherwise: ifUnused },
   };
 }

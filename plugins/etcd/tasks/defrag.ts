@@ -175,8 +175,7 @@ function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
       rule: "S6",
       evidence:
         "the history is not compacted, because a cluster of fewer than 3 voters is unavailable during the defragmentation that must follow",
-      unblock:
-        "raise ETCD_QUOTA_BACKEND_BYTES, or run the commands that `quorate plan` prints for the alarm when clients can wait",
+      unblock: "raise ETCD_QUOTA_BACKEND_BYTES, or follow the advice for the alarm when clients can wait",
       reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: count },
       preconditions: [{ kind: "configured", key: "options.env.ETCD_QUOTA_BACKEND_BYTES" }],
     };
@@ -292,7 +291,7 @@ const disarm: Task<Bound> = {
         mib(stuck.quota)
       }`,
       unblock:
-        "delete keys, or raise ETCD_QUOTA_BACKEND_BYTES under options.env; `quorate apply` then clears the alarm",
+        "raise ETCD_QUOTA_BACKEND_BYTES under options.env, or let the clients store less; `quorate apply` then clears the alarm",
       reason: { kind: "unsupported", what: "liveData" },
       preconditions: [{ kind: "configured", key: "options.env.ETCD_QUOTA_BACKEND_BYTES" }],
     };

@@ -66,7 +66,7 @@ kafka_topic_dirs() (
 			continue
 		fi
 		if ! quorate_is_bare "$dir"; then
-			quorate_refuse "$dir holds data that is not of broker $id in cluster $cluster" "correct log.dirs, or move that data away"
+			quorate_refuse "$dir holds data that is not of broker $id in cluster $cluster" "correct log.dirs, or follow \`quorate explain move-data-aside\` for $dir"
 			exit
 		fi
 		kafka_needs_mounted_disk "$dir" || exit

@@ -3,7 +3,14 @@
  *
  * @module
  */
-import { type Change, type HostNode, memberOn, type Objection, type Observation } from "quorate";
+import {
+  type Change,
+  followProcedure,
+  type HostNode,
+  memberOn,
+  type Objection,
+  type Observation,
+} from "quorate";
 import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { combinedOn, isBroker, isCombined } from "./broker.ts";
@@ -44,7 +51,9 @@ export function forbidsWithBrokers(
     `${name} is also a broker, so Quorate neither fences it nor sets its data aside`,
     isMissing
       ? `mount the right disk on ${name}; if the data is gone for good, remove ${name} from \`members:\`, apply, and add it again`
-      : `run \`quorate maintain ${name}\`, move only ${options.dataDir}/__cluster_metadata-0 out of Kafka's directories, ` +
+      : `run \`quorate maintain ${name}\`, ${
+        followProcedure("move-file-aside", `for ${options.dataDir}/__cluster_metadata-0 there`)
+      }, ` +
         "and end the maintenance with `--done`",
   );
 }

@@ -9,6 +9,7 @@
 import {
   type Asks,
   type Consequences,
+  followProcedure,
   type LogEnd,
   type Objection,
   outputOf,
@@ -115,9 +116,8 @@ function brokerLogsOf({ surveyed }: RecoverySource, cluster: string | undefined)
   return [...onDisk, ...registered];
 }
 
-const IF_AHEAD =
-  "A broker that is ahead will crash: then move __cluster_metadata-0 out of its log directories, keep " +
-  "that copy, and start the broker. It gives up the topics that this log lacks";
+const IF_AHEAD = "A broker that is ahead will crash, and gives up the topics that this log lacks: " +
+  `${followProcedure("move-file-aside", "for its __cluster_metadata-0")}, and start it`;
 
 export function controllerConsequences(source: RecoverySource, options: KafkaKraftOptions): Consequences {
   const chosen = source.surveyed[source.node.name];
@@ -189,7 +189,8 @@ function toGetNewerLog(
   const brokerLog = broker.place === undefined
     ? "that broker's __cluster_metadata-0"
     : `${broker.place}/__cluster_metadata-0`;
-  return `bring back a controller with a newer log. If none is left, use the broker's log. On ${node.name}, stop ${options.unit}, ` +
-    `and move all files except quorum-state and quorate-recovery from ${options.dataDir}/__cluster_metadata-0 to a backup ` +
-    `directory. Copy all files except quorum-state from ${brokerLog} in their place, for the same owner. Then recover`;
+  const where = `for ${options.dataDir}/__cluster_metadata-0 on ${node.name}, with ${brokerLog}`;
+  return `bring back a controller with a newer log. If none is left, ${
+    followProcedure("use-broker-log", where)
+  }`;
 }

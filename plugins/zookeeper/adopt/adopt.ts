@@ -43,7 +43,7 @@ export const adoptZooKeeper: Adopt = adoptWith({
   // Quorate changes nothing until the ensemble has a name, and for that all voters must serve (ensemble_name.ts).
   rejoin:
     "If the list of the others lacks such a server, run init without its host, and then add it to `members:`. " +
-    "Otherwise give it a data directory with only `myid` and an empty version-2, and an empty dataLogDir if it has one. " +
+    "Otherwise, once its data is aside, create `myid` and an empty version-2 in its data directory. " +
     "Write the list of the others and db.autocreate=false into its zoo.cfg, and start it while the others serve. Then run init again",
   keepingSettings: { configureMembers: "false" },
   read,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isNowhere, obstacleOn, sameOn, type SetupProblem, type Wishes } from "quorate";
+import { followProcedure, isNowhere, obstacleOn, sameOn, type SetupProblem, type Wishes } from "quorate";
 import { isWildcard } from "../address.ts";
 import { sessionsAreLocal } from "../check/read.ts";
 import { PORTS } from "../forbids.ts";
@@ -99,7 +99,7 @@ const sharedValues = (first: FoundServer, givenOptions: Wishes): readonly Shared
     kind: "stop",
     valueOn: ({ zk }) => zk && (ownLogDir(zk) === undefined ? "no" : "yes"),
     evidence: "only some servers have a dataLogDir",
-    ...withRestart("move the logs of the others into a dataLogDir, too, as docs/zookeeper.md says"),
+    ...withRestart(followProcedure("move-data", "to give the others a dataLogDir too")),
   },
   onAllOrNone((zk) => sessionsAreLocal(zk.settings), "localSessionsEnabled differs"),
   onAllOrNone(

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isPath, type SetupProblem, type Wishes } from "quorate";
+import { followProcedure, isPath, type SetupProblem, type Wishes } from "quorate";
 import {
   boundTo,
   type FoundServer,
@@ -94,7 +94,7 @@ function directoryLimit(zk: FoundServer): SetupProblem | undefined {
   if (isNested) {
     return readOnly(
       `its data directory ${dataDir} and its log directory ${logs} are nested, but Quorate must rename them separately`,
-      "while the server is stopped, move the inner directory out of the outer one, and correct dataDir and dataLogDir in zoo.cfg",
+      followProcedure("move-data", "from the inner directory to one outside the other"),
     );
   }
   return undefined;
@@ -181,7 +181,10 @@ function foreignFiles(zk: FoundServer): SetupProblem | undefined {
       `a repair renames this server's data directories, but they contain files that do not belong to ZooKeeper: ${
         zk.foreign.join(", ").slice(0, 300)
       }`,
-      `move these files out of ${[...new Set([trimmed(dataDir), logs])].join(" and ")}`,
+      followProcedure(
+        "move-file-aside",
+        `for each of them in ${[...new Set([trimmed(dataDir), logs])].join(" and ")}`,
+      ),
     );
   }
   return undefined;

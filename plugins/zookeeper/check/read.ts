@@ -7,6 +7,7 @@
 import {
   type Asked,
   type Asks,
+  followProcedure,
   type HostNode,
   type NodeReading,
   type Notice,
@@ -347,8 +348,8 @@ function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly No
     code: "disk",
     certainty: "proven",
     text:
-      `ZooKeeper has its log in ${used}, but options.dataLogDir is ${dataLogDir}: move the log to the configured directory, as ` +
-      "docs/zookeeper.md says, or correct the option",
+      `ZooKeeper has its log in ${used}, but options.dataLogDir is ${dataLogDir}: correct the option, or ` +
+      followProcedure("move-data", `from ${used}/version-2 to ${dataLogDir}/version-2`),
     effect: { does: "restarts", otherwise: "correct options.dataLogDir" },
   }];
 }

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Asks, linesOf, type Notice, outputOf } from "quorate";
+import { type Asks, decide, followProcedure, linesOf, type Notice, outputOf } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 
 /** The exit code of `zk_read_member` at a standalone server. */
@@ -34,16 +34,29 @@ function standaloneCause(config: string, lines: readonly string[]): string {
  * A disabled unit keeps a reboot and `apply` from starting the server, and lets `recover --from` choose a disk. Even without clients,
  * the server uses zxids to expire sessions. On its return it would skip the ensemble's writes with those zxids.
  *
- * The disk of a stopped server does not always show that it ran standalone. So the other histories are renamed before the lists are
+ * The disk of a stopped server does not always show that it ran standalone. So the other histories are moved aside before the lists are
  * corrected: otherwise the next check could take them for copies of one history, and advise starting them.
  */
 export const rejoinSafely = (unit: string): string =>
-  `stop the clients, note the zxids that \`srvr\` reports, run \`systemctl disable --now ${unit}\`, and copy the data directory. ` +
-  "Quorate cannot always see this fault on a stopped server, so decide now. A session is a write too: list each server under its own id in " +
-  "zoo.cfg, and enable and start the unit only if no client has connected to any server meanwhile, and the others have had no quorum. " +
-  "Otherwise keep only one history, and lose the writes of the others. If the others have a quorum, correct the list and run " +
-  "`quorate rebuild SERVICE NODE`. If not, choose one NODE, stop all other servers and rename their dataDir and dataLogDir, " +
-  "and only then correct the lists and run `quorate recover SERVICE --from NODE`";
+  decide(
+    `stop the clients, note the zxids that \`srvr\` reports, and run \`systemctl disable --now ${unit}\`. ` +
+      "Quorate cannot always see this fault on a stopped server, so decide now",
+    OTHER_HISTORIES,
+    ["the others have a quorum", "correct the list, and run `quorate rebuild SERVICE NODE`"],
+    [
+      "they have had none, and no client has opened a session on any server meanwhile",
+      "list each server under its own id in zoo.cfg, and enable and start the unit",
+    ],
+    [
+      "a client has",
+      `choose one NODE, and ${
+        followProcedure("move-data-aside", "for the dataDir and dataLogDir of all other servers")
+      }. ` +
+      "Only then correct the lists, and run `quorate recover SERVICE --from NODE`",
+    ],
+  ).unblock;
+
+const OTHER_HISTORIES = "the writes of each history that is not kept";
 
 /**
  * Reports a member that runs standalone. A package starts a standalone server on any new host, so only a
@@ -57,7 +70,7 @@ export function standaloneNotices(asks: Asks, { config, unit }: ZooKeeperOptions
       certainty: "proven",
       text: standaloneRisk(config, lines),
       cure: rejoinSafely(unit),
-      loses: "the writes of each history that is not kept",
+      loses: OTHER_HISTORIES,
     }]
     : [];
 }

@@ -107,7 +107,7 @@ zk_needs_room() {
 zk_needs_own_files() {
 	for one; do
 		zk_scan "$one" 2>/dev/null || [ -z "$zk_foreign" ] ||
-			{ quorate_refuse "$one holds files that are not ZooKeeper's: $zk_foreign" "move them out of that directory"; return; }
+			{ quorate_refuse "$one holds files that are not ZooKeeper's: $zk_foreign" "follow \`quorate explain move-file-aside\` for each of them"; return; }
 	done
 }
 

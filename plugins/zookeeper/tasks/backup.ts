@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type BackupCommands, fullBackupTitles, type NodeReading, sh } from "quorate";
+import { type BackupCommands, followProcedure, fullBackupTitles, type NodeReading, sh } from "quorate";
 import { purgesLogs } from "../settings/numbers.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 
@@ -32,6 +32,6 @@ export function withPurgeNotice(reading: NodeReading): NodeReading {
   if (!isKnown || purgesLogs(settings)) return reading;
   const text =
     'ZooKeeper never purges its logs, so they will fill the disk: set autopurge.purgeInterval: "1" under options.settings. ' +
-    "If a disk is already full, first run `zkCleanup.sh -n 3` (the class PurgeTxnLog) there; never delete logs by hand";
+    `If a disk is already full, first ${followProcedure("purge-logs", "there")}`;
   return { ...reading, notices: [...notices, { code: "disk", certainty: "proven", text }] };
 }

@@ -11,44 +11,24 @@ import type { Refusal } from "../../model/refusal.ts";
 import type { Remedy } from "../../model/remedy.ts";
 import type { ClosedWay, Way } from "../../model/way.ts";
 
-/** What the operator does, by kind. */
-export interface Actions {
+/**
+ * All that `Next` and `Other` may say: five kinds of advice, or else where the rest of the log is. An action that fits
+ * none of them is not advice (docs/design/outages.md).
+ */
+export type Actions = Commands & Cures & Returns & Processes & Decisions & Fallbacks & {
+  /** The advice of a refusal. Its type demands a remedy, a precondition or a decision (`src/model/refusal.ts`). */
+  readonly follow: { readonly advice: string };
+  readonly liftObjections: { readonly objections: readonly Refusal[] };
+};
+
+/** A command of Quorate, or an edit of its config, that the rules have permitted on the same facts. */
+interface Commands {
   /** Run `apply`. First fix the members that have `failed`, are `frozen`, or whose hosts have `moved` to another address. */
   readonly apply: {
     readonly change: Change;
     readonly failed: readonly string[];
     readonly frozen: readonly string[];
     readonly moved: readonly NodeFacts[];
-  };
-  readonly wait: { readonly why: string };
-  /** Follow the advice that a rule or a plugin has written. */
-  readonly follow: { readonly advice: string };
-  /** Find and fix the cause on this node. `advice` also says what Quorate will do if the operator does not. */
-  readonly fixCause: { readonly advice: string; readonly node: string };
-  readonly liftObjections: { readonly objections: readonly Refusal[] };
-  readonly removeObstacles: { readonly obstacles: readonly Obstacle[] };
-  readonly fixErrors: { readonly failed: readonly string[] };
-  /** Fix the members of a cluster of which no host has any data. `advice` says how to continue. */
-  readonly fixBeforeFirstStart: { readonly failed: readonly string[]; readonly advice: string };
-  /** State in the config that the data is this service's, with these `members` or else with `existing: true`. */
-  readonly claimData: { readonly members: readonly string[] | undefined };
-  readonly startByHand: { readonly nodes: readonly string[] };
-  /** Bring `count` of these nodes back. `objection`: why `apply` would still not start their members. */
-  readonly bringBack: {
-    readonly count: number;
-    readonly nodes: readonly string[];
-    readonly obstacles: readonly Obstacle[];
-    readonly unlistedUrls: readonly string[];
-    readonly objection: Refusal | undefined;
-  };
-  /**
-   * Enough members run, but they have no leader. `isExplained`: the obstacles, or a cause that the plugin knows,
-   * explain why.
-   */
-  readonly enableElection: {
-    readonly nodes: readonly string[];
-    readonly obstacles: readonly Obstacle[];
-    readonly isExplained: boolean;
   };
   readonly rebuild: {
     readonly node: string;
@@ -60,20 +40,62 @@ export interface Actions {
   readonly replace: { readonly node: string };
   /** Run `recover` or `restore` with these arguments. */
   readonly newCluster: { readonly args: readonly string[]; readonly toLift: readonly Refusal[] };
-  readonly finishRecovery: Actions["newCluster"] & { readonly isSurveyed: boolean };
-  readonly awaitDisk: { readonly args: readonly string[]; readonly obstacles: readonly Obstacle[] };
-  readonly testDisks: { readonly args: readonly string[]; readonly suspects: readonly NodeFacts[] };
+  readonly finishRecovery: Commands["newCluster"] & { readonly isSurveyed: boolean };
   /** Find out whether `recover` can use the damaged data on these nodes. `args` is its dry run. */
   readonly surveyDisks: { readonly args: readonly string[]; readonly nodes: readonly string[] };
+  /** List the cluster's present hosts in the config. */
+  readonly listHosts: { readonly advice: string };
+  readonly searchWider: Readonly<Record<never, never>>;
+}
+
+/** The cure of a failed test. It comes from the same finding as the cause that the screen shows. */
+interface Cures {
+  readonly cure: { readonly tests: readonly Pick<Problem, "unblock">[] };
+  /**
+   * Enough members run, but they have no leader. `isExplained`: the obstacles, or a cause that the plugin knows,
+   * explain why.
+   */
+  readonly enableElection: {
+    readonly nodes: readonly string[];
+    readonly obstacles: readonly Obstacle[];
+    readonly isExplained: boolean;
+  };
+}
+
+/** A host or a disk comes back. */
+interface Returns {
+  /** Bring `count` of these nodes back. `objection`: why `apply` would still not start their members. */
+  readonly bringBack: {
+    readonly count: number;
+    readonly nodes: readonly string[];
+    readonly obstacles: readonly Obstacle[];
+    readonly unlistedUrls: readonly string[];
+    readonly objection: Refusal | undefined;
+  };
+  readonly awaitDisk: { readonly args: readonly string[]; readonly obstacles: readonly Obstacle[] };
   readonly findSnapshot: Readonly<Record<never, never>>;
+}
+
+/** A named process is stopped, started or left alone, or Quorate gets its access back. */
+interface Processes {
+  readonly wait: { readonly why: string };
+  readonly removeObstacles: { readonly obstacles: readonly Obstacle[] };
+  readonly startByHand: { readonly nodes: readonly string[] };
+  readonly testDisks: { readonly args: readonly string[]; readonly suspects: readonly NodeFacts[] };
+}
+
+/** A decision that only the operator can make. The other answers are further options, each with its own loss. */
+interface Decisions {
+  /** State in the config that the data is this service's, with these `members` or else with `existing: true`. */
+  readonly claimData: { readonly members: readonly string[] | undefined };
   /** Bring back data that Quorate has set aside. */
   readonly copyBack: { readonly advice: string };
-  /** Fix these members, none of which has ever been in a quorum. */
-  readonly fixFirstStart: { readonly failed: readonly string[] };
-  /** Cure what these tests have found. */
-  readonly cure: { readonly tests: readonly Problem[] };
-  readonly speedUp: { readonly node: string };
-  readonly searchWider: Readonly<Record<never, never>>;
+}
+
+interface Fallbacks {
+  /** These members have logged an error that no test explains. `advice` also says what Quorate does meanwhile. */
+  readonly readLog: { readonly nodes: readonly string[]; readonly advice?: string };
+  readonly explain: { readonly node: string };
 }
 
 type Action = {

@@ -4,35 +4,38 @@
  * @module
  */
 import { causesIn } from "../../model/causes.ts";
-import { quorumOf } from "../../model/quorum.ts";
+import { meetsEveryMajority } from "../../model/quorum.ts";
 import type { ReasonKind } from "../../model/reason.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Remedy } from "../../model/remedy.ts";
 import { votersOf } from "../../model/voters.ts";
 import type { Way } from "../../model/way.ts";
 import type { Consequences } from "../../playbook/contract/plugin.ts";
-import { droppedData } from "../../playbook/survey/lost_writes.ts";
+import {
+  droppedData,
+  hasEveryWrite,
+  intactVoters,
+  nodesAhead,
+  noLossText,
+} from "../../playbook/survey/lost_writes.ts";
 import { mayBeBehind } from "../../playbook/survey/newer_snapshot.ts";
-import { isAhead } from "../../playbook/survey/survivors.ts";
 import type { MemberDatabase } from "../../rules/recovery/s19_member_database.ts";
 import { dispensableVoters, hasIntactData } from "../../rules/recovery/s19_never_started.ts";
 import type { Recovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
 import { divergedOnDisk } from "../../rules/s27_stored_histories.ts";
+import { FORMER_CLUSTER } from "../../rules/s01_bootstrap.ts";
 import type { Input } from "../input.ts";
 import type { Copies } from "./copies.ts";
 import { failedAmong } from "./own_errors.ts";
 
 export const UNKNOWN_LOSS = "unknown";
-export const FORMER_CLUSTER = "all data of the former cluster, if there was one";
 export const NOT_ON_DISK = "any write that this disk lacks";
 export const SINCE_SNAPSHOT = "all writes since that snapshot";
-const MOVED_DATA = "the writes in any data that you move aside";
 const OTHER_HISTORIES = "the writes of each history that is not kept";
 
 /**
- * The writes that a repair within the same cluster may lose. Each acknowledged write is on a majority of the voters,
- * and any two majorities share a voter. So no write is lost if a majority has its own data, and all members have one
- * history.
+ * The writes that a repair within the same cluster may lose. It loses none if all members have one history, and the
+ * intact disks meet every majority.
  */
 export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target">): Way["loses"] {
   if (seen.conflicts.length > 0) return UNKNOWN_LOSS;
@@ -45,8 +48,8 @@ export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target
   if (seen.state !== "lost" || causes !== undefined) return causes?.loses ?? UNKNOWN_LOSS;
   const listed = votersOf(seen);
   const voters = listed.length > 0 ? listed : target.desired.map(({ name }) => name);
-  const intact = voters.filter((node) => hasIntactData(seen.nodes[node]));
-  if (intact.length >= quorumOf(voters.length, 0).needed) return null;
+  const intact = voters.filter((node) => hasIntactData(seen, node));
+  if (meetsEveryMajority(intact.length, voters.length)) return null;
   const dispensable = dispensableVoters(target, seen);
   const unread = voters.filter((node) =>
     (seen.nodes[node]?.data.state ?? "unknown") === "unknown" && !dispensable.includes(node)
@@ -66,17 +69,13 @@ const COMMAND_LOSSES: ReadonlyMap<string | undefined, string> = new Map([
 ]);
 
 /** The writes that the first data-discarding remedy may lose. */
-export const lossOfCommands = (remedies: readonly Remedy[]): string | undefined =>
+const lossOfCommands = (remedies: readonly Remedy[]): string | undefined =>
   remedies.flatMap((remedy) => remedy.do === "quorate" ? COMMAND_LOSSES.get(remedy.args[0]) ?? [] : [])[0];
 
 /** By reason: what the advice of its refusal may lose. */
 const REASON_LOSSES: Readonly<Partial<Record<ReasonKind, string>>> = {
-  holdsData: MOVED_DATA,
-  runs: MOVED_DATA,
   vanished: FORMER_CLUSTER,
   diverged: OTHER_HISTORIES,
-  twoClusters: OTHER_HISTORIES,
-  twoLeaders: OTHER_HISTORIES,
 };
 
 /** The advice for these reasons touches no data. */
@@ -94,25 +93,50 @@ export function lossOfAdvice(input: Input, { loses, reason, remedies = [] }: Ref
   return lossOfCommands(remedies) ?? (reason && REASON_LOSSES[reason.kind]) ?? UNKNOWN_LOSS;
 }
 
-export function lossOfRecovery(input: Input, copies: Copies, recovery: Recovery): string {
+/**
+ * What the advice of the objections to a refused command may lose. It shares that command's loss only if it says to
+ * repeat the command.
+ */
+export function lossOfObjections(input: Input, command: string, objections: readonly Refusal[]): string {
+  const losses = objections.map((objection) =>
+    objection.remedies?.some((remedy) => remedy.do === "again")
+      ? COMMAND_LOSSES.get(command)
+      : lossOfAdvice(input, objection)
+  );
+  return [...new Set(losses.flatMap((loss) => loss ?? UNKNOWN_LOSS))].join(", and ");
+}
+
+/** What a recovery may lose, including what the plugin drops. */
+export function lossOfRecovery(
+  input: Input,
+  copies: Copies,
+  recovery: Recovery,
+  consequences: Consequences,
+): string {
   if (recovery.kind === "decided") return "any write that the disk of the interrupted recovery lacked";
-  const diskOf = (name: string) => recovery.survivors.find(({ node }) => node.name === name);
-  const chosen = diskOf(recovery.node.name);
-  const voters = recovery.voters.length > 0 ? recovery.voters : input.target.desired.map(({ name }) => name);
-  const dispensable = dispensableVoters(input.target, input.seen, copies.surveyed);
-  const mayHaveMore = voters.filter((voter) => {
-    const disk = diskOf(voter);
-    if (disk === undefined) return !dispensable.includes(voter);
-    return copies.surveyed !== undefined && chosen !== undefined && isAhead(disk.log, chosen.log);
-  });
+  const { target, seen } = input;
+  const inSnapshot = onlyInSnapshot(input, copies, recovery.node.name);
+  // Without a survey, neither the ends of the logs nor the newest member list are known.
+  const isSurveyed = copies.surveyed !== undefined;
+  if (isSurveyed && hasEveryWrite(recovery) && inSnapshot.length === 0) {
+    const dropped = allDropped(consequences).join(", and ");
+    return dropped === "" ? noLossText(recovery) : `${dropped}; otherwise ${noLossText(recovery)}`;
+  }
+  const voters = recovery.voters.length > 0 ? recovery.voters : target.desired.map(({ name }) => name);
+  const intact = intactVoters({ ...recovery, voters });
+  const excused = [...intact, recovery.node.name, ...dispensableVoters(target, seen, copies.surveyed)];
+  const unknown = meetsEveryMajority(intact.length, voters.length)
+    ? []
+    : voters.filter((voter) => !excused.includes(voter));
+  const mayHaveMore = [...new Set([...unknown, ...isSurveyed ? nodesAhead(recovery) : []])].sort();
+  const gap = recovery.survivors.find(({ node }) => node.name === recovery.node.name)?.gap;
   const losses: string[] = [];
   if (recovery.later) losses.push("all writes since the earlier recovery");
   if (recovery.diverged) losses.push(OTHER_HISTORIES);
   if (mayHaveMore.length > 0) losses.push(`any write that reached only ${mayHaveMore.join(" or ")}`);
-  losses.push(...onlyInSnapshot(input, copies, recovery.node.name));
-  if (chosen?.gap) losses.push(`the damaged end of the log (${chosen.gap})`);
-  // The ends of the logs are estimates until the service has loaded the data, so a loss is never ruled out.
-  return losses.length === 0 ? NOT_ON_DISK : losses.join(", and ");
+  losses.push(...inSnapshot);
+  if (gap) losses.push(`the damaged end of the log (${gap})`);
+  return withDroppedData(losses.length === 0 ? NOT_ON_DISK : losses.join(", and "), consequences);
 }
 
 export const lossOfDatabase = (input: Input, copies: Copies, { node, revision }: MemberDatabase): string =>
@@ -123,6 +147,11 @@ function onlyInSnapshot({ seen }: Input, { snapshot, surveyed }: Copies, node: s
   return [`possibly the later writes in snapshot ${snapshot.name}`];
 }
 
+const allDropped = (consequences: Consequences): readonly string[] => [
+  ...consequences.revokes ?? [],
+  ...droppedData(consequences),
+];
+
 /** Adds what the plugin says that a new cluster drops or revokes. */
 export const withDroppedData = (loss: string, consequences: Consequences): string =>
-  [loss, ...consequences.revokes ?? [], ...droppedData(consequences)].join(", and ");
+  [loss, ...allDropped(consequences)].join(", and ");

@@ -3,8 +3,9 @@
  *
  * @module
  */
+import { findCause } from "../../model/diagnosis.ts";
 import { type ManualEffect, oneAtATime } from "../../model/manual_work.ts";
-import { memberOn, takesPart, voters } from "../../model/observation.ts";
+import { type Member, memberOn, takesPart, voters } from "../../model/observation.ts";
 import type { Problem } from "../../model/problem.ts";
 import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { during } from "../../playbook/projection.ts";
@@ -57,21 +58,26 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
     return withSentence({ ...problem, effect }, `Do the ${verb} ${how}`);
   }
 
-  const { node, objection } = first;
-  const names = [...new Set(forbidding.map((one) => one.node))].join(" or ");
-  const isTooSmall = objection.reason?.kind === "restartStopsAll";
-  const why = isTooSmall ? "a cluster of fewer than 3 voters does not serve meanwhile" : objection.evidence;
-  const ban = `do not ${verb} ${names} now, although the fix needs that: ${why} (${objection.rule})`;
-  const before = effect.otherwise ?? withoutLostHosts(input, effect, objection) ??
-    whatComesFirst(input, problem, objection);
+  const { objection } = first;
   const remedies = problem.remedies?.filter((remedy) => remedy.do !== "unit" && remedy.do !== "run");
   const forbidden = { ...problem, effect, ...remedies && { remedies } };
-  if (before === undefined) {
-    const unblock = `${ban}. ${noSafeAction(node)}`;
-    return { ...forbidden, unblock, firstStep: unblock };
+  const isTooSmall = objection.reason?.kind === "restartStopsAll";
+  const why = isTooSmall ? "a cluster of fewer than 3 voters does not serve meanwhile" : objection.evidence;
+  // A cure never waits for its own result. If it costs only a pause, the advice stays whole, and names that cost.
+  const costsOnlyPause = forbidding.every((one) => isLasting(input, problem, one.objection));
+  if (costsOnlyPause) {
+    return withSentence(
+      forbidden,
+      `For that ${verb}, choose a time when clients can wait: ${why} (${objection.rule})`,
+    );
   }
-  const firstStep = `${before}. But ${ban}`;
-  const hasLaterWork = effect.otherwise === undefined && problem.unblock !== undefined;
+
+  const names = [...new Set(forbidding.map((one) => one.node))].join(" or ");
+  const ban = `do not ${verb} ${names} now, although the fix needs that: ${why} (${objection.rule})`;
+  const before = effect.otherwise ?? whatComesFirst(input, problem, objection);
+  const firstStep = before === undefined ? `${ban}. First ${findCause(first.node)}` : `${before}. But ${ban}`;
+  const hasLaterWork = before !== undefined && effect.otherwise === undefined &&
+    problem.unblock !== undefined;
   return {
     ...forbidden,
     firstStep,
@@ -87,9 +93,6 @@ function withSentence<Advised extends Problem>(problem: Advised, sentence: strin
     ...firstStep && { firstStep: `${firstStep}. ${sentence}` },
   };
 }
-
-export const noSafeAction = (node: string): string =>
-  `Quorate knows no action that is safe and would help; \`quorate explain ${node}\` shows the evidence`;
 
 /** The declared effect, or else the one that follows from the remedies and the preconditions. */
 function effectOf(problem: Problem): ManualEffect | undefined {
@@ -157,44 +160,36 @@ function commandsFor({ target }: Input, effect: ManualEffect, nodes: readonly st
 }
 
 /**
- * The additional advice if unreachable hosts block the manual work. They may be gone for good, and Quorate may be
- * unable to replace them before that work is done.
+ * Whether the objection protects only availability (S6), and may last until this very problem is fixed: the cluster is
+ * too small, the problem keeps the missing voter out, or Quorate cannot replace that voter's lost host before the fix.
  */
-function withoutLostHosts({ seen }: Input, { byHand }: ManualEffect, { rule }: Refusal): string | undefined {
+function isLasting({ seen }: Input, problem: Problem, { rule, reason }: Refusal): boolean {
+  if (reason?.kind === "restartStopsAll") return true;
   const down = voters(seen).filter(({ health }) => health !== "healthy");
-  const areLost = down.length > 0 &&
-    down.every(({ health, node = "" }) => health === "unhealthy" && !seen.nodes[node]?.reached);
-  if (!byHand || rule !== "S6" || !areLost) return undefined;
-  const names = down.map(({ node, name }) => node ?? name).join(", ");
-  return `first bring ${names} back or, if that is impossible, choose a time when clients can wait`;
+  const isKeptOut = ({ health, node = "" }: Member): boolean =>
+    waitsForOthers(problem, node) ||
+    (problem.effect?.byHand === true && health === "unhealthy" && !seen.nodes[node]?.reached);
+  return rule === "S6" && down.length > 0 && down.every(isKeptOut);
 }
 
-/**
- * The advice that clears the objection. Undefined if that would also need a forbidden stop, or the very fix that the
- * objection blocks.
- */
+/** The advice that clears the objection. Undefined if that would also need a forbidden stop, or this very fix. */
 function whatComesFirst(input: Input, problem: Problem, objection: Refusal): string | undefined {
-  if (objection.reason?.kind === "restartStopsAll") {
-    const canAddMembers = input.target.policy.readOnly === undefined && !problem.effect?.byHand;
-    return `first ${canAddMembers ? "add members, or " : ""}choose a time when clients can wait`;
-  }
   const effect = effectOf(objection);
   if (effect !== undefined) {
     const isForbidden = votersAtStake(input, effect).some((node) => objectionsToStop(input, node).length > 0);
     return isForbidden ? effect.otherwise : judgeAdvice(input, objection).unblock;
   }
-  const cutOff = problem.preconditions?.flatMap((one) => one.kind === "portOpen" ? one.from : []) ?? [];
   const toRepair = preconditionsOf(objection).flatMap((one) =>
     one.kind === "serviceWorks" ? one.node ?? [] : []
   );
   if (toRepair.length === 0) return objection.unblock;
-  // These members are healthy. They would be down only as a result of following this same advice.
-  if (toRepair.every((node) => memberOn(input.seen, node)?.health === "healthy")) return undefined;
-  const waiting = toRepair.find((node) => waitsForOthers(problem, node));
-  if (waiting !== undefined) {
-    return `${waiting} cannot be repaired before this fix, so choose a time when clients can wait`;
-  }
-  const others = toRepair.filter((node) => !cutOff.includes(node) && !mayCarryQuorum(input.seen, node));
+  const cutOff = problem.preconditions?.flatMap((one) => one.kind === "portOpen" ? one.from : []) ?? [];
+  // A healthy member would be down only as a result of following this same advice.
+  const others = toRepair.filter((node) =>
+    memberOn(input.seen, node)?.health !== "healthy" && !waitsForOthers(problem, node) &&
+    !cutOff.includes(node) &&
+    !mayCarryQuorum(input.seen, node)
+  );
   return others.length === 0 ? undefined : `first repair ${others.join(", ")}`;
 }
 

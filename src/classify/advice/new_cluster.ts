@@ -6,7 +6,6 @@
 import { hasMoved, reportsDamage } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { preconditionsOf, type Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
 import { survivorsOf } from "../../playbook/survey/survivors.ts";
 import { recoveryNotNeeded } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
@@ -18,7 +17,7 @@ import { neverHadQuorum } from "../never_formed.ts";
 import { afterStopOf } from "../recovery.ts";
 import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import { type Copies, surveyOf } from "./copies.ts";
-import { lossOfCommands, UNKNOWN_LOSS } from "./loss.ts";
+import { lossOfObjections } from "./loss.ts";
 import { awaitedDisks, recoveries } from "./recover.ts";
 import { restores } from "./restore.ts";
 
@@ -78,7 +77,7 @@ function recoverOrRestore(input: Input, copies: Copies, mayStart: boolean): read
   const isOnlyHindered = objections.length > 0 && !objections.some(rulesOutRecovery) &&
     fromDisks.every(isClosed);
   const attempts = isOnlyHindered ? fromDisks : [...fromDisks, ...restores(input, copies)];
-  return [...awaitedDisks(input, copies), ...attempts, ...liftObjections(attempts)];
+  return [...awaitedDisks(input, copies), ...attempts, ...liftObjections(input, attempts)];
 }
 
 const rulesOutRecovery = (refusal: Refusal): boolean =>
@@ -89,7 +88,7 @@ const rulesOutRecovery = (refusal: Refusal): boolean =>
  * If the rules permit no option, advises fixing the objections to the first option that has data. That advice includes
  * no command.
  */
-function liftObjections(attempts: readonly Attempt[]): readonly CandidateWay[] {
+function liftObjections(input: Input, attempts: readonly Attempt[]): readonly CandidateWay[] {
   if (attempts.some(isOpen)) return [];
   const closed = attempts.filter(isClosed);
   const best = closed.find((way) => way.objections.every(({ reason }) => reason?.kind !== "noData")) ??
@@ -103,7 +102,7 @@ function liftObjections(attempts: readonly Attempt[]): readonly CandidateWay[] {
   return [{
     rung,
     action: { kind: "liftObjections", objections },
-    loses: lossOfCommands([...remedies, quorate(rung)]) ?? UNKNOWN_LOSS,
+    loses: lossOfObjections(input, rung, objections),
     preconditions: objections.flatMap(preconditionsOf),
     remedies,
   }];

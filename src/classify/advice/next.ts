@@ -14,8 +14,8 @@ import { outdatedConfig } from "../outdated_config.ts";
 import { type CandidateWay, withoutRepeats } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
-import { noSafeAction } from "./manual_advice.ts";
 import { waysOfVerdict } from "./of_verdict.ts";
+import { ownAdvice } from "./own_advice.ts";
 import { failedAmong, toWork } from "./own_errors.ts";
 import { withSetAsideData } from "./set_aside.ts";
 import { withCures } from "./tested_causes.ts";
@@ -30,10 +30,12 @@ export interface Background extends Copies {
   readonly causes?: readonly Refusal[];
   /** The requirements that have failed their tests. They change the advice, and never a verdict. */
   readonly unmet?: readonly Problem[];
+  /** The open decisions between a copy and its original, which the nodes do not show. */
+  readonly decisions?: readonly Refusal[];
 }
 
 /** All that the advice depends on. */
-export interface Situation {
+interface Situation {
   readonly input: Input;
   readonly verdict: Verdict;
   /** The most urgent first. */
@@ -45,11 +47,10 @@ export interface Situation {
 
 type Source = (situation: Situation) => readonly CandidateWay[];
 
-/** The sources of advice, the most urgent first. */
+/** The sources of advice, the most urgent first. Only a decision about the data, and a cure, come before them. */
 const SOURCES: readonly Source[] = [
   refusedCauses,
   failedFirstStart,
-  rollbackDecision,
   currentConfig,
   repairs,
   slowMembers,
@@ -58,13 +59,20 @@ const SOURCES: readonly Source[] = [
 /** The repair options, the next action first. */
 export function waysOf(situation: Situation): readonly Way[] {
   const { input, failedTests } = situation;
-  const found = withoutRepeats(SOURCES.flatMap((source) => source(situation)));
+  const found = SOURCES.flatMap((source) => source(situation));
   // These two steps depend on which candidate is first, so they are not sources.
-  const searched = found.length > 0 ? withWiderSearch(situation, found) : noAction(situation);
-  return withCures(input, failedTests, searched).map((candidate) => worded(input, candidate));
+  const cured = withCures(input, failedTests, withWiderSearch(situation, found));
+  const ways = withoutRepeats([...dataDecisions(situation), ...cured]);
+  return (ways.length > 0 ? ways : noAction(situation)).map((candidate) => worded(input, candidate));
 }
 
 const MANUAL = { rung: "correct", preconditions: [], remedies: [], loses: null } as const;
+
+/** Each new write makes it harder to go back, so a decision about the data comes before any repair. */
+function dataDecisions({ input, background }: Situation): readonly CandidateWay[] {
+  const ofCopy = background.decisions?.map((decision) => ownAdvice(input, decision)) ?? [];
+  return [...waysPast(input, servesOldData(input.seen), background), ...ofCopy];
+}
 
 function refusedCauses({ input, background: { causes = [] } }: Situation): readonly CandidateWay[] {
   return waysPast(input, causes);
@@ -80,16 +88,11 @@ function failedFirstStart({ input: { seen, memory } }: Situation): readonly Cand
   if (!hasNoHistory || failed.length === 0) return [];
   return [{
     rung: "start",
-    action: { kind: "fixFirstStart", failed },
+    action: { kind: "startByHand", nodes: failed },
     preconditions: toWork(failed),
     remedies: [],
     loses: UNKNOWN_LOSS,
   }];
-}
-
-/** Each new write makes it harder to go back, so the decision about a rollback comes before any repair. */
-function rollbackDecision({ input, background }: Situation): readonly CandidateWay[] {
-  return waysPast(input, servesOldData(input.seen), background);
 }
 
 /** If the config is outdated, correcting it comes before the change that it asks for. */
@@ -97,7 +100,7 @@ function currentConfig({ input, verdict }: Situation): readonly CandidateWay[] {
   const outdated = verdict.kind === "change" ? outdatedConfig(input) : undefined;
   if (outdated?.unblock === undefined) return [];
   const { unblock: advice, preconditions = [] } = outdated;
-  return [{ ...MANUAL, action: { kind: "follow", advice }, preconditions }];
+  return [{ ...MANUAL, action: { kind: "listHosts", advice }, preconditions }];
 }
 
 function repairs({ input, verdict, problems, background }: Situation): readonly CandidateWay[] {
@@ -106,14 +109,14 @@ function repairs({ input, verdict, problems, background }: Situation): readonly 
 
 /** Quorate cannot make a host faster, so the advice points to the measurements. */
 function slowMembers({ input: { seen: { slow = [] } } }: Situation): readonly CandidateWay[] {
-  return slow.slice(0, 1).map((node) => ({ ...MANUAL, node, action: { kind: "speedUp", node } }));
+  return slow.slice(0, 1).map((node) => ({ ...MANUAL, node, action: { kind: "explain", node } }));
 }
 
 function noAction({ input, problems }: Situation): readonly CandidateWay[] {
   const problem = problems.find(needsOperator);
   if (problem === undefined) return [];
-  const advice = noSafeAction(nodesOf(problem)[0] ?? input.target.desired[0]?.name ?? "NODE");
-  return [{ ...MANUAL, action: { kind: "follow", advice }, loses: UNKNOWN_LOSS }];
+  const node = nodesOf(problem)[0] ?? input.target.desired[0]?.name ?? "NODE";
+  return [{ ...MANUAL, action: { kind: "explain", node }, loses: UNKNOWN_LOSS }];
 }
 
 const WIDER_SEARCH: CandidateWay = {

@@ -24,7 +24,9 @@ function actionOf(input: Input, refusal: Refusal): CandidateWay["action"] {
   const advice = refusal.firstStep ?? refusal.unblock;
   const [precondition] = preconditionsOf(refusal);
   const node = precondition?.kind === "serviceWorks" ? precondition.node : undefined;
-  if (node !== undefined && hasLastingFault(input, refusal, node)) return { kind: "fixCause", advice, node };
+  if (node !== undefined && hasLastingFault(input, refusal, node)) {
+    return { kind: "readLog", advice, nodes: [node] };
+  }
   return { kind: "follow", advice };
 }
 

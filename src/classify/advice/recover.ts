@@ -18,7 +18,7 @@ import { type Input, isDesired, lacks } from "../input.ts";
 import { chooseRecovery, judgeNewCluster, recoveryChange } from "../recovery.ts";
 import { type Attempt, type CandidateWay, isOpen, type Obstacle } from "./candidate.ts";
 import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
-import { lossOfRecovery, NOT_ON_DISK, withDroppedData } from "./loss.ts";
+import { lossOfRecovery, NOT_ON_DISK } from "./loss.ts";
 import { dataObstacle, hostDown } from "./obstacles.ts";
 import { toWork } from "./own_errors.ts";
 
@@ -68,7 +68,10 @@ function tryRecovery(input: Input, copies: Copies, from: string | undefined): At
   const lacksChoice = from !== undefined && !isSurveyed;
   const way = {
     rung: "recover",
-    loses: withDroppedData(lossOfRecovery(input, copies, recovery), consequences),
+    loses: [
+      lossOfRecovery(input, copies, recovery, consequences),
+      ...toLift.flatMap(({ loses }) => loses ?? []),
+    ].join("; and "),
     preconditions,
     remedies: [...toLift.flatMap(({ remedies }) => remedies ?? []), quorate(...args)],
     command: lacksChoice ? ["audit", target.service] : withoutDryRun(args),

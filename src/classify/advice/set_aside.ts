@@ -9,8 +9,8 @@ import { duration } from "../../model/duration.ts";
 import type { Aside, DataPlace, NodeFacts } from "../../model/node.ts";
 import { formerClusters } from "../../model/observation.ts";
 import { servingHosts } from "../../model/old_cluster.ts";
+import { followProcedure } from "../../model/procedures.ts";
 import { pointOf } from "../../node/mount_proof.ts";
-import { quote } from "../../playbook/dsl/render.ts";
 import type { Input } from "../input.ts";
 import { type CandidateWay, isOpen } from "./candidate.ts";
 import { isBeforeBackups } from "./data_order.ts";
@@ -108,14 +108,10 @@ export function withSetAsideData(input: Input, ways: readonly CandidateWay[]): r
 }
 
 function wayBack(input: Input, data: SetAsideData): CandidateWay {
-  const { facts: { node, data: { state } }, place, aside } = data;
+  const { facts: { node }, place, aside } = data;
   const { description, loses } = ageAndLoss(input, data);
-  const directories = [place.dataPath, ...place.log ? [place.log.dataPath] : []].join(" and ");
-  const clear = state === "empty"
-    ? ""
-    : `stop the service on ${node}, and move the contents of ${directories} elsewhere. Then `;
   const advice = `${node} still has data that Quorate has set aside${description}. ` +
-    `To bring it back, ${clear}run as root on ${node}:\n${copyCommands(place, aside).join("\n")}`;
+    `To bring it back, ${followProcedure("copy-data-back", `on ${node}, ${pathsText(place, aside)}`)}`;
   const recovery = recoveryAfterCopy(input, data);
   return {
     rung: "recover",
@@ -168,22 +164,16 @@ function comparison(input: Input, { aside, changedMs }: SetAsideData): string {
 }
 
 /**
- * The commands that copy set-aside data back. They leave the original in place, in case the recovery fails. A separate
- * log directory was set aside with the same suffix.
+ * The directories to copy. A separate log was set aside with the same suffix. A mount point cannot be renamed, so its
+ * data is in a private folder inside it (`quorate_rename_aside`).
  */
-function copyCommands({ dataPath, log }: DataPlace, { path }: Aside): readonly string[] {
+function pathsText({ dataPath, log }: DataPlace, { path }: Aside): string {
+  const data = `from ${path} to ${dataPath}`;
+  if (log === undefined) return data;
   const suffix = path.slice(path.lastIndexOf(".quorate-"));
-  const isInside = path === `${dataPath}/${suffix}`;
-  const commands = [copyCommand(dataPath, suffix, isInside)];
-  if (log === undefined) return commands;
-  return [...commands, copyCommand(log.dataPath, suffix, pointOf(log.mount ?? "") === log.dataPath)];
+  const separator = pointOf(log.mount ?? "") === log.dataPath ? "/" : "";
+  return `${data}, and from ${log.dataPath}${separator}${suffix} to ${log.dataPath}`;
 }
-
-/** A mount point cannot be renamed, so its data was moved into a private folder inside it (`quorate_rename_aside`). */
-const copyCommand = (directory: string, suffix: string, isInside: boolean): string =>
-  isInside
-    ? `cp -a ${quote(`${directory}/${suffix}`)}/* ${quote(directory)}/`
-    : `cp -aT ${quote(directory + suffix)} ${quote(directory)}`;
 
 /**
  * The recovery that the rules will permit once the data is copied back. If undefined, the operator is advised to check

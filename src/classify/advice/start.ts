@@ -117,7 +117,7 @@ export function addUnlistedVoters(input: Input, missing: readonly string[]): Can
   } under \`nodes:\`, so that Quorate can check it`;
   return {
     rung: "start",
-    action: { kind: "follow", advice },
+    action: { kind: "listHosts", advice },
     preconditions: [{ kind: "configured", key: "nodes" }],
     remedies: [],
     loses: null,

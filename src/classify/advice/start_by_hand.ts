@@ -6,9 +6,9 @@
  */
 import type { NodeFacts } from "../../model/node.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { FORMER_CLUSTER } from "../../rules/s01_bootstrap.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay } from "./candidate.ts";
-import { FORMER_CLUSTER } from "./loss.ts";
 import { toWork } from "./own_errors.ts";
 
 /**

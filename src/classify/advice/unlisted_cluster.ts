@@ -39,7 +39,7 @@ export function waysToUnlistedCluster(
 const toConfig = (advice: string): Omit<CandidateWay, "loses"> => ({
   // This rung comes before any older data.
   rung: "start",
-  action: { kind: "follow", advice },
+  action: { kind: "listHosts", advice },
   preconditions: [{ kind: "configured", key: "nodes" }],
   remedies: [],
 });

@@ -18,7 +18,7 @@ import { neverHadQuorum } from "../never_formed.ts";
 import { actionKey, type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { areDisksSuperseded } from "./data_order.ts";
-import { FORMER_CLUSTER, lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
+import { lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
 import { judgeAdvice } from "./manual_advice.ts";
 import { memberWays } from "./member.ts";
 import { hasMajorityWithData, newClusters } from "./new_cluster.ts";
@@ -171,16 +171,6 @@ function withoutQuorum(input: Input, refusal: Refusal, copies: Copies): readonly
     const start = refusal.rule === "S19" ? startAgain(input, reason, copies) : own;
     return forLostQuorum(input, reason, start, copies);
   }
-  if (reason?.kind === "vanished" && reason.cluster === undefined) {
-    const failed = failedAmong(input.seen, input.target.desired.map(({ name }) => name));
-    if (failed.length > 0) {
-      return [{
-        ...own,
-        action: { kind: "fixBeforeFirstStart", failed, advice: refusal.unblock },
-        loses: FORMER_CLUSTER,
-      }];
-    }
-  }
   // Members that were wiped and started again also look new, so a snapshot may have their data.
   if (neverHadQuorum(input)) {
     const fromSnapshot = restores(input, copies).filter(isOpen);
@@ -235,12 +225,17 @@ function restoreView({ seen }: Input, own: CandidateWay, nodes: readonly string[
   const way: CandidateWay = { ...own, loses: causes?.loses ?? UNKNOWN_LOSS, restoresView: true };
   const failed = failedAmong(seen, nodes);
   if (causes !== undefined || failed.length === 0) return way;
-  return { ...way, action: { kind: "fixErrors", failed }, preconditions: toWork(failed), isOwnAdvice: false };
+  return {
+    ...way,
+    action: { kind: "readLog", nodes: failed },
+    preconditions: toWork(failed),
+    isOwnAdvice: false,
+  };
 }
 
 function renewalOf(
   renewal: ReturnType<typeof toRenew>,
 ): Pick<CandidateWay, "action" | "preconditions"> | undefined {
   return renewal &&
-    { action: { kind: "follow", advice: renewal.text }, preconditions: renewal.preconditions };
+    { action: { kind: "cure", tests: [{ unblock: renewal.text }] }, preconditions: renewal.preconditions };
 }

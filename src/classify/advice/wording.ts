@@ -50,7 +50,8 @@ function afterCures(tests: readonly Problem[], command: Way["command"]): Words {
   return { instruction, text: `${instruction}. Then run ${commandText(command)}` };
 }
 
-const curesText = (tests: readonly Problem[]): string => tests.map(({ unblock }) => unblock).join("; and ");
+const curesText = (tests: Actions["cure"]["tests"]): string =>
+  tests.map(({ unblock }) => unblock).join("; and ");
 
 /**
  * Adds a warning not to restart a member on which the quorum may depend, because an operator who is asked to repair it
@@ -83,9 +84,14 @@ function wordsOf(input: Input, way: CandidateWay): Words {
       return byHand(`wait: ${action.why}`);
     case "follow":
     case "copyBack":
+    case "listHosts":
       return byHand(action.advice);
-    case "fixCause":
-      return { text: action.advice, instruction: errorWords(seen, [action.node]).instruction };
+    case "readLog": {
+      const words = errorWords(seen, action.nodes);
+      return { ...words, text: action.advice ?? words.text };
+    }
+    case "explain":
+      return byHand(findCause(action.node));
     case "liftObjections":
       if (way.rung === "correct") return byHand(objectionsText(action.objections));
       // Name the refused command, because the advice of these objections refers to its flags.
@@ -96,26 +102,8 @@ function wordsOf(input: Input, way: CandidateWay): Words {
       );
     case "removeObstacles":
       return byHand(obstacleSteps(seen, action.obstacles).join("; "));
-    case "fixErrors":
-      return errorWords(seen, action.failed);
-    case "fixBeforeFirstStart":
-      return {
-        text: action.advice,
-        instruction: `${
-          errorWords(seen, action.failed).instruction
-        }. Start the members by hand only if the cluster has never had data`,
-      };
-    case "fixFirstStart":
-      return byHand(
-        `fix what made ${listed(action.failed)} fail (see \`quorate explain ${action.failed[0]}\`), ` +
-          `and start the service there. ${ONLY_ON_OWN_DATA}`,
-      );
     case "cure":
       return byHand(curesText(action.tests));
-    case "speedUp":
-      return byHand(
-        `fix what slows ${action.node} down; \`quorate explain ${action.node}\` compares its host with the others`,
-      );
     case "searchWider":
       return byHand(
         "look for the other members first: they may still serve, and a new cluster would then be a second one. " +
@@ -266,26 +254,21 @@ function effectOf(change: Change, { desired }: Input["target"]): string {
 }
 
 /**
- * The advice to fix the members' own errors. The short form does not quote the error, because the first screen already
- * shows it as the cause.
+ * The advice for members that have logged an error. The short form does not quote the error, because the first screen
+ * already shows it.
  */
 function errorWords({ nodes }: Observation, failed: readonly string[]): Words {
-  const [first = "", ...others] = failed;
+  const [first = ""] = failed;
   // Prefer the plugin's fix, because an error can mislead: Ceph reports an intact store as corrupt if it opens the
   // store with the wrong backend.
   const cure = causesIn({
     nodes: Object.fromEntries(Object.entries(nodes).filter(([node]) => failed.includes(node))),
   })?.cure;
-  const sentences = [
-    `first fix what made ${first} fail: "${
-      ownErrorOf(nodes[first])
-    }"; \`quorate explain ${first}\` shows the evidence`,
-  ];
-  if (others.length > 0) sentences.push(`Do the same on ${listed(others)}`);
-  if (cure !== undefined) sentences.push(`Probable fix ${cure}`);
+  const instruction = cure ?? `fix what made ${listed(failed)} fail (see \`quorate explain ${first}\`)`;
+  const error = `${first} has failed with "${ownErrorOf(nodes[first])}"`;
   return {
-    text: sentences.join(". "),
-    instruction: cure ?? `fix what made ${listed(failed)} fail (see \`quorate explain ${first}\`)`,
+    instruction,
+    text: cure === undefined ? `${error}: ${instruction}` : `${error}. Probable fix ${cure}`,
   };
 }
 
@@ -296,11 +279,8 @@ function startByHandWords(seen: Observation, nodes: readonly string[]): Words {
     ? errorWords(seen, failed)
     : byHand(cure ?? findCause(nodes[0] ?? "NODE"));
   if (nodes.every((node) => seen.nodes[node]?.process === "yes") && failed.length === 0) return first;
-  return {
-    text:
-      `${first.text}. Then start the members by hand, because Quorate starts none whose data has no history. ${ONLY_ON_OWN_DATA}`,
-    instruction: `${first.instruction}. Then start the members by hand. ${ONLY_ON_OWN_DATA}`,
-  };
+  const start = `Then start the members by hand. ${ONLY_ON_OWN_DATA}`;
+  return { text: `${first.text}. ${start}`, instruction: `${first.instruction}. ${start}` };
 }
 
 function bringBackWords(
@@ -342,12 +322,9 @@ function electionWords(
   const steps = stepsWithCures(seen, obstacles.filter(({ kind }) => kind !== "hostDown"));
   if (isExplained) return byHand(steps.join("; "));
   const failed = failedAmong(seen, nodes);
-  const explain = findCause(nodes[0] ?? "NODE");
-  const { text, instruction } = failed.length > 0 ? errorWords(seen, failed) : {
-    text:
-      `the members run but have no leader. They may still be loading data. If they are not, ${explain}, which also tests the network between them`,
-    instruction: `unless the members are still loading data, ${explain}`,
-  };
+  const { text, instruction } = failed.length > 0
+    ? errorWords(seen, failed)
+    : byHand(`unless the members are still loading data, ${findCause(nodes[0] ?? "NODE")}`);
   return { text: [text, ...steps].join("; "), instruction };
 }
 
@@ -417,8 +394,7 @@ function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: readonly str
     case "mute":
       return `find out why the service on ${names} does not answer (\`quorate explain ${obstacle.node}\`), and restart it`;
     case "failed":
-      if (nodes.length === 1) return `${findCause(obstacle.node)}, and fix it`;
-      return `${findCause(obstacle.node)}, and fix it on ${names}`;
+      return `${findCause(obstacle.node)}, and fix it${nodes.length === 1 ? "" : ` on ${names}`}`;
     case "other":
       return obstacle.advice;
   }

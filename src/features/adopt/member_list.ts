@@ -86,6 +86,7 @@ function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Di
     Object.values(nodes).flatMap(({ node, view }) =>
       view !== undefined && hasTrustedList(view) ? [[node, view]] : []
     ),
+    nodes,
   );
   return stop(
     `the members have different member lists, and the lists did not change between checks: ${lists}`,

@@ -20,10 +20,10 @@ export const managerProbe: ProbeOf = { name: "other-managers", probe };
 /** The evidence and the advice for one kind of manager. `where` is the data directory, or the pod. */
 type Advice = (where: string, plugin: string) => readonly [evidence: string, unblock: string];
 
-const rancher = (name: string, command: string): Advice => (where, plugin) => [
+const rancher = (name: string): Advice => (where, plugin) => [
   `${name} manages the ${plugin} in ${where}, so Quorate cannot`,
   `use ${name}'s own procedures. With a quorum, \`kubectl delete node NAME\` removes a dead server, and a new server joins when it starts. ` +
-  `If a majority is lost for good, read its manual on \`${command} server --cluster-reset\`, which keeps only one server's data`,
+  "If a majority is lost for good, follow its manual on backups and restores",
 ];
 
 function kubernetes(where: string, plugin: string): ReturnType<Advice> {
@@ -38,8 +38,8 @@ function kubernetes(where: string, plugin: string): ReturnType<Advice> {
 }
 
 const MANAGERS: ReadonlyMap<string, Advice> = new Map<string, Advice>([
-  ["k3s", rancher("k3s", "k3s")],
-  ["rke2", rancher("RKE2", "rke2")],
+  ["k3s", rancher("k3s")],
+  ["rke2", rancher("RKE2")],
   ["kubernetes", kubernetes],
   ["cephadm", (where) => [
     `cephadm manages the monitor in ${where}, so Quorate cannot`,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { followProcedure } from "../../model/procedures.ts";
 import type { Problem } from "../../model/problem.ts";
 import { assessAdvice, assessChange } from "../../classify/assess.ts";
 import { nodeObjection } from "../../classify/objections.ts";
@@ -52,7 +53,8 @@ function mountFaults({ mounts }: HostTests): readonly AuditFinding[] {
   return mounts.map(({ kind, point }): AuditFinding => {
     if (kind === "memory") {
       const evidence = `the data is lost, because ${point} is in memory`;
-      return { outcome: "dangerous", trap: "volatileData", evidence, unblock: "move the data to a disk" };
+      const unblock = followProcedure("move-data", "to put it on a disk");
+      return { outcome: "dangerous", trap: "volatileData", evidence, unblock };
     }
     const evidence = `${point} may not be mounted at boot`;
     return { outcome: "unknown", evidence, unblock: `add ${point} to /etc/fstab` };

@@ -149,8 +149,7 @@ async function deleteExpired({ backups, clock, emit }: Job, taken: Manifest): Pr
   if (previous !== undefined && lostBy(taken, [previous]).length > 0) {
     emit({
       event: "warned",
-      text: `the cluster was rebuilt or emptied since ${previous.name}. Its earlier backups are kept; ` +
-        "if you no longer need them, delete them by hand",
+      text: `the cluster was rebuilt or emptied since ${previous.name}. Its earlier backups are kept`,
     });
   }
   const candidates = backups.keepsAll?.() ? [] : localBackups(backups);

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { decide } from "../../model/decision.ts";
 import { type Observation, voters } from "../../model/observation.ts";
 import { type OldHost, oldHostText } from "../../model/old_cluster.ts";
 import { broken, type ProtectionState, spanText, unknown } from "../../model/protection.ts";
@@ -100,11 +101,16 @@ function unconfirmedCopy(
     ...problem,
     // A subject of its own sends an alert, even if the copy was reported while its original served.
     subject: "staleCopy",
-    unblock:
-      "if the original's hosts are gone for good, and this cluster is to replace it, restore that backup. " +
-      "That discards what was written to the copy. " +
-      `Set \`policy.paused: true\`, stop the service on ${nodes.join(", ")}, ` +
-      `and run \`quorate restore ${target.service} --foreign ${source}\`. To keep the copy's data instead, ${confirm}`,
+    ...decide(
+      "decide which data to keep",
+      "with that backup, the writes to this copy; otherwise the later writes in that backup",
+      [
+        "the original's hosts are gone for good, and you want its backup",
+        `set \`policy.paused: true\`, stop the service on ${nodes.join(", ")}, ` +
+        `and run \`quorate restore ${target.service} --foreign ${source}\``,
+      ],
+      ["you want this copy's data", confirm],
+    ),
     preconditions: [{ kind: "serviceStopped", node: nodes[0] ?? "" }],
   }]);
 }
@@ -146,10 +152,13 @@ function returnedOriginal(hosts: readonly OldHost[]): ProtectionState | undefine
     evidence:
       `this cluster is a copy that has taken its original's place, and the original serves again on ` +
       `${hostsIn(hosts, "serves")}. Both accept writes, and neither gets those of the other`,
-    unblock: "first find out which side the clients use. " +
-      `If they use this cluster, stop and disable the service on ${hosts.map(oldHostText).join(", ")}. ` +
-      "If they use the original, put its hosts back into the config, and stop the service on this copy. " +
-      "If they use both, first move them to one side, and copy the other side's writes with the service's own client",
+    ...decide(
+      "first find out which side the clients use",
+      "the writes of the side that you stop",
+      ["they use this cluster", `stop and disable the service on ${hosts.map(oldHostText).join(", ")}`],
+      ["they use the original", "put its hosts back into the config, and stop the service on this copy"],
+      ["they use both", "first point them all at one side, and repeat the other side's writes there"],
+    ),
     preconditions: [{ kind: "serviceStopped", node: first.addresses[0] ?? first.name }],
   }]);
 }

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { movingDataAside, oneAtATime } from "../../model/manual_work.ts";
+import { oneAtATime } from "../../model/manual_work.ts";
+import { followProcedure } from "../../model/procedures.ts";
 import {
   type Case,
   caseNames,
@@ -187,7 +188,7 @@ function refuseMissingCase(kind: Case): Step {
   const isRebuild = kind === "rebuild";
   const need = isRebuild ? "a member needs it" : "the config asks for another version";
   const alternative = isRebuild
-    ? `${movingDataAside("its node")}: ${oneAtATime()}`
+    ? `${followProcedure("move-data-aside", "for the data of that member")}: ${oneAtATime()}`
     : "remove version: from the service";
   const action = refuse({
     rule: "playbook",

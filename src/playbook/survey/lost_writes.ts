@@ -4,7 +4,7 @@
  * @module
  */
 import type { Beginning } from "../../model/change.ts";
-import { quorumOf } from "../../model/quorum.ts";
+import { meetsEveryMajority } from "../../model/quorum.ts";
 import type { Consequences, Surveyed } from "../contract/capabilities/recovery.ts";
 import type { FromDisk } from "./source.ts";
 import { isAhead } from "./survivors.ts";
@@ -16,22 +16,37 @@ export function nodesAhead({ node, survivors }: FromDisk): readonly string[] {
   return survivors.filter(({ log }) => isAhead(log, chosen.log)).map((survivor) => survivor.node.name);
 }
 
+/** The voters whose disks count as evidence of what was acknowledged. */
+export const intactVoters = (
+  { voters, survivors }: Pick<FromDisk, "voters" | "survivors">,
+): readonly string[] =>
+  voters.filter((voter) => survivors.some(({ node, isDoubted }) => node.name === voter && !isDoubted));
+
 /**
- * Undefined if the chosen disk has every acknowledged write. Each such write is on a majority of the voters. So if the
- * voters whose logs are unknown are too few for a majority, one of the known logs has the write, and so does the most
- * advanced log. `unloaded`: the disks that the service has failed to load.
+ * Whether the chosen disk has every acknowledged write, provided that the intact disks load completely. The argument is
+ * in docs/design/outages.md. `unloaded`: the disks that the service has failed to load.
  */
-export function behindOf(
+export function hasEveryWrite(source: FromDisk, unloaded: readonly string[] = []): boolean {
+  const { voters, later, diverged, damagedAhead } = source;
+  const intact = intactVoters(source).filter((voter) => !unloaded.includes(voter));
+  const isNewest = !later && !diverged && !damagedAhead && nodesAhead(source).length === 0;
+  return isNewest && meetsEveryMajority(intact.length, voters.length);
+}
+
+/** Undefined if the chosen disk has every acknowledged write. */
+export const behindOf = (
   source: FromDisk,
   surveyed: Readonly<Record<string, Surveyed>>,
   unloaded: readonly string[] = [],
-): Beginning["behind"] {
-  const { node, voters, survivors, later, diverged, damagedAhead } = source;
-  const known = survivors.filter(({ gap }) => gap === undefined).map((survivor) => survivor.node.name);
-  const unknown = voters.filter((voter) => !known.includes(voter) || unloaded.includes(voter));
-  const isNewest = !later && !diverged && !damagedAhead && nodesAhead(source).length === 0;
-  const isComplete = isNewest && voters.length > 0 && unknown.length < quorumOf(voters.length, 0).needed;
-  return isComplete ? undefined : { ageMs: Math.max(0, surveyed[node.name]?.ageMs ?? 0) };
+): Beginning["behind"] =>
+  hasEveryWrite(source, unloaded)
+    ? undefined
+    : { ageMs: Math.max(0, surveyed[source.node.name]?.ageMs ?? 0) };
+
+/** What a recovery loses if `hasEveryWrite` holds. */
+export function noLossText(source: FromDisk): string {
+  const disks = new Set([source.node.name, ...intactVoters(source)]);
+  return `no acknowledged write, if the data on ${[...disks].join(", ")} loads completely`;
 }
 
 /** The dropped data that exists or may exist. */

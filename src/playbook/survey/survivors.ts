@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hasFailed, logsDamage } from "../../model/member_process.ts";
+import { hasFailed, logsDamage, reportsDamage } from "../../model/member_process.ts";
 import type { HostNode, LogEnd, NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Memory, type Observation, type Target } from "../../model/observation.ts";
 import type { Surveyed } from "../contract/capabilities/recovery.ts";
@@ -20,6 +20,8 @@ export interface Survivor {
   readonly caveat?: string;
   /** The member cannot start on this disk, but a recovery can replay its log. */
   readonly replayable?: true;
+  /** The disk may lack writes that its member has acknowledged: it is damaged, rolled back, or may be a copy. */
+  readonly isDoubted?: true;
 }
 
 /**
@@ -51,7 +53,7 @@ export function survivorsOf(
   const bySuspicion = (first: Survivor, second: Survivor): number =>
     Number(isSuspect(seen, first)) - Number(isSuspect(seen, second));
   const all = target.nodes
-    .flatMap((node) => survivorOn(node, seen.nodes[node.name], surveyed[node.name]) ?? [])
+    .flatMap((node) => survivorOn(node, seen, surveyed[node.name]) ?? [])
     .sort((a, b) => byLog(a, b) || bySuspicion(a, b));
   return {
     current: all.filter((survivor) => !replacedIds.has(survivor.clusterId)),
@@ -63,9 +65,10 @@ export function survivorsOf(
 
 function survivorOn(
   node: HostNode,
-  facts: NodeFacts | undefined,
+  seen: Observation,
   disk: Surveyed | undefined,
 ): Survivor | undefined {
+  const facts = seen.nodes[node.name];
   if (facts === undefined || disk === undefined) return undefined;
   const { log, gap, caveat, replayable } = disk;
   const { state, identity } = facts.data;
@@ -78,7 +81,14 @@ function survivorOn(
     ...(gap && { gap }),
     ...(caveat && { caveat }),
     ...replayable && { replayable },
+    ...(gap !== undefined || replayable || mayLackWrites(seen, facts)) && { isDoubted: true },
   };
+}
+
+/** Whether the node's checks suggest that its data lacks writes which its member has acknowledged. */
+export function mayLackWrites({ rollback }: Pick<Observation, "rollback">, facts: NodeFacts): boolean {
+  const isRolledBack = rollback !== undefined && !rollback.holders?.includes(facts.node);
+  return isRolledBack || reportsDamage(facts) || facts.possibleCopy !== undefined;
 }
 
 /** The surviving logs of a lost cluster whose ends the node checks have read, the most advanced first. */

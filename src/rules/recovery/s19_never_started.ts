@@ -6,12 +6,13 @@
  *
  * @module
  */
-import { logsDamage, ownErrorOf } from "../../model/member_process.ts";
+import { ownErrorOf } from "../../model/member_process.ts";
 import type { NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Observation, Target } from "../../model/observation.ts";
-import { quorumOf } from "../../model/quorum.ts";
+import { meetsEveryMajority } from "../../model/quorum.ts";
 import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import { mayLackWrites } from "../../playbook/survey/survivors.ts";
 import { nodeOfMember } from "./s19_stored_member_list.ts";
 
 interface UnstartedVoter {
@@ -41,9 +42,9 @@ export function unstartedVoters(
   const intact = voters.filter((name) => {
     const survey = surveyed[name];
     const isReadable = survey === undefined || (typeof survey.log === "object" && survey.gap === undefined);
-    return hasIntactData(seen.nodes[name]) && isReadable;
+    return hasIntactData(seen, name) && isReadable;
   });
-  const meetsEveryMajority = voters.length - intact.length < quorumOf(voters.length, 0).needed;
+  const areEnoughIntact = meetsEveryMajority(intact.length, voters.length);
 
   return [...new Set(listed)].flatMap((name) => {
     const isEntry = (member: RecordedMember): boolean => nameOf(member) === name;
@@ -53,7 +54,7 @@ export function unstartedVoters(
     if (hasRun) return [];
     const witnesses = all.filter((facts) => listOn(facts).some(isEntry)).map(({ node }) => node);
     const isEmpty = latch === "none" && data?.state === "empty";
-    return [{ name, witnesses, isDispensable: isEmpty || meetsEveryMajority }];
+    return [{ name, witnesses, isDispensable: isEmpty || areEnoughIntact }];
   });
 }
 
@@ -61,9 +62,12 @@ export function unstartedVoters(
 export const dispensableVoters = (...facts: Parameters<typeof unstartedVoters>): readonly string[] =>
   unstartedVoters(...facts).filter(({ isDispensable }) => isDispensable).map(({ name }) => name);
 
-/** Whether the node has the data of its own member, and nothing suggests that it is damaged. */
-export function hasIntactData(facts: NodeFacts | undefined): boolean {
-  if (facts?.data.state !== "present" || ownErrorOf(facts) !== undefined || logsDamage(facts)) return false;
+/** Whether the node has the data of its own member, and nothing suggests that it lacks any write. */
+export function hasIntactData(seen: Observation, node: string): boolean {
+  const facts = seen.nodes[node];
+  if (facts?.data.state !== "present" || ownErrorOf(facts) !== undefined || mayLackWrites(seen, facts)) {
+    return false;
+  }
   const { data: { identity }, latch } = facts;
   return typeof identity === "object" && (typeof latch === "string" || latch.memberId === identity.memberId);
 }

@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { markAside } from "../../model/procedures.ts";
 import { serves } from "../../model/member_lists.ts";
 import { hasFailed } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
@@ -83,7 +84,7 @@ export function servesNow(
   const unblock = hasOnlyUnstartedSuccessor(seen, id)
     ? "a recovery was interrupted before its new cluster started. To finish the recovery, " +
       `stop the old cluster on ${names} and run this command again. That loses all writes since the recovery began. To keep the old ` +
-      "cluster, delete the new cluster's file /var/lib/quorate/SERVICE/latch, then run quorate apply to bring all members back"
+      `cluster, ${markAside(seen.service, ["the new cluster's node"], "latch")}, and run \`quorate apply\``
     : "this cluster was replaced in an earlier recovery, and lacks all writes since. Bring the hosts of the new cluster " +
       `back. If those hosts are gone for good, stop the service on ${names}, and run this command again`;
   return { ...problem, unblock, preconditions: stoppedOn(nodes) };

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { movingDataAside, oneAtATime } from "../../model/manual_work.ts";
+import { oneAtATime } from "../../model/manual_work.ts";
+import { followProcedure } from "../../model/procedures.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 
@@ -24,7 +25,7 @@ export function servesOtherDirectory(seen: Observation): Refusal | undefined {
   const wayBack = nodes.length >= seen.quorum.needed
     ? "the cluster may have lost its data: stop all members, correct the directory in their settings, and run `quorate apply`. " +
       "That discards the writes since the change"
-    : `${movingDataAside(nodes.join(", "))}, in both directories: ${oneAtATime()}. ` +
+    : `${followProcedure("move-data-aside", "for both directories")}: ${oneAtATime()}. ` +
       "Then correct its settings, and `quorate apply` lets it rejoin";
   return {
     rule: "S3",

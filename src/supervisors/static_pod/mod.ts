@@ -139,7 +139,7 @@ function howDisabled(manifest: string, isParked: boolean): NonNullable<UnitFacts
     : {
       what: `the manifest ${manifest} is missing`,
       now:
-        `move the manifest back, or move it to ${parked} to keep the pod stopped. After \`kubeadm reset\`, remove the node from ` +
+        `move the manifest back, or move it to ${parked} to keep the pod stopped. If kubeadm has reset the node, remove it from ` +
         "`members:` instead",
     };
 }

@@ -225,7 +225,7 @@ export const etcdAdapter = (
         assert.equal((await site.etcdctl(host, "put full yes")).code, 1, "no write passes");
       }),
       exits(0, "status", "NOSPACE"),
-      step.refuses("alarm", "ctl alarm disarm"),
+      step.refuses("alarm", "compact-history"),
       withSite(Site, (site, s) => site.etcdctl(s.host("leader"), "alarm disarm")),
       step.converges(),
     )),

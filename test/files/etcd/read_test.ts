@@ -139,7 +139,7 @@ Deno.test("etcd's alarms are reported, and do not make a member unhealthy", () =
   assert.match(notice?.text ?? "", /NOSPACE is raised by member c43a67ce07cdef7a$/);
   assert.match(
     notice?.alarm?.unblock ?? "",
-    /\nctl compact .*\nfor at in .*; do ctl defrag .*\nctl alarm disarm\n/,
+    /explain compact-history` on n1, with:\nctl\(\) .*$/,
   );
 });
 

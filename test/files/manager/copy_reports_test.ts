@@ -59,7 +59,7 @@ besideProduction(
       );
       assert.match(
         unblock,
-        /^if .* gone for good.*`quorate restore kv --foreign --gone 192.0.2.1`.*confirmedCopy/,
+        /^decide .* gone for good.*`quorate restore kv --foreign --gone 192.0.2.1`.*confirmedCopy/,
       );
       assert.equal(subject, "staleCopy");
     }

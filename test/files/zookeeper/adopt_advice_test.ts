@@ -87,7 +87,7 @@ Deno.test("a setting counts wherever it is given, and only the value that takes 
 Deno.test("what would block a later repair is reported at once", () => {
   assert.match(
     said(host(1, { foreign: "backup.tar" })),
-    /^stop: n1: .*backup\.tar\nmove these files out of \/srv\/zk\n$/,
+    /^stop: n1: .*backup\.tar\nfollow .*move-file-aside` for each of them in \/srv\/zk\n$/,
   );
   assert.match(
     said(host(1, { config: "reconfigEnabled=true", folder: 1 })),

@@ -1,6 +1,7 @@
 /** https://github.com/autobase-tech/autobase/issues/528: the alarm returns unless every member is defragmented. */
 import assert from "node:assert/strict";
 import { alarmNotices } from "../../../plugins/etcd/check/alarms.ts";
+import { commandsOf } from "../../lab/procedures.ts";
 import { n1 } from "../../unit/node/host.ts";
 import { options, tls } from "../../unit/etcd/options.ts";
 
@@ -16,6 +17,7 @@ Deno.test("the commands for an alarm reach each member, with any kind of credent
     for (const more of [{}, { tls }, { ctlEnv: "/dev/null" }]) {
       const [notice] = alarmNotices({ errors: [`alarm:${alarm}`] }, n1, { ...options, ...more }, "etcd");
       const lines = notice?.alarm?.unblock.split("\n").filter((line) => /^(ctl|for at)/.test(line)) ?? [];
+      if (alarm === "NOSPACE") lines.push(...commandsOf("compact-history", { copy: "unused" }));
       const { stdout } = await new Deno.Command("sh", { args: ["-c", [ETCDCTL, ...lines].join("\n")] })
         .output();
       assert.deepEqual(new TextDecoder().decode(stdout).match(/https?:\S+/g), ["http://a:1", "http://b:1"]);

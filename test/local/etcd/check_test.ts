@@ -289,7 +289,10 @@ Deno.test("another etcd's data inside a member's directory is reported, and prev
   assert.ok(facts.notices.some((n) => n.text.includes(`with its data in ${inner}`)));
   const told = (change: Change) =>
     unmovableData(host.options(), change, { nodes: { n1: facts } } as unknown as Observation);
-  assert.match(told({ case: "retire", node: n1 })?.unblock ?? "", /^on n1: stop that other etcd, move/);
+  assert.match(
+    told({ case: "retire", node: n1 })?.unblock ?? "",
+    /^on n1: follow .*move-data` for that other etcd, from \S+\/events /,
+  );
   assert.equal(told({ case: "restart", nodes: [n1] }), undefined);
 });
 
@@ -325,6 +328,6 @@ Deno.test("the advice moves only a log that walDir cannot name, and only to etcd
     layoutProblem({ ETCD_WAL_DIR: log }, { ...options, dataDir: "/data", walDir: "/other" })?.unblock ?? "";
   assert.match(advice("/wal"), /^set options\.walDir: \/wal /);
   assert.doesNotMatch(advice("/wal"), /stop etcd/);
-  assert.match(advice("/data/log"), /move the log to \/data\/member\/wal\./);
+  assert.match(advice("/data/log"), /move-data` from \/data\/log to \/data\/member\/wal,/);
   assert.match(advice("/data/log"), /Remove options\.walDir/);
 });

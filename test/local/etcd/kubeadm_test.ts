@@ -144,15 +144,18 @@ Deno.test("without a latch, a member that was always alone conflicts with the da
     data: { state: "present", identity: { clusterId, memberId: "a2" }, place: undefined },
   });
   const alone = [["n1", view({ alwaysAlone: true })]] as const;
-  assert.deepEqual(sameIdsOtherData(alone, [holding("c1")]).map((r) => r.rule), ["S3"]);
-  assert.deepEqual(sameIdsOtherData(alone, [holding("c2")]), []);
-  assert.deepEqual(sameIdsOtherData([["n1", view({})]], [holding("c1")]), [], "n2 was removed");
+  assert.deepEqual(sameIdsOtherData(alone, [holding("c1")], "etcd").map((r) => r.rule), ["S3"]);
+  assert.deepEqual(sameIdsOtherData(alone, [holding("c2")], "etcd"), []);
+  assert.deepEqual(sameIdsOtherData([["n1", view({})]], [holding("c1")], "etcd"), [], "n2 was removed");
   const latched = (...voters: string[]): NodeFacts => ({
     ...unreached(n1, { kind: "lost", detail: "" }),
     latch: { clusterId: "c1", memberId: "a1", dataPath: "/data", fsId: "1", voters },
   });
-  assert.match(sameIdsOtherData(alone, [latched("n1", "n2", "n3")])[0]?.evidence ?? "", /members on n2, n3/);
-  assert.deepEqual(sameIdsOtherData(alone, [latched("n1")]), []);
-  const [unread] = sameIdsOtherData([["n1", view({ alwaysAlone: "unknown" })]], [holding("c1")]);
+  assert.match(
+    sameIdsOtherData(alone, [latched("n1", "n2", "n3")], "etcd")[0]?.evidence ?? "",
+    /members on n2, n3/,
+  );
+  assert.deepEqual(sameIdsOtherData(alone, [latched("n1")], "etcd"), []);
+  const [unread] = sameIdsOtherData([["n1", view({ alwaysAlone: "unknown" })]], [holding("c1")], "etcd");
   assert.match(unread?.unblock ?? "", /^run the command again/);
 });

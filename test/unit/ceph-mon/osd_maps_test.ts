@@ -14,7 +14,7 @@ const judge = (surveyed: Record<string, Surveyed>) =>
 Deno.test("a recovery refuses a store that is behind the newest OSD of any host", () => {
   const { objection } = judge({ n1: host(store(24), "0 ab 25 /a\n"), n2: host("", "1 ab 33 /b\n") });
   assert.match(objection?.evidence ?? "", /map 24, but osd\.1 on n2 has map 33/);
-  assert.match(objection?.unblock ?? "", /--data-path \/b --op update-mon-db.*ceph auth caps osd\.1 /);
+  assert.match(objection?.unblock ?? "", /explain add-osd-maps` for \S+ceph-n1 on n1, with \/b on n2$/);
 });
 
 Deno.test("the advice prefers another store with the needed OSD map to manual work", () => {

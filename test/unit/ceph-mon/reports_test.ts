@@ -57,7 +57,10 @@ Deno.test("a member whose map was overwritten is not called a failed join, and i
   const { evidence, unblock } = conflictWith(`${fsid}T20260202120000`);
   assert.match(evidence, /same fsid.*--inject-monmap/);
   assert.doesNotMatch(evidence, /failed attempt/);
-  assert.match(unblock, /`quorate explain n3`.*move all its data aside.*`quorate rebuild storage n3`$/);
+  assert.match(
+    unblock,
+    /`quorate explain n3`.*move-data-aside` for \S+ on n3, .*`quorate rebuild storage n3`$/,
+  );
   assert.doesNotMatch(conflictWith(`${"0".repeat(32)}T20260101120000`).evidence, /same fsid/);
 
   const reason = "not in monmap and have been in a quorum before; must have been removed";

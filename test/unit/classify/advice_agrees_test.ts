@@ -16,7 +16,7 @@ const idOf = (node: string) => ({ clusterId, memberId: `a${node.slice(1)}` });
 
 function observed(nodes: object) {
   const seen = cluster(three, "", { nodes } as never);
-  return { ...seen, ...withoutQuorum({ claims: () => false }, three.nodes, seen.nodes, []) };
+  return { ...seen, ...withoutQuorum({ name: "kv", claims: () => false }, three.nodes, seen.nodes, []) };
 }
 
 /** n1 was reinstalled, and n2 and n3 have lost their data. The operator issues the certificates. */

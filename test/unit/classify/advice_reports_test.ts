@@ -80,7 +80,7 @@ Deno.test("new members that exit at their start are to have their error fixed, a
     assert.equal(fixes.length, 1);
     assert.match(
       fix,
-      /^first fix what made n1 fail: "no entry in the JAAS.* n2, n3\. Then start the members by hand/,
+      /^n1 has failed with "no entry in the JAAS.* n2, n3.*\. Then start the members by hand/,
     );
     assert.doesNotMatch(JSON.stringify(ways), /aside|foreignDataRemoved/);
     assert.deepEqual(ways.filter(({ rung }) => rung === "start").map(({ loses }) => loses), [
@@ -90,7 +90,7 @@ Deno.test("new members that exit at their start are to have their error fixed, a
   const [stray] = outage(blank).ways;
   assert.match(
     `${stray?.text}; ${stray?.loses}`,
-    /move all its data aside; the writes in any data that you move/,
+    /move-data-aside` for \S+ on n1; the writes in any data that you give up/,
   );
 });
 
@@ -110,7 +110,7 @@ Deno.test("members without a history are not to be started while another node ma
 // https://github.com/31z4/zookeeper-docker/issues/14
 Deno.test("members without a leader are not blamed on the network, and are named before their first latch", () => {
   const { fix } = outage((n) => ({ ...leaderless(n), latch: "none" }), { existing: true });
-  assert.match(fix, /^the members run but have no leader.*`quorate explain n1`/);
+  assert.match(fix, /^unless the members are still loading data.*`quorate explain n1`/);
   assert.doesNotMatch(fix, /check the network/);
 });
 
@@ -222,9 +222,9 @@ Deno.test("a stray cluster that serves does not make the data of the other nodes
   const facts = cluster(t, "", { nodes: { n1, n2: stopped("n2"), n3: stopped("n3") } }).nodes;
   const [conflict] = observe(reader, t.nodes, { facts, peers: {}, at: 0 }).conflicts;
   assert.match(conflict?.evidence ?? "", /two clusters: stray on n1; \w+ on n2, n3$/);
-  assert.match(conflict?.unblock ?? "", /^find out which cluster has your data/);
+  assert.match(conflict?.unblock ?? "", /^check .* which cluster has your data.* on n2, n3\. If .* on n1\./);
   const [tie] = foreignData("stray", [facts.n1!, { ...facts.n2!, latch: "none" }]);
-  assert.match(tie?.unblock ?? "", /^find out which cluster has your data/);
+  assert.match(tie?.unblock ?? "", /^check .* which cluster has your data/);
 });
 
 Deno.test("the last copy is tested by a start before a restore, if its damage is only suspected", () => {

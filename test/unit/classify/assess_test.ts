@@ -136,7 +136,7 @@ Deno.test("no command is offered while the nodes hold two clusters", () => {
 });
 
 // https://github.com/evertrue/zookeeper-cookbook/issues/171
-Deno.test("members that fail before they have any data are fixed, not restored", () => {
+Deno.test("members that fail before they have any data get an answer for a new cluster, and for lost data", () => {
   const failed = {
     unit: { ...cluster(target(three), three).nodes.n1?.unit ?? assert.fail(), active: "failed" },
     lastError: "initLimit is not set",
@@ -144,7 +144,10 @@ Deno.test("members that fail before they have any data are fixed, not restored",
   const wanted = target(three, three, { existing: true });
   const [next] =
     assess(input(wanted, cluster(wanted, "", { nodes: { n1: failed, n2: failed, n3: failed } }))).ways;
-  assert.match(next?.instruction ?? "", /^fix what made n1, n2, n3 fail/);
+  assert.match(
+    next?.instruction ?? "",
+    /If the cluster has never had data.*`existing: true`.*If it has had data/,
+  );
   assert.equal(next?.command, undefined);
 });
 

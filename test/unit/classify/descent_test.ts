@@ -86,7 +86,7 @@ for (const { data, backup, first } of orders) {
 Deno.test("the present cluster's set-aside data comes before later files of the replaced one", () => {
   const seen = withAside([asideOf("new", 10), asideOf("old", 13)], backupOf("old", 7));
   const way = assess(reverted(seen, "silent")).ways.find(({ source }) => source === "setAside");
-  assert.match(way?.text ?? "", /cp -aT \S+quorate-new /);
+  assert.match(way?.text ?? "", /copy-data-back` on n1, from \S+quorate-new /);
   assert.equal(way?.loses, "all writes of the last 4 h 0 min");
 });
 

@@ -43,7 +43,7 @@ Deno.test("judgeAdvice() puts the repair of another voter before a restart", () 
 Deno.test("judgeAdvice() does not advise first the repair that the problem itself prevents", () => {
   const reason = { kind: "unsupported", what: "setting", node: "n3" } as const;
   const { unblock } = judgeAdvice(degraded, { ...restartOf("n2"), reason });
-  assert.match(unblock, /^n3 cannot be repaired before this fix.*not restart n2/);
+  assert.match(unblock, /^remove the flag\. For that restart, choose a time when clients can wait/);
 });
 
 Deno.test("judgeAdvice() protects an unhealthy voter if the healthy ones cannot explain the quorum", () => {
@@ -51,7 +51,7 @@ Deno.test("judgeAdvice() protects an unhealthy voter if the healthy ones cannot 
   assert.match(assess(input(three, seen)).ways[0]?.instruction ?? "", /Restart no member/);
   assert.match(
     judgeAdvice(input(three, seen), restartOf("n2")).unblock,
-    /^do not restart n2 .*no action that is safe/,
+    /^do not restart n2 .*`quorate explain n2`$/,
   );
 });
 
@@ -69,7 +69,7 @@ Deno.test("judgeAdvice() does not permit the restarts that S2 advises", () => {
   const conflicts = listsDiffer([
     ["n1", view("a1", { members })],
     ["n2", view("a2", { members: members.slice(1) })],
-  ]);
+  ], healthy.seen.nodes);
   const [judged] = conflicts.map((conflict) =>
     judgeAdvice(input(three, { ...healthy.seen, conflicts }), conflict)
   );
@@ -112,7 +112,7 @@ Deno.test("judgeAdvice() does not let work by hand wait for a host that may be g
   const seen = cluster(three, THREE, { members, nodes: { n3: { ...down, reached: false } } });
   const { unblock, effect } = judgeAdvice(input(three, seen), byHand);
   assert.equal(effect?.isPermitted, false);
-  assert.match(unblock, /^first bring n3 back or, .* clients can wait\. .*remove the flag$/);
+  assert.match(unblock, /^remove the flag\. For that restart, choose a time when clients can wait/);
 });
 
 Deno.test("judgeAdvice() removes a forbidden stop from the remedies", () => {
@@ -148,7 +148,7 @@ Deno.test("assess() advises no restart of the last two voters, although they are
   const { ways, warnings } = assess(
     input(three, recount({ ...cluster(three, THREE, { members }), blocked })),
   );
-  assert.match(ways[0]?.instruction ?? "", /^do not restart n2 or n1 .*no action that is safe/);
+  assert.match(ways[0]?.instruction ?? "", /^do not restart n2 or n1 .*`quorate explain n2`/);
   assert.doesNotMatch(ways.map(({ text }) => text).join(), /let n[12] advertise/);
   for (const { unblock = "" } of warnings) assert.doesNotMatch(unblock, /^let n[12] advertise/);
 });
@@ -165,12 +165,12 @@ const uselessRemedies: readonly { readonly what: string; readonly remedy: Remedy
 ];
 
 for (const { what, remedy } of uselessRemedies) {
-  Deno.test(`assessVerdict() skips advice that ${what}, and says if nothing is left`, () => {
+  Deno.test(`assessVerdict() skips advice that ${what}, and points to the evidence if nothing is left`, () => {
     const useless = { ...problem, evidence: "other", unblock: "useless", remedies: [remedy] };
     const next = (...refusals: Refusal[]) =>
       assessVerdict(lost, { kind: "refused", refusals }).ways[0]?.text ?? "";
     assert.equal(next(useless, problem), problem.unblock);
-    assert.match(next(useless), /no action that is safe.*`quorate explain n1`/);
+    assert.match(next(useless), /^find the cause with `quorate explain n1`$/);
   });
 }
 
@@ -188,9 +188,9 @@ Deno.test("assess() advises to fix the error of a first start, unless another me
     const state = input(three, cluster(three, THREE, { state: "lost", nodes }));
     return assess({ ...state, memory: { attempts: {} } }, { areMembersGuessed }).ways[0]?.text ?? "";
   };
-  assert.match(next(failed.data), /^fix what made n1, n2, n3 fail .*start the service there/);
-  assert.match(next(failed.data, true), /^if no other host serves this cluster, fix what/);
-  assert.doesNotMatch(next(data), /start the service there/);
+  assert.match(next(failed.data), /fix what made n1, n2, n3 fail .*\. Then start the members by hand/);
+  assert.match(next(failed.data, true), /^if no other host serves this cluster, .*fix what/);
+  assert.doesNotMatch(next(data), /start the members by hand/);
 });
 
 for (const state of ["empty", "blank"] as const) {
@@ -204,6 +204,9 @@ for (const state of ["empty", "blank"] as const) {
       data: { ...data, state },
     } as const;
     const { ways } = assess(input(three, cluster(three, THREE, { members, nodes: { n3 } })));
-    assert.match(ways[0]?.text ?? "", /^fix what made n3 fail .*If the member has ever run, first mount/);
+    assert.match(
+      ways[0]?.text ?? "",
+      /^find the cause with `quorate explain n3`, and fix it\. If the member has ever run, first mount/,
+    );
   });
 }

@@ -48,7 +48,7 @@ Deno.test("a joining node with a latch and no data gets advice", () => {
   const verdict = classify(input(joins, cluster(joins, "n1 n2 n3", { nodes: { n4 } })));
   assert.match(
     (verdict.kind === "refused" && verdict.refusals[0]?.unblock) || verdict.kind,
-    /If the data is gone for good, move the file `latch` out of \/var\/lib\/quorate\/\w+ on n4$/,
+    /If the data is gone for good, follow .*move-file-aside` for \/var\/lib\/quorate\/kv\/latch on n4$/,
   );
 });
 
@@ -77,6 +77,6 @@ Deno.test("the advice for a joining node names every mark of its lost data", () 
         input(joins, cluster(joins, "n1 n2 n3", { nodes: { n4: { data: unseen, latch, started: place } } })),
       ),
     );
-  assert.match(said(latch), /move the file `latch` and the file `started` out of/);
-  assert.match(said("none"), /move the file `started` out of/);
+  assert.match(said(latch), /move-file-aside` for \S+\/latch and \S+\/started on n4/);
+  assert.match(said("none"), /move-file-aside` for \S+\/started on n4/);
 });

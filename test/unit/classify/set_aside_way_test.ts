@@ -23,11 +23,12 @@ function waysWith(n3: Partial<NodeFacts>, newestBackupMs?: number, n1 = empty): 
   return assess({ ...input(three, seen), wallMs: SET_ASIDE_MS + 2 * HOUR_MS, mayWait: false }).ways;
 }
 const isSetAside = ({ source }: Way): boolean => source === "setAside";
+const pathsIn = (way: Way | undefined): string | undefined => way?.text.split("copy-data-back` on n3, ")[1];
 
 Deno.test("assess() first advises data that was set aside after the newest backup", () => {
   const [first] = waysWith({ aside: [aside] }, SET_ASIDE_MS - HOUR_MS);
   assert.match(first?.text ?? "", /last changed 2 h 0 min ago.*backup is older: it was taken 3 h 0 min ago/);
-  assert.equal(first?.text.split("\n")[1], `cp -aT ${aside.path} ${place.dataPath}`);
+  assert.equal(pathsIn(first), `from ${aside.path} to ${place.dataPath}`);
 });
 
 Deno.test("assess() names that data last if its files are older than the backup", () => {
@@ -54,10 +55,10 @@ Deno.test("assess() copies into a mount point, and brings a separate log back to
     aside: [{ ...aside, path: `${place.dataPath}/${SUFFIX}` }],
     data: { state: "empty", identity: "none", place: { ...place, log } },
   }).find(isSetAside);
-  assert.deepEqual(way?.text.split("\n").slice(1), [
-    `cp -a ${place.dataPath}/${SUFFIX}/* ${place.dataPath}/`,
-    `cp -aT /log${SUFFIX} /log`,
-  ]);
+  assert.equal(
+    pathsIn(way),
+    `from ${place.dataPath}/${SUFFIX} to ${place.dataPath}, and from /log${SUFFIX} to /log`,
+  );
 });
 
 Deno.test("assess() names no package's default, and nothing while a member has its data", () => {

@@ -196,7 +196,7 @@ Deno.test("advice to restore always says what would be lost", () => {
   const i = input(t, cluster(t, ""));
   const [way] = wayOut(i, classify(i)).ways;
   assert.match(JSON.stringify(way?.remedies[0]), /"restore"/);
-  assert.equal(way?.loses, "any write that the restored file lacks");
+  assert.match(way?.loses ?? "", /with `restore`, any write that the backup lacks$/);
 });
 
 // https://github.com/confluentinc/cp-ansible/issues/1506

@@ -36,7 +36,10 @@ Deno.test("a member that keeps following another leader is another cluster, alth
     const { seen, verdict } = await checkReadOnly(ledBy(w, "n3", () => term));
     assert.ok(verdict.kind === "refused");
     assert.deepEqual(verdict.refusals.map((r) => r.reason), [{ kind: "twoLeaders", nodes: ["n3"] }]);
-    assert.match(verdict.refusals[0]?.unblock ?? "", /that of n1, n2, .*stop the service on n3/);
+    assert.match(
+      verdict.refusals[0]?.unblock ?? "",
+      /the one on n1, n2, follow .*move-data-aside` for \S+ on n3\./,
+    );
     assert.equal(seen.quorum.healthy, 2);
     assert.equal((await w.apply(ledBy(w, "n3", () => term))).outcome, "refused");
     assert.deepEqual(w.log, []);
@@ -151,7 +154,7 @@ Deno.test("lists may be made equal only where all members follow the same leader
       ["n3", view("a3", { members: [list[0], list[2]].flatMap((m) => m ?? []), leaderId: "a1", ...over })],
       ["n1", view("a1", { members: list, leaderId: "a1" })],
       ["n2", view("a2", { members: list, leaderId: "a1" })],
-    ]).strangers;
+    ], {}).strangers;
   assert.deepEqual(strangers({}), []);
   assert.deepEqual(strangers({ leaderId: undefined }), ["n3"]);
   assert.deepEqual(strangers({ term: 99n }), ["n3"]);

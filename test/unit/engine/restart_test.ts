@@ -18,7 +18,7 @@ Deno.test("members that were started and find no leader are a lost quorum, and t
   assert.match(refusal?.evidence ?? "", /; the service was started on n1, n2, n3 but does not serve$/);
   assert.match(
     refusal?.unblock ?? "",
-    /^the members run but have no leader.*`quorate explain n1`/,
+    /^unless the members are still loading data.*`quorate explain n1`/,
   );
 
   for (const name of ["n1", "n2", "n3"]) w.kill(name);

@@ -304,7 +304,7 @@ Deno.test("a combined node with a new disk is not told to move its log", () => {
       ...seen,
       nodes: { ...seen.nodes, n1: { ...facts, data } },
     })?.unblock ?? "";
-  assert.match(advice(facts.data), /move only/);
+  assert.match(advice(facts.data), /move-file-aside` for \S+\/__cluster_metadata-0 there/);
   assert.match(advice({ state: "unknown", identity: "none", place: undefined }), /remove n1 from `members:`/);
 });
 

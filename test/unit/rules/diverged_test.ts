@@ -156,6 +156,9 @@ Deno.test("a diverged observer is no reason for a recovery, and its advice names
   );
   assert.ok(divergence);
   const refusal = diverged({ ...four, members, divergence });
-  assert.match(refusal?.unblock ?? "", /^Quorate does not manage observers\. Stop .*n4/);
+  assert.match(
+    refusal?.unblock ?? "",
+    /^Quorate does not manage observers, so .*move-data-aside` for the data of n4/,
+  );
   assert.equal(refusal?.remedies, undefined);
 });

@@ -115,6 +115,6 @@ Deno.test("while enough members run, the advice is to find the cause, and names 
   };
   assert.match(
     told("n1 n2 n3", nodes),
-    /^the members run.* network between them$/,
+    /^unless the members are still loading data, find the cause with `quorate explain n1`$/,
   );
 });

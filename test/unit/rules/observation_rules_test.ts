@@ -174,15 +174,15 @@ Deno.test("S2: a list is the truth only after a linearizable read through a memb
 Deno.test("S2: lists that differ in a member, a role or a peer URL are reported with both nodes", () => {
   const one = ["n1", view("a1", { members: list })] as const;
   const same = ["n2", view("a2", { members: [...list].reverse() })] as const;
-  assert.deepEqual(listsDiffer([one, same]), []);
-  assert.deepEqual(listsDiffer([one]), []);
+  assert.deepEqual(listsDiffer([one, same], {}), []);
+  assert.deepEqual(listsDiffer([one], {}), []);
   const others = [
     [recorded("a1", "n1")],
     [recorded("a1", "n1"), recorded("a2", "n2", { role: "learner" })],
     [recorded("a1", "n1"), recorded("a2", "n2", { peerUrls: ["http://10.0.0.9:2380"] })],
   ];
   for (const members of others) {
-    const found = listsDiffer([one, same, ["n3", view("a2", { members })]]);
+    const found = listsDiffer([one, same, ["n3", view("a2", { members })]], {});
     assert.deepEqual(rulesOf(found), ["S2"]);
     assert.deepEqual(found[0]?.reason, { kind: "listsDiffer", nodes: ["n1", "n3"] });
   }
@@ -201,7 +201,7 @@ Deno.test("S3: two clusters that both serve are reported with a node of each", (
 
 Deno.test("S3: a node is refused if its service, disk and latch have different identities", () => {
   const other = { clusterId: "ffff", memberId: "b1" };
-  const rules = (over: Partial<NodeFacts>) => rulesOf(selfContradiction(facts(over)));
+  const rules = (over: Partial<NodeFacts>) => rulesOf(selfContradiction(facts(over), "kv"));
   assert.deepEqual(rules({ view: view("a1"), ...holds(id), process: "yes" }), []);
   assert.deepEqual(rules({ view: view("a2"), ...holds(id), process: "yes" }), ["S3"]);
   assert.deepEqual(rules({ ...holds(id), ...latch(other) }), ["S3"]);
@@ -238,7 +238,7 @@ Deno.test("S3: the leftovers of a failed join are not called another cluster, an
   }));
   assert.match(
     foreignData(clusterId, nodes)[0]?.unblock ?? "",
-    /stop the service on n4, n5, keep it stopped, and move/,
+    /move-data-aside` for \S+ on n4, n5$/,
   );
   const latched = { ...stopped, ...latch(identity) };
   assert.match(
@@ -255,9 +255,9 @@ Deno.test("S3: with data of one cluster and a latch of another, only one of the 
     const advice = foreignData(serving, nodes)[0]?.unblock ?? "";
     assert.match(
       advice,
-      new RegExp(`If it is ${clusterId}, [^.]* keep the data, [^.]* .latch. [^.]* on n1, n2\\.`),
+      new RegExp(`If it is ${clusterId}, [^.]*move-file-aside. for [^ ]+/latch on n1, n2\\.`),
     );
-    assert.match(advice, /If it is ffff, keep that file: stop .* move all its data aside$/);
+    assert.match(advice, /If it is ffff, follow `quorate explain move-data-aside` for \S+ on n1, n2$/);
   }
 });
 

@@ -241,7 +241,7 @@ Deno.test("a typing mistake in the data directory is named, and no disk is said 
   const seen = look(nodes);
   const asked = { gone: ["n2", "n3"] };
   for (const found of [judged({ nodes }), judgeRestore(t, seen, surveyed, asked)]) {
-    assert.match(advice(found), /^if .+correct its dataDir[^,]+$/);
+    assert.match(advice(found), /^compare the two directories.+correct its dataDir[^,]+$/);
   }
   // A restore is also refused while the data is merely not found. Unreachable hosts are still reported.
   const four = target("n1 n2 n3 n4", "n1 n2 n3 n4");
@@ -620,18 +620,16 @@ Deno.test("a disk counts as behind unless every majority has a known log that is
     assert.ok("kind" in found && found.kind === "disk");
     return behindOf(found, { n1: { ...at(2n, 9n), ageMs: 5_000 } }, unloaded)?.ageMs;
   };
-  const failed = { ...stopped("n2"), data: { state: "damaged", identity: id("n2"), place } } as const;
-  const two = (n2: Surveyed): Case => ({
-    nodes: { n2: failed },
-    logs: { n2: { ...n2, replayable: true } },
-    gone: "n3",
-    from: "n1",
-  });
+  const four = target("n1 n2 n3 n4", "n1 n2 n3 n4");
+  const ofFour = (node: string): Partial<NodeFacts> => stopped(node, "n1 n2 n3 n4");
+  const nodes = { n1: ofFour("n1"), n2: ofFour("n2"), n4: unreachable };
+  const two = (n2: Surveyed): Case => ({ nodes, logs: { n2 }, gone: "n3 n4", from: "n1", on: four });
   assert.equal(behind(two(at(2n, 8n))), undefined);
+  assert.equal(behind(two({ ...at(2n, 8n), replayable: true })), 5_000, "a damaged disk does not count");
   assert.equal(behind(two(at(2n, 8n)), ["n2"]), 5_000);
   assert.equal(behind(two(at(2n, 10n))), 5_000);
   assert.equal(behind(two({ ...at(2n, 8n), gap: "a hole" })), 5_000);
-  assert.equal(behind({ ...two(at(2n, 8n)), gone: "n2 n3" }), 5_000);
+  assert.equal(behind({ nodes: { ...nodes, n2: unreachable }, gone: "n2 n3 n4", on: four }), 5_000);
   assert.equal(behind({}), 5_000);
 });
 

@@ -121,7 +121,7 @@ Deno.test("wasRestoredByHand() needs a majority of the latched voters in the new
 Deno.test("S3 names accept-rollback after a restore by hand with a new cluster id", () => {
   const identity = { clusterId: "new", memberId: "1" };
   const seen = cluster(three, "n1", { nodes: { n1: { ...holds(identity), view: view("1", { identity }) } } });
-  const conflicts = Object.values(seen.nodes).flatMap(selfContradiction);
+  const conflicts = Object.values(seen.nodes).flatMap((facts) => selfContradiction(facts, "kv"));
   assert.match(conflictsWithRestoreAdvice({ ...seen, conflicts })[0]?.unblock ?? "", /accept-rollback kv/);
 });
 

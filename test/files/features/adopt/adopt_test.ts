@@ -445,7 +445,7 @@ Deno.test("a member that may follow another leader gets the list of the others o
   const { end } = await adopting({ hosts: three, plan }, "n1");
   assert.match(
     end.remarks[0]?.unblock ?? "",
-    /^n3 may belong to another cluster than n1, n2\. Before you change any list, .* stop the service on n3, .*data aside/,
+    /^n3 may belong to another cluster than n1, n2\. Before you change any list, .*move-data-aside` for .* on n3\./,
   );
 });
 

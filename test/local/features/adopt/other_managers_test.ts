@@ -64,11 +64,11 @@ const STATIC = UUID.replaceAll("-", "");
 const K3S: Files = { "var/lib/rancher/k3s/server/db/etcd/member/snap/db": "" };
 
 Deno.test("k3s, RKE2 and cephadm are named with their own commands", async () => {
-  assert.match(await refusal(K3S), /^n1: k3s manages .*`k3s server --cluster-reset`/);
+  assert.match(await refusal(K3S), /^n1: k3s manages .*use k3s's own procedures/);
   assert.match(await refusal(K3S, "etcd"), /^n1: k3s manages/);
   assert.match(
     await refusal(pod(STATIC, "etcd", "--config-file=/var/lib/rancher/rke2/server/db/etcd/config")),
-    /^n1: RKE2 manages .*`rke2 server --cluster-reset`/,
+    /^n1: RKE2 manages .*use RKE2's own procedures/,
   );
   assert.match(
     await refusal({ "var/lib/ceph/f/mon.a/unit.run": "" }),

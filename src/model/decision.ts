@@ -1,0 +1,57 @@
+/**
+ * Advice for a decision that only the operator can make, such as which of two clusters has the right data.
+ *
+ * @module
+ */
+import type { NodeFacts } from "./node.ts";
+import { dataAside } from "./procedures.ts";
+import type { Decision } from "./refusal.ts";
+
+/** The evidence for one answer, and the command, config edit or procedure that follows from it. */
+type Answer = readonly [when: string, action: string];
+
+/**
+ * Words a decision. It has at least two answers. `loses`: the writes that the costliest answer discards.
+ *
+ * ```ts
+ * import { decide } from "quorate";
+ * const { unblock } = decide("ask its owner", "nothing", ["it is needed", "keep it"], ["it is not", "stop it"]);
+ * console.assert(unblock === "ask its owner. If it is needed, keep it. If it is not, stop it");
+ * ```
+ */
+export function decide(
+  question: string,
+  loses: string,
+  ...answers: readonly [Answer, Answer, ...Answer[]]
+): Decision {
+  const unblock = [question, ...answers.map(([when, action]) => `If ${when}, ${action}`)].join(". ");
+  return { unblock, loses } as Decision;
+}
+
+export const GIVEN_UP_DATA = "the writes in any data that you give up";
+
+/** The decision about data of unknown origin. `ifNeeded`: what to do if the data stays. */
+export const whoseData = (facts: Pick<NodeFacts, "node" | "data">, ifNeeded: string): Decision =>
+  decide(
+    `find out whose data ${facts.node} has`,
+    GIVEN_UP_DATA,
+    ["it is needed", ifNeeded],
+    ["nobody needs it", dataAside([facts])],
+  );
+
+type Side = readonly Pick<NodeFacts, "node" | "data">[];
+
+/** The decision between two clusters. Each side has the nodes of one. */
+export function whichCluster(one: Side, other: Side, ...further: readonly Answer[]): Decision {
+  const keeping = (kept: Side, givenUp: Side): Answer => [
+    `it is the one on ${kept.map(({ node }) => node).join(", ")}`,
+    dataAside(givenUp),
+  ];
+  return decide(
+    "check with the service's own client which cluster has your data",
+    "the writes of the cluster that you give up",
+    keeping(one, other),
+    keeping(other, one),
+    ...further,
+  );
+}

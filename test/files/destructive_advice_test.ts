@@ -1,0 +1,88 @@
+/**
+ * No advice of the core or of a built-in plugin has a step that deletes, resets, moves or overwrites data. Such advice names
+ * a procedure of docs/procedures.md instead (`followProcedure`).
+ */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { PROCEDURES } from "../../src/model/procedures.ts";
+import { sourceFiles } from "./source_files.ts";
+
+const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+
+/** Advice puts a command in backticks. They are escaped, except in a string in double quotes. */
+function commandsIn(line: string): readonly string[] {
+  const plain = line.match(/"([^"\\]|\\.)*"/g)?.flatMap((text) => text.match(/(?<!\\)`.*?`/g) ?? []) ?? [];
+  const escaped = line.match(/\\`.*?\\`/g) ?? [];
+  return [...plain, ...escaped].map((quoted) => quoted.replaceAll(/\\?`/g, ""));
+}
+
+const DESTRUCTIVE_COMMAND = new RegExp(
+  [
+    /(^|[;&|] *)(rm|rmdir|mv|cp|dd|shred|truncate|mkfs\S*|wipefs) /,
+    /\s>[^&=]|\s-delete\b/,
+    /kubeadm reset|--cluster-reset|--force-new-cluster|snapshot restore|ctl (compact|del)\b/,
+    /zkCleanup|deleteall|kafka-storage\S* format|--mkfs|--inject-monmap|update-mon-db/,
+  ].map(({ source }) => source).join("|"),
+);
+
+/** An instruction begins a string, a sentence or a clause. */
+const DESTRUCTIVE_INSTRUCTION = new RegExp(
+  [
+    /(["`]|[.,:;] |\b(and|or|[Tt]hen|[Oo]therwise|first) )/,
+    /(delete|erase|wipe|reset|move|rename|overwrite|reformat|empty) (all |only )?/,
+    /((them|that) out|(its|the|their|that|this|those|these) (\w+ )?(data|logs?|store|database|disk|latch|file .+latch)\b)/,
+  ].map(({ source }) => source).join(""),
+  "i",
+);
+
+/** The commands in advice that touch no data of a service, and why. */
+const HARMLESS: readonly (readonly [RegExp, reason: string])[] = [
+  [/^rm \S+[./](quorate-)?failed$/, "Quorate's mark of a failed upgrade"],
+  [/^mv \$\{parked\} \$\{manifest\}$/, "starts a static pod"],
+  [/^key=.* >\S+keyring$/, "the monitor's key, which is fetched from the cluster"],
+  [/^echo rocksdb >/, "the name of the store's backend"],
+  [/^ceph-mon --inject-monmap$|^--mkfs$|^ceph-mon --mkfs$/, "names a possible cause"],
+];
+
+/** These do not advise: they have the help, the simulator, and the text that custom plugins may still import. */
+const NO_ADVICE = /^src\/(sim|cli\/help|cli\/check_on_hosts)\/|^src\/model\/manual_work\.ts$/;
+
+/** Comments and the titles of steps are not advice. */
+const withoutTitles = (source: string): string => source.replace(/\btitle:\s+.*|^\s*(\/?\*|\/\/|#).*/gm, "");
+
+function destructiveIn(source: string): readonly string[] {
+  return withoutTitles(source).split("\n").filter((line) => {
+    const advised = commandsIn(line).filter((command) =>
+      !HARMLESS.some(([harmless]) => harmless.test(command))
+    );
+    return DESTRUCTIVE_INSTRUCTION.test(line) || advised.some((command) => DESTRUCTIVE_COMMAND.test(command));
+  }).map((line) => line.trim());
+}
+
+Deno.test("the check of advice rejects each kind of destructive step, and accepts a procedure", () => {
+  for (
+    const advice of [
+      "`or remove it from \\`members:\\`, then run \\`kubeadm reset\\` there`",
+      '"if a disk is full, run `zkCleanup.sh -n 3`"',
+      "`run \\`systemctl stop ${unit} && rm -r ${dataDir}\\``",
+      "`run \\`cp -aT ${aside} ${dataDir}\\``",
+      '"stop the service, and move all its data aside"',
+      '"inspect it. Otherwise delete the file `latch` on all nodes"',
+      'quorate_refuse "$dir holds other data" "correct log.dirs, or move that data away"',
+    ]
+  ) assert.equal(destructiveIn(advice).length, 1, advice);
+  assert.deepEqual(destructiveIn('"follow `quorate explain move-data-aside` for /data on n1"'), []);
+});
+
+Deno.test("no advice has a step that deletes, resets, moves or overwrites data", () => {
+  const found = sourceFiles(/\.(ts|sh)$/).filter((file) => !NO_ADVICE.test(file)).flatMap((file) =>
+    destructiveIn(Deno.readTextFileSync(ROOT + file)).map((line) => `${file}: ${line}`)
+  );
+  assert.deepEqual(found, []);
+});
+
+Deno.test("each procedure is in the manual, and begins with its condition", () => {
+  const sections = Deno.readTextFileSync(`${ROOT}docs/procedures.md`).split(/^## /m).slice(1);
+  assert.deepEqual(sections.map((section) => section.split("\n")[0]), PROCEDURES);
+  for (const section of sections) assert.match(section, /^\S+\n\nOnly if /);
+});

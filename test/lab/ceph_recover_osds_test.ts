@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { createOsds } from "../../lab/ceph/osds.ts";
 import { dataOf } from "../../lab/ceph/witness.ts";
 import { FieldMonitors } from "./ceph_field_kit.ts";
+import { advisedIn, commandsOf } from "./procedures.ts";
 import { furtherTest } from "./scope.ts";
 
 furtherTest(
@@ -48,21 +49,25 @@ furtherTest(
     await onOsdHost("systemctl stop ceph-osd@0");
     await site.says(0, /map of osd\.0 is unknown/, "recover", "ceph-mon", "--dry-run");
     const { out, err } = await site.says(3, behind, "recover", "ceph-mon", "--yes-lose-writes");
-    await onOsdHost(
-      /`(systemctl stop [^`]+)`/.exec((out + err).replaceAll(/\s+/g, " "))?.[1] ?? assert.fail(out + err),
-    );
+    const [dir = "", osdDir = ""] = advisedIn(out + err, "add-osd-maps", /for (\S+) on n3, with (\S+) on n3/);
+    const [addMaps = "", startOsd = ""] = commandsOf("add-osd-maps", {
+      unit: "ceph-mon@n3.service",
+      dir,
+      copy: "/root/before",
+      osd: "0",
+      osd_dir: osdDir,
+    });
+    await onOsdHost(addMaps);
+    await onOsdHost("test -d /root/before/data/store.db");
     await site.unit("start", "n3");
     await site.beginsAgain("recover");
 
     assert.match(await onOsdHost("ceph auth get osd.0"), /mon = "allow rwx"/);
-    await onOsdHost(
-      /`(ceph auth caps [^`]+)`/.exec((out + err).replaceAll(/\s+/g, " "))?.[1] ?? assert.fail(out + err),
-    );
+    await onOsdHost(startOsd);
     assert.match(
       await onOsdHost("ceph auth get osd.0"),
       /mgr = "allow profile osd"\s+caps mon = "allow profile osd"/,
     );
-    await onOsdHost("systemctl start ceph-osd@0");
     await fill("new");
     for (const pool of ["early", "later", "new"]) {
       assert.equal(

@@ -8,6 +8,7 @@ import { until } from "../../lab/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
+import { commandsOf } from "./procedures.ts";
 
 const three = ["n1", "n2", "n3"];
 
@@ -166,9 +167,9 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
     assert.deepEqual([message?.kind, others], ["refusal", []]);
     await measured(metric("writes_refused", 1), metric("quorum_held", 1));
     assert.deepEqual(await kinds(run(later, 3)), []);
-    const [, host = "", cure = ""] =
-      /as root on (n\d)[^\n]*\n([^]*)/.exec(message?.refusals[0]?.unblock ?? "") ?? [];
-    await lab.must(host, cure);
+    const [, host = "", ctl = ""] =
+      /compact-history` on (n\d).*\n(.*)/.exec(message?.refusals[0]?.unblock ?? "") ?? [];
+    await lab.must(host, [ctl, ...commandsOf("compact-history", { copy: "/root/full.db" })].join("\n"));
     await site.put("n1", "room", "yes");
     assert.deepEqual(await kinds(run(later)), ["recovery"]);
     await measured(metric("writes_refused", 0));

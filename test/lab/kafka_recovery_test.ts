@@ -4,6 +4,7 @@ import { type KafkaVersion, until } from "../../lab/mod.ts";
 import { startBroker } from "../../lab/kafka/broker.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
+import { advisedIn, commandsOf } from "./procedures.ts";
 import { furtherTest, rotating } from "./scope.ts";
 
 for (const version of rotating(["3.9", "4.4"])) {
@@ -120,21 +121,19 @@ async function recovers(version: KafkaVersion): Promise<void> {
   // A frozen broker gives no answer, but its disk can be read once its host is in the config.
   await lab.must("n4", "systemctl kill -s STOP broker");
   const withBroker = site.config(["n1"], { ...more, nodes: [...nodes, "n4"] });
-  assert.match(await refusal(withBroker), /broker 1 has it up to epoch .* n4:\/root\/topics/);
+  const advice = await refusal(withBroker);
+  assert.match(advice, /broker 1 has it up to epoch/);
+  assert.deepEqual(advisedIn(advice, "use-broker-log", /for (\S+) on n1, with n4:\/root\/topics/), [log]);
   await lab.must("n4", "systemctl kill -s CONT broker");
 
   // The operator follows the advice. The copy gets a torn batch at its end.
-  await lab.must(
-    "n1",
-    `set -e; cd ${log}; find . -type f ! -name quorum-state -delete; base64 -d | tar -xz; chown --reference=. *
-    head -c 40 *0.log >/root/torn; cat /root/torn >>$(ls *.log)`,
-    {
-      stdin: await lab.must(
-        "n4",
-        "cd /root/topics/__cluster_metadata-0 && tar -czS --exclude quorum-state * | base64",
-      ),
-    },
-  );
+  await lab.must("n1", "mkdir /root/broker-log && base64 -d | tar -xzC /root/broker-log", {
+    stdin: await lab.must("n4", "tar -czSC /root/topics/__cluster_metadata-0 . | base64"),
+  });
+  const values = { unit, log, broker_log: "/root/broker-log", copy: "/root/controller-log" };
+  for (const commands of commandsOf("use-broker-log", values)) await lab.must("n1", commands);
+  await lab.must("n1", "ls /root/controller-log/data/*.log");
+  await lab.must("n1", `set -e; cd ${log}; head -c 40 *0.log >/root/torn; cat /root/torn >>$(ls *.log)`);
   const original = await lab.must("n1", `cat ${log}/*.log | sha256sum`);
   const killed = site.start(alone, "recover", ...line.split(" ").slice(1), "-o", "json");
   await killed.says(/"fence:n1"[^]*"ready:n1"/, 300_000);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { begin, TheirEtcd } from "./adopt_etcd.ts";
 import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
+import { advisedIn, commandsOf } from "./procedures.ts";
 import { furtherTest } from "./scope.ts";
 
 furtherTest("a cluster with a separate log is formed, and recovered from one host", async () => {
@@ -51,13 +52,9 @@ ${host === "n1" ? `ETCD_WAL_DIR=${log}` : ""}
   await begin(site, "etcd");
 
   const { out, err } = await site.quorate("init", "--from", "n1", "-v", "-");
-  const advice = (err + out).replaceAll(/[\s#]+/g, " ");
-  const procedure = /stop etcd, and move the log to (\S+)\. Then remove the wal-dir setting, and start etcd/;
-  const [, target] = procedure.exec(advice) ?? assert.fail(advice);
-  await site.lab.must(
-    "n1",
-    `systemctl stop etcd && mv ${log} ${target} && sed -i /^ETCD_WAL_DIR=/d /etc/default/etcd && systemctl start etcd`,
-  );
+  const [from = "", to = ""] = advisedIn(err + out, "move-data", /from (\S+) to ([^\s,]+)/);
+  const [move, start] = commandsOf("move-data", { unit: "etcd", from, to, files: "*", copy: "/root/log" });
+  await site.lab.must("n1", `set -e\n${move}\nsed -i /^ETCD_WAL_DIR=/d /etc/default/etcd\n${start}`);
   await site.mustBe(...THREE);
   await site.adopted();
 });

@@ -1,12 +1,13 @@
 /**
- * All data is lost, except for what Quorate has set aside. The test follows the steps that `status` prints.
+ * All data is lost, except for what Quorate has set aside. The test follows the procedure that `status` names.
  */
 import assert from "node:assert/strict";
 import { eachService, onHosts, PATIENCE_MS, WIPE, write } from "./each_service.ts";
 import { THREE } from "./managed.ts";
+import { advisedIn, commandsOf } from "./procedures.ts";
 import { furtherTest } from "./scope.ts";
 
-const ADVICE = /^Next +n3 still has data[^]*? ago\.[^]*?^ +(cp .*)\n +Then run:\n +quorate (.*)/m;
+const ADVICE = /^Next +n3 still has data[^]*? ago\.[^]*?run:\n +quorate (.*)/m;
 
 for (const { name, up, options } of eachService) {
   // A retirement deletes the latch, so a service whose hosts were all retired has no trace but its old data.
@@ -24,8 +25,9 @@ for (const { name, up, options } of eachService) {
 
         assert.match((await site.quorate(config, "audit")).out, ADVICE);
         const { out } = await site.quorate(config, "status");
-        const [, copy = "", command = ""] = ADVICE.exec(out) ?? assert.fail(out);
-        await site.lab.must("n3", copy);
+        const [, command = ""] = ADVICE.exec(out) ?? assert.fail(out);
+        const [aside = "", dir = ""] = advisedIn(out, "copy-data-back", /on n3, from (\S+) to (\S+)\./);
+        await site.lab.must("n3", commandsOf("copy-data-back", { aside, dir }).join("\n"));
         await site.exits(config, 0, `${command.replace(/ (-c|--state) \S+/g, "")} --yes-lose-writes`);
 
         await site.applied(config, PATIENCE_MS);

@@ -34,7 +34,10 @@ furtherTest("the advice for a monitor that was created with the wrong fsid works
   await test.step("on a voter", async () => {
     const config = site.config(THREE);
     await createWrongly("n3");
-    assert.match(await refusal(config), /move all its data aside, and run `quorate rebuild storage n3/);
+    assert.match(
+      await refusal(config),
+      /move-data-aside` for \S+ on n3, and run `quorate rebuild storage n3/,
+    );
     await moveAside("n3");
     await site.prints(config, 0, "rebuild", "storage", "n3");
     await site.mustBe(...THREE);
@@ -45,7 +48,7 @@ furtherTest("the advice for a monitor that was created with the wrong fsid works
     const members = ["n1", "n2", "n4"];
     const config = site.config(members);
     await createWrongly("n4");
-    assert.match(await refusal(config), /move all its data aside\. Then run `quorate apply/);
+    assert.match(await refusal(config), /move-data-aside` for \S+ on n4/);
     await moveAside("n4");
     await site.converges(config, ...members);
     assert.ok((await site.noted("n4")).has("before"));

@@ -101,7 +101,7 @@ furtherTest(
     await using site = await twoEnsembles("zkadvice", "srvr,conf");
     assert.match(
       words(await site.exits(78, "init --from n1")),
-      /member 3 leads n3\. Next .* stop the service on n3, keep it stopped, and move all its data aside.* db\.autocreate=false/,
+      /member 3 leads n3\. Next .* move-data-aside` for \S+ on n3.* db\.autocreate=false/,
     );
     await site.lab.must(
       "n3",

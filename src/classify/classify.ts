@@ -7,6 +7,7 @@ import { stoppedIn, type Verdict } from "../model/change.ts";
 import { showsNoQuorum } from "../model/observation.ts";
 import { keyOf, preconditionsOf, type Refusal } from "../model/refusal.ts";
 import { type ExclusiveRequest, isExclusive } from "../model/request.ts";
+import { lacksRootEverywhere } from "../rules/node_fit.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";
 import { undeclaredEffect } from "../rules/s13_undeclared_effect.ts";
 import { readOnly } from "../rules/s23_paused.ts";
@@ -43,8 +44,17 @@ export function classify(unconfirmed: Input): Verdict {
   const refusal = asksForChange ? readOnly(input.target) : undefined;
   if (refusal !== undefined) return { kind: "refused", refusals: [refusal] };
 
-  if (isExclusive(request)) return explainMaintenance(input, forRequest(input, request));
-  return withAlarms(input, explainMaintenance(input, forConfig(input)));
+  if (isExclusive(request)) {
+    return unlessRootless(input, explainMaintenance(input, forRequest(input, request)));
+  }
+  return unlessRootless(input, withAlarms(input, explainMaintenance(input, forConfig(input))));
+}
+
+/** Without root on any node, every other refusal would be a guess. Stopped units still prove a lost quorum. */
+function unlessRootless({ seen }: Input, verdict: Verdict): Verdict {
+  const refusal = lacksRootEverywhere(seen);
+  if (refusal === undefined || verdict.kind === "steady") return verdict;
+  return verdict.kind === "quorumLost" ? { ...verdict, refusal } : { kind: "refused", refusals: [refusal] };
 }
 
 const forConfig = (input: Input): Verdict =>

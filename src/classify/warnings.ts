@@ -10,7 +10,7 @@ import { effectOfPathAdvice, pathAdvice, pathText } from "../model/network.ts";
 import type { NodeFacts, Notice } from "../model/node.ts";
 import { memberOn, type Observation, type Policy } from "../model/observation.ts";
 import { surplus } from "../model/old_data.ts";
-import type { Problem } from "../model/problem.ts";
+import { nodesOf, type Problem } from "../model/problem.ts";
 import { systemctl } from "../model/unit_command.ts";
 import { fromNotice } from "../released/notices.ts";
 
@@ -67,11 +67,12 @@ const serviceWarnings = ({ blocked = [], notices = [] }: Observation): readonly 
  * Whether the warning repeats the problem of an unreachable host, which already gives the cause and says whether a
  * spare replaces it.
  */
-function isAboutSameHost({ code, nodes, about }: Warning, { reason }: Problem): boolean {
+function isAboutSameHost({ code, nodes, about }: Warning, problem: Problem): boolean {
+  const { reason } = problem;
   if (code === "spare") return reason?.kind === "memberSilent" && reason.node === about;
   const isOutOfReach = reason?.kind === "unreachable" || reason?.kind === "notRoot" ||
     reason?.kind === "memberSilent";
-  return code === "reach" && isOutOfReach && nodes[0] === reason.node;
+  return code === "reach" && isOutOfReach && nodesOf(problem).some((node) => node === nodes[0]);
 }
 
 /** Whether the problem was made from this notice of the plugin. */

@@ -53,6 +53,7 @@ const notRoot = (nodes: readonly [string, ...string[]]): Refusal => ({
   evidence: `the SSH user on ${nodes.join(", ")} is not root`,
   unblock: `log in as root on ${nodes.join(", ")}, or set \`ssh.become: sudo\``,
   reason: { kind: "notRoot", node: nodes[0] },
+  ...nodes.length > 1 && { nodes },
   remedies: [{ do: "set", key: "ssh.become", value: "sudo" }],
 });
 

@@ -17,6 +17,7 @@ import {
   errorLine,
   EXIT,
   type GlobalFlags,
+  isVerbose,
   print,
   printDocument,
   say,
@@ -59,7 +60,7 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   if (flags.output === "text") {
     print(cli, flags, [
       ...fleetText(results, screenOptions(flags, cli.out)),
-      ...schedulerFacts(checked).flatMap((one) => [blank, labelled(one)]),
+      ...schedulerFacts(checked, isVerbose(flags)).flatMap((one) => [blank, labelled(one)]),
     ]);
   } else if (flags.output === "html") {
     const { PageAudits } = await import("../auditor.ts");

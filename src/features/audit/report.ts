@@ -93,9 +93,9 @@ function rowLines({ event, outcome }: AuditRow, [first, ...more]: readonly Audit
   ];
 }
 
-/** Whether the service has a fault now. The report shows that before its predictions. */
+/** Whether the service has a problem now. Only `--verbose` then shows the predictions. */
 const isBroken = ({ assessment, quorum }: Audit): boolean =>
-  assessment.availability !== "serving" || quorum.healthy < quorum.voters;
+  assessment.problems.length > 0 || assessment.availability !== "serving" || quorum.healthy < quorum.voters;
 
 /**
  * The input for the audit's first screen. It omits routine work that is due, because the audit recommends its own next
@@ -139,13 +139,16 @@ export const notesOf = ({ assessment, otherOwner = [] }: Audit): readonly AuditF
   ...otherOwner,
 ];
 
+const noteLines = (audit: Audit): readonly Line[] =>
+  notesOf(audit).flatMap((
+    note,
+  ) => [...wrap(`Note: ${note.evidence}.`).map((line) => [line]), ...fixLines(note)]);
+
 function predictionLines(audit: Audit, verbose: boolean): readonly Line[] {
   const { management, rows } = audit;
   return [
     ...wrap(management).map((line) => [line]),
-    ...notesOf(audit).flatMap((
-      note,
-    ) => [...wrap(`Note: ${note.evidence}.`).map((line) => [line]), ...fixLines(note)]),
+    ...noteLines(audit),
     blank,
     ...rows.flatMap((row) => rowLines(row, verbose ? row.findings : headlines(audit, row))),
     blank,
@@ -159,7 +162,8 @@ function serviceLines(audit: Audit, verbose: boolean, invocation: Invocation): r
     ...copyLines(audit, verbose),
   ];
   // Without a quorum nothing can be predicted.
-  if (audit.state !== "held" || (isBroken(audit) && !verbose)) return screen;
+  if (audit.state !== "held") return screen;
+  if (isBroken(audit) && !verbose) return [...screen, ...noteLines(audit)];
   const predictions = predictionLines(audit, verbose);
   if (audit.assessment.problems.length > 0) return [...screen, blank, ...predictions];
   const next: readonly Line[] = audit.next === undefined ? [] : [["Next: ", ["bold", audit.next]]];

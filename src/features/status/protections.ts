@@ -52,13 +52,18 @@ export const protectionFacts = ({ protections = [] }: CheckedService): readonly 
 export const brokenIn = ({ protections = [] }: CheckedService): readonly Protection[] =>
   protections.filter(({ name, state }) => state === "broken" && name !== "scheduler");
 
-/** The line about the scheduler of these services; none if no service could be checked. */
-export function schedulerFacts(services: readonly CheckedService[]): readonly Fact[] {
+/**
+ * The line about the scheduler of these services; none if no service could be checked. While a service has a problem,
+ * only `verbose` shows a scheduler that is not broken.
+ */
+export function schedulerFacts(services: readonly CheckedService[], verbose = true): readonly Fact[] {
   const all = services.flatMap(({ protections = [] }) =>
     protections.filter(({ name }) => name === "scheduler")
   );
   const protection = all.find(({ state }) => state === "broken") ?? all[0];
   if (protection === undefined) return [];
+  const hasProblem = services.some(({ assessment }) => assessment.problems.length > 0);
+  if (hasProblem && !verbose && protection.state !== "broken") return [];
   if (protection.state === "unknown") return [["timer", `unknown: ${protection.evidence}`]];
   return [[
     "timer",

@@ -47,7 +47,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
       ...networkFacts(checked),
       ...survivorFacts(checked),
       ...backupFacts(seen.backups, checked.wallMs ?? Date.now()),
-      ...certificateFacts(seen, checked.wallMs ?? Date.now()),
+      ...certificateFacts(checked, verbose),
       ...readinessFacts(checked, verbose),
       ...protectionFacts(checked),
     ],
@@ -158,10 +158,13 @@ function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusPa
   ];
 }
 
-function certificateFacts(seen: CheckedService["seen"], nowMs: number): StatusParts["facts"] {
+/** The certificate that expires first. A valid one would only distract from a problem. */
+function certificateFacts(checked: CheckedService, verbose: boolean): StatusParts["facts"] {
+  const { seen, assessment, wallMs: nowMs = Date.now() } = checked;
   const [first] = expiriesIn(seen);
   if (first === undefined) return [];
   const { node, path, untilMs, state } = first;
+  if (state === "valid" && assessment.problems.length > 0 && !verbose) return [];
   const age = shortAge(Math.abs(untilMs - nowMs) / 1000);
   const text = `${
     untilMs < nowMs ? `expired ${age} ago` : `the first expires in ${age}`

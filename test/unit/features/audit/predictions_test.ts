@@ -148,3 +148,12 @@ Deno.test("an audit says once how to open a blocked path between voters", () => 
   const parts = text.replace(/\s+/g, " ").toLowerCase().split(pathAdvice(blocked).toLowerCase());
   assert.equal(parts.length, 2, text);
 });
+
+Deno.test("beside a problem, only -v shows the predictions, even if all members are healthy", () => {
+  const audit = auditOf(situationOf(healthy), { kind: "steady" });
+  const problems = [{ certainty: "proven", evidence: "the cluster is unstable" }] as const;
+  const textOf = (verbose: boolean): string =>
+    ink(auditText([{ ...audit, assessment: { ...audit.assessment, problems } }], verbose), false);
+  assert.doesNotMatch(textOf(false), /A host is lost/);
+  assert.match(textOf(true), /A host is lost/);
+});

@@ -7,6 +7,7 @@
 import { causesIn } from "../model/causes.ts";
 import { toRenew } from "../model/certificate_expiry.ts";
 import { findCause } from "../model/diagnosis.ts";
+import { shapeOf } from "../model/log_text.ts";
 import { isStarting, reportsLeader } from "../model/member_process.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
@@ -133,9 +134,15 @@ function answerOf(facts: NodeFacts): string {
   return facts.view?.trouble ?? (facts.view?.local === "yes" ? "it names a leader" : "no answer");
 }
 
-/** Formats the errors that these nodes returned instead of an answer, for example "n1, n2 (user name is empty)". */
+/**
+ * Formats the errors that these nodes returned instead of an answer, for example "n1, n2 (user name is empty)". Errors
+ * that differ only in names and numbers are quoted once.
+ */
 export const answersText = (nodes: readonly NodeFacts[]): string =>
-  [...Map.groupBy(nodes, answerOf)].map(([answer, same]) => `${namesOf(same)} (${answer})`).join(", ");
+  [...Map.groupBy(nodes, (facts) => shapeOf(answerOf(facts), [facts.node])).values()].map((same) => {
+    const [answer, ...others] = new Set(same.map(answerOf));
+    return `${namesOf(same)} (${others.length === 0 ? "" : "for example: "}${answer})`;
+  }).join(", ");
 
 export const toListProcesses = (nodes: string): string => `let Quorate's login read /proc on ${nodes}`;
 

@@ -138,8 +138,8 @@ function otherNodeId(
     code: "identity",
     certainty: "proven",
     text: `${config} has node.id=${configured}, but the data belongs to node ${stored}`,
-    cure: `if that is this node's own data, set node.id=${stored} in ${config}, ` +
-      "and in any list of voters that was changed with it. Do not format anything",
+    cure: `if that is the node's own data, set node.id in ${config}, and in any list of voters, ` +
+      "to the id of the data. Do not format anything",
   }];
 }
 

@@ -21,9 +21,9 @@ export interface DiagnosisFinding {
 }
 
 /**
- * The kinds of logged error, the most informative first. `fatal`: the process has exited with this error. `specific`:
- * it names a file or a certificate. `connection`: it names an address that does not answer. `vague`: a mere timeout, or
- * a single warning.
+ * The kinds of logged error, the most informative first. `fatal`: the process has exited with this error, or has reached
+ * a limit. `specific`: it names a file or a certificate. `connection`: it names an address that does not answer.
+ * `vague`: a mere timeout, or a single warning.
  */
 export const ERROR_KINDS = ["fatal", "specific", "other", "connection", "vague"] as const;
 
@@ -104,7 +104,7 @@ export interface Diagnosis {
   readonly errors?: readonly LoggedError[];
   /** The strongest evidence. Omitted if no finding points to a cause. */
   readonly lead?: Lead;
-  /** Only tested if no member is healthy. */
+  /** While the quorum is held, only a limit that the member has reached. */
   readonly obstacle?: StartObstacle;
   /** Omitted if the member showed no symptom of slowness, or does not run. */
   readonly rates?: Rates;

@@ -4,7 +4,7 @@
  * @module
  */
 
-const OMISSION = "[…]";
+export const OMISSION = "[…]";
 /** The maximum length of a single sentence. In practice, only a dump of an object is longer. */
 const LONGEST_SENTENCE = 700;
 

@@ -4,41 +4,33 @@
  * @module
  */
 import type { Diagnosis, Lead } from "../model/diagnosis.ts";
-import { nothingStandsOut } from "./rates_text.ts";
 
 const MOST_CAUSES = 2;
 
 /**
  * Why these nodes may be unhealthy, in whole sentences. Without `nodes`, it considers all nodes. A slow member is
- * always included, because it can make others fail. Undefined if nothing points to a cause, and nothing was measured.
+ * included even if it is another one, because it can make others fail. Undefined if nothing points to a cause.
  */
 export function probableCause(
   diagnoses: readonly Diagnosis[],
   nodes: readonly string[] = [],
 ): string | undefined {
   const own = diagnoses.filter(({ node }) => nodes.length === 0 || nodes.includes(node));
-  const known = [
-    ...slowCauses(own, "direct"),
-    ...leadCauses(own),
-    ...slowCauses(diagnoses.filter((one) => !own.includes(one)), "direct"),
-  ];
-  if (known.length > 0) return known.slice(0, MOST_CAUSES).join(" ");
-
-  const rates = own.find((one) => one.rates !== undefined)?.rates;
-  if (rates === undefined) return undefined;
-  const [weak = nothingStandsOut(rates)] = slowCauses(diagnoses, "indirect");
-  return `${NO_CAUSE} ${weak}`;
+  const others = diagnoses.filter((one) => !own.includes(one));
+  // A fatal error says more than a measurement, which is often its effect.
+  const hasFatalError = own.some(({ errors }) => errors?.[0]?.kind === "fatal");
+  const causes = hasFatalError
+    ? leadCauses(own)
+    : [...slowCauses(own), ...leadCauses(own), ...slowCauses(others)];
+  return causes.slice(0, MOST_CAUSES).join(" ") || undefined;
 }
 
-export const NO_CAUSE = "Quorate cannot tell the cause.";
-
-/** The first bottleneck of each member, if that bottleneck is of the given kind. */
-const slowCauses = (diagnoses: readonly Diagnosis[], kind: "direct" | "indirect"): readonly string[] =>
+/** The first bottleneck of each member that is measurably slow. */
+const slowCauses = (diagnoses: readonly Diagnosis[]): readonly string[] =>
   diagnoses.flatMap(({ rates }) => {
     const first = rates?.bottlenecks[0];
-    if (first === undefined || (first.isIndirect ? "indirect" : "direct") !== kind) return [];
-    const guess = `${first.isIndirect ? "Possibly" : "Probably"} ${first.subject}`;
-    return `${guess}: over ${rates?.seconds} s, ${first.evidence}.`;
+    if (first === undefined || first.isIndirect) return [];
+    return `Probably ${first.subject}: over ${rates?.seconds} s, ${first.evidence}.`;
   });
 
 /**

@@ -19,15 +19,15 @@ interface ErrorOnNode extends LoggedError {
 /** One error, together with the same error on other members. */
 type SharedError = readonly [ErrorOnNode, ...ErrorOnNode[]];
 
-const MOST_ERRORS = 3;
+const MOST_ERRORS = 2;
 /**
  * The total number of characters for the quoted errors, which gives the log about a third of the screen. The first
- * error is always quoted.
+ * error, and each fatal one, is always quoted.
  */
-const ROOM = 520;
+const ROOM = 320;
 
 const rankOf = ({ kind }: LoggedError): number => ERROR_KINDS.indexOf(kind);
-const isSymptom = ({ kind }: LoggedError): boolean => kind === "connection" || kind === "vague";
+const isSymptom = ({ kind }: LoggedError): boolean => kind === "connection";
 const isTelling = ({ kind }: LoggedError): boolean => kind === "fatal" || kind === "specific";
 
 /**
@@ -41,7 +41,8 @@ export function quotationsOf(
   const errors = diagnoses.flatMap(({ node, errors = [] }) => {
     const isBystander = faulty.length > 0 && !faulty.includes(node);
     const hasFatalError = errors.some(({ kind }) => kind === "fatal");
-    return errors.filter((error) => isBystander ? isTelling(error) : !(hasFatalError && isSymptom(error)))
+    return errors.filter(({ kind }) => kind !== "vague")
+      .filter((error) => isBystander ? isTelling(error) : !(hasFatalError && isSymptom(error)))
       .map((error) => ({ ...error, node }));
   });
   const names = diagnoses.map(({ node }) => node);
@@ -58,8 +59,8 @@ export function quotationsOf(
 }
 
 function addsTo(shown: readonly LoggedError[], error: LoggedError): boolean {
-  if (shown.length === 0) return true;
-  if (shown.length === MOST_ERRORS || error.kind === "vague") return false;
+  if (shown.length === 0 || error.kind === "fatal") return true;
+  if (shown.length >= MOST_ERRORS) return false;
   if (isSymptom(error) && shown.some(isSymptom)) return false;
   const length = [...shown, error].reduce((sum, { text }) => sum + text.length, 0);
   return length <= ROOM && !shown.some(({ text }) => isRepetition(text, error.text));

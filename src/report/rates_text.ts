@@ -15,38 +15,6 @@ export function rateText(value: number, unit: MeasuredRate["unit"]): string {
   return value < 1000 ? `${value.toFixed(value < 10 ? 1 : 0)} ms` : duration(value);
 }
 
-/** The text for a measurement in which no member stands out. It claims nothing about what could not be compared. */
-export function nothingStandsOut({ seconds, nodes, values }: Rates): string {
-  const read = nodes.filter((node) =>
-    values.some(({ resource, byNode }) => resource !== "network" && Object.hasOwn(byNode, node))
-  );
-  const compared = COMMON.filter((wanted) =>
-    read.length > 1 &&
-    values.some(({ resource, byNode }) =>
-      resource === wanted && read.every((node) => Object.hasOwn(byNode, node))
-    )
-  );
-  const missing = [
-    ...COMMON.filter((resource) => !compared.includes(resource)),
-    ...nodes.filter((node) => !read.includes(node)),
-  ];
-  const list = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(compared);
-  const sentences = compared.length === 0 ? ["The speed of the members could not be compared."] : [
-    `In ${seconds} s, no member's ${list} stood out.`,
-    ...missing.length === 0 ? [] : [`Not compared: ${missing.join(", ")}.`],
-  ];
-  return [...sentences, ...values.filter(({ high }) => high.length > 0).slice(0, 1).map(highText)].join(" ");
-}
-
-/**
- * Describes a rate that is high on several members. Members that share a slow disk or a hypervisor are all slow, and
- * none stands out.
- */
-function highText({ label, unit, byNode, high }: MeasuredRate): string {
-  const most = Math.max(...Object.values(byNode));
-  return `High on ${high.join(", ")}: ${label}, up to ${rateText(most, unit)}.`;
-}
-
 /** The table of rates for `explain`. It does not name the bottlenecks, because the findings already do. */
 export const ratesText = (node: string, rates: Rates): readonly Line[] => [
   ...ratesTable(rates),

@@ -39,7 +39,8 @@ export function withCures(
   );
   const amended = first && needsOnlyCures(input, first, ofStarts) && { ...first, toCure: ofStarts };
   // Other advice, such as to bring a host back, stays first unless these fixes are enough for a quorum.
-  const starts = amended ? [amended] : cures(input, isCurable ? ofStarts : []);
+  const leavesQuorum = isCurable || input.seen.state === "held";
+  const starts = amended ? [amended] : cures(input, leavesQuorum ? ofStarts : []);
   const areMembersGuessed = ways.some(({ widensSearch }) => widensSearch);
   return [
     ...cures(input, ofRunning),

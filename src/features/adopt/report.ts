@@ -32,7 +32,7 @@ export function unmanagedScreen(found: UnmanagedCluster, options: Options = {}):
   const assessed = {
     seen: { service, quorum },
     assessment: { availability, problems, causes, ways: [] },
-    diagnoses: found.diagnoses?.map(withOwnErrorOnly),
+    diagnoses: found.diagnoses,
   };
   const obstacles = later.flatMap((remark) => remarkLinesFor(remark, options));
   return [
@@ -43,15 +43,6 @@ export function unmanagedScreen(found: UnmanagedCluster, options: Options = {}):
       ? []
       : [blank, ["Also fix this before Quorate can manage the cluster:"], ...obstacles],
   ];
-}
-
-/**
- * Drops the suspected cause if the member has a fatal error of its own. The suspicion may come from a wrong path in the
- * provisional config.
- */
-function withOwnErrorOnly(diagnosis: Diagnosis): Diagnosis {
-  const { error, isFatal } = diagnosis.lead ?? {};
-  return error !== undefined && isFatal ? { ...diagnosis, lead: { error, isFatal } } : diagnosis;
 }
 
 function adviceOf(

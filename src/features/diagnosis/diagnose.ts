@@ -4,7 +4,8 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Diagnosis } from "../../model/diagnosis.ts";
+import type { Diagnosis, LoggedError } from "../../model/diagnosis.ts";
+import { ownErrorOf } from "../../model/member_process.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import { differencesOf } from "./differences.ts";
@@ -12,11 +13,12 @@ import { changesOf, laterEditsOf, processStateOf, stateOf } from "./events.ts";
 import { type HostState, isoTime, MISSING } from "./fact.ts";
 import { ALL_PARTS, gather, type Gathered, STATE_PARTS } from "./gather.ts";
 import { hostStateOf, ownNamesOf } from "./host_state.ts";
+import { reachedLimit } from "./limits.ts";
 import { loggedErrorsIn, quotesOf } from "./logs.ts";
 import { hasLostAddress } from "./lost_address.ts";
 import { withNamedFiles } from "./named_files.ts";
 import { errorsIn, expiredLead, inOrder, leadOf, type Ranked } from "./ranking.ts";
-import { healthyRecord, type HealthyState, storedFact, varyingFacts } from "./record.ts";
+import { healthyRecord, type HealthyState, storedFact } from "./record.ts";
 import { startObstacleOf } from "./requirements/start.ts";
 import { Secrets } from "./secrets.ts";
 import { inTime } from "./time_limit.ts";
@@ -152,25 +154,34 @@ function diagnosisOf(
     ? leadOf(differs, says, processStateOf(host))
     : expiredLead(says, changedSinceExit);
   const logged = loggedErrorsIn(says);
+  const shown = withExitError(logged, ownErrorOf(host.facts), secrets);
   // The assessment has its own advice for damaged data, and for a host that has lost its address.
   const isExplained = says.some(({ showsDamage }) => showsDamage) || hasLostAddress(seen, node);
-  const obstacle = seen.state !== "held" && changedSinceExit === undefined && !isExplained &&
-    startObstacleOf({
-      host,
-      facts: own.facts,
-      errors,
-      fatal: logged.find(({ kind }) => kind === "fatal")?.text,
-    });
+  const fatal = logged.find(({ kind }) => kind === "fatal")?.text;
+  const startObstacle = seen.state === "held" || isExplained
+    ? undefined
+    : startObstacleOf({ host, facts: own.facts, errors, fatal });
+  const obstacle = changedSinceExit === undefined ? reachedLimit(shown) ?? startObstacle : undefined;
   return {
     node,
     findings: inOrder(differs, says),
-    ...logged.length > 0 && { errors: logged },
+    ...shown.length > 0 && { errors: shown },
     ...lead && { lead },
     ...obstacle && { obstacle },
     peers: peers.map((peer) => peer.node.name),
     ...healthy && { healthyAt: isoTime(healthy.atMs) },
     gaps: gapsOf(host),
   };
+}
+
+/** A failed member never lacks its error. If the log shows no fatal one, that of the node check comes first. */
+function withExitError(
+  logged: readonly LoggedError[],
+  exitError: string | undefined,
+  secrets: Secrets,
+): readonly LoggedError[] {
+  if (exitError === undefined || logged[0]?.kind === "fatal") return logged;
+  return [{ writer: "member", kind: "fatal", text: secrets.scrub(exitError), count: 1 }, ...logged];
 }
 
 function gapsOf({ asks }: Gathered): readonly string[] {
@@ -194,12 +205,10 @@ export async function recordHealthy(
   const host = facts && await gather(run, node, facts, STATE_PARTS);
   if (host === undefined) return;
   const state = hostStateOf(host, secretsFor(run, [host]));
-  const record = healthyRecord(dir, run.service.name, node.name);
-  const current = {
+  await healthyRecord(dir, run.service.name, node.name).write({
     ...state,
     facts: state.facts.map(storedFact),
     atMs: host.nowMs,
     startedMs: host.nowMs - (host.facts.activity?.ageMs ?? 0),
-  };
-  await record.write({ ...current, varying: varyingFacts(record.read().value, current, host.dataDir) });
+  });
 }

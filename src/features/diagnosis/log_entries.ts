@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { wholeSentences } from "../../model/log_text.ts";
+import { OMISSION, wholeSentences } from "../../model/log_text.ts";
 import { scrubbed } from "../../model/scrub.ts";
 import { withoutPrefix } from "../../node/activity.ts";
 
@@ -106,13 +106,19 @@ function withPlaces(message: string, entry: string): string {
 
 export function lineOf({ text, thrown }: LogEntry): string {
   const heading = condensed(withPlaces(withoutWriter(withoutPrefix(text).replaceAll('\\"', '"')), text));
-  return thrown === undefined ? heading : `${condensed(thrownText(thrown))} (${heading})`;
+  if (thrown === undefined) return heading;
+  const exception = condensed(thrownText(thrown));
+  // The exception has the cause, so a long line does without the objects in its heading.
+  const at = exception.length + heading.length > SHORT ? heading.search(PRINTED_OBJECT) : -1;
+  return `${exception} (${at < 0 ? heading : `${heading.slice(0, at)} ${OMISSION}`})`;
 }
+
+const PRINTED_OBJECT = / [A-Z]\w+\(\w+=/;
 
 /** What the variants of one error have in common: its innermost exception, or else its words before the first printed object. */
 export function gistOf({ text, thrown }: LogEntry): string {
   if (thrown !== undefined) return thrownText(thrown.slice(-1));
   const line = withoutWriter(withoutPrefix(text));
-  const at = line.search(/ [A-Z]\w+\(\w+=/);
+  const at = line.search(PRINTED_OBJECT);
   return at < 0 ? line : line.slice(0, at).replaceAll(/(?<= )[A-Z]{4,}\b/g, "");
 }

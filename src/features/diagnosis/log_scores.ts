@@ -5,6 +5,7 @@
  */
 import type { LoggedError } from "../../model/diagnosis.ts";
 import { LEVELS } from "../../node/activity.ts";
+import { limitNamedBy } from "./limits.ts";
 import type { LogEntry } from "./log_entries.ts";
 
 export const ERROR_SCORE = 70;
@@ -45,7 +46,7 @@ export function scoreOf(entry: LogEntry, process: string): number {
 function scoreOfMemberEntry({ text, thrown, isUrgent }: LogEntry): number {
   if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
   if (JVM_GIVES_UP.test(text)) return 40;
-  if (isUrgent) return 80;
+  if (isUrgent || limitNamedBy(text) !== undefined) return 80;
   if (thrown !== undefined || ERROR_LEVEL?.test(text)) return ERROR_SCORE;
   if (WARNING_LEVEL?.test(text)) return 50;
   return TROUBLE.test(text) ? 60 : 0;
@@ -90,6 +91,8 @@ export function kindOf(
   { text, count }: Pick<LoggedError, "text" | "count">,
   nowMs: number,
 ): LoggedError["kind"] {
+  // A JVM may outlive the thread that has reached a limit. The kernel's line may be about another process.
+  if (entry.from !== "kernel" && limitNamedBy(text) !== undefined) return "fatal";
   if (entry.from !== "log") return FILE.test(text) ? "specific" : "other";
   const isRecent = (entry.ageMs ?? nowMs - (entry.timeMs ?? nowMs)) <= REPEATED_WITHIN_MS;
   // Ignore a warning that appears only once: every start logs some warnings, and so does a lost connection.

@@ -79,23 +79,15 @@ export function leadOf(
   const fatal = process === "failed" && error ? statementOf(error, process) : undefined;
   const strongest = statement && statementOf(statement, process);
   const ownReport = strongest && { ...fatal, ...strongest };
-  const fatalErrors = fatal && errorsIn(says).join("\n");
+  const errors = errorsIn(says).join("\n");
   // Only its unit can explain why a process was stopped, or was never started.
   const difference = byScore(differs).find(({ score, topic, about, isInconclusive }) =>
-    score >= SUSPECT && !isInconclusive && mayExplain(topic, about, fatalErrors) &&
+    score >= SUSPECT && !isInconclusive && about !== undefined && mayExplain(about, errors) &&
     (process !== "stopped" || topic === "unit" || topic === "dependency")
   );
-  if (difference === undefined) return ownReport;
-  // The assessment reports a masked unit itself.
-  if (difference.about?.name === "LoadState" && difference.about.value === "masked") return undefined;
-  const isAbnormal = difference.about?.isAbnormal === true;
   // Damaged data differs in many ways, and the error says more than any of them.
-  if (statement?.showsDamage && !isAbnormal && difference.topic !== "version") return ownReport;
-  return {
-    ...ownReport,
-    suspect: difference.brief ?? difference.text,
-    ...difference.topic === "version" && { namesNodes: true },
-  };
+  if (difference === undefined || (statement?.showsDamage && !difference.about?.isAbnormal)) return ownReport;
+  return { ...ownReport, suspect: difference.brief ?? difference.text };
 }
 
 /**
@@ -108,9 +100,7 @@ export function expiredLead(says: readonly Ranked[], changedFile: string): Lead 
 }
 
 function statementOf({ topic, score, text, brief = text }: Ranked, process: ProcessState): Lead | undefined {
-  // A member that waits for a quorum stays in the start phase of its unit, which explains nothing.
-  if (topic === "state") {
-    return process === "running" && score < ABOVE_WARNINGS ? undefined : { state: brief };
-  }
+  // A mere exit code explains nothing, and neither does the start phase, in which a member waits for a quorum.
+  if (topic === "state") return score < ABOVE_WARNINGS ? undefined : { state: brief };
   return { error: brief, ...process === "failed" && score >= ABOVE_WARNINGS && { isFatal: true } };
 }

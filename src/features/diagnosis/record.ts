@@ -9,15 +9,13 @@ import * as v from "valibot";
 import { isSuspectName } from "../../model/secret.ts";
 import { fileNameOf, servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
-import { type Fact, factKey, type HostState, maskedAs, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
+import { type Fact, type HostState, maskedAs, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
 import { Secrets } from "./secrets.ts";
 
 export interface HealthyState extends HostState {
   /** When this state was recorded, and when the healthy process had started. Both are on the host's clock. */
   readonly atMs: number;
   readonly startedMs: number;
-  /** The keys of the facts that have had other values in earlier healthy states. */
-  readonly varying?: readonly string[];
 }
 
 /** A fact without its secret, and without the fields that only a diagnosis of the present state needs. */
@@ -33,36 +31,10 @@ export function storedFact(fact: Fact): Fact {
   return stored;
 }
 
-/**
- * The facts that the service itself changes between healthy states, in its process and its data. An operator's edits do
- * not count: a setting that was once changed without harm can still get a wrong value.
- */
-export function varyingFacts(
-  before: HealthyState | undefined,
-  current: HostState,
-  dataDir: string,
-): readonly string[] {
-  const formerValues = new Map(before?.facts.map((fact) => [factKey(fact), fact.value]));
-  const configured = new Set(
-    current.facts.filter(({ topic }) => topic !== "process").map(({ name }) => name),
-  );
-  const isSetByService = ({ topic, name, source = name }: Fact): boolean => {
-    if (topic !== "process") return source.startsWith(`${dataDir}/`);
-    // A flag or variable that is not in the configuration was computed by a start script. Names in lower case are
-    // resource limits, which do not count.
-    return !/^[a-z]/.test(name) && !configured.has(name);
-  };
-  const hasVaried = (fact: Fact): boolean =>
-    before?.varying?.includes(factKey(fact)) ||
-    (formerValues.get(factKey(fact)) ?? fact.value) !== fact.value;
-  return current.facts.filter(isSetByService).filter(hasVaried).map(factKey);
-}
-
 const stateSchema = v.object({
   node: v.string(),
   atMs: v.number(),
   startedMs: v.number(),
-  varying: v.exactOptional(v.array(v.string())),
   ownNames: v.array(v.string()),
   topics: v.array(v.string()),
   facts: v.array(v.object({

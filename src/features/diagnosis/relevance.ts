@@ -3,27 +3,17 @@
  *
  * @module
  */
-import { type Fact, INSTALLED_VERSION, MISSING } from "./fact.ts";
+import { type Fact, MISSING } from "./fact.ts";
 
-/** Matches the unit settings that act only after the process has exited, and so cannot explain its fault. */
-const AFTER_EXIT = /^(Restart|OnFailure|OnSuccess)/;
 const IN_USE = /in use|\block|\bbind|\bbusy/i;
 /** The minimum length of a name or value that is searched for in an error. A shorter one would match by chance. */
 const SHORTEST_TERM = 4;
 
-/**
- * Whether a difference could explain the fault. `fatalErrors` is what a failed member has logged. If there is any, it
- * must mention the difference.
- */
-export function mayExplain(topic: string, fact: Fact | undefined, fatalErrors: string | undefined): boolean {
-  if (topic === "unit" && AFTER_EXIT.test(fact?.name ?? "")) return false;
-  if (fatalErrors === undefined) return true;
-  // An abnormal fact is a fault in itself, and another version can cause any error.
-  if (fact?.isAbnormal || topic === "version" || fact?.name === INSTALLED_VERSION) return true;
-  if (fact === undefined) return false;
-  if (topic === "holder") return IN_USE.test(fatalErrors);
-  if (fact.abnormalIf?.test(fatalErrors)) return true;
-  const logged = ` ${wordsIn(fatalErrors)} `;
+/** Whether a fact is a fault in itself, or the member's errors refer to it. A mere difference explains nothing. */
+export function mayExplain(fact: Fact, errors: string): boolean {
+  if (fact.isAbnormal || fact.abnormalIf?.test(errors)) return true;
+  if (fact.topic === "holder") return IN_USE.test(errors);
+  const logged = ` ${wordsIn(errors)} `;
   return termsOf(fact).map(wordsIn).some((term) =>
     term.length >= SHORTEST_TERM && logged.includes(` ${term} `)
   );

@@ -5,9 +5,8 @@
  */
 import { HIDDEN } from "../../model/scrub.ts";
 import { isSame, type Side, type Sides } from "./counterparts.ts";
-import { type Fact, factKey, type HostState, MISSING, WEIGHTS, withoutSecret } from "./fact.ts";
+import { type Fact, type HostState, MISSING, WEIGHTS, withoutSecret } from "./fact.ts";
 import type { HealthyState } from "./record.ts";
-import { mayExplain } from "./relevance.ts";
 
 export interface ComparedHosts {
   readonly own: HostState;
@@ -114,26 +113,12 @@ export function isWorthReporting(
   return signs.isAbnormal || (hasNoReference && signs.isNamed && own.fact?.value === MISSING);
 }
 
-/** The topics in which members differ by design, for example in the list of peers with which each one has joined. */
-const SETTINGS: readonly string[] = ["setting", "process"];
-
 /** Whether nothing shows that this difference separates healthy members from unhealthy ones. */
-export function isInconclusive(
-  { healthy, isOutage, errors }: ComparedHosts,
-  { about, own, peers }: Sides,
-  signs: Signs,
-): boolean {
+export function isInconclusive({ isOutage }: ComparedHosts, { own, peers }: Sides, signs: Signs): boolean {
   if (signs.isAbnormal) return false;
   // Without a healthy peer, an unchanged difference proves nothing: this host may be the one with the correct value.
-  if (isOutage && !signs.isChanged) return true;
-  if (!isOutage && peers.some((peer) => isSame(peer, own) && hasStartedWith(peer))) return true;
-  if (signs.isNamed) return false;
-  if (healthy?.varying?.includes(factKey(about))) return true;
-  // Each member writes its own data files, so two peers agree on their content only by chance.
-  if (about.topic === "content" && about.isIndividual) return true;
-  const isUnrelatedSetting = SETTINGS.includes(about.topic) && errors !== "" &&
-    !mayExplain(about.topic, own.fact ?? about, errors);
-  return signs.isOnlyOutlier && isUnrelatedSetting;
+  if (isOutage) return !signs.isChanged;
+  return peers.some((peer) => isSame(peer, own) && hasStartedWith(peer));
 }
 
 /** An edit that a process has not read yet proves nothing. */

@@ -30,8 +30,10 @@ export const unhealthyNodes = (
     const wasLatched = recordedEntries(seen).some((entry) => entry.member === member?.id);
     if (wasLatched && facts.latch === "none" && facts.data.state === "pristine") return false;
     if (member !== undefined) return member.health !== "healthy" && !member.maintenance;
-    return triesToJoin(target, facts) ||
-      (seen.state !== "held" && (typeof facts.latch !== "string" || isAdopted(target, name)));
+    if (triesToJoin(target, facts)) return true;
+    if (seen.state === "held") return false;
+    const hasFailedMember = seen.state !== "never-formed" && ownErrorOf(facts) !== undefined;
+    return hasFailedMember || typeof facts.latch !== "string" || isAdopted(target, name);
   });
 
 /** Whether the service was started on a desired node, by Quorate or anyone else, and has not become a member. */

@@ -27,11 +27,7 @@ export function withVersions(
 ): readonly Ranked[] {
   const mixed = mixedVersions(node, members, seen);
   const own = differs.find(({ about }) => about?.name === INSTALLED_VERSION);
-  const version = mixed === undefined ? own : {
-    ...mixed,
-    score: Math.max(mixed.score, own?.score ?? 0),
-    isInconclusive: mixed.isInconclusive === true && own?.isInconclusive !== false,
-  };
+  const version = mixed === undefined ? own : { ...mixed, score: Math.max(mixed.score, own?.score ?? 0) };
   if (version === undefined) return differs;
   const isProgram = ({ about }: Ranked): boolean => about?.topic === "content" && !about.isSecret;
   const others = differs.filter((one) => one !== own);
@@ -55,6 +51,5 @@ function mixedVersions(node: string, members: readonly string[], seen: Observati
     score: byVersion.every(([version]) => minorOf(version) === minorOf(own))
       ? SCORES.otherPatch
       : SCORES.otherMinor,
-    isInconclusive: !seen.members.some(({ health }) => health === "healthy"),
   };
 }

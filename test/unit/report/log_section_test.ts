@@ -87,3 +87,16 @@ Deno.test("an error of the system is not taken for a secret", async () => {
   assert.equal((await logPart(() => [error]))[1], `| ${error}`);
   assert.equal((await logPart(() => ["ERROR credentials: Nosuch"]))[1], "| ERROR credentials: (hidden)");
 });
+
+Deno.test("a routine warning is not quoted, even if there is no error", async () => {
+  assert.deepEqual(await logPart(() => ["WARN the setting snapCount is deprecated"]), [""]);
+});
+
+Deno.test("a long exception is quoted without the objects in its heading", async () => {
+  const exception = `SslException: ${"no name matches the address, and ".repeat(5)}so on`;
+  const [, ...lines] = await logPart(() => [
+    "ERROR Request VoteRequest(topic=metadata, destination=controller.example.org, rack=east) has failed",
+    exception,
+  ]);
+  assert.equal(lines.map((line) => line.slice(2)).join(" "), `${exception} (ERROR Request […])`);
+});

@@ -9,6 +9,8 @@ interface Host {
   readonly answers?: Answers;
   readonly installed?: string;
   readonly state?: "healthy" | "running";
+  /** The error of the failed unit, as the node check has read it. */
+  readonly lastError?: string;
 }
 
 function diagnosed(...hosts: readonly Host[]) {
@@ -26,11 +28,12 @@ function diagnosed(...hosts: readonly Host[]) {
   );
   const seen = {
     state: hosts.some(({ state }) => state === "healthy") ? "held" : "lost",
-    nodes: Object.fromEntries(named.map(({ node, installed, state }) => [
+    nodes: Object.fromEntries(named.map(({ node, installed, state, lastError }) => [
       node.name,
       {
         reached: true,
-        unit: {},
+        unit: lastError ? { active: "failed" } : {},
+        lastError,
         installed,
         process: state ? "yes" : "no",
         activity: state && { run: "7@1" },
@@ -57,25 +60,22 @@ const binary = (sum: number): Answers => ({
   checksums: `${sum} 20 /usr/bin/kv`,
 });
 
-Deno.test("mixed versions come before a checksum, but are no cause without a healthy member", async () => {
+Deno.test("mixed versions come before a checksum, but a difference is no cause", async () => {
   const old = { installed: "3.4.2", answers: { ...binary(1), ...logging("panic: not implemented") } };
   const diagnoses = await diagnosed({ installed: "3.6.1", answers: binary(2) }, old, old);
   assert.deepEqual(diagnoses.map(({ findings }) => findings[0]?.topic), ["version", "version", "version"]);
   assert.equal(probableCause(diagnoses, ["n2", "n3"]), undefined);
   const healthy: Host = { installed: "3.6.1", state: "healthy" };
-  assert.equal(
-    probableCause(await diagnosed(healthy, healthy, old)),
-    "Probably: the installed versions differ (n1, n2: 3.6.1; n3: 3.4.2).",
-  );
+  assert.equal(probableCause(await diagnosed(healthy, healthy, old)), undefined);
 });
 
-Deno.test("the diagnosis does not suspect a version that a healthy member also runs", async () => {
+Deno.test("the diagnosis does not report a version that a healthy member also runs", async () => {
   const diagnoses = await diagnosed(
     { installed: "3.5.1", state: "healthy" },
     { installed: "3.4.2", state: "healthy" },
     { installed: "3.4.2", answers: logging("ERROR out of luck") },
   );
-  assert.equal(probableCause(diagnoses), undefined);
+  assert.deepEqual(diagnoses[0]?.findings.filter(({ topic }) => topic === "version"), []);
 });
 
 Deno.test("the owner and mode of a file in an error are the suspect only if they bar the service", async () => {
@@ -119,4 +119,36 @@ Deno.test("a setting does not explain why a member was stopped", async () => {
     probableCause(await diagnosed(peer, peer, { answers })),
     undefined,
   );
+});
+
+const LIMITS = [
+  ['Exception in thread "SyncThread:3" java.lang.OutOfMemoryError: Java heap space', /Java heap \(-Xmx\)/],
+  ["java.lang.OutOfMemoryError: unable to create native thread", /TasksMax/],
+  ["ERROR accept tcp 10.0.0.3:2380: too many open files", /LimitNOFILE/],
+] as const;
+
+for (const [error, limit] of LIMITS) {
+  Deno.test(`a running member that logs "${error}" has reached a limit`, async () => {
+    const peer: Host = { state: "healthy" };
+    const answers = { ...logging(error), state: "ActiveState=active" };
+    const [diagnosis] = await diagnosed(peer, peer, { state: "running", answers });
+    assert.equal(diagnosis?.errors?.[0]?.kind, "fatal");
+    assert.match(diagnosis?.obstacle?.fix ?? "", limit);
+  });
+}
+
+Deno.test("a flag that names an OutOfMemoryError is no limit", async () => {
+  const answers = logging("ERROR Picked up JAVA_TOOL_OPTIONS: -XX:+ExitOnOutOfMemoryError");
+  assert.equal((await diagnosed({ answers }, { answers }, { answers }))[0]?.obstacle, undefined);
+});
+
+Deno.test("a failed member whose log has no error gets that of the node check, without secrets", async () => {
+  const host = { answers: settings("password=hunter2-x7Qp"), lastError: "hunter2-x7Qp is rejected" };
+  const [diagnosis] = await diagnosed(host, host, host);
+  assert.deepEqual(diagnosis?.errors, [{
+    writer: "member",
+    kind: "fatal",
+    text: "(hidden) is rejected",
+    count: 1,
+  }]);
 });

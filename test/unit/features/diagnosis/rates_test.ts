@@ -56,11 +56,12 @@ async function screenOf(hosts: Hosts, unhealthy?: Diagnosis) {
   const rates = await ratesOnSymptom(run, seen);
   const diagnoses = withRates(unhealthy ? [unhealthy] : [], rates, seen);
   const cause = probableCause(diagnoses, unhealthy && [unhealthy.node]) ?? "";
-  return { cause, slow: withSlowMembers(seen, rates).slow ?? [], requests };
+  const measured = rates.get(unhealthy?.node ?? "");
+  const table = measured && ink(ratesText(unhealthy?.node ?? "", measured), false);
+  return { cause, slow: withSlowMembers(seen, rates).slow ?? [], requests, ...table && { table } };
 }
 
 const N3: Diagnosis = { node: "n3", findings: [], peers: [], gaps: [] };
-const NOTHING = "Quorate cannot tell the cause. In 5 s, no member's disk, CPU, memory or network stood out.";
 
 Deno.test("each rate names the member and the resource, although all members are healthy", async () => {
   const cases: readonly (readonly [Sections, RegExp])[] = [
@@ -109,32 +110,31 @@ Deno.test("short flushes, old or reset counters, late segments and a cut link do
     { sockets: socket(1, "retrans:0/0>9 dsack_dups:0>9") },
     { sockets: socket(1) + socket(3, "retrans:1/0>9", "5") },
   ];
-  for (const n2 of harmless) assert.equal((await screenOf({ n2 }, N3)).cause, NOTHING);
+  for (const n2 of harmless) assert.equal((await screenOf({ n2 }, N3)).cause, "");
 });
 
 Deno.test("the diagnosis does not report an unread rate as normal", async () => {
-  const { cause } = await screenOf({ n1: { pressure: "" }, n3: "silent" }, N3);
-  assert.equal(
-    cause,
-    "Quorate cannot tell the cause. In 5 s, no member's disk, CPU or network stood out. Not compared: memory, n3.",
-  );
-  assert.match((await screenOf({ n2: "silent", n3: "silent" }, N3)).cause, /could not be compared/);
+  const { table = "" } = await screenOf({ n1: { pressure: "" }, n3: "silent" }, N3);
+  assert.match(table, /memory pressure +unknown +0% +unknown/);
+  assert.match(table, /The rates of n3 could not be compared/);
 });
 
-Deno.test("two slow members are both named, and a rate that is high on all is reported", async () => {
+Deno.test("two slow members are both named, but a rate that is high on all is no cause", async () => {
   assert.deepEqual((await screenOf({ n1: STALL, n2: STALL })).slow, ["n1", "n2"]);
-  const { cause } = await screenOf({ n1: STALL, n2: STALL, n3: STALL }, N3);
-  assert.equal(cause, `${NOTHING} High on n1, n2, n3: time in stalled I/O, up to 50%.`);
+  assert.equal((await screenOf({ n1: STALL, n2: STALL, n3: STALL }, N3)).cause, "");
 });
 
-Deno.test("pressure on a host is no problem, and displaces no other cause", async () => {
-  const hosts = { n2: { pressure: pressure("host-io", "0>4000000") } };
-  const { cause, slow } = await screenOf(hosts, N3);
-  assert.match(cause, /^Quorate cannot tell the cause. Possibly the disk of n2/);
-  assert.deepEqual(slow, []);
+Deno.test("pressure on a host is no problem and no cause", async () => {
+  const { cause, slow } = await screenOf({ n2: { pressure: pressure("host-io", "0>4000000") } }, N3);
+  assert.deepEqual([cause, slow], ["", []]);
+});
+
+Deno.test("a slow member follows another cause, and is no cause beside a fatal error", async () => {
   const explained = { ...N3, lead: { suspect: "a route is missing" } };
-  assert.equal((await screenOf(hosts, explained)).cause, "Probably on n3: a route is missing.");
   assert.match((await screenOf({ n2: STALL }, explained)).cause, /missing. Probably the disk of n2/);
+  const errors = [{ writer: "member", kind: "fatal", text: "OutOfMemoryError", count: 1 }] as const;
+  assert.match((await screenOf({ n3: STALL }, N3)).cause, /^Probably the disk of n3/);
+  assert.equal((await screenOf({ n3: STALL }, { ...N3, errors })).cause, "");
 });
 
 Deno.test("the counters of a connection that the first reading missed are not counted from zero", () => {
@@ -153,7 +153,7 @@ Deno.test("the counters of a connection that the first reading missed are not co
 });
 
 Deno.test("one late wake-up does not make a member slow", async () => {
-  assert.equal((await screenOf({ n2: { threads: "7/schedstat:0 0>90000000 0>1" } }, N3)).cause, NOTHING);
+  assert.equal((await screenOf({ n2: { threads: "7/schedstat:0 0>90000000 0>1" } }, N3)).cause, "");
 });
 
 Deno.test("a member is not blamed for packet loss unless its links point to it", async () => {
@@ -169,8 +169,8 @@ Deno.test("a member is not blamed for packet loss unless its links point to it",
 });
 
 Deno.test("without I/O accounting, the stalls are unknown", async () => {
-  const { cause } = await screenOf({ n2: { samples: "0 S ?\n5 S ?", disk: "", pressure: "" } }, N3);
-  assert.match(cause, /Not compared: disk/);
+  const { table = "" } = await screenOf({ n2: { samples: "0 S ?\n5 S ?", disk: "", pressure: "" } }, N3);
+  assert.match(table, /time in stalled I\/O +0% +unknown +0%/);
 });
 
 Deno.test("explain does not clear a member that was not compared", () => {

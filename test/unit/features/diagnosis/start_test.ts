@@ -42,7 +42,7 @@ Deno.test("a missing file is named with its setting, also if systemd's error doe
     await next("systemd[1]: Failed to load environment files: No such file", answers),
     "restore /etc/required, or correct EnvironmentFile in /etc/kv.service",
   );
-  assert.equal(await next("kv[7]: ERROR out of memory", answers), UNEXPLAINED);
+  assert.equal(await next("kv[7]: ERROR out of luck", answers), UNEXPLAINED);
 });
 
 Deno.test("the advice is never to restore a single file of the data", async () => {

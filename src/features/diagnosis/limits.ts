@@ -1,0 +1,30 @@
+/**
+ * Recognizes an error that names a limit of the JVM or of the operating system. A restart does not cure it.
+ *
+ * @module
+ */
+import type { LoggedError, StartObstacle } from "../../model/diagnosis.ts";
+
+/** The first match counts, because Java reports other limits as an `OutOfMemoryError` too. */
+const LIMITS: readonly (readonly [error: RegExp, limit: string])[] = [
+  [/unable to create (new )?native thread|failed to create new OS thread/i, "threads (TasksMax)"],
+  [/\bOutOfMemoryError: (Java heap|GC overhead)/, "Java heap (-Xmx)"],
+  [/\bOutOfMemoryError\b|\bout of memory\b|\bOOM killer\b/i, "memory"],
+  [/too many open files|file descriptor limit .* too low/i, "open files (LimitNOFILE)"],
+  [/file too large/i, "file size (LimitFSIZE)"],
+];
+
+export const limitNamedBy = (error: string): string | undefined =>
+  LIMITS.find(([pattern]) => pattern.test(error))?.[1];
+
+/** The limit that a member's fatal errors name, if any. */
+export function reachedLimit(errors: readonly LoggedError[]): StartObstacle | undefined {
+  const limit = limitNamedBy(
+    errors.filter(({ kind }) => kind === "fatal").map(({ text }) => text).join("\n"),
+  );
+  return limit === undefined ? undefined : {
+    certainty: "proven",
+    evidence: `the service has reached its limit of ${limit}`,
+    fix: `raise the limit of ${limit}, as "Raise a limit" in docs/diagnosis.md describes`,
+  };
+}

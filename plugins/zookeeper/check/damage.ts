@@ -58,7 +58,12 @@ export function fatalLine(log: string): FatalLine | undefined {
   const firstFatal = lines.findIndex((line) => FATAL.test(line));
   const causes = lines.flatMap((line, index) => {
     const [, name, message] = EXCEPTION.exec(line) ?? [];
-    return name === undefined ? [] : [{ index, text: message ?? name }];
+    if (name === undefined) return [];
+    // A message such as "Java heap space" is unclear without the error's name.
+    return [{
+      index,
+      text: name === "OutOfMemoryError" && message ? `${name}: ${message}` : message ?? name,
+    }];
   });
   // A long stack trace may have pushed the fatal line out of the excerpt.
   if (lastFatal < 0 && !lines.some((line) => EXIT.test(line))) return undefined;

@@ -8,7 +8,7 @@ import type { LoggedError, StartObstacle } from "../../model/diagnosis.ts";
 /** The first match counts, because Java reports other limits as an `OutOfMemoryError` too. */
 const LIMITS: readonly (readonly [error: RegExp, limit: string])[] = [
   [/unable to create (new )?native thread|failed to create new OS thread/i, "threads (TasksMax)"],
-  [/\bOutOfMemoryError: (Java heap|GC overhead)/, "Java heap (-Xmx)"],
+  [/Java heap space|GC overhead limit/, "Java heap (-Xmx)"],
   [/\bOutOfMemoryError\b|\bout of memory\b|\bOOM killer\b/i, "memory"],
   [/too many open files|file descriptor limit .* too low/i, "open files (LimitNOFILE)"],
   [/file too large/i, "file size (LimitFSIZE)"],

@@ -159,3 +159,10 @@ Deno.test("files of deployment tools do not block a repair; all other files are 
     /^2 .*: backup\.tar, meta\.properties; move/,
   );
 });
+
+Deno.test("a full heap is quoted with the name of its error", () => {
+  const log =
+    "[SyncThread:1] ERROR ZooKeeperCriticalThread - Severe unrecoverable error, from thread : SyncThread:1\n" +
+    "java.lang.OutOfMemoryError: Java heap space\n";
+  assert.deepEqual(fatalLine(log), { line: "OutOfMemoryError: Java heap space", damaged: false });
+});

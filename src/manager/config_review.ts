@@ -5,7 +5,7 @@
  * @module
  */
 import { dirname, resolve } from "node:path";
-import { wrongOptions } from "../features/certs/due_files.ts";
+import { wrongOptions } from "../features/certs/work_refusals.ts";
 import { CertificateError } from "../features/certs/error.ts";
 import { signerOf } from "../features/certs/signer.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";

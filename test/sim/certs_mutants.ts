@@ -18,7 +18,7 @@ export const certificateMutants: readonly Mutant[] = [
   bug(
     "certificates are reissued before the operator has allowed it",
     "no client is locked out",
-    "due_files.ts",
+    "work_refusals.ts",
     "if (changesCa && !isPastTrustPhase(situation))",
     "if (changesCa && rotationOf(situation) === undefined)",
   ),

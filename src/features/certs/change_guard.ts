@@ -11,7 +11,8 @@ import type { Service } from "../../playbook/contract/plugin.ts";
 import { CertificateError } from "./error.ts";
 import { filesEnd, flawOf, inventoriesIn, type Inventory, loadedUntil, readInventory } from "./inventory.ts";
 import { type ManagedRun, situationOf } from "./situation.ts";
-import { isUrgent, workOf } from "./due_files.ts";
+import { isUrgent } from "./work.ts";
+import { workOf } from "./due_files.ts";
 
 const AGAIN =
   "run `quorate certs` to see why Quorate cannot issue certificates, and fix the cause; the next run tries again";

@@ -12,7 +12,8 @@ import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts"
 import { type Command, derived, sh } from "../../playbook/dsl/command.ts";
 import { refuse, step } from "../../playbook/dsl/step.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
-import { type CertificateSituation, hasLoaded, type NodeWork, renewalTime, rotationOf } from "./due_files.ts";
+import { type CertificateSituation, hasLoaded, type NodeWork, rotationOf } from "./work.ts";
+import { renewalTime } from "./due_files.ts";
 import { CertificateError, refusalOf } from "./error.ts";
 import { loadedUntil, pathOn, rotationMark } from "./inventory.ts";
 import { peerAddressesOf } from "./peer_addresses.ts";

@@ -15,7 +15,8 @@ import { hasSigner } from "./job.ts";
 import { inventoriesIn, type Inventory, pathOn } from "./inventory.ts";
 import { progressOf, type RotationProgress } from "./rotation.ts";
 import type { CertificateRun } from "./situation.ts";
-import { renewalTime, warningsOf } from "./due_files.ts";
+import { renewalTime } from "./due_files.ts";
+import { warningsOf } from "./work_refusals.ts";
 
 const DAY_MS = 86_400_000;
 

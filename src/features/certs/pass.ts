@@ -27,7 +27,7 @@ import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
 import { settled } from "../../playbook/dsl/probe.ts";
 import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { dueOn } from "./due.ts";
-import { isUrgent } from "./due_files.ts";
+import { isUrgent } from "./work.ts";
 import { expiredRestarts, restartStep } from "./expired_restart.ts";
 import { installation } from "./installation.ts";
 import { inventoriesIn, type Inventory, runsExpired } from "./inventory.ts";

@@ -10,7 +10,7 @@ import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
 import { type Certificate, has, pathOf, rootsOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { type Inventory, issuersOf, PHASES, type Rotation, type RotationPhase } from "./inventory.ts";
-import { type CertificateSituation, rotationOf } from "./due_files.ts";
+import { type CertificateSituation, rotationOf } from "./work.ts";
 
 /** The nodes that have not completed the allowed phase. */
 function behind(situation: CertificateSituation, { phase, from }: Rotation): readonly string[] {

@@ -17,7 +17,7 @@ import { renderCommand } from "../../playbook/dsl/render.ts";
 import type { Inventory } from "./inventory.ts";
 import type { Authority } from "./authority.ts";
 import { authorityOf, signerOf } from "./signer.ts";
-import type { CertificateSituation } from "./due_files.ts";
+import type { CertificateSituation } from "./work.ts";
 import type { HostNode } from "../../model/node.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 

@@ -8,7 +8,8 @@ import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts"
 import type { CertificateIdentity } from "./authority.ts";
 import { type Certificate, covers, nameFor, pathOf, rootsOf } from "./certificate.ts";
 import type { Inventory } from "./inventory.ts";
-import { agreedCas, type CertificateSituation, requiredNames } from "./due_files.ts";
+import { agreedCas, requiredNames } from "./due_files.ts";
+import type { CertificateSituation } from "./work.ts";
 
 /** `peerAddresses`: the IP addresses that the other members may require in the node's peer certificate. */
 export function identityOf(

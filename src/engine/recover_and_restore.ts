@@ -29,14 +29,15 @@ import { remember } from "./stored_memory.ts";
 import type { ServiceRun } from "./outside.ts";
 import { whyStopped } from "./steps/step_context.ts";
 import { reasonOf, StateError } from "../state/state_error.ts";
-import { inTurn, otherRunText, type Patience } from "./lock_wait.ts";
+import { inTurn } from "./lock_wait.ts";
 import { isRefused, POLL_MS, type Proposal, propose, type RecoveryMethod } from "./recovery_proposal.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { loadSteps } from "../plan/load_steps.ts";
 import { stepsFor } from "../plan/requests.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import type { FromDisk } from "../playbook/survey/source.ts";
-import { nodesAhead } from "../playbook/survey/lost_writes.ts";
+import { contradicts, identityOf, STATE_CHANGED } from "./recovery_comparison.ts";
+import { busy, patienceOf } from "./recovery_patience.ts";
 import { loadDisks, type Loads } from "./recovery_loads.ts";
 
 /** Starts a new cluster, and adds the other members. A problem on a node is returned as an outcome, never thrown. */
@@ -60,28 +61,6 @@ export async function runRecovery(
     }));
   return end.outcome === "yielded" ? { ...end, outcome: "failed" } : end;
 }
-
-/**
- * How long a scheduled run can outlast `policy.deadline`. The timer stops it after five minutes, and gives its last
- * step ten more.
- */
-const OVERTIME_MS = 15 * 60_000;
-
-/** Makes the recovery wait for another run for as long as a scheduled run can take. */
-function patienceOf({ target }: ServiceRun, { waiting }: RecoveryMethod): Patience {
-  let reported = false;
-  return {
-    waits(other, waitedMs) {
-      if (!reported) waiting?.(otherRunText(other));
-      reported = true;
-      return waitedMs < target.policy.deadlineMs + OVERTIME_MS;
-    },
-    why: (other) => busy(otherRunText(other)),
-  };
-}
-
-const busy = (holder: string): string =>
-  `another run is changing the service (${holder}); when that has ended, run the same command again`;
 
 /** The end of the run, or a revised proposal that needs another confirmation. Undefined if the new cluster serves. */
 type Attempt = End | Proposal | undefined;
@@ -428,43 +407,3 @@ function afterFailedLoad(loads: Loads): string {
     flags.length === 0 ? "" : `. To use a disk that has loaded, add ${flags.join(" or ")}`
   }`;
 }
-
-/** Whether the results of loading the disks select another disk, or show a greater loss than the operator has confirmed. */
-function contradicts(now: Proposal, shown: Proposal): boolean {
-  const confirmed = risksOf(shown);
-  return now.begins.node.name !== shown.begins.node.name || lastIndexOf(now) < lastIndexOf(shown) ||
-    risksOf(now).some((risk) => !confirmed.includes(risk));
-}
-
-function lastIndexOf({ begins }: Proposal): bigint {
-  if (begins.kind !== "disk") return 0n;
-  return begins.survivors.find(({ node }) => node.name === begins.node.name)?.log.index ?? 0n;
-}
-
-const risksOf = ({ begins, change, consequences: { drops = [] } }: Proposal): readonly string[] => [
-  ...begins.kind === "disk" ? nodesAhead(begins).map((node) => `ahead ${node}`) : [],
-  ...change.case === "recover" && change.behind ? ["behind"] : [],
-  ...drops.filter(({ present }) => present !== "no").map(({ what }) => `drops ${what}`),
-];
-
-const STATE_CHANGED: Refusal = {
-  rule: "S19",
-  evidence: "the state of the hosts has changed since the confirmation prompt was shown",
-  unblock: "run the command again, and check what it would do now",
-  reason: { kind: "changedMeanwhile" },
-  remedies: [{ do: "again", args: [] }],
-};
-
-/**
- * A key for what the operator has confirmed. It includes the ends of the logs: a log cannot grow without a quorum, so a
- * longer log shows that the old cluster has served since.
- */
-const identityOf = ({ begins, logs }: Proposal): string =>
-  [
-    begins.kind,
-    begins.node.name,
-    begins.memberId,
-    ...begins.others.map((node) => node.name),
-    ...begins.former,
-    ...logs,
-  ].join(" ");

@@ -20,10 +20,10 @@ import { planFalseDamage, planLatentFault } from "./faults/latent_faults.ts";
 import { hasStandingFault, injectStandingFaults } from "./faults/standing_faults.ts";
 import { Run, SimulatedManager } from "./manager.ts";
 import { Operator, type Result, type Terminal } from "./operator.ts";
-import { isVoter } from "./peer.ts";
 import { hasUnlatchedMember } from "./first_latch.ts";
 import { Random } from "./random.ts";
-import { lost, type Truth, untrue } from "./checks/refusal_reasons.ts";
+import type { Truth } from "./checks/refusal_reasons.ts";
+import { RunJudge } from "./checks/single_run.ts";
 import { dataIn, leadersIn } from "./rest.ts";
 import type { Model } from "./model.ts";
 import { World } from "./world.ts";
@@ -102,6 +102,7 @@ class Played {
   readonly #world: World;
   readonly #managers = [new SimulatedManager("manager"), new SimulatedManager("another")] as const;
   readonly #config: EditedConfig;
+  readonly #judge: RunJudge;
   readonly #surroundings: SimulatedSurroundings | undefined;
   /** When the schedule's own events begin. */
   #startsAt = 0;
@@ -114,7 +115,6 @@ class Played {
   /** The desired members and the policy of the last run. */
   #target: Target;
   readonly #ends = new Map<string, number>();
-  readonly #failedOnce = new Set<string>();
   readonly #rules = new Map<string, number>();
 
   constructor(readonly subject: SimulatedService, readonly seed: number, surround?: Surround) {
@@ -125,6 +125,7 @@ class Played {
     // As on real hosts, the check reads the machine id only for a service that uses rosters.
     if (service.newIds !== undefined) this.#world.hosts.forEach((host) => host.machineId = host.name);
     this.#target = target;
+    this.#judge = new RunJudge(this.#world, this.#managers);
     this.#config = new EditedConfig(this.#world, this.#random, target.desired);
     this.#surroundings = surround?.(this.#world, this.#config);
   }
@@ -352,7 +353,7 @@ class Played {
       // The undo of a start only stops the process. It does not remove the learner, so it does not count.
       undone ||= happening.event === "undone" && (!happening.ok || !happening.step.startsWith("start-"));
       stalled ||= happening.event === "stepFailed" && happening.failure.stalled === true;
-      if (happening.event === "stepDone") this.#judgeSync(happening.step.id);
+      if (happening.event === "stepDone") this.#judge.sync(happening.step.id);
       if (happening.event === "stepFailed") failedOn = happening.failure.on;
       if (
         happening.event === "stepFailed" || (happening.event === "runEnded" && happening.outcome === "failed")
@@ -375,80 +376,14 @@ class Played {
     const isRepair = change.startsWith("repairCrashed:");
     // A member that makes no progress stays in the member list, and each try fails, until `policy.joinTimeout` is over.
     const hasFailed = end.outcome === "failed" && !stalled;
-    if (hasFailed && !undone && !isRepair && run.lossPerMille === 0) this.#judgeUndo(before);
-    if (hasFailed && !faulty && this.subject.model.isIdeal) this.#judgeFailure(change);
+    if (hasFailed && !undone && !isRepair && run.lossPerMille === 0) this.#judge.undo(before);
+    if (hasFailed && !faulty && this.subject.model.isIdeal) this.#judge.failure(change);
     // Many changes may need more than one run.
     const isOutOfTime = end.outcome === "unfinished" && end.changed > 0 && world.time.now >= deadlineAt;
     const isSmooth = isOutOfTime || ["steady", "converged", "yielded"].includes(end.outcome);
     if (!this.#faulty && args === APPLY && !isSmooth) {
-      this.#judgeSmooth(manager, end.outcome, failedOn);
+      this.#judge.smoothness(this.#truth(manager), this.#last);
     }
-  }
-
-  /**
-   * Checks that a learner is in sync when the wait for that ends. S8 would hold back an early promotion anyway, so only this
-   * check finds a playbook that does not wait.
-   */
-  #judgeSync(step: string): void {
-    const [id, name = ""] = step.split(":");
-    const host = this.#world.hosts.get(name);
-    if (id === "wait-in-sync" && host?.broken !== undefined && (host.peer ?? host.own.disk) === undefined) {
-      this.#world.violate("a join waits for its learner", `${name} has never started`);
-    }
-  }
-
-  /** A change has failed while no fault is injected. Its first failure may still be the result of an earlier fault. */
-  #judgeFailure(change: string): void {
-    const hosts = [...this.#world.hosts.values()];
-    if (hosts.some((host) => host.full || (host.broken ?? host.own.disk?.damage ?? host.closedSince))) return;
-    if (this.#failedOnce.has(change)) this.#world.violate("no change keeps failing on healthy hosts", change);
-    this.#failedOnce.add(change);
-  }
-
-  /** S13: after a failed join, a run that can still reach every host must remove the learner that it has registered. */
-  #judgeUndo(before: ReadonlySet<string>): void {
-    const world = this.#world;
-    const all = [...world.hosts.keys()];
-    if (!all.every((a) => this.#managers.every((member) => world.linked(a, member.name)))) return;
-    // A learner that runs well stays, and the next run continues its join. A learner whose id the others count as a voter
-    // stays too, because it has taken over the id of a dead member.
-    const left = world.record()?.find((member) =>
-      member.role === "learner" && world.registered.has(member.id) && !before.has(member.id) &&
-      [...world.cluster.peers].every((peer) =>
-        (peer.id !== member.id || !peer.ready) && !isVoter(peer.electorate, member.id)
-      )
-    );
-    if (left !== undefined) {
-      world.violate("a join that failed is taken back", `${left.id} is left as a learner`);
-    }
-  }
-
-  /**
-   * In a schedule without faults, no run may be refused. A run may fail only because of a host that could never start its
-   * service.
-   */
-  #judgeSmooth(manager: SimulatedManager, outcome: Outcome, failedOn: string | undefined): void {
-    if (outcome === "failed" && this.#wantsBroken(manager, failedOn)) return;
-    // The other members may have ignored the new member for longer than `policy.restartAfter`.
-    const joiner = outcome === "failed" ? this.#world.hosts.get(failedOn ?? "") : undefined;
-    if (joiner !== undefined && this.#world.cluster.wasIgnored?.(joiner)) return;
-    const { refusals } = this.#last;
-    // The wait for the end of the removal window may use up a run's deadline.
-    const { removalWindowMs = 0, deadlineMs } = this.#truth(manager).target.policy;
-    if (outcome === "unfinished" && refusals.length === 0 && removalWindowMs >= deadlineMs) return;
-    const wrong = refusals.map((r) => untrue(r, this.#truth(manager))).find((why) => why !== undefined);
-    if (refusals.length > 0 && wrong === undefined) return;
-    // Only etcd has a preflight before every join. Other services find a broken host only by failing.
-    const { hosts, cluster } = this.#world;
-    if (!cluster.notifies && [...hosts.values()].some((host) => host.broken !== undefined)) return;
-    this.#world.violate("without faults every run reaches the config", `${outcome}, ${wrong ?? ""}`);
-  }
-
-  /** Whether a step failed on a host that cannot start its service, or the other hosts are no quorum without that host. */
-  #wantsBroken(manager: SimulatedManager, failedOn: string | undefined): boolean {
-    const { hosts } = this.#world;
-    return hosts.get(failedOn ?? "")?.broken !== undefined ||
-      ([...hosts.values()].some((host) => host.broken !== undefined) && lost(this.#truth(manager)));
   }
 
   /** Whether a run may act on this host: it belongs to the service, or did so when the manager may last have checked. */

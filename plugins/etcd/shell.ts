@@ -5,6 +5,9 @@
  */
 import { diskIdShell } from "./check/disk_identity.ts";
 import check from "./check/check.sh" with { type: "text" };
+import listeners from "./check/listeners.sh" with { type: "text" };
+import readSettings from "./check/read_settings.sh" with { type: "text" };
+import crl from "./versions/crl.sh" with { type: "text" };
 import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import joinWrapper from "./settings/join_wrapper.sh" with { type: "text" };
 import sources from "./settings/sources.sh" with { type: "text" };
@@ -31,6 +34,9 @@ import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string = [
   check,
+  listeners,
+  readSettings,
+  crl,
   diskIdShell,
   sources,
   joinWrapper,

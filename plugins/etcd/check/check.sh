@@ -1,4 +1,4 @@
-# etcd's part of the node check: reads its settings and its disk, and queries the member; see check.ts.
+# etcd's part of the node check: reads its disk, and queries the member; see check.ts.
 
 # ENDPOINTS SECONDS ARGUMENT…: runs etcdctl. It rejects a setting that is both a flag and a variable, and the node's credentials
 # are variables. So everything is passed in variables, except the timeouts, which it reads only from flags. ETCDCTL_API lets
@@ -37,69 +37,6 @@ etcd_far_learner() {
 	etcd_learner "$@" && return
 	grep -q 'not supported for learner' "$asking.err" &&
 		said=$(etcd_gateway "${1%%,*}" '' "own=$2" "${2##*:}") && printf '[{"Status":%s}]\n' "$said"
-}
-
-# ADDRESS PORT URL: sets etcd_endpoint to where the process listens: the node's own address if possible, because a certificate may
-# not name 127.0.0.1; otherwise its first listen URL, as for a package's default that listens on localhost.
-# Reads: etcd_config (from the caller); etcd_turns_on (from plugins/etcd/check/check.ts); etcd_urls (from etcd_effective).
-# Reads: pid (from etcd_nested).
-etcd_listens() {
-	etcd_endpoint=$3
-	# Quorate has yet to turn TLS on (settings/tls_transition.ts), which it does through the environment file.
-	case ${etcd_turns_on-}:$etcd_config:$etcd_urls in
-	*https:*) ;;
-	yes::*) ! grep -q '^[[:space:]]*ETCD_LISTEN_CLIENT_URLS' env.out || etcd_endpoint=http:${3#https:} etcd_is_plain=yes ;;
-	esac
-	! etcd_listens_as_advertised "$1" || return 0
-	case ,$etcd_urls in *"//$1:$2"* | *"//[$1]:$2"* | *"//0.0.0.0:$2"* | *"//[::]:$2"*) return ;; esac
-	# A config file may have been edited since the process was started.
-	if [ -n "$etcd_config" ]; then
-		[ -n "$etcd_urls" ] && ! quorate_listens "$pid" "$1" "$2" || return 0
-	fi
-	etcd_endpoint=${etcd_urls%%,*} etcd_endpoint=${etcd_endpoint:-http://localhost:2379}
-}
-
-# ADDRESS: sets etcd_endpoint to an https URL that the member advertises and serves on this host, unless the node's address is one.
-# Its certificate need not name any other host. A URL of another host, such as a load balancer, could reach another member.
-# Reads: etcd_advertised, etcd_urls (from etcd_effective); pid (from etcd_nested).
-# Reads: etcd_at (from etcd_leads_here); quorate_port (from quorate_endpoint).
-etcd_listens_as_advertised() {
-	case ,$etcd_advertised in *,https://*) ;; *) return 1 ;; esac
-	case ,$etcd_advertised in *",https://$1:"* | *",https://[$1]:"*)
-		case $etcd_urls in *"//$1:"* | *"//[$1]:"* | *//0.0.0.0:* | *'//[::]:'*) return 1 ;; esac
-		;;
-	esac
-	for etcd_url in $(printf '%s\n' "$etcd_advertised" | tr , ' '); do
-		case $etcd_url in https://*) etcd_leads_here "$etcd_url" || continue ;; *) continue ;; esac
-		! quorate_listens "$pid" "$etcd_at" "$quorate_port" || { etcd_endpoint=${etcd_url%/} && return 0; }
-	done
-	return 1
-}
-
-# URL: succeeds if its host is this one, and sets etcd_at to that address. An IPv6 address is not compared, and always counts.
-# Reads: quorate_host (from quorate_endpoint).
-etcd_leads_here() {
-	quorate_endpoint "$1"
-	etcd_at=$(quorate_address "$quorate_host")
-	case $etcd_at in
-	'') return 1 ;;
-	127.* | *:*) ;;
-	*) etcd_addresses | grep -qxF -- "$etcd_at" ;;
-	esac
-}
-
-# ENVFILE PID: as etcd_told_process, but the same run of sed also copies etcd's lines of ENVFILE to env.out, which saves a process.
-# sed reads ENVFILE first. The first line with a NUL byte belongs to the process, and the hold space remembers that from then on.
-# Lines that end with a backslash are joined. If the file's last line does, sed exits with 3, and the caller reads both separately.
-etcd_told_both() {
-	echo process
-	etcd_first='x;/./{x;b process
-};x;/\x00/{h;b process
-};/^[[:space:]]*(ETCD_|DAEMON_ARGS=)/{:more
-/\\$/{$!{N;/\x00/q3;b more
-};};w env.out
-};d;:process
-' quorate_filter_process "$2" etcd_told "$1"
 }
 
 # ADDRESS PORT URL ENVFILE BINARY PEERPORT PEERURL [VERSION]: asks the etcd of this node. VERSION is that of the config.
@@ -178,82 +115,6 @@ etcd_check_alone() {
 	ask alone 0 etcd_was_always_alone "$etcd_db" "$etcd_tries"
 }
 
-# Reads lines of KEY=VALUE, and sets the settings that the check itself needs.
-etcd_effective() {
-	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log='' etcd_advertised=''
-	etcd_metrics_urls='' etcd_peer_urls=''
-	while IFS='=' read -r key value; do
-		case $key in
-		ETCD_DATA_DIR) used=$value ;;
-		ETCD_WAL_DIR) wal=$value ;;
-		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
-		ETCD_LISTEN_PEER_URLS) etcd_peer_urls=$value ;;
-		ETCD_LISTEN_METRICS_URLS) etcd_metrics_urls=$value ;;
-		ETCD_ADVERTISE_CLIENT_URLS) etcd_advertised=$value ;;
-		# A member that joins reads an amended copy of its file from this descriptor (settings/join_wrapper.sh).
-		ETCD_CONFIG_FILE) [ "$value" = /dev/fd/9 ] || etcd_config=$value ;;
-		ETCD_FORCE_NEW_CLUSTER) etcd_force=$value ;;
-		ETCD_INITIAL_CLUSTER) etcd_cluster=$value ;;
-		ETCD_PEER_CRL_FILE) etcd_peer_crl=$value ;;
-		ETCD_CLIENT_CRL_FILE) etcd_client_crl=$value ;;
-		ETCD_LOG_OUTPUTS) etcd_log=${value%%,*} ;;
-		esac
-	done
-}
-
-# With a config file etcd ignores all flags and variables.
-# Reads: dir, etcd_config (from the caller); etcd_force (from etcd_effective); pid (from etcd_nested).
-etcd_from_config() {
-	etcd_file=$etcd_config
-	case $etcd_file in /*) ;; *) [ -z "$pid" ] || etcd_file=/proc/$pid/cwd/$etcd_file ;; esac
-	ask config 0 etcd_config_told "$etcd_file"
-	etcd_effective <config.out
-	case $etcd_force in [tT][rR][uU][eE] | [yY][eE][sS] | [oO][nN] | [yY]) tell forced "$etcd_config" ;; esac
-	[ -n "$pid" ] || return 0
-	# The file may have been edited since the process was started (moves.ts).
-	if etcd_moved "$used" "$dir" "$dir/member/snap/db"; then tell moves "data-dir: $used" && used=''; fi
-	if etcd_moved "$wal" "$dir/member/wal" "$dir/member/wal"; then tell moves "wal-dir: $wal" && wal=''; fi
-}
-
-# CONFIGURED EXPECTED OPEN: the config file names another directory than expected, although the process has OPEN open.
-# Reads: pid (from etcd_nested).
-etcd_moved() {
-	case $1 in '') return 1 ;; /*) ;; *) set -- "/proc/$pid/cwd/$1" "$2" "$3" ;; esac
-	[ ! "$1" -ef "$2" ] || return 1
-	for etcd_fd in "/proc/$pid"/fd/*; do [ ! "$etcd_fd" -ef "$3" ] || return 0; done
-	return 1
-}
-
-# The process has a flag, or a variable that is not in the environment file.
-etcd_beyond_file() {
-	etcd_keys=' ETCD_NAME ETCD_DATA_DIR '
-	while IFS='=' read -r key value; do etcd_keys="$etcd_keys${key##*[[:space:]]} "; done <env.out
-	while IFS='=' read -r key value; do
-		case $key in --*) return 0 ;; ETCD_*) case $etcd_keys in *" $key "*) ;; *) return 0 ;; esac ;; esac
-	done <told.out
-	return 1
-}
-
-# FILE…: reports a certificate revocation list that etcd 3.6 cannot read (versions/crl.ts).
-etcd_check_crl() {
-	for etcd_crl; do
-		[ -f "$etcd_crl" ] || continue
-		read -r line <"$etcd_crl"
-		case $line in -----BEGIN*) tell crl "pem $etcd_crl" && continue ;; esac
-		# shellcheck disable=SC2046
-		! etcd_is_first_crl_version $(od -An -v -tu1 -N 16 -- "$etcd_crl") || tell crl "v1 $etcd_crl"
-	done
-}
-
-# BYTE…: DER starts with two nested sequences. Version 2 has an integer next, and version 1 has none.
-etcd_is_first_crl_version() {
-	for _ in 1 2; do
-		[ $# -gt 6 ] && [ "$1" = 48 ] && [ "$2" -le 132 ] || return
-		shift $(($2 > 128 ? $2 - 126 : 2))
-	done
-	[ "$1" != 2 ]
-}
-
 # What explains a member that is stopped or has no leader: changed addresses (settings/address_change.ts), and the end of its own log file.
 # Reads: dir (from the caller); etcd_log (from etcd_effective); pid (from etcd_nested).
 etcd_without_leader() {
@@ -274,16 +135,6 @@ etcd_last_line() (
 	# shellcheck disable=SC2086
 	quorate_exec_timeout -k 1 1 $quorate_become tail -n 1 -- "$1"
 )
-
-# Prints the addresses of this host: IPv4 with dots, IPv6 as 32 hexadecimal digits. `nonlocal`: a process may bind to any address.
-etcd_addresses() {
-	# In this table, a line "/32 host LOCAL" follows the line with each of the host's own addresses.
-	sed -n '/\/32 host LOCAL/{g;s/^.* //p;};/--/h' /proc/net/fib_trie || return
-	[ ! -e /proc/net/if_inet6 ] || while read -r value _; do echo "$value"; done </proc/net/if_inet6
-	for key in ipv4 ipv6; do
-		if read -r value <"/proc/sys/net/$key/ip_nonlocal_bind" && [ "$value" = 1 ]; then echo nonlocal; fi
-	done
-}
 
 # Tells of another etcd whose data lies inside this member's directory; what it runs with says nothing of this member.
 # Reads: cgroup, dir, process (from the caller).
@@ -364,18 +215,6 @@ etcd_report_mismatch() {
 	# shellcheck disable=SC2034 # The address may be that of another member.
 	look_unconfigured=yes
 	tell configured-endpoint "${etcd_endpoint#*//} ${3#*//}"
-}
-
-# Corrects etcd_endpoint if the process does not listen there. An HTTP answer of the member shows that it does.
-# Reads: etcd_advertised, etcd_urls (from etcd_effective); quorate_host, quorate_port (from quorate_endpoint).
-# Reads: quorate_real (from quorate_listens_elsewhere).
-etcd_listens_elsewhere() {
-	read -r line <gateway.err
-	case $line in HTTP/* | 'authentication is on' | 'no leader') return 1 ;; esac
-	quorate_endpoint "$etcd_endpoint"
-	# shellcheck disable=SC2046
-	quorate_listens_elsewhere "$quorate_host" "$quorate_port" $(echo "$etcd_advertised,$etcd_urls" | sed -E 's#https?://##g;s#[/,]# #g') &&
-		etcd_endpoint=${etcd_endpoint%%:*}://$quorate_real
 }
 
 # Prints the member's id, and whether it has a leader (leader.ts). A separate port for metrics also answers before the first election.

@@ -6,7 +6,7 @@
 import type { Warning } from "../model/assessment.ts";
 import type { Line } from "./lines.ts";
 
-export const PAUSED = "policy.paused is true, so nothing is changed or repaired";
+export const PAUSED = "nothing is changed or repaired until you remove policy.paused";
 
 export const isGoodNews = ({ actionable }: Warning): boolean => actionable === false;
 

@@ -55,9 +55,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
     nodes: nodeTable(checked),
     warnings: withProtectionNotices(checked, assessment.warnings).filter(({ minor }) => verbose || !minor),
     operation: [
-      ...(target.policy.paused
-        ? [["paused", ["yellow", `${PAUSED}. To resume, remove that key`]] as const]
-        : []),
+      ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
       ...(target.policy.allow ? [["allowed", target.policy.allow.join(", ") || "nothing"] as const] : []),
       ...(target.policy.readOnly === undefined
         ? []

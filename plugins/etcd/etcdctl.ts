@@ -25,11 +25,11 @@ export function ownEndpoint(
   member: Member,
   host: HostNode | undefined,
   options: EtcdOptions,
-  seen?: Observation,
+  seen: Observation,
 ): string | undefined {
   const advertised = member.clientUrls.find((url) => !loopback.test(url));
   if (host === undefined) return advertised ?? member.clientUrls[0];
-  if (detailsOf(seen?.nodes[host.name]).advertisesElsewhere) return clientUrl(host, options);
+  if (detailsOf(seen.nodes[host.name]).advertisesElsewhere) return clientUrl(host, options);
   return advertised ?? clientUrl(host, options);
 }
 

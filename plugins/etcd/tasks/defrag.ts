@@ -188,15 +188,18 @@ function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
   })[0];
 }
 
-const clientOf = ({ etcd }: Bound, member: Member, host: HostNode): string =>
-  clientText(etcd, ownEndpoint(member, host, etcd) ?? clientUrl(host, etcd));
+const clientOf = (
+  { options: { etcd }, seen }: Pick<Facts, "options" | "seen">,
+  member: Member,
+  host: HostNode,
+): string => clientText(etcd, ownEndpoint(member, host, etcd, seen) ?? clientUrl(host, etcd));
 
 /** A step on one node that does not interrupt its member. */
 const onNode = (id: string, title: string, host: HostNode, command: Command): Step =>
   step(id, run(command), { title, on: node(host), effect: nothing, idempotent: true, timeoutMs: TIMEOUT_MS });
 
 function defragSteps(facts: Pick<Facts, "options" | "member" | "node" | "seen">): readonly Step[] {
-  const client = clientOf(facts.options, facts.member, facts.node);
+  const client = clientOf(facts, facts.member, facts.node);
   const seconds = probeSeconds(facts.seen.nodes[facts.node.name]);
   const defrag = sh`etcd_defrag_durably ${facts.options.etcd.dataDir} ${client}`;
   const command = seconds === undefined ? defrag : sh`${defrag} ${String(seconds)}`;
@@ -252,7 +255,7 @@ const compact: Task<Bound> = {
           `compact:${host.name}`,
           `discard the history before revision ${revision}, and wait until ${host.name} has done so`,
           host,
-          sh`etcd_compact ${clientOf(facts.options, member, host)} ${revision}`,
+          sh`etcd_compact ${clientOf(facts, member, host)} ${revision}`,
         )
       )
     );
@@ -301,7 +304,7 @@ const disarm: Task<Bound> = {
       "disarm",
       "clear the alarm NOSPACE",
       facts.node,
-      sh`etcd_disarm ${clientOf(facts.options, facts.member, facts.node)}`,
+      sh`etcd_disarm ${clientOf(facts, facts.member, facts.node)}`,
     ),
   ],
 };

@@ -1,6 +1,6 @@
 /**
  * A refusal is data: the rule, the reason, and whether an operator is needed. `evidence` and `unblock` are text for the
- * operator, and no code parses them.
+ * operator. Reports and advice may shorten or extend that text, but no verdict depends on it.
  *
  * @module
  */

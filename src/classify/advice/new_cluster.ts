@@ -17,6 +17,7 @@ import { neverHadQuorum } from "../never_formed.ts";
 import { afterStopOf } from "../recovery.ts";
 import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import { type Copies, surveyOf } from "./copies.ts";
+import { hasDiskAsNewAsSnapshot } from "./data_order.ts";
 import { lossOfObjections } from "./loss.ts";
 import { awaitedDisks, recoveries } from "./recover.ts";
 import { restores } from "./restore.ts";
@@ -76,7 +77,13 @@ function recoverOrRestore(input: Input, copies: Copies, mayStart: boolean): read
   // every obstacle to a recovery.
   const isOnlyHindered = objections.length > 0 && !objections.some(rulesOutRecovery) &&
     fromDisks.every(isClosed);
-  const attempts = isOnlyHindered ? fromDisks : [...fromDisks, ...restores(input, copies)];
+  const isSnapshotOlder = fromDisks.some(isOpen) && hasDiskAsNewAsSnapshot(input, copies);
+  const fromFiles = isOnlyHindered
+    ? []
+    : restores(input, copies).map((way): Attempt =>
+      isSnapshotOlder && isOpen(way) && way.source === "snapshot" ? { ...way, isLastResort: true } : way
+    );
+  const attempts = [...fromDisks, ...fromFiles];
   return [...awaitedDisks(input, copies), ...attempts, ...liftObjections(input, attempts)];
 }
 

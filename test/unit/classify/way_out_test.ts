@@ -24,6 +24,7 @@ import {
   sick,
   target,
   unreachable,
+  view,
 } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";
@@ -258,4 +259,21 @@ Deno.test("the advice is to find a snapshot only if no backup is known", () => {
   };
   assert.match(instructionWith(undefined) ?? "", /^find a snapshot/);
   assert.equal(instructionWith(1), undefined);
+});
+
+Deno.test("a restore is only a last resort beside an intact disk that is as new as the snapshot", () => {
+  const isOffered = (copies: Copies, n1: Partial<NodeFacts> = {}): boolean => {
+    const ways = lost({ n1: { ...stopped("n1"), ...n1 }, n2: wiped("n2"), n3: wiped("n3") }, copies);
+    return !(ways.find(({ rung }) => rung === "restore") ?? assert.fail()).isLastResort;
+  };
+  const surveyed = { n1: { ...log(7n), revision: 50n } };
+  const snapshot = { name: "b", revision: 50n, clusterId };
+  assert.ok(!isOffered({ surveyed, snapshot }));
+  assert.ok(!isOffered({ surveyed }));
+  assert.ok(isOffered({ surveyed, snapshot: { ...snapshot, revision: 51n } }));
+  assert.ok(isOffered({ surveyed, snapshot: { ...snapshot, clusterId: "0ther" } }));
+  assert.ok(isOffered({ surveyed: { n1: log(7n) }, snapshot }), "the disk's revision is unknown");
+  assert.ok(isOffered({}), "the member may have stopped long before the backup");
+  const leaderless = view("a1", { linearizable: "no", local: "no", leaderless: "yes" });
+  assert.ok(!isOffered({}, { process: "yes", fenced: "no", view: leaderless }));
 });

@@ -126,7 +126,7 @@ function decisiveState(
   present: Input,
   pending: Verdict,
 ): { readonly input: Input; readonly verdict: Verdict } {
-  const noRoot = pending.kind === "steady" ? undefined : lacksRootEverywhere(present.seen);
+  const noRoot = lacksRootEverywhere(present.seen);
   if (noRoot !== undefined) return { input: present, verdict: { kind: "refused", refusals: [noRoot] } };
   const afterFailure = afterFailedRestart(present, pending);
   if (afterFailure !== undefined) return { input: afterFailure, verdict: classify(afterFailure) };
@@ -151,7 +151,7 @@ function availabilityOf(input: Input): Availability {
 /** Ranks what is wrong: first what decides the verdict, then other unhealthy members, then what can wait. */
 function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
   const decisive = decisiveProblems(input, verdict);
-  if (decisive.length > 0 && lacksRootEverywhere(input.seen) !== undefined) return decisive;
+  if (lacksRootEverywhere(input.seen) !== undefined) return decisive;
   // Refusals already name an outdated config.
   const outdated = verdict.kind === "change" ? outdatedConfig(input) : undefined;
   const covered = decisive.flatMap(nodesOf);

@@ -49,6 +49,10 @@ const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged"
  */
 export const isUrgent = ({ reason }: Problem): boolean => URGENT.includes(reason?.kind);
 
+/** Whether two clusters serve at once. */
+export const isSplit = ({ reason }: Problem): boolean =>
+  reason?.kind === "twoLeaders" || (reason?.kind === "twoClusters" && reason.clusters.length > 1);
+
 /** The nodes that have the problem. */
 export function nodesOf({ nodes, reason }: Problem): readonly string[] {
   if (nodes !== undefined) return nodes;

@@ -10,7 +10,7 @@ import { goneCondition } from "../model/command_line.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";
 import { sentencesOf } from "../model/log_text.ts";
 import type { Observation } from "../model/observation.ts";
-import { nodesOf, type Problem } from "../model/problem.ts";
+import { isSplit, nodesOf, type Problem } from "../model/problem.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { isRefusal } from "../model/refusal.ts";
 import { type Rung, startsNewCluster, type Way } from "../model/way.ts";
@@ -65,6 +65,7 @@ export function availabilityLine(
   { seen: { quorum, state, nodes }, assessment }: ScreenInput,
   { widerSearch }: Invocation = {},
 ): Line {
+  // Each side of a split has its own quorum, so no count of voters describes the service.
   if (assessment.problems.some(isSplit)) return [["red", "two clusters serve"], "."];
   const voters = `${quorum.healthy} of ${quorum.voters} voters healthy`;
   switch (assessment.availability) {
@@ -84,10 +85,6 @@ export function availabilityLine(
       return [["yellow", "state unknown"], ". Quorate cannot confirm that clients get service."];
   }
 }
-
-/** Each side of a split has its own quorum, so no count of voters describes the service. */
-const isSplit = ({ reason }: Problem): boolean =>
-  reason?.kind === "twoLeaders" || (reason?.kind === "twoClusters" && reason.clusters.length > 1);
 
 /** A latch proves that there was a quorum. Data does not, because a member stores its ids before the first election. */
 function noQuorumText(nodes: Observation["nodes"] = {}): string {

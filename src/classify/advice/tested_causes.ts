@@ -5,7 +5,7 @@
  */
 import { oneAtATime } from "../../model/manual_work.ts";
 import { reportsDamage, reportsLeader } from "../../model/member_process.ts";
-import { nodesOf, type Problem } from "../../model/problem.ts";
+import { isSplit, nodesOf, type Problem } from "../../model/problem.ts";
 import { startsNewCluster } from "../../model/way.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay } from "./candidate.ts";
@@ -18,7 +18,8 @@ export function testedCauses(
   problem: Problem | undefined,
   unmet: readonly Problem[],
 ): readonly Problem[] {
-  if (problem === undefined) return [];
+  // No cure joins two clusters. The operator first has to choose one.
+  if (problem === undefined || isSplit(problem)) return [];
   const explainsProblem = (cause: Problem): boolean =>
     input.seen.state !== "held" || nodesOf(problem).some((node) => nodesOf(cause).includes(node));
   return unmet.filter(explainsProblem).map((cause) => withCaution(input, cause));

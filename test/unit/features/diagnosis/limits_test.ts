@@ -56,3 +56,15 @@ for (const [condition, facts] of Object.entries(CONDITIONS)) {
     assert.match(screenOf(cluster(THREE, "", { nodes, state: "lost" })), RAISE);
   });
 }
+
+Deno.test("beside a second cluster, the limit is quoted, but the split decides the next action", () => {
+  const split = {
+    rule: "S3",
+    evidence: "two clusters serve at once",
+    unblock: "choose one",
+    reason: { kind: "twoLeaders", nodes: ["n1", "n3"] },
+  } as const;
+  const seen = cluster(THREE, "n1 n2 n3", { members: { n3: sick } });
+  const screen = screenOf({ ...seen, conflicts: [split] });
+  assert.match(screen, /OutOfMemoryError[^]*\nNext +Choose one/);
+});

@@ -84,7 +84,9 @@ export function withProtectionNotices(
     return code === "spare" && isReported(about);
   };
   return [
-    ...problems.map(lineOf).map(warningOf),
+    ...problems.filter((problem) => !checked.assessment.problems.includes(problem)).map(lineOf).map(
+      warningOf,
+    ),
     ...otherReadinessWarnings(checked, problems),
     ...notices.filter((notice) => !isRepeated(notice)),
   ];

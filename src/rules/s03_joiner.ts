@@ -21,8 +21,22 @@ import type { RuleInput } from "./rule.ts";
 const witnessViews = (nodes: readonly NodeFacts[]): readonly ServiceView[] =>
   nodes.flatMap(({ join, view }) => join === undefined && view && hasTrustedList(view) ? [view] : []);
 
+/**
+ * In some services only the leader can prove the quorum. If a joiner leads there, no other member has a trusted list. A
+ * member then confirms the join by naming the joiner as its leader, if it is also in the quorum that the joiner reports.
+ */
+function followsWithoutReading({ join, view }: NodeFacts, leader: ServiceView): boolean {
+  if (join !== undefined || view?.identity === undefined || leader.identity === undefined) return false;
+  const cannotRead = view.linearizable === "unknown" && view.couldRead !== true;
+  const follows = view.local === "yes" && view.identity.clusterId === leader.identity.clusterId &&
+    view.leaderId === leader.identity.memberId;
+  return cannotRead && follows && leader.inQuorum?.includes(view.identity.memberId) === true;
+}
+
 /** Whether a member that is no joiner has the member of this view in its own quorum. */
-export function isConfirmed({ identity, leaderId }: ServiceView, nodes: readonly NodeFacts[]): boolean {
+export function isConfirmed(view: ServiceView, nodes: readonly NodeFacts[]): boolean {
+  const { identity, leaderId } = view;
+  if (nodes.some((other) => followsWithoutReading(other, view))) return true;
   return identity !== undefined && witnessViews(nodes).some((witness) => {
     if (witness.identity?.clusterId !== identity.clusterId) return false;
     if (witness.inQuorum !== undefined) return witness.inQuorum.includes(identity.memberId);

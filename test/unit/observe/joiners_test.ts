@@ -61,6 +61,15 @@ Deno.test("a joiner's own word proves neither the quorum nor its health", () => 
   assert.equal(memberOn(seen, "n1")?.health, "unhealthy");
 });
 
+Deno.test("if only a leader can prove the quorum, a joiner that leads is confirmed by a voter that follows it", () => {
+  const leads = (...inQuorum: readonly string[]) => ({ ...serves("a1", { leaderId: "a1", inQuorum }), join });
+  const follows = (leaderId: string) => serves("a2", { leaderId, linearizable: "unknown" });
+  const seen = seeing({ n1: leads("a1", "a2"), n2: follows("a1"), n3: unreachable });
+  assert.deepEqual([seen.state, memberOn(seen, "n1")?.health], ["held", "healthy"]);
+  assert.equal(seeing({ n1: leads("a1", "a2"), n2: follows("a3"), n3: unreachable }).state, "unknown");
+  assert.equal(seeing({ n1: leads("a1", "a3"), n2: follows("a1"), n3: unreachable }).state, "unknown");
+});
+
 Deno.test("a joiner whose quorum lacks all earlier voters is an impostor, also while they are silent", () => {
   for (const rest of [others, silent]) {
     const seen = seeing({ n1: { ...alone("12"), join }, ...rest });

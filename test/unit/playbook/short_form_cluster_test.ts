@@ -286,3 +286,11 @@ Deno.test("a member that has missed a change gets its peerSettings later, and be
     "n3=n1:7000,n2:7000,n3:7000 start:n3",
   ]);
 });
+
+Deno.test("a member that leads before its join is confirmed is healthy, also without a quorumRead", () => {
+  const others = checked({}).seen.members.filter(({ node }) => node !== "n1").map(({ id }) => id);
+  const { seen } = checked({
+    nodes: { n1: { facts: { join: { clusterId, witnesses: others, committed: {} } } } },
+  });
+  assert.deepEqual([seen.state, seen.quorum.healthy], ["held", 3]);
+});

@@ -77,7 +77,7 @@ export function sortViews(
     conflicts: [
       ...idConflicts,
       ...listConflicts,
-      ...nodes.flatMap((node) => joinerServesAlone(node, service)),
+      ...nodes.flatMap((node) => joinerServesAlone(node, nodes, service)),
     ],
   };
 }

@@ -8,6 +8,7 @@
  */
 import type { Change } from "../model/change.ts";
 import { decide } from "../model/decision.ts";
+import type { JoinRecord } from "../model/join_record.ts";
 import { hasTrustedList } from "../model/member_lists.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
@@ -46,34 +47,52 @@ export function isConfirmed(view: ServiceView, nodes: readonly NodeFacts[]): boo
   });
 }
 
-/** Whether the joiner reports a quorum whose member list lacks all other earlier voters. */
-function reportsOwnQuorum({ join, view }: NodeFacts): boolean {
-  if (join === undefined || view === undefined || view.pristine === "yes") return false;
-  return hasTrustedList(view) && view.members?.every(({ id }) => !join.witnesses.includes(id)) === true;
-}
+/** Whether one of the earlier voters of this join is in a quorum. */
+const witnessServes = ({ witnesses }: JoinRecord, nodes: readonly NodeFacts[]): boolean =>
+  witnessViews(nodes).some(({ identity }) => witnesses.includes(identity?.memberId ?? ""));
 
 /**
- * Whether a joiner that reports its own quorum may be the real cluster all the same: it has joined, and an operator has then
- * removed the earlier voters. Such a member has the cluster's id, and everything that was committed before the join.
+ * Whether the joiner reports a quorum whose member list lacks all other earlier voters. The record may have outlasted
+ * them, because release 0.7.0 does not delete it. The members that have replaced them then confirm the join.
+ */
+function reportsOwnQuorum({ join, view }: NodeFacts, nodes: readonly NodeFacts[]): boolean {
+  if (join === undefined || view === undefined || view.pristine === "yes") return false;
+  const ids = view.members?.map(({ id }) => id) ?? [];
+  if (!hasTrustedList(view) || ids.some((id) => join.witnesses.includes(id))) return false;
+  const peers = nodes.filter((other) => ids.includes(other.view?.identity?.memberId ?? ""));
+  return witnessServes(join, nodes) || !isConfirmed(view, peers);
+}
+
+/** Whether this node has, or may have, a trace of that cluster. */
+const mayKnowCluster = ({ reached, view, data, latch }: NodeFacts, clusterId: string): boolean =>
+  !reached ||
+  [view?.identity, data.identity, latch].some((ids) =>
+    ids === "unknown" || (typeof ids === "object" && ids.clusterId === clusterId)
+  );
+
+/**
+ * Whether a joiner that reports its own quorum may be the real cluster all the same. Either it has joined, and an operator
+ * has then removed the earlier voters: it has the cluster's id, and lacks nothing that was committed before the join. Or
+ * the record is left from an earlier use of the host, and no node of this config knows the cluster that it names.
  */
 function mayBeRealCluster({ join, view }: NodeFacts, nodes: readonly NodeFacts[]): boolean {
-  if (join === undefined || view === undefined) return false;
+  if (join === undefined || view === undefined || witnessServes(join, nodes)) return false;
+  if (!nodes.some((node) => mayKnowCluster(node, join.clusterId))) return true;
   if (view.identity?.clusterId !== join.clusterId || view.alwaysAlone === true) return false;
-  if (witnessViews(nodes).some(({ identity }) => join.witnesses.includes(identity?.memberId ?? ""))) {
-    return false;
-  }
-  const comparisons = Object.entries(join.committed).flatMap(([counter, before]) => {
+  const isBehind = Object.entries(join.committed).some(([counter, before]) => {
     const now = view.committed?.[counter];
-    return isCounter(now) ? [BigInt(now) >= BigInt(before)] : [];
+    return isCounter(now) && BigInt(now) < BigInt(before);
   });
-  return comparisons.length > 0 && comparisons.every((hasReached) => hasReached);
+  return !isBehind;
 }
 
 /** Whether the data on this node is proven to be that of a cluster which it has started instead of joining. */
 export function hasOwnCluster(facts: NodeFacts, nodes: readonly NodeFacts[]): boolean {
   const { join, view } = facts;
-  if (reportsOwnQuorum(facts)) return !mayBeRealCluster(facts, nodes);
+  if (reportsOwnQuorum(facts, nodes)) return !mayBeRealCluster(facts, nodes);
   if (!join?.servedAlone || join.keptIn !== undefined) return false;
+  // Quorate does not set the data of a process with another role aside, so an operator has moved it.
+  if (facts.sharesProcess && facts.data.state === "empty") return false;
   // An operator may have added the member by hand since.
   return view === undefined || !isConfirmed(view, nodes);
 }
@@ -92,8 +111,12 @@ export const servedAloneText = (node: string): string =>
   `${node} has started a cluster of its own instead of joining`;
 
 /** The conflict for a joiner that serves without the earlier voters, and may or may not be the real cluster. */
-export function joinerServesAlone(facts: NodeFacts, service: string): readonly Refusal[] {
-  if (!reportsOwnQuorum(facts)) return [];
+export function joinerServesAlone(
+  facts: NodeFacts,
+  nodes: readonly NodeFacts[],
+  service: string,
+): readonly Refusal[] {
+  if (!reportsOwnQuorum(facts, nodes)) return [];
   const { node } = facts;
   return [{
     rule: "S3",

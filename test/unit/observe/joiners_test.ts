@@ -91,6 +91,47 @@ Deno.test("a joiner with the cluster's history is neither stopped nor trusted if
   assert.deepEqual(seen.conflicts.map(({ reason }) => reason?.kind), ["joinerServedAlone"]);
 });
 
+Deno.test("a joiner whose position cannot be compared is not stopped if no earlier voter serves", () => {
+  const seen = seeing({ n1: { ...alone("900"), join: { ...join, committed: {} } }, ...silent });
+  assert.deepEqual([seen.nodes["n1"]?.impostor, seen.state], [undefined, "unknown"]);
+});
+
+Deno.test("a member with an outdated record is healthy among the voters that have replaced its witnesses", () => {
+  const members = [a1, recorded("b2", "n2"), recorded("b3", "n3")];
+  const later = (id: string) =>
+    serves(id, { members, leaderId: "b2", committed: { "Paxos version": "900" } });
+  // The second record was left on the host by a join of another cluster.
+  for (const record of [join, { ...join, clusterId: "earlier" }]) {
+    const seen = seeing({ n1: { ...later("a1"), join: record }, n2: later("b2"), n3: later("b3") });
+    assert.deepEqual([seen.nodes["n1"]?.impostor, seen.conflicts, seen.quorum.healthy], [undefined, [], 3]);
+  }
+});
+
+Deno.test("a joiner that serves with another host is an impostor while an earlier voter serves", () => {
+  const members = [a1, recorded("b3", "n3")];
+  const n1 = { ...serves("a1", { members, leaderId: "a1" }), join };
+  const seen = seeing({ n1, n2: serves("a2"), n3: serves("b3", { members, leaderId: "a1" }) });
+  assert.equal(seen.nodes["n1"]?.impostor, "joiner");
+});
+
+Deno.test("a record of a cluster that no node of the config knows stops no member", () => {
+  const n1 = { ...alone("12"), join: { ...join, clusterId: "earlier" } };
+  const seen = seeing({ n1, n2: empty, n3: empty });
+  assert.equal(seen.nodes["n1"]?.impostor, undefined);
+  assert.deepEqual(seen.conflicts.map(({ reason }) => reason?.kind), ["joinerServedAlone"]);
+  const latched = { ...empty, ...latch({ clusterId: "earlier", memberId: "a2" }) };
+  for (const n2 of [unreachable, latched]) {
+    assert.equal(seeing({ n1, n2, n3: empty }).nodes["n1"]?.impostor, "joiner");
+  }
+});
+
+Deno.test("a node with another role is no impostor once an operator has moved its own cluster's data", () => {
+  const n1 = { ...empty, sharesProcess: true, join: { ...join, servedAlone: true } } as const;
+  assert.equal(seeing({ n1, ...others }).nodes["n1"]?.impostor, undefined);
+  const withData = { ...n1, data: alone("12").data ?? assert.fail() };
+  assert.equal(seeing({ n1: withData, ...others }).nodes["n1"]?.impostor, "joiner");
+});
+
 Deno.test("the record of a join does not apply to the first member of a later cluster", () => {
   const identity = { clusterId: "later", memberId: "a1" };
   const first = { ...serves("a1", { members: [a1], leaderId: "a1", identity }), ...latch(identity, "n1") };

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Quorate @version@ for Linux on @machine@. This file consists of this script, Quorate's code, and the Deno runtime as
 # npm publishes it. The first start unpacks it into a folder that you own, and later starts run the unpacked copy. See
-# docs/install.md.
+# docs/reference/install.md.
 set -u
 
 key=@key@ pieces=@pieces@

@@ -87,15 +87,13 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
   await copy(lab, "/root/.ssh/known_hosts", await Deno.readFile(`${lab.dir}/known_hosts`), "600");
   await lab.must(MGMT, "mkdir -p /etc/cron.d /etc/quorate");
 
-  const page = shellOf(
-    await Deno.readTextFile(`${root}docs/install.md`).then((page) =>
-      page.replaceAll("linux-x86_64", `linux-${here().name}`)
-    ),
+  const page = ["docs/install.md", "docs/new-cluster.md", "docs/remove.md"].flatMap((path) =>
+    shellOf(Deno.readTextFileSync(root + path).replaceAll("linux-x86_64", `linux-${here().name}`))
   );
-  /** Runs a shell block of the page, and returns its output. */
+  /** Runs a shell block of these pages, and returns its output. */
   const type = (heading: string, nth = 0): Promise<string> => {
     const snippet = page.filter((one) => one.heading === heading)[nth];
-    assert.ok(snippet !== undefined, `docs/install.md has no snippet ${nth} under ${heading}`);
+    assert.ok(snippet !== undefined, `the manual has no snippet ${nth} under ${heading}`);
     return lab.must(MGMT, `cd /root; set -eu\n${snippet.text}`, { timeoutMs: 240_000 });
   };
 
@@ -110,6 +108,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
 
   await test.step("the config is written, looked at and applied", async () => {
     await type("Write the config", 0);
+    await lab.must(MGMT, "mv /root/quorate.yaml /etc/quorate/");
     const config = {
       version: 1,
       ssh: { user: "root" },
@@ -204,7 +203,9 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
   await test.step("a systemd timer runs the executable with an empty cache and few writable paths", async () => {
     await lab.must("n2", "systemctl stop etcd");
     assert.match(
-      await type("Start the timer"),
+      await lab.must(MGMT, "cd /root; quorate schedule install && quorate schedule show", {
+        timeoutMs: 240_000,
+      }),
       /^\+ExecStart=\/usr\/local\/bin\/quorate apply [\s\S]*\nsystemd, every 60 s\n/m,
     );
     // The timer may have started a run already, which needs its files.
@@ -228,7 +229,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     assert.deepEqual([seen["others"], seen["local"]], [0, 0], "connections to others than sshd of the nodes");
     // At least four checks and two applies have each connected to the three nodes.
     assert.ok((seen["nodes"] ?? 0) >= 18, `only ${seen["nodes"]} connections to sshd of the nodes`);
-    await type("Remove");
+    await type("If Quorate runs as root");
     const left = await lab.must(MGMT, "find / -xdev -name '*quorate*' ! -path '/proc/*' ! -path '/root/*'");
     assert.equal(left, "");
   });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parseConfig } from "../../src/config/read.ts";
 import { configFormat } from "../../src/manager/registry.ts";
-import { shellOf } from "../docs.ts";
+import { ADOPTION_COMMANDS, shellOf } from "../docs.ts";
 
 const readme = Deno.readTextFileSync(new URL("../../README.md", import.meta.url));
 
@@ -18,4 +18,11 @@ Deno.test("the README's config is valid", () => {
   const { config, problems } = parseConfig(yaml, "quorate.yaml", configFormat);
   assert.deepEqual(problems, []);
   assert.deepEqual(config?.services[0]?.members.map(({ name }) => name), ["n1", "n2", "n4"]);
+});
+
+Deno.test("the README begins with the commands that tests on hosts type, and ends them with a crontab line", () => {
+  const block = shellOf(readme).find(({ heading }) => heading === "Get started") ?? assert.fail();
+  const commands = block.text.replaceAll(/ *#.*/g, "").trim().split("\n");
+  assert.deepEqual(commands.slice(-ADOPTION_COMMANDS.length), ADOPTION_COMMANDS);
+  assert.match(readme, /^\* \* \* \* \* \S+\/quorate apply -c \$HOME\/quorate\.yaml /m);
 });

@@ -1,18 +1,14 @@
 /**
  * Helpers for adoption tests: a cluster that was built by hand, and an operator who adopts it as
- * docs/adopt.md describes.
+ * the README describes.
  *
  * @module
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { Lab } from "../../lab/mod.ts";
-import { shellOf } from "../docs.ts";
+import { ADOPTION_COMMANDS } from "../docs.ts";
 import { mustExit, type Ran, runTool, THREE, writeSshConfig } from "./managed.ts";
-
-const PAGE = shellOf(await Deno.readTextFile(new URL("../../docs/adopt.md", import.meta.url))).flatMap((s) =>
-  s.text.trim().split("\n")
-);
 
 export { THREE };
 
@@ -57,7 +53,7 @@ export abstract class Theirs implements AsyncDisposable {
     return mustExit(await this.quorate(...line.split(" "), ...more), code, line);
   }
 
-  /** Runs a command line from docs/adopt.md in the folder of the config. */
+  /** Runs a command line from the README in the folder of the config. */
   type(line: string, ...more: readonly string[]): Promise<Ran> {
     const [program, ...args] = line.split(" ");
     assert.equal(program, "quorate", line);
@@ -118,8 +114,7 @@ export abstract class Theirs implements AsyncDisposable {
       Adoption = {},
   ): Promise<string> {
     const before = await this.traces(THREE);
-    const [init = "", plan = "", apply = "", ...rest] = PAGE;
-    assert.deepEqual(rest, [], "every line of the page is typed here");
+    const [init, plan, apply] = ADOPTION_COMMANDS;
     const made = await this.type(init, ...more);
     assert.equal(made.code, 0, made.err);
     assert.match(made.err, /the first `quorate apply` would only record the identity of n\d, n\d, n\d\b/);

@@ -59,11 +59,13 @@ export const starts = (site: Managed): Promise<readonly string[]> =>
     ),
   );
 
-/** The first block of commands under a heading of docs/install.md. */
-export function manualCommands(heading: "Upgrade" | "Clean up the nodes"): string {
-  const blocks = shellOf(Deno.readTextFileSync(`${root}docs/install.md`));
+/** The first block of commands under a heading of docs/install.md or docs/remove.md. */
+export function manualCommands(heading: "Upgrade" | "Delete the start guards"): string {
+  const blocks = ["docs/install.md", "docs/remove.md"].flatMap((path) =>
+    shellOf(Deno.readTextFileSync(root + path))
+  );
   return blocks.find((block) => block.heading === heading)?.text ??
-    assert.fail(`docs/install.md has no commands under ${heading}`);
+    assert.fail(`the manual has no commands under ${heading}`);
 }
 
 /** A host of the lab with the executable, a config and an SSH key. */

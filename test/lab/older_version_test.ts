@@ -204,7 +204,7 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
     "guards that the manual's command has deleted are installed again, without a restart": async () => {
       const before = await starts(site);
       await mg.changeTo(current);
-      await lab.each(THREE, manualCommands("Clean up the nodes"));
+      await lab.each(THREE, manualCommands("Delete the start guards"));
       await mg.run("quorate apply --wait");
       await lab.each(THREE, IS_GUARDED);
       assert.deepEqual(await starts(site), before);

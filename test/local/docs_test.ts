@@ -93,7 +93,9 @@ Deno.test("all links between pages have a target", () => {
       "SECURITY.md",
       "examples/metad/README.md",
       ...pages.map((e) => `docs/${e.name}`),
-      ...[...Deno.readDirSync(new URL("docs/design", root))].map((e) => `docs/design/${e.name}`),
+      ...["docs/design", "docs/reference"].flatMap((folder) =>
+        [...Deno.readDirSync(new URL(folder, root))].map((e) => `${folder}/${e.name}`)
+      ),
     ]
   ) {
     for (const [, link = "", anchor] of read(page).matchAll(/\]\(([^)#:]*)(?:#([^)]*))?\)/g)) {
@@ -107,7 +109,7 @@ Deno.test("all links between pages have a target", () => {
 
 Deno.test("the index lists every page", () => {
   const index = read("docs/README.md");
-  const unlisted = ["", "design/"].flatMap((folder) =>
+  const unlisted = ["", "design/", "reference/"].flatMap((folder) =>
     [...Deno.readDirSync(new URL(`docs/${folder}`, root))].map(({ name }) => folder + name)
   ).filter((page) => page.endsWith(".md") && page !== "README.md" && !index.includes(`](${page})`));
   assert.deepEqual(unlisted, [], "add these pages to docs/README.md");

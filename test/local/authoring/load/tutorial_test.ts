@@ -43,7 +43,7 @@ const exampleOf = (path: string): string => Deno.readTextFileSync(`${root}exampl
 const pageOf = (name: string): string => Deno.readTextFileSync(`${root}docs/${name}`);
 
 Deno.test("all files, commands and outputs of the playbook tutorial work as shown", async () => {
-  const blocks = blocksOf(pageOf("playbooks.md"));
+  const blocks = ["playbooks.md", "reference/playbooks.md"].flatMap((name) => blocksOf(pageOf(name)));
   assert.ok(blocks.length > 12);
   await follow(blocks);
 });

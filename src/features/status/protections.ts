@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { nodesOf } from "../../model/problem.ts";
 import { problemsIn, type ReadinessProblem } from "../../model/readiness.ts";
 import type { Protection, ProtectionName, ProtectionProblem } from "../../model/protection.ts";
 import { problemLine, readinessProblems } from "../readiness/problems.ts";
@@ -103,13 +104,15 @@ const isLimitOfRecovery = ({ result, neededFor }: ReadinessProblem): boolean =>
 
 /** The results of the readiness checks that no protection reports. */
 function otherReadinessWarnings(
-  { protections, readiness, seen }: CheckedService,
+  { protections, readiness, seen, assessment }: CheckedService,
   reported: readonly ProtectionProblem[],
 ): readonly Warning[] {
   if (readiness === undefined) return [];
   // While a member has a problem, the protections leave the results out.
   const areAllReported = protections?.some(({ name, state }) => name === "readiness" && state !== "unknown");
+  const withoutRoot = assessment.problems.filter(({ reason }) => reason?.kind === "notRoot").flatMap(nodesOf);
   const isFailureReported = (node: string): boolean => {
+    if (withoutRoot.includes(node)) return true;
     if (areAllReported || reported.some(({ subject }) => subject === node)) return true;
     return protections !== undefined && !seen.nodes[node]?.reached;
   };

@@ -39,3 +39,23 @@ Deno.test("beside a problem, only -v shows a valid certificate", () => {
   assert.ok(isShown(withProblem(withCertificate("valid")), true));
   assert.ok(isShown(withProblem(withCertificate("expiring")), false));
 });
+
+Deno.test("a failed readiness check does not repeat the problem that the login is not root", () => {
+  const problem = {
+    evidence: "not root",
+    unblock: "use sudo",
+    reason: { kind: "notRoot", node: "n1" },
+  } as const;
+  const result = {
+    ...problem,
+    check: "rule:node",
+    node: "n1",
+    neededFor: ["repair"],
+    result: "fails",
+  } as const;
+  const checked: CheckedService = { ...healthy, readiness: { checkedMs: 0, results: [result] } };
+  const warns = (one: CheckedService): boolean =>
+    statusParts(one, false).warnings.some(({ evidence }) => evidence.includes("not root"));
+  assert.ok(warns(checked));
+  assert.ok(!warns({ ...checked, assessment: { ...checked.assessment, problems: [problem] } }));
+});

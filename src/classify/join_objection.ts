@@ -9,11 +9,11 @@ import { formerClusters } from "../model/observation.ts";
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { allObjections, needsOperator, type Refusal } from "../model/refusal.ts";
+import { fewerVotersText } from "../rules/leaving.ts";
 import { isFullyChecked, noRoomFor } from "../rules/node_fit.ts";
 import { foreignJoin } from "./foreign_join.ts";
 import { backoff, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
-import { fewerVotersText } from "./outdated_config.ts";
 import { despiteProvision, provisionFailed, provisionReason } from "./provision.ts";
 import { mayBeCopy } from "../rules/s03_possible_copy.ts";
 

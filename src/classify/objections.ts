@@ -5,9 +5,17 @@
  */
 import { type Change, subjectOf } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import { allObjections, distinct, eachOf, type Objection, type Refusal } from "../model/refusal.ts";
+import type { Member } from "../model/observation.ts";
+import {
+  allObjections,
+  distinct,
+  eachOf,
+  needsOperator,
+  type Objection,
+  type Refusal,
+} from "../model/refusal.ts";
 import { unlessAccepted } from "../rules/accepted_risks.ts";
-import type { ChangePath, ChangeRule, RuleInput, RuleScope } from "../rules/rule.ts";
+import type { ChangePath, ChangeRule, Leaving, RuleInput, RuleScope } from "../rules/rule.ts";
 import { rules } from "../rules/rules.ts";
 
 /** Why the cluster that the nodes show may not be this service. */
@@ -27,6 +35,21 @@ export function nodeObjection(
     const isAsked = rule.about === "node" || (rule.about === "start" && purpose === "start");
     return isAsked ? rule.check(node, facts) : undefined;
   }));
+}
+
+/** Why a member may not leave the cluster. `successor` is the new node that takes its place. */
+export function leavingObjection(
+  input: RuleInput & Pick<Leaving, "removals">,
+  member: Member,
+  successor?: HostNode,
+): Refusal | undefined {
+  const leaving = { member, successor, removals: input.removals };
+  return rules.flatMap((rule) => rule.about === "leaving" ? rule.check(input, leaving) ?? [] : [])[0];
+}
+
+/** Like `leavingObjection`, for advice and predictions. They ignore an objection that ends without an operator. */
+export function lastingLeavingObjections(...asked: Parameters<typeof leavingObjection>): readonly Refusal[] {
+  return eachOf(leavingObjection(...asked)).filter(needsOperator);
 }
 
 /** Every objection to the safety of a change, the most important one first. */

@@ -70,20 +70,3 @@ export function withOutdatedConfig(input: Input, verdict: Verdict): Verdict {
   });
   return { ...verdict, refusals: [...caused, ...verdict.refusals.filter((refusal) => !isCaused(refusal))] };
 }
-
-/**
- * A sentence for advice that ends with fewer healthy voters, or else an empty string. `without` is a node that the
- * advice removes from `members:`.
- */
-export function fewerVotersText(input: Input, without?: string): string {
-  const { target, seen } = input;
-  const leaving = voters(seen).filter(({ node, health }) => health === "healthy" && !isDesired(input, node));
-  const joining = target.desired.filter(({ name }) =>
-    name !== without && memberOn(seen, name) === undefined && seen.nodes[name]?.reached
-  );
-  if (seen.state !== "held" || leaving.length <= joining.length) return "";
-  const { healthy } = seen.quorum;
-  const left = healthy - leaving.length + joining.length;
-  const count = left === 1 ? "1 healthy voter" : `${left} healthy voters`;
-  return `. Unless a new member joins, the cluster is then left with ${count} instead of ${healthy}`;
-}

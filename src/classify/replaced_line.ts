@@ -4,12 +4,11 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts, RosterEntry } from "../model/node.ts";
+import type { HostNode, RosterEntry } from "../model/node.ts";
 import { type Member, memberOn, type Observation, type Target, voters } from "../model/observation.ts";
 import { departedEntries, isSameMachine } from "../model/roster.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { isDead } from "../rules/s05_health.ts";
-import { nextName } from "../model/member_name.ts";
+import { whyNameIsTaken } from "../rules/s17_replaced_line.ts";
 
 /** The state when this manager's config last listed a member. */
 interface LastListing {
@@ -60,44 +59,6 @@ export function whyNotReplaced(situation: Situation, member: Member, last: LastL
 
   if (!target.nodes.some(({ name }) => name === last.name)) return undefined;
   return whyNameIsTaken(seen, member, last.name);
-}
-
-/**
- * Like `whyNotReplaced`, for the conditions that may change during a run. `successor` is the node that joins in the
- * same change.
- */
-export function whyNotYetReplaced(
-  { target, seen }: Pick<Situation, "target" | "seen">,
-  member: Member,
-  successor: HostNode | undefined,
-): string | undefined {
-  const formerName = target.nodes.find(({ name }) => name === member.node)?.formerName;
-  if (formerName === undefined) return undefined;
-  const absent = target.desired.find(({ name }) => memberOn(seen, name)?.role !== "voter");
-  if (successor === undefined && absent !== undefined) {
-    return `It stays a member until ${absent.name} can join`;
-  }
-  return formerName === member.node ? undefined : whyNameIsTaken(seen, member, formerName);
-}
-
-function whyNameIsTaken(seen: Observation, member: Member, name: string): string | undefined {
-  if (isDead(member) || isCloneOf(seen, member, seen.nodes[name])) return undefined;
-  return `The new address of ${name} may be a mistake, so Quorate replaces the old machine only when that is down`;
-}
-
-/**
- * Whether the node is a clone of this member's machine, which rules out a mistyped address. Once its data is set aside,
- * that data still proves it until the node joins.
- */
-function isCloneOf({ clusterId }: Observation, member: Member, facts: NodeFacts | undefined): boolean {
-  if (facts === undefined || facts.node === member.node) return false;
-  // Quorate has renamed the node to succeed this member, and no longer reads the directories of its former name.
-  if (facts.newName === nextName(member.id)) return true;
-  // The name of a directory that was set aside has only the letters and digits of the id.
-  const ids = [member.id, member.id.replaceAll(/[^0-9A-Za-z]/g, "")];
-  return [facts.data.identity, facts.latch, ...facts.aside].some((owner) =>
-    typeof owner === "object" && owner.clusterId === clusterId && ids.includes(owner.memberId)
-  );
 }
 
 export function isHostOf({ seen, service }: Situation, entry: RosterEntry, node: HostNode): boolean {

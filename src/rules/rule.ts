@@ -5,7 +5,7 @@
  */
 import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import type { Memory, Observation, Target } from "../model/observation.ts";
+import type { Member, Memory, Observation, Removals, Target } from "../model/observation.ts";
 import type { Objection, Refusal } from "../model/refusal.ts";
 import type { Request } from "../model/request.ts";
 import type { RiskName } from "../model/risk.ts";
@@ -87,4 +87,18 @@ export interface ChangeRule extends RuleScope {
   readonly risk?: RiskName;
 }
 
-export type Rule = ServiceRule | NodeRule | ChangeRule;
+/** A member that is to be removed. */
+export interface Leaving {
+  readonly member: Member;
+  /** The new node that takes its place. */
+  readonly successor: HostNode | undefined;
+  readonly removals: Removals;
+}
+
+/** A rule about a member that leaves, by a removal or a replacement. Only the first objection is reported. */
+interface LeavingRule {
+  readonly about: "leaving";
+  readonly check: (input: RuleInput, leaving: Leaving) => Refusal | undefined;
+}
+
+export type Rule = ServiceRule | NodeRule | LeavingRule | ChangeRule;

@@ -8,6 +8,7 @@
  */
 import { endangersQuorum } from "./changes.ts";
 import { touchesForeignUnit } from "./foreign_unit.ts";
+import { cannotBeKeptOut, leavesInMaintenance, leavesTooSoon } from "./leaving.ts";
 import { full, heldByPerson, lacksRoom, unfit } from "./node_fit.ts";
 import { pluginObjection } from "./plugin_objection.ts";
 import { forbidsExpiredRestart } from "./quorum/s06_expired_restart.ts";
@@ -37,6 +38,10 @@ export const rules: Rule[] = [
   { about: "node", check: unfit },
   { about: "start", check: full },
   { about: "start", check: (node, facts) => facts && heldByPerson(node, facts, "masked") },
+
+  { about: "leaving", check: leavesInMaintenance },
+  { about: "leaving", check: cannotBeKeptOut },
+  { about: "leaving", check: leavesTooSoon },
 
   // A read-only service still gets its backups, and does not block the reboot of a host that it does not use.
   {

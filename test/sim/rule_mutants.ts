@@ -456,7 +456,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a mistyped address replaces a working member",
     ["test/unit/machines"],
     edit(
-      "src/classify/replaced_line.ts",
+      "src/rules/s17_replaced_line.ts",
       "if (isDead(member) ||",
       'if (member.role === "voter" ||',
     ),

@@ -20,7 +20,7 @@ import { isDead } from "../../rules/s05_health.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
 import { neverRan } from "../bootstrap.ts";
 import { hostNode, type Input, isDesired } from "../input.ts";
-import { nodeObjection, objectionsTo, pauseObjections } from "../objections.ts";
+import { lastingLeavingObjections, nodeObjection, objectionsTo, pauseObjections } from "../objections.ts";
 import { holdsNothing } from "../rebuild.ts";
 import { cannotRepair } from "../start_objection.ts";
 import { type Attempt, type CandidateWay, isClosed } from "./candidate.ts";
@@ -177,7 +177,10 @@ function rebuild(input: Input, member: Member, node: HostNode, toHost: readonly 
 
 function rejoin(input: Input, member: Member, node: HostNode): Attempt {
   const { name } = node;
-  const objections = objectionsTo(input, { case: "remove", member, node });
+  const objections = [
+    ...lastingLeavingObjections(input, member),
+    ...objectionsTo(input, { case: "remove", member, node }),
+  ];
   if (objections.length > 0) return { rung: "replace", node: name, objections };
   return {
     ...wayFor(input, node, "replace", { kind: "rejoin", node: name }),
@@ -193,8 +196,9 @@ function replacement(input: Input, member: Member, oldNode: HostNode): Attempt {
   const example = freeNode ?? oldNode;
   const isAboutExample = ({ reason, isLimit }: Objection): boolean =>
     !isLimit && reason !== undefined && "node" in reason && reason.node === example.name;
-  const objections = objectionsTo(input, { case: "replace", member, node: example, oldNode, dead: true })
+  const toChange = objectionsTo(input, { case: "replace", member, node: example, oldNode, dead: true })
     .filter((objection) => !objection.untilConfirmed && !isAboutExample(objection));
+  const objections = [...lastingLeavingObjections(input, member, example), ...toChange];
   if (objections.length > 0) return { rung: "replace", node: name, objections };
   return {
     ...wayFor(input, oldNode, "replace", { kind: "replace", node: name }),

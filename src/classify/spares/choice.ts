@@ -9,13 +9,12 @@ import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
 import { allObjections, type Refusal } from "../../model/refusal.ts";
 import { keepsNobody } from "../../rules/s10_move_all.ts";
-import { stopsForGood } from "../../rules/s29_dependents.ts";
 import { withConfirmation } from "../confirmation.ts";
 import { replacementObjection } from "../future.ts";
 import type { Input } from "../input.ts";
 import { cannotJoin } from "../join_objection.ts";
 import { concerns } from "../missing_needs.ts";
-import { objectionsTo } from "../objections.ts";
+import { lastingLeavingObjections, objectionsTo } from "../objections.ts";
 import { provisionReason } from "../provision.ts";
 import { recentReplacements } from "./downtime.ts";
 import { recordedNodes, substituted } from "./substitution.ts";
@@ -113,8 +112,12 @@ export function spareObstacle(input: Input, oldNode: HostNode, node: HostNode): 
   const { seen, target } = input;
   if (recordedNodes(seen).has(node.name)) return undefined;
   const member = memberOn(seen, oldNode.name);
+  const substituted = {
+    ...input,
+    target: { ...target, desired: target.desired.filter(({ name }) => name !== oldNode.name) },
+  };
   const toNodes = cannotJoin(input, node) ??
-    (member && stopsForGood({ ...target, desired: [] }, seen, member.node));
+    (member && allObjections(lastingLeavingObjections(substituted, member, node)));
   if (toNodes !== undefined) return toNodes;
 
   const change: Change = member === undefined

@@ -1,0 +1,69 @@
+/**
+ * The rules that keep a member in the cluster, although a removal or a replacement is due.
+ *
+ * @module
+ */
+import { memberOn, neverStarted, voters } from "../model/observation.ts";
+import { allObjections, type Refusal } from "../model/refusal.ts";
+import { unlessAccepted } from "./accepted_risks.ts";
+import { inMaintenance } from "./node_fit.ts";
+import type { Leaving, RuleInput } from "./rule.ts";
+import { removalLimitReached } from "./s09_removal_limit.ts";
+import { whyNotYetReplaced } from "./s17_replaced_line.ts";
+import { cannotFence, notReplaced, replacementUndecided } from "./s17_unfenced.ts";
+import { stopsForGood } from "./s29_dependents.ts";
+
+/** A learner may leave during maintenance: it has no vote, and it would block every other join (S8). */
+export function leavesInMaintenance({ seen }: RuleInput, { member }: Leaving): Refusal | undefined {
+  const { node = "", role } = member;
+  return role === "voter" ? inMaintenance(node, seen.nodes[node]) : undefined;
+}
+
+/** S17, S29: refuses unless the member may be stopped, and kept stopped. */
+export function cannotBeKeptOut(input: RuleInput, { member, successor }: Leaving): Refusal | undefined {
+  const { target, seen } = input;
+  const isUndecided = member.node === undefined && target.undecidedMembers?.includes(member.id);
+  if (isUndecided) return replacementUndecided(member);
+
+  // A member that waits for its replacement is kept. Any other member may leave unless it cannot be fenced.
+  const reasonToKeep = member.node === undefined
+    ? target.notReplaced?.[member.id]
+    : whyNotYetReplaced(input, member, successor);
+  const unfenced = reasonToKeep === undefined
+    ? cannotFence(member, target.policy.removeUnfenced)
+    : notReplaced(member, reasonToKeep);
+  const caution = member.health === "healthy" ? fewerVotersText(input) : "";
+  return allObjections([
+    unfenced && { ...unfenced, unblock: unfenced.unblock + caution },
+    stopsForGood(target, seen, member.node),
+  ]);
+}
+
+/** S9 limits only the removal of voters that have run. */
+export function leavesTooSoon({ seen }: RuleInput, { member, removals }: Leaving): Refusal | undefined {
+  if (member.role !== "voter" || neverStarted(member)) return undefined;
+  const subject = member.node ?? member.id;
+  return unlessAccepted(seen, removalLimitReached(removals, subject), {
+    name: "quickRemoval",
+    step: "removes",
+    of: subject,
+  });
+}
+
+/**
+ * A sentence for advice that ends with fewer healthy voters, or else an empty string. `without` is a node that the
+ * advice removes from `members:`.
+ */
+export function fewerVotersText({ target, seen }: RuleInput, without?: string): string {
+  const leaving = voters(seen).filter(({ node, health }) =>
+    health === "healthy" && !target.desired.some(({ name }) => name === node)
+  );
+  const joining = target.desired.filter(({ name }) =>
+    name !== without && memberOn(seen, name) === undefined && seen.nodes[name]?.reached
+  );
+  if (seen.state !== "held" || leaving.length <= joining.length) return "";
+  const { healthy } = seen.quorum;
+  const left = healthy - leaving.length + joining.length;
+  const count = left === 1 ? "1 healthy voter" : `${left} healthy voters`;
+  return `. Unless a new member joins, the cluster is then left with ${count} instead of ${healthy}`;
+}

@@ -94,7 +94,11 @@ releaseTest(
         `rm -rf ${store}; ceph-mon -c /dev/null --mkfs -i n1 --monmap /run/map --keyring /run/key --setuser ceph`,
       );
       await site.unit("start", "n1");
-      const { out } = await site.says(0, /two clusters serve\..*If it is that of n2, n3/, "status");
+      const { out } = await site.says(
+        0,
+        /two clusters serve\..*your data\. If it is the one on n2, n3/,
+        "status",
+      );
       assert.doesNotMatch(out, /1 of 1 voters|not a member yet|mon_host/);
       mustHaveRefusal(await site.quorate("apply", "-o", "json"), "S3", { kind: "twoLeaders", nodes: ["n1"] });
       for (const host of THREE) await lab.must(host, "pgrep ceph-mon");

@@ -66,7 +66,7 @@ furtherTest(
     await site.refuses(
       config,
       "S22",
-      /n3 cannot be repaired before this fix.*enable-grpc-gateway on n[12]/,
+      /enable-grpc-gateway on n[12].*when clients can wait/,
     );
     await site.lab.must("n2", "systemctl restart etcd");
     await site.converges(config, ...THREE);

@@ -104,8 +104,14 @@ export async function findSnapshots(
   const revisions = points.flatMap((point) => revisionOf(point) ?? []);
   const localCandidates = local.length === 0 && snapshot !== undefined ? [{ path: snapshot }] : local;
   const foundAs = (candidates: readonly Candidate[]): Found => {
-    const clusterId = points.find(({ takenMs }) => takenMs === candidates[0]?.takenMs)?.clusterId;
-    return { candidates, revisions, clusterId };
+    const point = points.find(({ takenMs }) => takenMs === candidates[0]?.takenMs);
+    if (point !== undefined && descent.mayBeAfterReplacement(point)) {
+      warn(
+        `this backup is of cluster ${point.clusterId}, which a recovery has replaced. ` +
+          "It lacks every write since that recovery, however recent the backup is",
+      );
+    }
+    return { candidates, revisions, clusterId: point?.clusterId };
   };
   if (backups === undefined || listing === undefined) return foundAs(localCandidates);
   let identities: string | undefined;

@@ -23,7 +23,7 @@ export interface DatedBackups {
 /** What the manager's memory and the latches say about which cluster has replaced which. */
 export class Descent {
   constructor(
-    readonly memory: Pick<Memory, "clusterId" | "former" | "committed">,
+    readonly memory: Pick<Memory, "clusterId" | "former" | "committed" | "replacement">,
     readonly nodes: Observation["nodes"] = {},
   ) {}
 
@@ -50,6 +50,13 @@ export class Descent {
       ? !this.isReplaced(data.clusterId)
       : backup.clusterId === data.clusterId;
     return isSameCluster ? data.takenMs > backup.takenMs : this.hasReplaced(data.clusterId, backup.clusterId);
+  }
+
+  /** Whether this backup may have been taken after its cluster was replaced. Its age then understates the loss. */
+  mayBeAfterReplacement({ clusterId = "", takenMs }: DatedData): boolean {
+    const { former = [], replacement } = this.memory;
+    if (!replacedClusters([...former, ...formerClusters(this.nodes)]).includes(clusterId)) return false;
+    return replacement?.oldId !== clusterId || takenMs > replacement.atMs;
   }
 
   /** Whether this backup only looks new: it was taken after a backup of the cluster that has replaced its own. */

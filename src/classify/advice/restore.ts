@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { Descent } from "../../model/descent.ts";
 import { quorate } from "../../model/remedy.ts";
 import { memberDatabases, restoreArgs } from "../../rules/recovery/s19_member_database.ts";
 import { recoverFrom } from "../../rules/recovery/s19_recover_not_needed.ts";
@@ -47,10 +48,17 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
     ...fromSnapshot,
     source: "snapshot",
     loses: withDroppedData(
-      fromSnapshot.action.kind === "surveyDisks" ? AT_MOST_SNAPSHOT : SINCE_SNAPSHOT,
+      fromSnapshot.action.kind === "surveyDisks" ? AT_MOST_SNAPSHOT : lossOfNewestBackup(input),
       consequences,
     ),
   }];
+}
+
+function lossOfNewestBackup({ seen, memory }: Input): string {
+  const backup = { clusterId: seen.newestBackupOf, takenMs: seen.newestBackupMs ?? Infinity };
+  return new Descent(memory, seen.nodes).mayBeAfterReplacement(backup)
+    ? `${SINCE_SNAPSHOT}, and all writes since a recovery replaced cluster ${backup.clusterId}`
+    : SINCE_SNAPSHOT;
 }
 
 const restoreWith = (args: readonly string[]): Omit<CandidateWay, "loses"> => ({

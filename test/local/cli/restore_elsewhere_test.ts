@@ -169,3 +169,17 @@ emptyFolder.test("a replaced cluster's later backup is not the default, but can 
     /using the copy \S+backup-20260103/,
   );
 });
+
+emptyFolder.test("restore warns that the age of a replaced cluster's backup understates the loss", async ({ dir }) => {
+  const manager = await Manager.in(dir);
+  const flags = "--identity key --foreign --gone localhost --dry-run";
+  assert.doesNotMatch((await manager.restore(flags)).err, /has replaced/);
+  await Deno.remove(`${dir}/vault/kv/${backupName(false, Date.UTC(2026, 0, 2))}.json`);
+  await manager.storeCopy("old", 3);
+  const { err } = await manager.restore(flags);
+  assert.match(err, /using the copy \S+backup-20260103/);
+  assert.match(
+    err,
+    /of cluster old, which a recovery has replaced\. It lacks every write since that recovery/,
+  );
+});

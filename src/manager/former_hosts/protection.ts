@@ -19,11 +19,11 @@ import { unlistedHosts } from "./mod.ts";
 type Run = Omit<Composition, "config">;
 
 export async function ownershipState(run: Run, { seen }: Pick<Sources, "seen">): Promise<ProtectionState> {
-  if (seen.state !== "held") return unknown("the cluster does not serve");
   const name = nameOfCopy(run.target, seen);
   const ofCopy = name === undefined || run.origin === undefined
     ? undefined
     : await (await import("../own_state/protection.ts")).copyState(run, run.origin, seen, name);
+  if (seen.state !== "held") return ofCopy ?? unknown("the cluster does not serve");
   const ofFences = pendingFences(run, seen);
   if (ofFences.length > 0) {
     return broken("hosts of a replaced cluster are not fenced", [...ofFences, ...ofCopy?.problems ?? []]);

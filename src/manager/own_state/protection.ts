@@ -11,8 +11,11 @@ import { broken, type ProtectionState, spanText, unknown } from "../../model/pro
 import type { Composition, RunIngredients } from "../compose.ts";
 import { type Original, originalOf } from "./original.ts";
 import { checkOriginal, type NewestBackup, newestBackupOfOriginal } from "./original_check.ts";
+import { hasFileOf } from "./owner.ts";
 
-/** What an operator has to decide about the copy `name`, which serves in `seen`. Undefined if nothing. */
+const STALE_COPY = "staleCopy";
+
+/** What an operator has to decide about the copy `name`, which is on the nodes of `seen`. Undefined if nothing. */
 export async function copyState(
   run: Composition,
   origin: RunIngredients,
@@ -20,7 +23,13 @@ export async function copyState(
   name: string,
 ): Promise<ProtectionState | undefined> {
   const original = await originalOf(origin, seen, name);
-  if (name === run.target.policy.confirmedCopy) {
+  const isConfirmed = name === run.target.policy.confirmedCopy;
+  // In a failover, the original's config file lists hosts that may have a stopped rehearsal. The advice for a lost quorum
+  // would start that old data.
+  const mayBeFailover = !isConfirmed && original.state !== undefined &&
+    hasFileOf(original.state, origin.chosen);
+  if (seen.state !== "held" && !(seen.state === "lost" && mayBeFailover)) return undefined;
+  if (isConfirmed) {
     if (!original.isAbandoned) return undefined;
     return returnedOriginal(await checkOriginal(run, origin, original.state));
   }
@@ -30,7 +39,8 @@ export async function copyState(
     checkOriginal(run, origin, original.state),
     newestBackupOfOriginal(run, origin, original.state, seen),
   ]);
-  return unconfirmedCopy(run, seen, { name, held, dataMs: original.dataMs, hosts, backups });
+  const state = unconfirmedCopy(run, seen, { name, held, dataMs: original.dataMs, hosts, backups });
+  return seen.state === "held" || state.problems?.[0]?.subject === STALE_COPY ? state : undefined;
 }
 
 /** What waits for the confirmation, as a sentence. Undefined if nothing does. */
@@ -96,22 +106,31 @@ function unconfirmedCopy(
   const source = hosts.length === 0
     ? `--snapshot ${newest.name}`
     : hosts.map(({ addresses }) => `--gone ${addresses[0]}`).join(" ");
-  const nodes = voters(seen).flatMap(({ node }) => node ?? []);
+  const nodes = seen.state === "held"
+    ? voters(seen).flatMap(({ node }) => node ?? [])
+    : Object.values(seen.nodes).flatMap(({ node, process }) => process === "no" ? [] : node);
+  const [first] = nodes;
+  const stop = first === undefined
+    ? ""
+    : `set \`policy.paused: true\`, stop the service on ${nodes.join(", ")}, and `;
   return broken("this copy is not confirmed, and may lack writes that a backup of its original has", [{
     ...problem,
     // A subject of its own sends an alert, even if the copy was reported while its original served.
-    subject: "staleCopy",
+    subject: STALE_COPY,
     ...decide(
       "decide which data to keep",
       "with that backup, the writes to this copy; otherwise the later writes in that backup",
       [
         "the original's hosts are gone for good, and you want its backup",
-        `set \`policy.paused: true\`, stop the service on ${nodes.join(", ")}, ` +
-        `and run \`quorate restore ${target.service} --foreign ${source}\``,
+        `${stop}run \`quorate restore ${target.service} --foreign ${source}\``,
       ],
       ["you want this copy's data", confirm],
     ),
-    preconditions: [{ kind: "serviceStopped", node: nodes[0] ?? "" }],
+    preconditions: [
+      first === undefined
+        ? { kind: "configured", key: "confirmedCopy" }
+        : { kind: "serviceStopped", node: first },
+    ],
   }]);
 }
 

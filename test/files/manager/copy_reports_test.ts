@@ -1,5 +1,6 @@
 /** What a copy reports about its data and its original, and which incidents it ends. */
 import assert from "node:assert/strict";
+import { assess } from "../../../src/classify/assess.ts";
 import { withLineage } from "../../../src/classify/lineage.ts";
 import { forgetHosts, hostsOfReplaced } from "../../../src/cli/forget_hosts.ts";
 import { viewOf } from "../../../src/engine/facts/view.ts";
@@ -9,9 +10,11 @@ import { alertKeyOf, inOwnState } from "../../../src/manager/own_cluster.ts";
 import { abandonedIncidents } from "../../../src/manager/own_state/original.ts";
 import { type CopyOrigin, latchedOrigin, originEntry } from "../../../src/model/copy_origin.ts";
 import { copyMark, formerClusters } from "../../../src/model/observation.ts";
-import type { ProtectionState } from "../../../src/model/protection.ts";
+import { dataDecisionsIn, type ProtectionState } from "../../../src/model/protection.ts";
 import { withCopyName } from "../../../src/model/unconfirmed_copy.ts";
-import { cluster, target, unreachable } from "../../unit/core_samples.ts";
+import { firstScreen } from "../../../src/report/first_screen.ts";
+import { ink } from "../../../src/report/lines.ts";
+import { cluster, input, target, unreachable } from "../../unit/core_samples.ts";
 import { besideProduction, PRODUCTION, serving, type Site, STAGING, stopped } from "./site.ts";
 
 const NAME = "c0123abc";
@@ -206,3 +209,22 @@ besideProduction(
     }
   },
 );
+
+besideProduction("status advises the later backup before the start of a stopped rehearsal", async (site) => {
+  startCopy(site, WEEK_OLD);
+  await site.apply("/rehearsal.yaml", STAGING);
+  site.hosts[STAGING] = stopped(site.hosts[STAGING] ?? {});
+  backUpProduction(site, NOW - 2 * DAY);
+  assert.equal((await stateOf(site)).state, "unknown", "production serves");
+
+  site.hosts[PRODUCTION] = unreachable;
+  assert.equal((await stateOf(site, "/rehearsal.yaml")).state, "unknown", "this config is no failover");
+  const run = await inOwnState(site.runOf("/production.yaml", STAGING), true);
+  const seen = await viewOf(run).observe();
+  const decisions = dataDecisionsIn([{ name: "ownership", ...await ownershipState(run, { seen }) }]);
+  const assessment = assess(input(run.target, seen), { decisions });
+  const screen = ink(firstScreen({ seen, assessment }), false);
+  assert.match(screen, /Problem +This cluster is a copy.* later backup, which is 2 days old/i);
+  assert.match(screen, /Next .* gone for good.*, run `quorate restore kv --foreign --gone 192.0.2.1`/);
+  assert.doesNotMatch(screen, /No acknowledged write/);
+});

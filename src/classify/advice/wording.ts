@@ -264,7 +264,8 @@ function errorWords({ nodes }: Observation, failed: readonly string[]): Words {
   const cure = causesIn({
     nodes: Object.fromEntries(Object.entries(nodes).filter(([node]) => failed.includes(node))),
   })?.cure;
-  const instruction = cure ?? `fix what made ${listed(failed)} fail (see \`quorate explain ${first}\`)`;
+  const instruction = cure ??
+    `read the rest of the log with \`quorate explain ${first}\`, and fix the error on ${listed(failed)}`;
   const error = `${first} has failed with "${ownErrorOf(nodes[first])}"`;
   return {
     instruction,

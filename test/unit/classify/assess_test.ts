@@ -203,5 +203,5 @@ Deno.test("after a recovery, the advice for a missing host is to keep it off", (
 Deno.test("a member that keeps logging an error is to be fixed, not waited for", () => {
   const cutOff = over(["n3"], { activity: { run: "1", workBytes: 0, error: "i/o timeout" } });
   const [next] = assess({ ...held(three, cutOff, { restartAfterMs: 60_000 }), mayWait: false }).ways;
-  assert.match(next?.instruction ?? "", /^fix what made n3 fail/);
+  assert.match(next?.instruction ?? "", /^read the rest of the log .* fix the error on n3/);
 });

@@ -188,8 +188,8 @@ Deno.test("assess() advises to fix the error of a first start, unless another me
     const state = input(three, cluster(three, THREE, { state: "lost", nodes }));
     return assess({ ...state, memory: { attempts: {} } }, { areMembersGuessed }).ways[0]?.text ?? "";
   };
-  assert.match(next(failed.data), /fix what made n1, n2, n3 fail .*\. Then start the members by hand/);
-  assert.match(next(failed.data, true), /^if no other host serves this cluster, .*fix what/);
+  assert.match(next(failed.data), /fix the error on n1, n2, n3\. Then start the members by hand/);
+  assert.match(next(failed.data, true), /^if no other host serves this cluster, .*fix the error/);
   assert.doesNotMatch(next(data), /start the members by hand/);
 });
 

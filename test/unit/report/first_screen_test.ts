@@ -126,8 +126,8 @@ Deno.test("the error of a member that has failed comes before its start", () => 
   assert.deepEqual(problems, ["the service has failed on n3; n2 has no data"]);
   assert.equal(
     way?.text,
-    'n3 has failed with "permission denied (exit code 1)": fix what made n3 fail ' +
-      "(see `quorate explain n3 --from n1`). " +
+    'n3 has failed with "permission denied (exit code 1)": read the rest of the log with ' +
+      "`quorate explain n3 --from n1`, and fix the error on n3. " +
       "Then run `quorate apply kv` to restart n3",
   );
   assert.deepEqual(way?.preconditions, [{ kind: "serviceWorks", node: "n3" }]);

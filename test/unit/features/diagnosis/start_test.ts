@@ -8,7 +8,7 @@ import { cluster, clusterId, holds, input, latch, target } from "../../core_samp
 import { type Answers, documentOf, journal, nodes, runOf, settings } from "./answers.ts";
 
 const THREE = target("n1 n2 n3");
-const UNEXPLAINED = "fix what made n1, n2, n3 fail (see `quorate explain n1`)";
+const UNEXPLAINED = "read the rest of the log with `quorate explain n1`, and fix the error on n1, n2, n3";
 
 /** The instruction before `apply`. */
 async function next(

@@ -338,7 +338,7 @@ zk_scan() {
 		*) zk_foreign="${zk_foreign:+$zk_foreign, }${entry##*/}" ;;
 		esac
 	done
-	[ -z "$zk_foreign" ] || { printf '%s holds what is not ZooKeeper'\''s: %.300s; follow `quorate explain move-file-aside` for each of them\n' "$1" "$zk_foreign" >&2; return 2; }
+	[ -z "$zk_foreign" ] || { printf '%s holds what is not ZooKeeper'\''s: %.300s; follow `quorate explain move-file-aside`\n' "$1" "$zk_foreign" >&2; return 2; }
 }
 
 # DIR LOG_DIR: they have at most the snapshot of the empty tree, which a standalone server writes at its first start.

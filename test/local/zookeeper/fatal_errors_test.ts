@@ -156,7 +156,7 @@ Deno.test("files of deployment tools do not block a repair; all other files are 
   assert.equal(await diskId({ ...own, ...Object.fromEntries(left.map((name) => [name, ""])) }), "0 abc 3\n");
   assert.match(
     await diskId({ ...own, "backup.tar": "", "meta.properties": "" }),
-    /^2 .*: backup\.tar, meta\.properties; move/,
+    /^2 .*: backup\.tar, meta\.properties; follow .*move-file-aside/,
   );
 });
 

@@ -25,12 +25,12 @@ Deno.test("a member that runs standalone is reported as possibly diverged, and a
   const alone = { ...electing, srvr: answered("Zxid: 0x10000004e\nMode: standalone\n") };
   assert.match(
     causes({ ...alone, list: listOf(1, 1, 1) }),
-    /^all 3 server lines .* key server\.1.* diverged .* => stop the clients.* copy the data .* recover SERVICE --from NODE[^\n]*$/,
+    /^all 3 server lines .* key server\.1.* diverged .* => stop the clients.*move-data-aside.* recover SERVICE --from NODE[^\n]*$/,
   );
   assert.match(causes({ ...alone, list: answered("") }), /lists no other server/);
   assert.match(
     causes({ ...alone, list: answered("") }),
-    /start the unit only if no client has connected .* no quorum/,
+    /If they have had none, and no client has opened a session [^.]*\.cfg, and enable and start the unit/,
   );
   assert.match(
     causes({ ...alone, list: listOf(1, 1, 1) }),

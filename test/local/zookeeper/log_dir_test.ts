@@ -59,7 +59,7 @@ Deno.test("ZooKeeper's data needs both snapshots and a log, and is blank if one 
       ],
       [
         { ...whole, "log/notes": "" },
-        "2 /log holds what is not ZooKeeper's: notes; follow `quorate explain move-file-aside` for each of them",
+        "2 /log holds what is not ZooKeeper's: notes; follow `quorate explain move-file-aside`",
       ],
       // The data as a recovery leaves it, before the first start.
       [{ ...named, ...snapshot, "data/version-2/log.1": "" }, "0 abc 3"],

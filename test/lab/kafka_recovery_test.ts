@@ -108,7 +108,7 @@ async function recovers(version: KafkaVersion): Promise<void> {
   const three = site.config(THREE, { nodes });
   assert.match(
     (await site.quorate(three, "status")).out,
-    /newest first: n2 ends at (epoch \d+, offset \d+); n1 ends at .*\n.*at risk .* n2 never received, all after \1: .* only n3 held/,
+    /^Loses +No acknowledged write[^]*newest first: n2 ends at epoch \d+, offset \d+; n1 ends at .*\n(?!.*at risk)/m,
   );
   await lab.kill("n2");
 

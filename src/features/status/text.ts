@@ -8,10 +8,12 @@ import { expiriesIn } from "../../model/certificate_expiry.ts";
 import { changeTitle, namedChange } from "../../model/change.ts";
 import type { BackupStatus } from "../../model/backup_policy.ts";
 import { memberOn } from "../../model/observation.ts";
+import { meetsEveryMajority } from "../../model/quorum.ts";
 import { failuresIn, problemsIn } from "../../model/readiness.ts";
 import { emergencyNames } from "../readiness/problems.ts";
 import type { Warning } from "../../model/assessment.ts";
 import { votersOf } from "../../model/voters.ts";
+import { intactVoters } from "../../playbook/survey/lost_writes.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
 import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";
 import { stateText } from "../../report/format.ts";
@@ -137,7 +139,8 @@ function survivorFacts({ target, seen, memory }: CheckedService): StatusParts["f
   const ends = survivors.map((survivor) => `${survivor.node.name} ends at ${logText(survivor)}`);
   const ranking = ["logs", `newest first: ${ends.join("; ")}`] as const;
   const hasSurvived = (voter: string): boolean => survivors.some(({ node }) => node.name === voter);
-  if (voters.length > 0 && voters.every(hasSurvived)) return [ranking];
+  const areEnoughIntact = meetsEveryMajority(intactVoters({ voters, survivors }).length, voters.length);
+  if (areEnoughIntact || (voters.length > 0 && voters.every(hasSurvived))) return [ranking];
   return [ranking, ["at risk", ["yellow", unreceivedWrites({ node: newest.node, survivors, voters })]]];
 }
 

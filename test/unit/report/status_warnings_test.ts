@@ -85,7 +85,7 @@ Deno.test("after a lost quorum, status ranks the logs by term and index, and say
   ) => (assessed({ plugin: "any", target, seen: { ...seen, nodes, state }, verdict: { kind: "steady" } }));
   const text = JSON.stringify(statusText(looked("lost")));
   assert.match(text, /newest first: n2 ends at term 3, index 90; n1 ends at term 2, index 100/);
-  assert.match(text, /that n2 never received, all after index 90"/, "every majority includes n1 or n2");
+  assert.doesNotMatch(text, /at risk/, "every majority includes n1 or n2");
   const alone = { ...seen, nodes: { ...seen.nodes, n2: nodes.n2 }, state: "lost" } as const;
   assert.match(
     JSON.stringify(statusText(assessed({ plugin: "any", target, seen: alone, verdict: { kind: "steady" } }))),

@@ -38,7 +38,7 @@ export function outdatedConfig(input: Input): Outdated | undefined {
     certainty: "probable",
     evidence:
       `the config is probably outdated: ${removed} has left the cluster, and the healthy voter ${present} ` +
-      "was in no config that this manager has applied",
+      "was in no config that this management node has applied",
     unblock:
       `use the current config, or put ${present} in the place of ${removed}, under \`nodes:\` and \`members:\`. ` +
       `If ${removed} is meant to return, keep both under \`nodes:\`: no healthy voter leaves before ${removed} has joined`,

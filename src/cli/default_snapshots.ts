@@ -74,7 +74,7 @@ function whyStandInIsLater(
     copies.filter(({ manifest }) => manifest.copyName === standIn.name),
   );
   if (ofStandIn === undefined || ofStandIn.takenMs <= newest.takenMs) return undefined;
-  return `the copy ${standIn.name} has taken this cluster's place, and has a later backup. ` +
+  return `the cluster copy ${standIn.name} has taken this cluster's place, and has a later backup. ` +
     `For the copy's data, add --snapshot ${basename(ofStandIn.path)}. ` +
     `For the data from before that failover, add --snapshot ${basename(newest.path)}`;
 }

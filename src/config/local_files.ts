@@ -94,7 +94,7 @@ function* neededByService({ name, policy, publish = [], options }: ServiceConfig
     place: [...above, "policy", "drill", "identity"],
     path: policy.drill?.identity,
     kind: "file",
-    otherwise: "a drill cannot decrypt the copies",
+    otherwise: "a drill cannot decrypt the backup copies",
   };
   for (const [at, { command }] of publish.entries()) {
     const place = [...above, "publish", at, "command", 0];

@@ -121,7 +121,7 @@ async function forgetOn(execution: Execution, node: HostNode, cluster: string): 
     case "refused":
       return end.refusal.evidence;
     case "yielded":
-      return `another manager holds its lock: ${end.holder}`;
+      return `another run holds its lock: ${end.holder}`;
     default:
       return "the command was interrupted";
   }

@@ -31,7 +31,7 @@ export async function loadDisks(
       execution.emit({
         event: "stepSkipped",
         step: event.step,
-        why: "the copy did not load",
+        why: "the temporary copy of its data did not load",
         unfinished: true,
       });
       execution.emit({

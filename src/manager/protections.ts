@@ -36,7 +36,9 @@ const inClusterDir = (check: Check): Check => (run, sources) =>
 
 /** Skips a check whose file may be the original's, and is not written for an unconfirmed copy (S33). */
 const unlessOnCopy = (check: Check): Check => (run, sources) =>
-  isUnconfirmedCopy(run.target) ? notConfigured("not written for an unconfirmed copy") : check(run, sources);
+  isUnconfirmedCopy(run.target)
+    ? notConfigured("not written for an unconfirmed cluster copy")
+    : check(run, sources);
 
 const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["spares", sparesState],

@@ -34,7 +34,8 @@ export function successionLines(target: Target, succession: Lineage): readonly L
 const STAYS_COPY = "the data comes from a cluster on other hosts, which will not be fenced or changed. " +
   "If they are gone for good, add --gone with the address of each";
 
-const HELD = "a copy runs no `publish:` or hook, and writes to neither `backup.dir` nor `backup.copyTo`, " +
+const HELD =
+  "a cluster copy runs no `publish:` or hook, and writes to neither `backup.dir` nor `backup.copyTo`, " +
   "until you confirm it. `quorate status` will show how";
 
 const contactsFormerHosts = ({ policy }: Target): boolean =>
@@ -56,7 +57,7 @@ function successorLines(
     lines.push(
       ...row(
         "given up",
-        `${listOf(unreachable)}. This manager ${why}, so they will not be fenced. ${KEEP_OFF}`,
+        `${listOf(unreachable)}. This management node ${why}, so they will not be fenced. ${KEEP_OFF}`,
       ),
     );
   }

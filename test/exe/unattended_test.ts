@@ -138,7 +138,10 @@ systemctl enable -q --now etcd`,
   );
 
   await test.step("the new key opens the copy in a drill, and audit finds nothing unprotected", async () => {
-    assert.match(await must(`quorate drill --identity ${KEY}`), /^passed +Restore of the newest copy/m);
+    assert.match(
+      await must(`quorate drill --identity ${KEY}`),
+      /^passed +Restore of the newest backup copy/m,
+    );
     const { code, stdout } = await type("quorate audit");
     assert.match(stdout, /^automatic +A host is lost/m);
     assert.doesNotMatch(stdout, /^(?:unprotected|dangerous)/m);

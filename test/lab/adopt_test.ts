@@ -136,7 +136,7 @@ systemctl daemon-reload`,
     assert.equal(gone.code, 0, gone.err);
     assert.match(
       gone.out,
-      /deleted: the files latch, started and intent .* on .*n5.*; this manager's memory/,
+      /deleted: the files latch, started and intent .* on .*n5.*; this management node's memory/,
     );
     for (const host of hosts) await site.lab.must(host, "! test -e /var/lib/quorate/etcd/latch");
     assert.match((await site.quorate(...forget)).out, /^there is no record of cluster/);

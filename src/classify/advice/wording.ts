@@ -235,7 +235,7 @@ function effectOf(change: Change, { desired }: Input["target"]): string {
     case "repairWiped":
       return `This gives ${change.node.name} a copy of the data from the other members`;
     case "rebuild":
-      return `This tests the data. If it is damaged, ${change.node.name} gets a new copy`;
+      return `This tests the data. If it is damaged, ${change.node.name} gets a new copy from the other members`;
     case "retire": {
       const { name } = change.node;
       const effect = `This stops the service on ${name}, and sets its data aside`;

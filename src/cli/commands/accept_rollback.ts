@@ -21,8 +21,8 @@ async function acceptRollback(cli: Cli, flags: RequestFlags, service: string): P
     if (code !== EXIT.ok) return code;
     const isReadOnly = requester.runs().some(({ target }) => target.policy.readOnly !== undefined);
     const scope = isReadOnly
-      ? "on this manager. The nodes of a read-only service get no mark, so repeat the command on any other manager"
-      : "for all managers";
+      ? "on this management node. The nodes of a read-only service get no mark, so repeat the command on any other management node"
+      : "for all management nodes";
     requester.note(`${service}: the present data is accepted ${scope}`);
     return code;
   });

@@ -89,7 +89,7 @@ export async function launcher(
   if (typeof launch !== "string") return launch;
   say(cli, flags, [[
     ["yellow", "quorate: "],
-    `the alert command is tested without the restrictions that the timer's systemd unit sets: ${launch}`,
+    `the alert command is tested without the restrictions that the scheduler's systemd unit sets: ${launch}`,
   ]]);
   return undefined;
 }

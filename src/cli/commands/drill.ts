@@ -33,7 +33,7 @@ export default command("drill", drill, {
     identity: {
       ...anyText,
       placeholder: "FILE",
-      brief: "The private age key for encrypted copies [default: policy.drill.identity]",
+      brief: "The private age key for encrypted backup copies [default: policy.drill.identity]",
     },
     report: {
       ...anyText,

@@ -120,7 +120,10 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
       const timer = timerOf(absolute(cli, edited.path));
       if (timer !== undefined && changesTimer(edited.config, config)) {
         say(cli, flags, [
-          [["yellow", "Reinstall the timer"], ", because its folders or its time limit depend on this edit:"],
+          [
+            ["yellow", "Reinstall the scheduler"],
+            ", because its folders or its time limit depend on this edit:",
+          ],
           [`  ${installing(timer.asked, timer.kind)}`],
         ]);
       }

@@ -105,7 +105,7 @@ async function forgetReplaced(cli: Cli, flags: ForgetFlags, run: Composition): P
   const { clusterId } = flags;
   const hosts = hostsOfReplaced(run, clusterId).map(({ name, host }) => `${name} (${host})`).join(", ");
   say(cli, flags, [[
-    `to delete: this manager's record of ${hosts}. Quorate will then neither check nor fence those hosts`,
+    `to delete: this management node's record of ${hosts}. Quorate will then neither check nor fence those hosts`,
   ]]);
   if (!flags.yes && !confirmed(cli, "forget those hosts", clusterId)) {
     return report(cli, flags, run.service.name, { kind: "declined" });
@@ -120,7 +120,7 @@ const remainsText = (service: string, { nodes, memory }: Remains): string =>
     ...(nodes.length === 0
       ? []
       : [`the files latch, started and intent in /var/lib/quorate/${service} on ${nodes.join(", ")}`]),
-    ...(memory ? ["this manager's memory of the cluster"] : []),
+    ...(memory ? ["this management node's memory of the cluster"] : []),
   ].join("; ") || "nothing";
 
 function report(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): number {

@@ -35,7 +35,7 @@ async function pages(): Promise<readonly Section[]> {
     {
       heading: "DESCRIPTION",
       text:
-        "A timer runs quorate apply. This command compares the members in the config with the members that the " +
+        "A scheduler, such as cron, runs quorate apply. This command compares the members in the config with the members that the " +
         "service reports, and makes one safe change at a time. If a change cannot be proven safe, Quorate changes nothing " +
         "and says what to do.",
     },

@@ -36,7 +36,7 @@ export default command("restore", restore, {
       placeholder: "FILE",
       brief: "A file, NODE:/PATH, or a name from `quorate snapshots` [default: the newest]",
     },
-    identity: { ...anyText, placeholder: "FILE", brief: "The private age key for an encrypted copy" },
+    identity: { ...anyText, placeholder: "FILE", brief: "The private age key for an encrypted backup copy" },
     foreign: toggle("Accept a snapshot that was taken on other hosts"),
   },
   positional: theService,
@@ -167,7 +167,7 @@ function withoutIdentity(
   const snapshot = { revision: undefined, hash: undefined, damage: undefined, members, clusterId };
   const whyForeign = foreign ? undefined : whySnapshotIsForeign(snapshot, target, service.claims);
   const ifForeign =
-    ". If the copy is from other hosts, also add --foreign. If those are gone for good, add --gone ADDRESS for each";
+    ". If the backup is from other hosts, also add --foreign. If those are gone for good, add --gone ADDRESS for each";
   const how: Prepared["how"] = {
     judge: (seen, surveyed, wishes) =>
       chooseRestore({ target, service: {} }, seen, surveyed, wishes, snapshot),

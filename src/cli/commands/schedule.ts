@@ -131,7 +131,7 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
       cli,
       flags,
       `${foreign.path} was not written by \`quorate schedule\` and was left unchanged: move the file ` +
-        "away, or set up the timer by hand",
+        "away, or set up the scheduler by hand",
     );
   }
   if (kind === "cron" && !await runsCron(machine)) {
@@ -159,7 +159,7 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
         }`
         : `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
       ...(before === undefined || before.config === path ? [] : [
-        `the timer now applies ${path} instead of ${before.config}`,
+        `the scheduler now applies ${path} instead of ${before.config}`,
       ]),
       ...(isSilent ? ["problems are only logged: to be notified, set alerts or metrics in the config"] : []),
     ];
@@ -219,7 +219,7 @@ async function remove(cli: Cli, flags: ScheduleFlags): Promise<number> {
       }
     }
     return [
-      "the timer is removed, and its last run has ended; `quorate plan` shows whether any work is left",
+      "the scheduler is removed, and its last run has ended; `quorate plan` shows whether any work is left",
     ];
   });
 }
@@ -256,7 +256,7 @@ function showOwn(cli: Cli, flags: ScheduleFlags): number {
   const state = stateDir(cli, flags);
   const active = observedSchedules(state, Date.now()).filter(({ isActive }) => isActive);
   if (active.length === 0) {
-    print(cli, flags, [["there is no timer: `quorate schedule install` makes one"]]);
+    print(cli, flags, [["there is no scheduler: `quorate schedule install` makes one"]]);
     return EXIT.failed;
   }
   for (const { everyMs, services, lastStartMs } of active) {

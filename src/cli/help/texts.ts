@@ -36,7 +36,7 @@ export const manual = {
       ["apply metadata -v", "one service, with each command"],
       ["apply -o json", "one event per line"],
       ["apply metadata --allow add,remove", "approves work that policy.allow does not list"],
-      ["apply --wait", "for scripts: waits for the timer's run instead of exiting with 5"],
+      ["apply --wait", "for scripts: waits for a scheduled run instead of exiting with 5"],
     ],
   },
   watch: {
@@ -137,7 +137,7 @@ export const manual = {
   },
   snapshots: {
     usage: "[-o text|json|yaml] [SERVICE...]",
-    brief: "List the snapshots on this machine, and their copies",
+    brief: "List the snapshots on this machine, and the backup copies",
     examples: [
       ["snapshots", "age, size, revision and checksum; names damaged files"],
       ["snapshots metadata -o json", "one service, for a program"],
@@ -153,7 +153,7 @@ export const manual = {
   },
   drill: {
     usage: "[--identity FILE] [--report FILE] [--live] [-o text|json] [SERVICE...]",
-    brief: "Test the copies, spares, CA and alerts, and write a report",
+    brief: "Test the backup copies, spares, CA and alerts, and write a report",
     examples: [
       ["drill --identity key.txt", "changes no member; exit codes: 0 passed, 1 failed, 5 not proven"],
       ["drill metadata --live", "also transfers leadership and rebuilds a follower; 3 if that is refused"],
@@ -214,7 +214,7 @@ export const manual = {
     brief: "Start a new cluster from a snapshot",
     examples: [
       ["restore metadata --dry-run", "the newest snapshot: shows the plan, and what is lost"],
-      ["restore metadata --identity key.txt", "the newest snapshot, which may be an encrypted copy"],
+      ["restore metadata --identity key.txt", "the newest snapshot, which may be an encrypted backup copy"],
       ["restore metadata --snapshot /root/snapshot.db", "restores this file, after you confirm the plan"],
     ],
   },
@@ -226,7 +226,10 @@ export const manual = {
   "accept-rollback": {
     usage: "SERVICE [--dry-run]",
     brief: "Accept older data that you restored by hand",
-    examples: [["accept-rollback metadata", "ends the alert on all managers; old backups expire again"]],
+    examples: [[
+      "accept-rollback metadata",
+      "ends the alert on all management nodes; old backups expire again",
+    ]],
   },
   forget: {
     usage: "SERVICE --cluster-id ID [--yes]",
@@ -242,7 +245,7 @@ export const manual = {
     usage: "[FILE]",
     brief: "Edit the config, and see the plan before it takes effect",
     examples: [
-      ["edit", "opens a copy in $VISUAL, $EDITOR or vi"],
+      ["edit", "opens a draft in $VISUAL, $EDITOR or vi"],
       ["edit -c /etc/quorate/conf.d payments.yaml", "one file of a folder"],
     ],
   },
@@ -264,7 +267,7 @@ export const manual = {
       ["explain S19", "a rule named in a refusal, and what to do"],
       ["explain policy.joinTimeout", "a key of the config, with its default"],
       ["explain add --node n4", "the steps that would add n4"],
-      ["explain latch", "a term; `explain glossary` prints all"],
+      ["explain fence", "a term; `explain glossary` prints all"],
     ],
   },
   simulate: {
@@ -324,7 +327,7 @@ export const manual = {
     brief: "Print a built-in playbook, to read or to change",
     examples: [
       ["playbook etcd", "shows the order of every case"],
-      ["playbook zookeeper-static > my.ts", "a copy to change, for `playbook: ./my.ts` in the config"],
+      ["playbook zookeeper-static > my.ts", "a file to change, for `playbook: ./my.ts` in the config"],
     ],
   },
   check: {

@@ -21,8 +21,11 @@ export const unattendedFlags = {
     "TARGET",
     "Where backups are copied to: ssh://USER@HOST/PATH, s3://BUCKET/PREFIX, the path of a mounted share, or none",
   ),
-  newKey: textFlag("FILE", "Encrypt the copies with a new age key pair, and write the private key to FILE"),
-  encryptTo: listFlag("KEY", "Encrypt the copies for this age public key, or none"),
+  newKey: textFlag(
+    "FILE",
+    "Encrypt the backup copies with a new age key pair, and write the private key to FILE",
+  ),
+  encryptTo: listFlag("KEY", "Encrypt the backup copies for this age public key, or none"),
   alert: listFlag(
     "RECEIVER",
     "Where alerts go: the URL of a webhook, the absolute path of a program, or none",

@@ -41,7 +41,7 @@ export async function writeFiles(interview: Interview, key: NewKey | undefined):
 export const secretLines = ({ alerts, services }: Config, key: NewKey | undefined): readonly Line[] => [
   ...key === undefined ? [] : hang(
     "  key     ",
-    `${key.path} is the private key, without which the copies cannot be restored.\nStore it away from this machine now, ` +
+    `${key.path} is the private key, without which the backup copies cannot be restored.\nStore it away from this machine now, ` +
       `for example in your password manager.\n${
         services[0]?.policy.drill === undefined
           ? "After the drill, delete it here"

@@ -50,7 +50,7 @@ export async function runTestStep(
       case "refused":
         return end.refusal.evidence;
       case "yielded":
-        return `another manager holds its lock: ${end.holder}`;
+        return `another run holds its lock: ${end.holder}`;
       default:
         return "the command was interrupted";
     }

@@ -88,7 +88,7 @@ function restore(situation: AuditInput): readonly AuditFinding[] {
   const [stale] = problems;
   const isProven = tests.length > 0 && tests.every(({ result }) => result === "passed");
   const identityFlag = backups.policy.encryptTo === undefined ? "" : " --identity KEY";
-  const drillAdvice = isProven ? undefined : `${drill}${identityFlag} proves that a copy opens`;
+  const drillAdvice = isProven ? undefined : `${drill}${identityFlag} proves that a backup copy opens`;
   const day = management?.drill?.endedAt.slice(0, 10);
   return [
     ...stale === undefined ? [] : unprotected(stale.evidence, stale.unblock),
@@ -98,7 +98,7 @@ function restore(situation: AuditInput): readonly AuditFinding[] {
     ...needsOperator(
       situation,
       `you restore ${newest}${policy.readOnly === undefined ? "" : " by hand"}`,
-      copies.length === 0 ? "policy.backup.copyTo: [URL] keeps a copy off this machine" : drillAdvice,
+      copies.length === 0 ? "policy.backup.copyTo: [URL] keeps a backup copy off this machine" : drillAdvice,
       "quorumLost",
     ),
     ...isProven ? [{ evidence: `the drill of ${day} restored a backup and read it back` }] : [],

@@ -62,7 +62,7 @@ export function doubtAboutNewest(
   const copyName = backups[0]?.copyName;
   if (copyName !== undefined && copyName !== meantCopy) {
     const original = backups.find((backup) => backup.copyName !== copyName);
-    return `the newest backup is of the copy ${copyName}, which may lack writes of its original. ` +
+    return `the newest backup is of the cluster copy ${copyName}, which may lack writes of its original. ` +
       (original === undefined ? "" : `For the original's data, add ${choice(original)}. `) +
       `For the copy's data, add ${choice(newest)}`;
   }

@@ -96,7 +96,8 @@ async function testTarget(
   }
 }
 
-const newBackupAdvice = ({ service }: Backups): string => `\`quorate backup ${service}\` stores a new copy`;
+const newBackupAdvice = ({ service }: Backups): string =>
+  `\`quorate backup ${service}\` stores a new backup copy`;
 
 /** Finds the newest copy at a target. If that copy is damaged, the test fails rather than use an older one. */
 async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): Promise<Copy | TestResult> {
@@ -112,7 +113,7 @@ async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): 
     return failed(`the manifest ${damagedManifest} is damaged`, newBackupAdvice(backups));
   }
   const copy = copies.find(({ manifest }) => manifest === newest);
-  if (copy === undefined) return failed("there is no copy", newBackupAdvice(backups));
+  if (copy === undefined) return failed("there is no backup copy", newBackupAdvice(backups));
   return copy.damage === undefined
     ? copy
     : failed(`${copy.manifest.name}: ${copy.damage}`, newBackupAdvice(backups));

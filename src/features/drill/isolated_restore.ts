@@ -45,7 +45,7 @@ export async function restoreInIsolation(
   if (service.backupReadBack === undefined) {
     return {
       result: "unsupported",
-      evidence: `the plugin ${service.plugin} cannot restore a copy in isolation`,
+      evidence: `the plugin ${service.plugin} cannot restore a backup copy in isolation`,
     };
   }
   if (backups.policy.verify === false) {
@@ -75,23 +75,29 @@ export async function restoreInIsolation(
   const onFollower = (id: string, action: Acting, title: string): Step =>
     step(id, action, { title, on: node(source.node), effect: nothing, idempotent: true, timeoutMs });
   const expirySeconds = Math.ceil(4 * timeoutMs / 1000);
-  const end = await runHarmless(drill, backupLocks(drill.run), name, `drill: restore a copy on ${name}`, [
-    onFollower(
-      "room",
-      run(sh`quorate_scratch_create ${dir} ${expirySeconds} ${data} 2 ${Math.ceil(bytes / 1024)}`),
-      `check the free space on ${name}`,
-    ),
-    onFollower("upload", put(path, file, sha256), "upload the snapshot and verify its hash"),
-    step(
-      "follower",
-      must(not(leader(member(source.member.id))), `${name} has become the leader`, "run the drill again"),
-      {
-        title: `check that ${name} is still a follower`,
-      },
-    ),
-    onFollower("read-back", run(readBack), "restore the snapshot in a private network, and read it back"),
-    onFollower("clean-up", run(sh`quorate_scratch_remove ${dir}`), `remove the temporary files on ${name}`),
-  ]);
+  const end = await runHarmless(
+    drill,
+    backupLocks(drill.run),
+    name,
+    `drill: restore a backup copy on ${name}`,
+    [
+      onFollower(
+        "room",
+        run(sh`quorate_scratch_create ${dir} ${expirySeconds} ${data} 2 ${Math.ceil(bytes / 1024)}`),
+        `check the free space on ${name}`,
+      ),
+      onFollower("upload", put(path, file, sha256), "upload the snapshot and verify its hash"),
+      step(
+        "follower",
+        must(not(leader(member(source.member.id))), `${name} has become the leader`, "run the drill again"),
+        {
+          title: `check that ${name} is still a follower`,
+        },
+      ),
+      onFollower("read-back", run(readBack), "restore the snapshot in a private network, and read it back"),
+      onFollower("clean-up", run(sh`quorate_scratch_remove ${dir}`), `remove the temporary files on ${name}`),
+    ],
+  );
   if (end.kind !== "done") return findingOf(end);
   const [output = ""] = end.events.flatMap((happening) =>
     happening.event === "stepDone" && happening.step.id === "read-back" ? happening.output ?? [] : []

@@ -114,7 +114,7 @@ export function flawOf(schedule: Schedule, kind: SchedulerKind): string | undefi
   // A unit with PrivateTmp= has its own /tmp, which other processes cannot see, and which is deleted after each run.
   const temporaryPath = paths.find((path) => /^\/(?:var\/)?tmp(?:\/|$)/.test(path));
   return kind !== "cron" && temporaryPath !== undefined
-    ? `${temporaryPath} is in a temporary folder. A timer must not depend on such a path: move it, for ` +
+    ? `${temporaryPath} is in a temporary folder. A scheduler must not depend on such a path: move it, for ` +
       "example to /etc/quorate or /usr/local/bin"
     : undefined;
 }

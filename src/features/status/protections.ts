@@ -65,9 +65,9 @@ export function schedulerFacts(services: readonly CheckedService[], verbose = tr
   if (protection === undefined) return [];
   const hasProblem = services.some(({ assessment }) => assessment.problems.length > 0);
   if (hasProblem && !verbose && protection.state !== "broken") return [];
-  if (protection.state === "unknown") return [["timer", `unknown: ${protection.evidence}`]];
+  if (protection.state === "unknown") return [["schedule", `unknown: ${protection.evidence}`]];
   return [[
-    "timer",
+    "schedule",
     protection.state === "broken" ? ["red", protection.problems.map(lineOf).join("; ")] : protection.evidence,
   ]];
 }

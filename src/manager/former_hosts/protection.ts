@@ -45,7 +45,7 @@ function pendingFences(run: Run, seen: Sources["seen"]): readonly ProtectionProb
     rule: "S33",
     subject: clusterId,
     evidence:
-      `a recovery has replaced cluster ${clusterId}, but this manager has no permission to fence its hosts ` +
+      `a recovery has replaced cluster ${clusterId}, but this management node has no permission to fence its hosts ` +
       hosts.map(({ name, host }) => `${name} (${host})`).join(", "),
     unblock: "to stop the service there and set its data aside, list those hosts under `nodes:`. " +
       `If they are in use, or gone for good, run \`quorate forget ${run.service.name} --cluster-id ${clusterId}\``,

@@ -256,7 +256,10 @@ function showOwn(cli: Cli, flags: ScheduleFlags): number {
   const state = stateDir(cli, flags);
   const active = observedSchedules(state, Date.now()).filter(({ isActive }) => isActive);
   if (active.length === 0) {
-    print(cli, flags, [["there is no scheduler: `quorate schedule install` makes one"]]);
+    print(cli, flags, [
+      ["there is no scheduler: `quorate schedule install` makes one"],
+      ["If you have added a line to your crontab instead, it is shown after its third run."],
+    ]);
     return EXIT.failed;
   }
   for (const { everyMs, services, lastStartMs } of active) {

@@ -34,7 +34,7 @@ Deno.test("a member that runs standalone is reported as possibly diverged, and a
   );
   assert.match(
     causes({ ...alone, list: listOf(1, 1, 1) }),
-    /rename their dataDir .* only then correct the lists/,
+    /move-data-aside` for the dataDir .* Only then correct the lists/,
   );
   assert.equal(causes({ ...alone, list: answered(""), latch: ABSENT }), "");
 });

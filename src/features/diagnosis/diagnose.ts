@@ -181,6 +181,8 @@ function withExitError(
   secrets: Secrets,
 ): readonly LoggedError[] {
   if (exitError === undefined || logged[0]?.kind === "fatal") return logged;
+  // A mere exit code would displace the errors that the members have logged.
+  if (/^exit code \d+$/.test(exitError)) return logged;
   return [{ writer: "member", kind: "fatal", text: secrets.scrub(exitError), count: 1 }, ...logged];
 }
 

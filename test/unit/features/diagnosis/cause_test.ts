@@ -152,3 +152,10 @@ Deno.test("a failed member whose log has no error gets that of the node check, w
     count: 1,
   }]);
 });
+
+Deno.test("a mere exit code does not displace a logged error", async () => {
+  const error = "ERROR cannot reach 10.0.0.2:2380: connection refused";
+  const host = { answers: logging(error), lastError: "exit code 1" };
+  const [diagnosis] = await diagnosed(host, host, host);
+  assert.deepEqual(diagnosis?.errors?.map(({ text }) => text), [error]);
+});

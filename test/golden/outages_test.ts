@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { assertFits, nextOf, SCREENS } from "../lab/operator/screen.ts";
 
-Deno.test("each recorded screen of an outage fits 80 by 30, and has a next command", async (test) => {
+Deno.test("each recorded screen of an outage fits 80 by 20, and has a next command", async (test) => {
   const names = [...Deno.readDirSync(SCREENS)].map(({ name }) => name).sort();
   assert.notEqual(names.length, 0);
   for (const name of names) {

@@ -6,7 +6,7 @@ export const SCREENS: URL = new URL("../../golden/outages/", import.meta.url);
 export function assertFits(screen: string): void {
   const lines = screen.trimEnd().split("\n");
   assert.deepEqual(lines.filter((line) => line.length > 80), [], "lines of over 80 columns");
-  assert.ok(lines.length <= 30, `the screen has ${lines.length} rows`);
+  assert.ok(lines.length <= 20, `the screen has ${lines.length} rows`);
 }
 
 function section(screen: string, label: string): readonly string[] {

@@ -18,11 +18,11 @@
  */
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import type { Kind } from "../bench/faults.ts";
-import { type LargeSelection, largeSelectionOf } from "../bench/large/sizes.ts";
-import { type Selection, selectionOf } from "../bench/repair/selection.ts";
-import type { Row } from "../bench/rows.ts";
-import { table } from "../bench/rows.ts";
+import type { Kind } from "./bench/faults.ts";
+import { type LargeSelection, largeSelectionOf } from "./bench/large/sizes.ts";
+import { type Selection, selectionOf } from "./bench/repair/selection.ts";
+import type { Row } from "./bench/rows.ts";
+import { table } from "./bench/rows.ts";
 import { warm } from "./warm.ts";
 
 interface Options {
@@ -40,35 +40,35 @@ type Bench = (options: Options) => Promise<readonly Row[]>;
 /** The benchmarks by name. Each imports its modules only when it runs. */
 const benches: Readonly<Record<string, Bench>> = {
   "release": async ({ rounds, against }) =>
-    await (await import("../bench/release.ts")).release(rounds, against),
-  "steady": async ({ rounds, against }) => await (await import("../bench/steady.ts")).steady(rounds, against),
-  "single": async ({ rounds }) => await (await import("../bench/single.ts")).single(rounds),
-  "audit": async ({ rounds }) => await (await import("../bench/audit.ts")).audit(rounds),
-  "silent-host": async ({ rounds }) => await (await import("../bench/silent_host.ts")).silentHost(rounds),
+    await (await import("./bench/release.ts")).release(rounds, against),
+  "steady": async ({ rounds, against }) => await (await import("./bench/steady.ts")).steady(rounds, against),
+  "single": async ({ rounds }) => await (await import("./bench/single.ts")).single(rounds),
+  "audit": async ({ rounds }) => await (await import("./bench/audit.ts")).audit(rounds),
+  "silent-host": async ({ rounds }) => await (await import("./bench/silent_host.ts")).silentHost(rounds),
   "check-cost": async ({ rounds, against }) =>
-    await (await import("../bench/check_cost.ts")).checkCost(rounds, against),
+    await (await import("./bench/check_cost.ts")).checkCost(rounds, against),
   "check-cost-kafka": async ({ rounds }) =>
-    await (await import("../bench/kafka_check_cost.ts")).kafkaCheckCost(rounds),
+    await (await import("./bench/kafka_check_cost.ts")).kafkaCheckCost(rounds),
   "diagnosis": async ({ rounds, against }) =>
-    await (await import("../bench/diagnosis.ts")).diagnosis(rounds, against),
-  "memory-200": async ({ rounds }) => await (await import("../bench/memory.ts")).memory(rounds),
-  "plan-1000": async ({ rounds }) => await (await import("../bench/plan.ts")).plan(rounds),
-  "operations": async (options) => await (await import("../bench/operations.ts")).operations(options),
+    await (await import("./bench/diagnosis.ts")).diagnosis(rounds, against),
+  "memory-200": async ({ rounds }) => await (await import("./bench/memory.ts")).memory(rounds),
+  "plan-1000": async ({ rounds }) => await (await import("./bench/plan.ts")).plan(rounds),
+  "operations": async (options) => await (await import("./bench/operations.ts")).operations(options),
   "repair": async ({ rounds, selection, hasTimelines }) =>
-    await (await import("../bench/repair/mod.ts")).repair(selection, { hasTimelines }, rounds),
-  "links": async ({ rounds }) => await (await import("../bench/links/mod.ts")).links(rounds),
+    await (await import("./bench/repair/mod.ts")).repair(selection, { hasTimelines }, rounds),
+  "links": async ({ rounds }) => await (await import("./bench/links/mod.ts")).links(rounds),
   "scale": async ({ rounds, hosts, kinds }) =>
-    await (await import("../bench/scale.ts")).scale(rounds, hosts, kinds),
-  "download": async ({ rounds }) => await (await import("../bench/download.ts")).download(rounds),
+    await (await import("./bench/scale.ts")).scale(rounds, hosts, kinds),
+  "download": async ({ rounds }) => await (await import("./bench/download.ts")).download(rounds),
   "backup": async ({ rounds, megabytes }) =>
-    await (await import("../bench/backup.ts")).backup(rounds, megabytes),
+    await (await import("./bench/backup.ts")).backup(rounds, megabytes),
   "recover": async ({ rounds, megabytes, against }) =>
-    await (await import("../bench/recover.ts")).recover(rounds, megabytes, against),
-  "large": async ({ largeSelection }) => await (await import("../bench/large/mod.ts")).large(largeSelection),
-  "connections": async ({ rounds }) => await (await import("../bench/connections.ts")).connections(rounds),
-  "history": async ({ rounds }) => await (await import("../bench/history.ts")).history(rounds),
-  "idle": async ({ rounds }) => await (await import("../bench/idle.ts")).idle(rounds),
-  "timeline": async ({ against }) => await (await import("../bench/timeline.ts")).timelines(against),
+    await (await import("./bench/recover.ts")).recover(rounds, megabytes, against),
+  "large": async ({ largeSelection }) => await (await import("./bench/large/mod.ts")).large(largeSelection),
+  "connections": async ({ rounds }) => await (await import("./bench/connections.ts")).connections(rounds),
+  "history": async ({ rounds }) => await (await import("./bench/history.ts")).history(rounds),
+  "idle": async ({ rounds }) => await (await import("./bench/idle.ts")).idle(rounds),
+  "timeline": async ({ against }) => await (await import("./bench/timeline.ts")).timelines(against),
 };
 
 function refuse(problem: string): never {

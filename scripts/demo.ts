@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { etcdVersion } from "../lab/mod.ts";
+import { etcdVersion } from "../test/hosts/mod.ts";
 import { ink, type Line } from "../src/report/lines.ts";
 import { play } from "./demo/acts.ts";
 import { realStage } from "./demo/real.ts";

@@ -6,10 +6,10 @@
  */
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
-import { labUp, until } from "../lab/mod.ts";
-import { operatorShell } from "../lab/operator_shell.ts";
-import { must, within } from "../lab/process.ts";
-import { provide } from "../lab/setup.ts";
+import { labUp, until } from "../test/hosts/mod.ts";
+import { operatorShell } from "../test/hosts/operator_shell.ts";
+import { must, within } from "../test/hosts/process.ts";
+import { provide } from "../test/hosts/setup.ts";
 import type { PlanDocument } from "../src/report/plan_json.ts";
 import { configText } from "./demo/config.ts";
 import { serviceOf } from "./demo/stage.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { must } from "../lab/process.ts";
+import { must } from "../test/hosts/process.ts";
 
 Deno.chdir(fileURLToPath(new URL("../", import.meta.url)));
 const found = await must([

@@ -4,7 +4,7 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { must } from "../lab/process.ts";
+import { must } from "../test/hosts/process.ts";
 import { EXEMPT } from "./shellcheck_exempt.ts";
 
 Deno.chdir(fileURLToPath(new URL("../", import.meta.url)));

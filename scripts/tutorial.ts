@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { labUp } from "../lab/mod.ts";
-import { operatorShell } from "../lab/operator_shell.ts";
+import { labUp } from "../test/hosts/mod.ts";
+import { operatorShell } from "../test/hosts/operator_shell.ts";
 import { warm } from "./warm.ts";
 
 try {

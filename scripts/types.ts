@@ -7,7 +7,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
-import { attached, must } from "../lab/process.ts";
+import { attached, must } from "../test/hosts/process.ts";
 
 const COMPILER = "npm:typescript@7.1.2";
 const NODE_TYPES = "npm:@types/node@24.19.5";

@@ -1,5 +1,5 @@
 /**
- * Builds one part of the executable for the tests, for this machine only. `lab/executable.ts` calls it, and caches the result.
+ * Builds one part of the executable for the tests, for this machine only. `test/hosts/executable.ts` calls it, and caches the result.
  *
  * `for_tests.ts bundle|bundle-without-types|executable FOLDER`
  *

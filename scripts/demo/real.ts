@@ -5,8 +5,8 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { type EtcdVersion, type Lab, labUp, SMALL_JVM } from "../../lab/mod.ts";
-import { ceph } from "../../lab/ceph/witness.ts";
+import { type EtcdVersion, type Lab, labUp, SMALL_JVM } from "../../test/hosts/mod.ts";
+import { ceph } from "../../test/hosts/ceph/witness.ts";
 import { CephDriver } from "../../test/drivers/ceph.ts";
 import type { Driver } from "../../test/drivers/driver.ts";
 import { EtcdDriver } from "../../test/drivers/etcd.ts";

@@ -16,11 +16,11 @@
  * @module
  */
 import { parseArgs } from "node:util";
-import { sweep } from "../../lab/cleanup.ts";
-import { hostObstacle } from "../../lab/machine.ts";
-import { must } from "../../lab/process.ts";
-import { provideSystem } from "../../lab/release.ts";
-import { setup } from "../../lab/setup.ts";
+import { sweep } from "../../test/hosts/cleanup.ts";
+import { hostObstacle } from "../../test/hosts/machine.ts";
+import { must } from "../../test/hosts/process.ts";
+import { provideSystem } from "../../test/hosts/release.ts";
+import { setup } from "../../test/hosts/setup.ts";
 import { groupNames, type Job, jobsOf, leftOut, LONG_TIMES, releaseStages, searchJobs } from "./jobs.ts";
 import { writeGatePass } from "./gate_pass.ts";
 import { dependsOn } from "./pages.ts";
@@ -40,8 +40,8 @@ const JOB_BYTES = 1.5 * 2 ** 30;
  * A script that builds the executable and boots a lab. It needs its own process, because a lab takes over the
  * signal handlers, and a build blocks the event loop.
  */
-const BUILD_AND_BOOT = `import { builtExecutable } from "./lab/executable.ts";
-  import { labUp } from "./lab/mod.ts";
+const BUILD_AND_BOOT = `import { builtExecutable } from "./test/hosts/executable.ts";
+  import { labUp } from "./test/hosts/mod.ts";
   await using _ = await labUp({ name: "probe", hosts: 1 });
   builtExecutable();`;
 const [toggle, text] = [{ type: "boolean" }, { type: "string" }] as const;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { must, sh } from "../../lab/process.ts";
+import { must, sh } from "../../test/hosts/process.ts";
 import { isHere, machines, npmRuntime } from "../compile/runtime.ts";
 
 export interface OrdinaryUser {

@@ -5,7 +5,7 @@
  */
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../../test/hosts/setup.ts";
 import type { Job } from "./jobs.ts";
 
 interface Program {

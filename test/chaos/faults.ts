@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Lab } from "../../lab/mod.ts";
+import type { Lab } from "../hosts/mod.ts";
 import type { Random } from "../../src/sim/random.ts";
 import { DATA } from "../lab/kit.ts";
 

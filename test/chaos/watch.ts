@@ -8,8 +8,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { shippedOf } from "../../bench/manager.ts";
-import { until } from "../../lab/mod.ts";
+import { shippedOf } from "../../scripts/bench/manager.ts";
+import { until } from "../hosts/mod.ts";
 import { warm } from "../../scripts/warm.ts";
 import { clock } from "../../src/manager/compose.ts";
 import { Random } from "../../src/sim/random.ts";

@@ -4,8 +4,8 @@
  * no file.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
-import { exists } from "../../lab/place.ts";
+import { until } from "../hosts/mod.ts";
+import { exists } from "../hosts/place.ts";
 import type { Outage } from "../../src/model/audit.ts";
 import { Manager } from "../explore/manager.ts";
 import { programAt } from "../explore/program.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { etcdArchive } from "../../lab/mod.ts";
+import { etcdArchive } from "../hosts/mod.ts";
 import { Site } from "../lab/kit.ts";
 import { changeMachineId } from "../lab/machines/kit.ts";
 import { CephManual } from "../lab/manuals/ceph.ts";

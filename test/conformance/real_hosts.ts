@@ -6,8 +6,8 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { until } from "../../lab/mod.ts";
-import { exists } from "../../lab/place.ts";
+import { until } from "../hosts/mod.ts";
+import { exists } from "../hosts/place.ts";
 import type { WatchedChange } from "../../src/authoring/conformance/effects.ts";
 import type { Client, Managed, More } from "../lab/managed.ts";
 import { furtherTest, long, option, rotating } from "../lab/scope.ts";

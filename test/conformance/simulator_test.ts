@@ -1,6 +1,6 @@
 /** Every plugin passes every scenario in the simulator. `-- --long` plays more seeds. */
 import assert from "node:assert/strict";
-import { etcdVersion } from "../../lab/mod.ts";
+import { etcdVersion } from "../hosts/mod.ts";
 import { caseNames } from "../../src/model/change.ts";
 import { versions } from "../../src/sim/etcd/versions.ts";
 import { long } from "../lab/scope.ts";

@@ -5,8 +5,8 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { ceph, keysIn, mustBeInQuorum, nameOn, quorumOf, withHostNames } from "../../lab/ceph/witness.ts";
-import type { Running } from "../../lab/mod.ts";
+import { ceph, keysIn, mustBeInQuorum, nameOn, quorumOf, withHostNames } from "../hosts/ceph/witness.ts";
+import type { Running } from "../hosts/mod.ts";
 import { type Answer, clientFile, Driver, hostsRunning, type Judge, type Serving } from "./driver.ts";
 
 const CLIENT_SOURCE = Deno.readTextFileSync(clientFile("ceph.py"));

@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import type { Lab, Running } from "../../lab/mod.ts";
+import type { Lab, Running } from "../hosts/mod.ts";
 import { Session } from "./session.ts";
 import { type KeyStore, Writer } from "./writer.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import type { Running } from "../../lab/mod.ts";
+import type { Running } from "../hosts/mod.ts";
 import {
   type Access,
   type Answer,
@@ -158,7 +158,7 @@ export class EtcdDriver extends Driver<EtcdAccess> implements Judge {
 
   /**
    * Returns the environment variables and additional Deno flags for clients/etcd.ts. By default, the client
-   * uses the first host's certificates from lab/tls.ts.
+   * uses the first host's certificates from test/hosts/tls.ts.
    */
   protected writerSettings(): {
     readonly env: Record<string, string>;

@@ -6,7 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Running, until } from "../../lab/mod.ts";
+import { type Running, until } from "../hosts/mod.ts";
 import program from "./clients/kafka.py" with { type: "text" };
 import {
   type Access,

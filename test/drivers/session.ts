@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Lab, Running } from "../../lab/mod.ts";
+import type { Lab, Running } from "../hosts/mod.ts";
 
 /**
  * The client has shorter timeouts of its own, so this timeout expires only if the client hangs or has

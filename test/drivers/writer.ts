@@ -7,7 +7,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Running, until } from "../../lab/process.ts";
+import { type Running, until } from "../hosts/process.ts";
 import { reportFigures } from "../figures.ts";
 
 export interface Write {

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Running, until, zkMode, zkShellWith } from "../../lab/mod.ts";
+import { type Running, until, zkMode, zkShellWith } from "../hosts/mod.ts";
 import { javaClient } from "./clients/java.ts";
 import {
   type Access,

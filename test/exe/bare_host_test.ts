@@ -5,11 +5,11 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { parse, stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { type Lab, labUp, until } from "../../lab/mod.ts";
-import { placeOf } from "../../lab/place.ts";
-import { must } from "../../lab/process.ts";
-import { provide } from "../../lab/setup.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { type Lab, labUp, until } from "../hosts/mod.ts";
+import { placeOf } from "../hosts/place.ts";
+import { must } from "../hosts/process.ts";
+import { provide } from "../hosts/setup.ts";
 import { shellOf } from "../docs.ts";
 import { here, root, scratch } from "./kit.ts";
 

@@ -3,9 +3,9 @@
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { type Lab, labUp, until } from "../../lab/mod.ts";
-import { provide } from "../../lab/setup.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { type Lab, labUp, until } from "../hosts/mod.ts";
+import { provide } from "../hosts/setup.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import { furtherTest } from "../lab/scope.ts";
 

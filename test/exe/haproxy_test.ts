@@ -1,9 +1,9 @@
 /** The example playbook drains a real HAProxy. The executable runs it from a real cron daemon. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { etcdArchive, until } from "../../lab/mod.ts";
-import { provide } from "../../lab/setup.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { etcdArchive, until } from "../hosts/mod.ts";
+import { provide } from "../hosts/setup.ts";
 import type { Event } from "../../src/model/event.ts";
 import { Site } from "../lab/kit.ts";
 import { THREE } from "../lab/managed.ts";

@@ -6,7 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { builtBundle } from "../../lab/executable.ts";
+import { builtBundle } from "../hosts/executable.ts";
 import { isHere, type Machine, machines } from "../../scripts/compile/runtime.ts";
 import { selfExtracting } from "../../scripts/compile/self_extracting.ts";
 

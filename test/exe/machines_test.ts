@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { labUp, until } from "../../lab/mod.ts";
-import { provide } from "../../lab/setup.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { labUp, until } from "../hosts/mod.ts";
+import { provide } from "../hosts/setup.ts";
 import { Monitors } from "../lab/ceph_kit.ts";
 import { Controllers } from "../lab/kafka_kit.ts";
 import { Site } from "../lab/kit.ts";

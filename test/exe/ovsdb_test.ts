@@ -4,9 +4,9 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { builtExecutable } from "../../lab/executable.ts";
-import { type Lab, labUp } from "../../lab/mod.ts";
-import { formOvsdbByHand, installOvsdb, OVSDB_UNIT } from "../../lab/ovsdb.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { type Lab, labUp } from "../hosts/mod.ts";
+import { formOvsdbByHand, installOvsdb, OVSDB_UNIT } from "../hosts/ovsdb.ts";
 import { editConfig, mustExit, policy, THREE } from "../lab/managed.ts";
 import { furtherTest } from "../lab/scope.ts";
 import { root, scratch } from "./kit.ts";

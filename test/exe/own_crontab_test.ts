@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { until } from "../../lab/mod.ts";
-import { provide } from "../../lab/setup.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { until } from "../hosts/mod.ts";
+import { provide } from "../hosts/setup.ts";
 import { Site } from "../lab/kit.ts";
 import { THREE } from "../lab/managed.ts";
 import { furtherTest } from "../lab/scope.ts";

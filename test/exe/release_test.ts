@@ -1,7 +1,7 @@
 /** `deno task release` and its workflow, only with `--long`. */
 import assert from "node:assert/strict";
 import about from "../../deno.json" with { type: "json" };
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import { must } from "../../scripts/compile/process.ts";
 import { provideActionlint } from "../lab/outside_programs.ts";
 import { furtherTest } from "../lab/scope.ts";

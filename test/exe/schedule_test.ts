@@ -5,10 +5,10 @@
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { type Lab, labUp, until } from "../../lab/mod.ts";
-import { run } from "../../lab/process.ts";
-import { provide, unpacked } from "../../lab/setup.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { type Lab, labUp, until } from "../hosts/mod.ts";
+import { run } from "../hosts/process.ts";
+import { provide, unpacked } from "../hosts/setup.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import { shellOf } from "../docs.ts";
 import { root } from "./kit.ts";

@@ -1,9 +1,9 @@
 /** A hook with secrets, run by the executable from a real cron daemon. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { until } from "../../lab/mod.ts";
-import { provide } from "../../lab/setup.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { until } from "../hosts/mod.ts";
+import { provide } from "../hosts/setup.ts";
 import { Site } from "../lab/kit.ts";
 import { THREE } from "../lab/managed.ts";
 import { furtherTest } from "../lab/scope.ts";

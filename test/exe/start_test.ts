@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { dirname, relative } from "node:path";
-import { builtExecutable } from "../../lab/executable.ts";
+import { builtExecutable } from "../hosts/executable.ts";
 import { builds, listed, mustRefuse, type Ran, root, run, scratch, type Start } from "./kit.ts";
 
 const folder = scratch();

@@ -1,6 +1,6 @@
 /** The executable trusts the system's certificate store, which a private mount namespace replaces here. */
 import assert from "node:assert/strict";
-import { quorateCommand } from "../../lab/executable.ts";
+import { quorateCommand } from "../hosts/executable.ts";
 import { unreachable } from "../files/cli/run.ts";
 import { mountTest } from "../needs.ts";
 import { tempFolder } from "../unit/temp_folder.ts";

@@ -1,8 +1,8 @@
 /** From a cluster that was built by hand to unattended operation, as a new operator does it with the executable alone. */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { labUp, until } from "../../lab/mod.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { labUp, until } from "../hosts/mod.ts";
 import { furtherStep } from "../lab/scope.ts";
 
 const MEMBERS = ["n1", "n2", "n3"];

@@ -1,8 +1,8 @@
 /** The executable as the hardened service of `schedule install --with watch`, under real systemd. */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { labUp, until } from "../../lab/mod.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { labUp, until } from "../hosts/mod.ts";
 import { furtherTest } from "../lab/scope.ts";
 
 const UNIT = "quorate-watch.service";

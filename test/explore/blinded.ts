@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import type { StatusDocument } from "../../src/features/status/json_and_exit_code.ts";
 import type { Audit } from "../../src/model/audit.ts";
 import { quorate } from "../../src/model/remedy.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import { AssertionError } from "node:assert";
-import type { Lab } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
+import type { Lab } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
 import { recordBystander } from "../lab/bystander.ts";
 import { Monitors } from "../lab/ceph_kit.ts";
 import { clone, countConnections } from "../lab/copies/kit.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { startMonitors } from "../../lab/ceph/by_hand.ts";
-import { dataOf } from "../../lab/ceph/witness.ts";
-import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { startMonitors } from "../hosts/ceph/by_hand.ts";
+import { dataOf } from "../hosts/ceph/witness.ts";
+import { type Lab, labUp, until } from "../hosts/mod.ts";
 import { CephDriver } from "../drivers/ceph.ts";
 import { THREE } from "../drivers/driver.ts";
 import { write } from "../fleets/files.ts";

@@ -6,9 +6,9 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { cached, type Lab, laterEtcd, laterZooKeeper } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
-import { provide } from "../../lab/setup.ts";
+import { cached, type Lab, laterEtcd, laterZooKeeper } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
+import { provide } from "../hosts/setup.ts";
 import { change, removedBy } from "./host_scripts.ts";
 import { mistakes } from "./operator_mistakes.ts";
 import { type Scene, Skip, type Table, type Value } from "./types.ts";

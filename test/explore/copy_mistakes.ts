@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { sh } from "../../lab/process.ts";
+import { sh } from "../hosts/process.ts";
 import { editConfig } from "../lab/managed.ts";
 import { requireFreeHost, runUntilVoter } from "./machine_life.ts";
 import { type Scenario, type Scene, type SecondCluster, Skip, type Table } from "./types.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Lab } from "../../lab/mod.ts";
+import type { Lab } from "../hosts/mod.ts";
 import { isReadOnly } from "./conditions.ts";
 import { flappingLink } from "./flapping_link.ts";
 import { powerCut } from "./power_cut.ts";

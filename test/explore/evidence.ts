@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { placeOf } from "../../lab/place.ts";
-import { run } from "../../lab/process.ts";
+import { placeOf } from "../hosts/place.ts";
+import { run } from "../hosts/process.ts";
 import type { Stage } from "./stage.ts";
 
 /**

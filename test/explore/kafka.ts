@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { type Lab, labUp, until } from "../hosts/mod.ts";
 import { THREE } from "../drivers/driver.ts";
 import { type KafkaAccess, KafkaDriver } from "../drivers/kafka.ts";
 import { events } from "./events.ts";

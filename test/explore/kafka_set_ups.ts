@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Lab } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
+import type { Lab } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
 import { SMALL_BROKER } from "../lab/kafka_load.ts";
 import type { Scenario } from "./types.ts";
 

@@ -6,7 +6,7 @@
 import { tmpdir } from "node:os";
 import { basename, dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { exists } from "../../lab/place.ts";
+import { exists } from "../hosts/place.ts";
 import { reportFigures } from "../figures.ts";
 import { conditions } from "./conditions.ts";
 import { draw, drawBlinded, drawOverlapping, withBystanders } from "./draw.ts";

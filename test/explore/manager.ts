@@ -4,9 +4,9 @@
  * @module
  */
 import { parseDocument } from "yaml";
-import type { Lab, Running } from "../../lab/mod.ts";
-import { exists } from "../../lab/place.ts";
-import { within } from "../../lab/process.ts";
+import type { Lab, Running } from "../hosts/mod.ts";
+import { exists } from "../hosts/place.ts";
+import { within } from "../hosts/process.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import type { Event, Outcome } from "../../src/model/event.ts";
 import type { Refusal } from "../../src/model/refusal.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { exists } from "../../lab/place.ts";
+import { exists } from "../hosts/place.ts";
 import { needsOperator, type Refusal } from "../../src/model/refusal.ts";
 import { needlessAmong } from "../harms.ts";
 import { playBlinded } from "./blinded.ts";

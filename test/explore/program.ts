@@ -5,9 +5,9 @@
  */
 import { fileURLToPath } from "node:url";
 import { resolve } from "node:path";
-import { shippedOf } from "../../bench/manager.ts";
-import { CACHE, exists } from "../../lab/place.ts";
-import { must, sh } from "../../lab/process.ts";
+import { shippedOf } from "../../scripts/bench/manager.ts";
+import { CACHE, exists } from "../hosts/place.ts";
+import { must, sh } from "../hosts/process.ts";
 
 export interface Program {
   readonly argv: readonly string[];

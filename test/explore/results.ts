@@ -4,8 +4,8 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { exists } from "../../lab/place.ts";
-import { spawn, within } from "../../lab/process.ts";
+import { exists } from "../hosts/place.ts";
+import { spawn, within } from "../hosts/process.ts";
 import type { Verdict } from "./findings.ts";
 import { lineOf } from "./scenario.ts";
 import type { Job, Played } from "./worker.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Lab } from "../../lab/mod.ts";
+import type { Lab } from "../hosts/mod.ts";
 import { Violation } from "./findings.ts";
 import { endOf, Manager, type RunEnd } from "./manager.ts";
 import { noWaitIsBlind, runsMakeProgress } from "./progress.ts";

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Lab, LabOptions, Running } from "../../lab/mod.ts";
+import type { Lab, LabOptions, Running } from "../hosts/mod.ts";
 import type { Answer, Driver, Ran } from "../drivers/driver.ts";
 import type { Operation } from "./linear.ts";
 import type { Manager } from "./manager.ts";

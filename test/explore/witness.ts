@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Running } from "../../lab/mod.ts";
+import type { Running } from "../hosts/mod.ts";
 import type { Write, Writer } from "../drivers/writer.ts";
 import { sleep } from "./manager.ts";
 import type { Answer, Cluster } from "./types.ts";

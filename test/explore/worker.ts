@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { exists, placeOf } from "../../lab/place.ts";
+import { exists, placeOf } from "../hosts/place.ts";
 import { noWriteIsLost } from "./checks.ts";
 import { saveEvidence } from "./evidence.ts";
 import { type Finding, type Verdict, verdictOf, Violation } from "./findings.ts";

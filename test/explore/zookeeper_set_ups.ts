@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { installContainers } from "../../lab/containers.ts";
-import { byTls, cached, type Lab, laterZooKeeper, loggedIn, TLS_CLASSES } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
-import { provide } from "../../lab/setup.ts";
+import { installContainers } from "../hosts/containers.ts";
+import { byTls, cached, type Lab, laterZooKeeper, loggedIn, TLS_CLASSES } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
+import { provide } from "../hosts/setup.ts";
 import { readFleet, write } from "../fleets/files.ts";
 import type { ZooKeeperFleet } from "../fleets/zookeeper.ts";
 import { CHEAP_JVM } from "../drivers/clients/java.ts";

@@ -33,7 +33,7 @@ Deno.test("no two files export a type under the same name", () => {
 const isEntry = (file: string) => /^(mod|src\/authoring\/testing\/mod|plugins\/[^/]+\/mod)\.ts$/.test(file);
 
 Deno.test("every export is public, or named by a file that imports its module", () => {
-  const all = [...files, ...["test", "lab", "scripts", "bench", "examples"].flatMap(filesIn)];
+  const all = [...files, ...["test", "scripts", "examples"].flatMap(filesIn)];
   const words = new Map(all.map((file) => [file, new Set(codeOf(file).match(/\w+/g))]));
   const importers = Map.groupBy(all.flatMap(importsOf), (i) => i.to);
   const isPublic = (file: string): boolean =>

@@ -4,9 +4,9 @@
  * @module
  */
 import assert from "node:assert/strict";
-import type { Lab } from "../../lab/mod.ts";
-import { exists } from "../../lab/place.ts";
-import { sh } from "../../lab/process.ts";
+import type { Lab } from "../hosts/mod.ts";
+import { exists } from "../hosts/place.ts";
+import { sh } from "../hosts/process.ts";
 import type { Audit } from "../../src/model/audit.ts";
 import { type Theirs, THREE } from "../lab/adopt_kit.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { monitorsByHand } from "../../lab/ceph/by_hand.ts";
+import { monitorsByHand } from "../hosts/ceph/by_hand.ts";
 import { TheirMonitors } from "../lab/adopt_ceph.ts";
 import { THREE } from "../lab/adopt_kit.ts";
 import { connect, type Fleet, type SetUp, write } from "./files.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { installContainers } from "../../lab/containers.ts";
-import { type EtcdVersion, installTls, type Lab } from "../../lab/mod.ts";
+import { installContainers } from "../hosts/containers.ts";
+import { type EtcdVersion, installTls, type Lab } from "../hosts/mod.ts";
 import { bracketed } from "../drivers/driver.ts";
 import { begin, TheirEtcd } from "../lab/adopt_etcd.ts";
 import { THREE } from "../lab/adopt_kit.ts";
@@ -16,7 +16,7 @@ export interface EtcdFleet extends Fleet {
   readonly member?: string;
   /**
    * For a set-up with TLS, the flags that `etcdctl` needs to connect. The certificates are in `/etc/etcd/tls`
-   * (see lab/tls.ts).
+   * (see test/hosts/tls.ts).
    */
   readonly tls?: string;
   /** The scheme of the peer URLs. @default the scheme of the client URLs */

@@ -7,8 +7,8 @@
  * @module
  */
 import { parse } from "yaml";
-import type { Runtime } from "../../lab/containers.ts";
-import type { Lab } from "../../lab/mod.ts";
+import type { Runtime } from "../hosts/containers.ts";
+import type { Lab } from "../hosts/mod.ts";
 import type { Adoption, Theirs } from "../lab/adopt_kit.ts";
 
 /** The keys of `fleet.yaml` that all services share. */
@@ -26,7 +26,7 @@ export interface Fleet {
   readonly prepare?: string;
   /** Shell text that runs on each host after `init`, to follow the advice of `init`. */
   readonly noted?: string;
-  /** The service runs in a container of this runtime, and the hosts do not have its binaries (lab/containers.ts). */
+  /** The service runs in a container of this runtime, and the hosts do not have its binaries (test/hosts/containers.ts). */
   readonly container?: Runtime;
   /** Shell text that crashes a member, and waits until it is down. @default its unit is killed and stopped */
   readonly crash?: string;

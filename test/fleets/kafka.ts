@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { type Lab, labUp, until } from "../hosts/mod.ts";
 import { KafkaDriver } from "../drivers/kafka.ts";
 import { Theirs, THREE } from "../lab/adopt_kit.ts";
 import { editConfig } from "../lab/managed.ts";

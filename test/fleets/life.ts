@@ -6,8 +6,8 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
-import { exists } from "../../lab/place.ts";
+import { until } from "../hosts/mod.ts";
+import { exists } from "../hosts/place.ts";
 import { THREE } from "../lab/adopt_kit.ts";
 import { auditUntouched } from "./audit.ts";
 import { type CephFleet, setUpCeph } from "./ceph.ts";

@@ -4,14 +4,8 @@
  * @module
  */
 import { parseDocument } from "yaml";
-import { installContainers } from "../../lab/containers.ts";
-import {
-  debianPackages,
-  installTls,
-  type Lab,
-  type OnOptions,
-  type ZooKeeperVersion,
-} from "../../lab/mod.ts";
+import { installContainers } from "../hosts/containers.ts";
+import { debianPackages, installTls, type Lab, type OnOptions, type ZooKeeperVersion } from "../hosts/mod.ts";
 import { beginZooKeeper, FIRST, TheirZooKeeper } from "../lab/adopt_zookeeper.ts";
 import { connect, filled, type Fleet, type SetUp, write } from "./files.ts";
 
@@ -34,7 +28,7 @@ export interface ZooKeeperFleet extends Fleet {
   readonly clientJaas?: string;
   /**
    * If true, certificates are installed in `/etc/etcd/tls` on the hosts, and in `tls` in the operator's
-   * folder (see lab/tls.ts).
+   * folder (see test/hosts/tls.ts).
    */
   readonly tls?: boolean;
   /** A further package of Debian, which is unpacked on the hosts. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { quorumOf } from "../../lab/ceph/witness.ts";
-import { type LabOptions, labUp } from "../../lab/mod.ts";
+import { quorumOf } from "../hosts/ceph/witness.ts";
+import { type LabOptions, labUp } from "../hosts/mod.ts";
 import { CephDriver } from "../drivers/ceph.ts";
 import { Theirs } from "./adopt_kit.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type EtcdVersion, type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
+import { type EtcdVersion, type Lab, type LabOptions, labUp, until } from "../hosts/mod.ts";
 import { EtcdDriver } from "../drivers/etcd.ts";
 import { Theirs, THREE } from "./adopt_kit.ts";
 

@@ -6,7 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import type { Lab } from "../../lab/mod.ts";
+import type { Lab } from "../hosts/mod.ts";
 import { ADOPTION_COMMANDS } from "../docs.ts";
 import { mustExit, type Ran, runTool, THREE, writeSshConfig } from "./managed.ts";
 

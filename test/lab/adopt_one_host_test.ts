@@ -1,6 +1,6 @@
 /** Two clusters of etcd on one host share a config, and a member with a damaged database is recovered from its log. */
 import assert from "node:assert/strict";
-import { labUp } from "../../lab/mod.ts";
+import { labUp } from "../hosts/mod.ts";
 import { mustExit, runTool } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 

@@ -1,6 +1,6 @@
 /** A cluster is adopted while one of its members is not running. Source: https://github.com/etcd-io/etcd/issues/2780 */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Manager } from "../explore/manager.ts";
 import { programAt } from "../explore/program.ts";
 import { simplest } from "../explore/scenario.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { installTls } from "../../lab/mod.ts";
+import { installTls } from "../hosts/mod.ts";
 import { begin, TheirEtcd } from "./adopt_etcd.ts";
 import { THREE } from "./adopt_kit.ts";
 import { furtherTest } from "./scope.ts";

@@ -1,6 +1,6 @@
 /** The config of an adopted cluster still works after an operator has upgraded the cluster by hand. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { setUpEtcd } from "../fleets/etcd.ts";
 import { readFleet } from "../fleets/files.ts";
 import { setUpZooKeeper } from "../fleets/zookeeper.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { byTls, type Lab, labUp, loggedIn, until, type ZooKeeperVersion } from "../../lab/mod.ts";
+import { byTls, type Lab, labUp, loggedIn, until, type ZooKeeperVersion } from "../hosts/mod.ts";
 import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { type Adoption, Theirs, THREE } from "./adopt_kit.ts";
 

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { type Lab, SMALL_JVM } from "../../lab/mod.ts";
+import { type Lab, SMALL_JVM } from "../hosts/mod.ts";
 import { THREE } from "./adopt_kit.ts";
 import { beginZooKeeper, FIRST, TheirZooKeeper } from "./adopt_zookeeper.ts";
 import { furtherTest } from "./scope.ts";

@@ -2,7 +2,7 @@
  * Tests `policy.allow` on real hosts: which changes it blocks, what the operator is told, and the approval.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { DATA, Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";
 import { furtherStep } from "./scope.ts";

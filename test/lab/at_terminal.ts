@@ -1,6 +1,6 @@
 /** An operator who answers the questions of `--accept`. */
 import assert from "node:assert/strict";
-import { quorateCommand } from "../../lab/executable.ts";
+import { quorateCommand } from "../hosts/executable.ts";
 import { quote } from "../../src/playbook/dsl/render.ts";
 import type { Managed } from "./managed.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Running, until } from "../../lab/mod.ts";
+import { type Running, until } from "../hosts/mod.ts";
 import type { Audit, AuditEvent, AuditOutcome } from "../../src/model/audit.ts";
 import type { Theirs } from "./adopt_kit.ts";
 import { editConfig, startTool } from "./managed.ts";

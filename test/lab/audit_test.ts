@@ -1,6 +1,6 @@
 /** Each prediction of `quorate audit` for etcd comes true, with and without its protection. `QUORATE_PAGE=FILE` keeps a status page. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { begin, TheirEtcd } from "./adopt_etcd.ts";
 import { Audited } from "./audit_kit.ts";
 import { cluster, tls } from "./certs_etcd_kit.ts";

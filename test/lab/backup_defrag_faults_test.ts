@@ -1,6 +1,6 @@
 /** Faults during backups and defragmentation, on real hosts. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Lab, until } from "../../lab/mod.ts";
+import { type Lab, until } from "../hosts/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import type { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";

@@ -1,6 +1,6 @@
 /** Backups on hosts that differ from the usual test host. */
 import assert from "node:assert/strict";
-import { labUp } from "../../lab/mod.ts";
+import { labUp } from "../hosts/mod.ts";
 import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
 import { furtherTest } from "./scope.ts";
 

@@ -1,6 +1,6 @@
 /** On real hosts, backups survive a recreated cluster, and clients notice every restore. */
 import assert from "node:assert/strict";
-import { until, zkWord } from "../../lab/mod.ts";
+import { until, zkWord } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { cluster, DIR } from "./certs_etcd_kit.ts";
 import { setIssue, THREE } from "./certs_kit.ts";

@@ -1,7 +1,7 @@
 /** Backups on real hosts. The S3 server is SeaweedFS. */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { s3Server, withSignals } from "./backup_defrag_kit.ts";
 import type { Managed, Ran } from "./managed.ts";

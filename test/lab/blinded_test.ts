@@ -1,7 +1,7 @@
 /** A healthy cluster that Quorate cannot query is left alone. Only with `--long`. */
 import assert from "node:assert/strict";
-import { installTls, type Lab, SMALL_JVM, TLS_CLASSES } from "../../lab/mod.ts";
-import { TLS } from "../../lab/tls.ts";
+import { installTls, type Lab, SMALL_JVM, TLS_CLASSES } from "../hosts/mod.ts";
+import { TLS } from "../hosts/tls.ts";
 import { edited, playBlindings, withoutTool, wrongAddress, wrongClientPort } from "./blinded_kit.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Controllers } from "./kafka_kit.ts";

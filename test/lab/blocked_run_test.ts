@@ -1,7 +1,7 @@
 /** `status`, `plan` and `audit` show what keeps the next run from repairing, and an alert begins with the dead member. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
-import { must } from "../../lab/process.ts";
+import { until } from "../hosts/mod.ts";
+import { must } from "../hosts/process.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import { Site } from "./kit.ts";
 import { editConfig, runTool, THREE } from "./managed.ts";

@@ -3,7 +3,7 @@
  * member, and has lost its disk since, is never started as new again.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 

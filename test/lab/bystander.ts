@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Lab, until } from "../../lab/mod.ts";
+import { type Lab, until } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { Site } from "./kit.ts";

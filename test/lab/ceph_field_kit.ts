@@ -6,9 +6,9 @@
  */
 import assert from "node:assert/strict";
 import { parseDocument } from "yaml";
-import { monitorsByHand, type Variant } from "../../lab/ceph/by_hand.ts";
-import { ceph, dataOf, keysIn } from "../../lab/ceph/witness.ts";
-import { type LabOptions, labUp, until } from "../../lab/mod.ts";
+import { monitorsByHand, type Variant } from "../hosts/ceph/by_hand.ts";
+import { ceph, dataOf, keysIn } from "../hosts/ceph/witness.ts";
+import { type LabOptions, labUp, until } from "../hosts/mod.ts";
 import { TheirMonitors } from "./adopt_ceph.ts";
 import { THREE } from "./adopt_kit.ts";
 import type { Ran } from "./managed.ts";

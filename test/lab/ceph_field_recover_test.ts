@@ -1,6 +1,6 @@
 /** Ceph monitors that cannot form a quorum although their disks are there. Each release on which `recover` is allowed is played. */
 import assert from "node:assert/strict";
-import { ceph, dataOf } from "../../lab/ceph/witness.ts";
+import { ceph, dataOf } from "../hosts/ceph/witness.ts";
 import { THREE } from "./adopt_kit.ts";
 import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
 import { furtherTest, rotating } from "./scope.ts";

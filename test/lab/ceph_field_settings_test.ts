@@ -1,6 +1,6 @@
 /** Ceph monitors with other settings than the defaults: without cephx, with a network of their own, and with a rotated key. */
 import assert from "node:assert/strict";
-import { dataOf } from "../../lab/ceph/witness.ts";
+import { dataOf } from "../hosts/ceph/witness.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { THREE } from "./adopt_kit.ts";
 import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";

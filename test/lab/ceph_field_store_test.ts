@@ -1,6 +1,6 @@
 /** Stores of Ceph monitors that are damaged, deleted or different from the others, while the quorum is held. */
 import assert from "node:assert/strict";
-import { dataOf, keysIn } from "../../lab/ceph/witness.ts";
+import { dataOf, keysIn } from "../hosts/ceph/witness.ts";
 import { THREE } from "./adopt_kit.ts";
 import { DAMAGE, FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
 import { furtherTest, rotating } from "./scope.ts";

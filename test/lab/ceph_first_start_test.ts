@@ -1,7 +1,7 @@
 /** The settings that decide the first start of a Ceph monitor; docs/design/ceph.md lists them. */
 import assert from "node:assert/strict";
-import { ceph, dataOf, quorumOf } from "../../lab/ceph/witness.ts";
-import { until } from "../../lab/mod.ts";
+import { ceph, dataOf, quorumOf } from "../hosts/ceph/witness.ts";
+import { until } from "../hosts/mod.ts";
 import { THREE } from "./adopt_kit.ts";
 import { FieldMonitors } from "./ceph_field_kit.ts";
 import { mustHaveRefusal } from "./refusals.ts";

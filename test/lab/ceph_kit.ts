@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type LabOptions, labUp, until } from "../../lab/mod.ts";
-import { ceph, dataOf } from "../../lab/ceph/witness.ts";
+import { type LabOptions, labUp, until } from "../hosts/mod.ts";
+import { ceph, dataOf } from "../hosts/ceph/witness.ts";
 import { CephDriver } from "../drivers/ceph.ts";
 import { type Client, Managed } from "./managed.ts";
 

@@ -3,8 +3,8 @@
  * was installed, or a link was cut just before a change.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
-import { ceph } from "../../lab/ceph/witness.ts";
+import { until } from "../hosts/mod.ts";
+import { ceph } from "../hosts/ceph/witness.ts";
 import { cephMonShell } from "../../plugins/ceph-mon/shell.ts";
 import type { Event } from "../../src/model/event.ts";
 import { Monitors } from "./ceph_kit.ts";

@@ -1,7 +1,7 @@
 /** A real OSD has a newer map than the only monitor that is left. */
 import assert from "node:assert/strict";
-import { createOsds } from "../../lab/ceph/osds.ts";
-import { dataOf } from "../../lab/ceph/witness.ts";
+import { createOsds } from "../hosts/ceph/osds.ts";
+import { dataOf } from "../hosts/ceph/witness.ts";
 import { FieldMonitors } from "./ceph_field_kit.ts";
 import { advisedIn, commandsOf } from "./procedures.ts";
 import { furtherTest } from "./scope.ts";

@@ -3,7 +3,7 @@
  * So the survivor has every such write, although it may not know yet that the write was committed.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

@@ -5,10 +5,10 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { ceph, quorumOf } from "../../lab/ceph/witness.ts";
-import { debianPackages, repacked, until } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
-import { provideSystem } from "../../lab/release.ts";
+import { ceph, quorumOf } from "../hosts/ceph/witness.ts";
+import { debianPackages, repacked, until } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
+import { provideSystem } from "../hosts/release.ts";
 import { Monitors } from "./ceph_kit.ts";
 
 const NEXT = "18.2.7";

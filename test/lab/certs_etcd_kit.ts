@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { EtcdVersion } from "../../lab/mod.ts";
+import type { EtcdVersion } from "../hosts/mod.ts";
 import { EtcdDriver } from "../drivers/etcd.ts";
 import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { certificatesIn } from "../../src/features/certs/certificate.ts";
 import { x509 } from "../../src/features/certs/library.ts";
 import { signLocally } from "../../src/features/certs/local_ca.ts";

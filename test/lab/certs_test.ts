@@ -1,7 +1,7 @@
 /** Certificates for etcd on real hosts. Without `--long`: bootstrap and renewal of one member. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { cluster, DIR, tls } from "./certs_etcd_kit.ts";
 import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE } from "./certs_kit.ts";
 import type { Site } from "./kit.ts";

@@ -1,7 +1,7 @@
 /** Certificates for ZooKeeper on real hosts, with TLS for peers and for clients. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { byTls, SMALL_JVM, TLS_CLASSES, until } from "../../lab/mod.ts";
+import { byTls, SMALL_JVM, TLS_CLASSES, until } from "../hosts/mod.ts";
 import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE } from "./certs_kit.ts";
 import { furtherTest } from "./scope.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { metadHosts } from "../conformance/adapters/metad.ts";
 import { editConfig, type Managed, THREE } from "./managed.ts";
 import { furtherTest, releaseTest } from "./scope.ts";

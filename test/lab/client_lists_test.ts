@@ -1,7 +1,7 @@
 /** A removal cuts off neither a process that runs with an old list, nor the next new client. */
 import assert from "node:assert/strict";
-import { monitorsByHand } from "../../lab/ceph/by_hand.ts";
-import { until } from "../../lab/mod.ts";
+import { monitorsByHand } from "../hosts/ceph/by_hand.ts";
+import { until } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { unwrapped } from "./clients/operator.ts";
 import { Site } from "./kit.ts";

@@ -3,7 +3,7 @@
  * results are verified with `etcdctl`, and with `flock` on the nodes.
  */
 import assert from "node:assert/strict";
-import { type Running, until } from "../../lab/mod.ts";
+import { type Running, until } from "../hosts/mod.ts";
 import type { Event } from "../../src/model/event.ts";
 import { Crash, eventsOf, type Goal } from "./crash.ts";
 import { Site } from "./kit.ts";

@@ -1,7 +1,7 @@
 /** etcd whose data is on no volume: https://github.com/mantl/mantl/issues/737 */
 import assert from "node:assert/strict";
-import { installContainers } from "../../lab/containers.ts";
-import { until } from "../../lab/mod.ts";
+import { installContainers } from "../hosts/containers.ts";
+import { until } from "../hosts/mod.ts";
 import { begin, TheirEtcd } from "./adopt_etcd.ts";
 import { THREE } from "./adopt_kit.ts";
 import { furtherTest } from "./scope.ts";

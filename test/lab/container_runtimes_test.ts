@@ -3,8 +3,8 @@
  * has the full lifecycle test.
  */
 import assert from "node:assert/strict";
-import { installContainers } from "../../lab/containers.ts";
-import { until } from "../../lab/mod.ts";
+import { installContainers } from "../hosts/containers.ts";
+import { until } from "../hosts/mod.ts";
 import { TheirEtcd } from "./adopt_etcd.ts";
 import { furtherTest } from "./scope.ts";
 

@@ -1,7 +1,7 @@
 /** The main path of etcd in a container. `deno task fleets podman` and container_runtimes_test.ts have the rest. */
 import assert from "node:assert/strict";
-import { installContainers } from "../../lab/containers.ts";
-import { until } from "../../lab/mod.ts";
+import { installContainers } from "../hosts/containers.ts";
+import { until } from "../hosts/mod.ts";
 import { TheirEtcd } from "./adopt_etcd.ts";
 
 /** The unit of each member. With it, a member that starts on an empty disk would form its own cluster. */

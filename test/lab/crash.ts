@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Running, until } from "../../lab/mod.ts";
+import { type Running, until } from "../hosts/mod.ts";
 import type { Event } from "../../src/model/event.ts";
 import type { Managed, Ran } from "./managed.ts";
 import { reportFigures } from "../figures.ts";

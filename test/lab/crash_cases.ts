@@ -9,7 +9,7 @@
  */
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
-import { type EtcdVersion, type KafkaVersion, until, type ZooKeeperVersion } from "../../lab/mod.ts";
+import { type EtcdVersion, type KafkaVersion, until, type ZooKeeperVersion } from "../hosts/mod.ts";
 import { Crash, type Goal, type Leg } from "./crash.ts";
 import { ControllersWithBroker } from "./kafka_load.ts";
 import { DATA as ETCD_DATA, Site } from "./kit.ts";

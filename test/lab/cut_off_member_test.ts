@@ -1,6 +1,6 @@
 /** A member that runs, but is cut off from the others. A restart does not help it, and leaves its unit starting. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { THREE } from "./etcd_field_kit.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";

@@ -3,7 +3,7 @@
  * on ext4, whose id is made of its UUID, and on XFS, whose id is the number of its device.
  */
 import assert from "node:assert/strict";
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import { DATA, Site } from "./kit.ts";
 import { LOOP_DISKS } from "./loop_disks.ts";
 

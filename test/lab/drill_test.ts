@@ -1,7 +1,7 @@
 /** `quorate drill` on real hosts. With `--long`: also a whole `--live`, scheduled drills, ZooKeeper and Ceph. */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { drillProblems, readDrillRecord } from "../../src/features/drill/record.ts";
 import type { DrillReport } from "../../src/features/drill/report.ts";
 import { lockFile } from "../../src/state/lock_file.ts";

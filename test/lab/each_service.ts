@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { Site } from "./kit.ts";

@@ -1,7 +1,7 @@
 /** For each plugin: a member that is started in another directory, and one that is started by hand. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { Site } from "./kit.ts";

@@ -4,7 +4,7 @@
  * settings list all members.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { DATA, Site } from "./kit.ts";
 import { releaseTest } from "./scope.ts";
 

@@ -1,6 +1,6 @@
 /** Turns TLS on in running etcd clusters, under a writer. */
 import assert from "node:assert/strict";
-import type { EtcdVersion } from "../../lab/mod.ts";
+import type { EtcdVersion } from "../hosts/mod.ts";
 import type { PlanDocument } from "../../src/report/plan_json.ts";
 import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";

@@ -3,7 +3,7 @@
  * nothing.
  */
 import assert from "node:assert/strict";
-import type { EtcdVersion } from "../../lab/mod.ts";
+import type { EtcdVersion } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { rotating, variants } from "./scope.ts";
 

@@ -1,6 +1,6 @@
 /** A member whose data has diverged is found in every version, also under load, and its data never spreads. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { counts, diverge, enablePasswords, KEYS, THREE } from "./etcd_field_kit.ts";
 import { Site } from "./kit.ts";
 import { furtherTest, rotating } from "./scope.ts";

@@ -3,7 +3,7 @@
  * have the variants.
  */
 import assert from "node:assert/strict";
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
 

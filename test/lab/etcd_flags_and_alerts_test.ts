@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";

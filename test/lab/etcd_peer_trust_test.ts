@@ -1,8 +1,8 @@
 /** The settings that decide the trust between etcd's peers. docs/design/etcd.md has their table. */
 import assert from "node:assert/strict";
-import { sh } from "../../lab/process.ts";
-import { type EtcdVersion, installTls } from "../../lab/mod.ts";
-import { TLS } from "../../lab/tls.ts";
+import { sh } from "../hosts/process.ts";
+import { type EtcdVersion, installTls } from "../hosts/mod.ts";
+import { TLS } from "../hosts/tls.ts";
 import { begin, TheirEtcd } from "./adopt_etcd.ts";
 import { DATA } from "./kit.ts";
 import { furtherTest, rotating } from "./scope.ts";

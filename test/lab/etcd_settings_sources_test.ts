@@ -3,7 +3,7 @@
  * replace it.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 

@@ -3,7 +3,7 @@
  * the unit is proven to start without it.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { write, ZEROED } from "./etcd_field_kit.ts";
 import { Controllers } from "./kafka_kit.ts";

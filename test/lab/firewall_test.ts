@@ -1,6 +1,6 @@
 /** Firewalls between members, and units that depend on the service: what only a real kernel and a real systemd show. */
 import assert from "node:assert/strict";
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import { DATA, Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
 import { furtherStep } from "./scope.ts";

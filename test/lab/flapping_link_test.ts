@@ -1,6 +1,6 @@
 /** A link that flaps. Source: http://status.serverdensity.com/incidents/mkndjdppmhpf. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";

@@ -9,8 +9,8 @@
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
 import { stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { type Lab, type Running, until } from "../../lab/mod.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { type Lab, type Running, until } from "../hosts/mod.ts";
 import type { Event } from "../../src/model/event.ts";
 import { Random } from "../../src/sim/random.ts";
 import { eventsOf } from "./crash.ts";

@@ -1,6 +1,6 @@
 /** Faults that a running etcd member hides: it could not start again, it cannot write, or it is frozen. */
 import assert from "node:assert/strict";
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import { THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { LOOP_DISKS } from "./loop_disks.ts";

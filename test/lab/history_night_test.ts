@@ -1,7 +1,7 @@
 /** A scripted night on real hosts: the incidents in the history must match the script. `QUORATE_KEEP` names a folder for its files. */
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
-import { type Running, until } from "../../lab/mod.ts";
+import { type Running, until } from "../hosts/mod.ts";
 import { readHistory } from "../../src/features/history/read.ts";
 import type { History, Incident } from "../../src/features/history/types.ts";
 import { servicePaths, statePaths } from "../../src/state/paths.ts";

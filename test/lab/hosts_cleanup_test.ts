@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { labUp } from "../../lab/mod.ts";
-import { placeOf } from "../../lab/place.ts";
-import { run, type Running, spawn } from "../../lab/process.ts";
+import { labUp } from "../hosts/mod.ts";
+import { placeOf } from "../hosts/place.ts";
+import { run, type Running, spawn } from "../hosts/process.ts";
 import { furtherTest, variants } from "./scope.ts";
 
 /** Lists every trace of a lab on this machine. */
@@ -29,7 +29,7 @@ async function traces(name: string): Promise<string[]> {
 
 /** Starts another process that boots a lab with one host, prints "up", and then runs the code in `then`. */
 function owner(name: string, then: string): Running {
-  const program = `import { labUp } from "./lab/mod.ts";
+  const program = `import { labUp } from "./test/hosts/mod.ts";
     const lab = await labUp({ name: "${name}", hosts: 1 });
     console.log("up");
     ${then}`;
@@ -108,7 +108,7 @@ for (
 
 for (const ms of [60, 150, 300, 600]) {
   furtherTest(`a lab is removed if its process is interrupted ${ms} ms into the start`, async () => {
-    const program = `import { labUp } from "./lab/mod.ts";
+    const program = `import { labUp } from "./test/hosts/mod.ts";
       console.log("begun");
       await labUp({ name: "ends-early", hosts: 3 });
       console.log("up");

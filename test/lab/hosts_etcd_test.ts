@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { installTls, labUp } from "../../lab/mod.ts";
+import { installTls, labUp } from "../hosts/mod.ts";
 
 const lab = await labUp({ name: "hosts-etcd", hosts: 3 });
 

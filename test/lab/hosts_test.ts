@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { labUp, until } from "../../lab/mod.ts";
+import { labUp, until } from "../hosts/mod.ts";
 
 const lab = await labUp({ name: "hosts-test", hosts: 3 });
 

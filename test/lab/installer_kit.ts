@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseDocument } from "yaml";
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import { type Managed, mustExit, policy, type Ran, runTool, THREE, writeSshConfig } from "./managed.ts";
 
 export const provideAnsible = (): Promise<void> =>

@@ -1,6 +1,6 @@
 /** Quorate and an Ansible role take turns on one cluster, while a client writes. Neither undoes the other's work. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Installation, provideAnsible } from "./installer_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { THREE } from "./managed.ts";

@@ -1,7 +1,7 @@
 /** `plan` names all that a joining node lacks, nothing is written to such a node, and a join starts on a bare directory. */
 import assert from "node:assert/strict";
-import { placeOf } from "../../lab/place.ts";
-import { sh } from "../../lab/process.ts";
+import { placeOf } from "../hosts/place.ts";
+import { sh } from "../hosts/process.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { enablePasswords } from "./etcd_field_kit.ts";
 import { Controllers } from "./kafka_kit.ts";

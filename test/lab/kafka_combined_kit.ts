@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type KafkaVersion, type Lab, labUp } from "../../lab/mod.ts";
+import { type KafkaVersion, type Lab, labUp } from "../hosts/mod.ts";
 import { Controllers, kafkaOptions } from "./kafka_kit.ts";
 
 /** Lines with which a combined node needs few resources, and tolerates a busy machine. */

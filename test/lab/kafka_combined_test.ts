@@ -1,6 +1,6 @@
 /** Kafka's combined nodes on real hosts, only with `--long`. n2 has a directory for the metadata, and two for topics. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { CombinedNodes } from "./kafka_combined_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

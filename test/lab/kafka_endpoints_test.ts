@@ -1,6 +1,6 @@
 /** Kafka nodes that listen on other addresses than they advertise, on real hosts, only with `--long`. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { CombinedNodes } from "./kafka_combined_kit.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";

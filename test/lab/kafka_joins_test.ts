@@ -1,6 +1,6 @@
 /** Joins and repairs of a dynamic quorum, on hosts with their own files and units. docs/design/kafka.md lists the settings. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { SAMPLES } from "../unit/kafka-kraft/samples.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type KafkaVersion, type Lab, labUp } from "../../lab/mod.ts";
+import { type KafkaVersion, type Lab, labUp } from "../hosts/mod.ts";
 import { type KafkaAccess, KafkaDriver } from "../drivers/kafka.ts";
 import { Managed } from "./managed.ts";
 

@@ -4,8 +4,8 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { cached, type KafkaVersion, type Lab, labUp, until } from "../../lab/mod.ts";
-import { laterKafka } from "../../lab/versions.ts";
+import { cached, type KafkaVersion, type Lab, labUp, until } from "../hosts/mod.ts";
+import { laterKafka } from "../hosts/versions.ts";
 import type { KafkaDriver } from "../drivers/kafka.ts";
 import type { Writer } from "../drivers/writer.ts";
 import { CombinedNodes } from "./kafka_combined_kit.ts";

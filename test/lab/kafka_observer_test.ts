@@ -1,6 +1,6 @@
 /** A broker of Kafka 3.9 that has lost the leader for good. Source: https://issues.apache.org/jira/browse/KAFKA-19354. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { CombinedNodes } from "./kafka_combined_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

@@ -1,7 +1,7 @@
 /** Kafka's controllers with damaged data or without a majority, on real hosts, only with `--long`. */
 import assert from "node:assert/strict";
-import { type KafkaVersion, until } from "../../lab/mod.ts";
-import { startBroker } from "../../lab/kafka/broker.ts";
+import { type KafkaVersion, until } from "../hosts/mod.ts";
+import { startBroker } from "../hosts/kafka/broker.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
 import { advisedIn, commandsOf } from "./procedures.ts";

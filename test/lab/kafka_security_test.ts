@@ -1,6 +1,6 @@
 /** Kafka's controllers with TLS and SASL on real hosts, only with `--long`. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { kafkaKraft } from "../../plugins/kafka-kraft/mod.ts";
 import { metadataIn } from "../../plugins/kafka-kraft/wire/partitions.ts";
 import { nodeShell } from "../../src/node/shell.ts";

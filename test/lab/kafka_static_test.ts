@@ -1,7 +1,7 @@
 /** A static quorum of Kafka 3.9 on real hosts is upgraded to 4.4 and made dynamic. */
 import assert from "node:assert/strict";
-import { cached } from "../../lab/later.ts";
-import { laterKafka } from "../../lab/versions.ts";
+import { cached } from "../hosts/later.ts";
+import { laterKafka } from "../hosts/versions.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
 import { releaseTest } from "./scope.ts";

@@ -35,7 +35,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

@@ -5,8 +5,8 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type HostOptions, installTls, type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
-import { TLS } from "../../lab/tls.ts";
+import { type HostOptions, installTls, type Lab, type LabOptions, labUp, until } from "../hosts/mod.ts";
+import { TLS } from "../hosts/tls.ts";
 import { EtcdDriver, type Listed } from "../drivers/etcd.ts";
 import { type Client, Managed, type Ran, runTool } from "./managed.ts";
 

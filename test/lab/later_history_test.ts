@@ -1,6 +1,6 @@
 /** S32 on real hosts: n1, n2 and the manager return to an older image, and only n3 has the later writes. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { eachService, KILL, onHosts, PATIENCE_MS, WIPE, write } from "./each_service.ts";
 import { type Managed, THREE } from "./managed.ts";
 import { furtherTest, releaseTest } from "./scope.ts";

@@ -1,7 +1,7 @@
 /** A firewall that rejects connections shows only at an open port, so a repair finds it while the learner runs. */
 import assert from "node:assert/strict";
-import { sh } from "../../lab/process.ts";
-import { provide } from "../../lab/setup.ts";
+import { sh } from "../hosts/process.ts";
+import { provide } from "../hosts/setup.ts";
 import { DATA, Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

@@ -1,7 +1,7 @@
 /** Leases in a real etcd, on this machine's loopback. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { must, type Running, sh, spawn, until } from "../../lab/process.ts";
+import { must, type Running, sh, spawn, until } from "../hosts/process.ts";
 import { clock } from "../../src/manager/compose.ts";
 import { type EtcdAccess, EtcdConnection } from "../../src/lease/etcd.ts";
 import { EtcdLeases } from "../../src/lease/leases.ts";

@@ -10,7 +10,7 @@
  */
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { SERVICES } from "./crash_cases.ts";
 import type { Managed } from "./managed.ts";
 import { reportFigures } from "../figures.ts";

@@ -1,6 +1,6 @@
 /** Planned work on real hosts: maintenance, reboots, restarts, leadership, and the addresses for clients. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { EtcdDriver } from "../drivers/etcd.ts";
 import { Site } from "./kit.ts";
 import { editConfig, type Managed, policy, THREE } from "./managed.ts";

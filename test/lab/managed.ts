@@ -5,9 +5,9 @@
  */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { quorateCommand } from "../../lab/executable.ts";
-import type { Lab, Running } from "../../lab/mod.ts";
-import { until } from "../../lab/process.ts";
+import { quorateCommand } from "../hosts/executable.ts";
+import type { Lab, Running } from "../hosts/mod.ts";
+import { until } from "../hosts/process.ts";
 import type { Reason } from "../../src/model/reason.ts";
 import { type Judge, type Ran, type Serving, THREE } from "../drivers/driver.ts";
 import { mustHaveRefusal } from "./refusals.ts";

@@ -5,8 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { builtExecutable } from "../../lab/executable.ts";
-import { until } from "../../lab/mod.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { until } from "../hosts/mod.ts";
 import { must } from "../../scripts/compile/process.ts";
 import { shellOf } from "../docs.ts";
 import { here, root, scratch } from "../exe/kit.ts";

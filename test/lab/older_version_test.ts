@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import type { Incident } from "../../src/features/history/types.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { tls } from "./certs_etcd_kit.ts";

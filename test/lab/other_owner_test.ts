@@ -1,6 +1,6 @@
 /** An installer has written the settings of a cluster, and writes them again with each run. */
 import assert from "node:assert/strict";
-import { SMALL_JVM, zkServe } from "../../lab/mod.ts";
+import { SMALL_JVM, zkServe } from "../hosts/mod.ts";
 import { TheirZooKeeper } from "./adopt_zookeeper.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { DATA, Site } from "./kit.ts";

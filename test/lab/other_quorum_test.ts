@@ -3,7 +3,7 @@
  * tests.
  */
 import assert from "node:assert/strict";
-import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { type Lab, labUp, until } from "../hosts/mod.ts";
 import { mustExit, runTool, writeSshConfig } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 

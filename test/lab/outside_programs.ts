@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { condaForge, fetched } from "../../lab/fetch.ts";
+import { condaForge, fetched } from "../hosts/fetch.ts";
 
 /** Returns the path of one program of a package. */
 const fromCondaForge = (name: string, program: string): Promise<string> =>

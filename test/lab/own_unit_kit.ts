@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import type { Lab } from "../../lab/mod.ts";
+import type { Lab } from "../hosts/mod.ts";
 
 /** `release`: shell text for step 2, which removes the member from whatever starts it now. */
 export async function switchToPrintedUnit(

@@ -3,8 +3,8 @@
  * unit.
  */
 import assert from "node:assert/strict";
-import { type Lab, until } from "../../lab/mod.ts";
-import { archiveOfMissing } from "../../lab/packages.ts";
+import { type Lab, until } from "../hosts/mod.ts";
+import { archiveOfMissing } from "../hosts/packages.ts";
 import { must } from "../../scripts/compile/process.ts";
 import { preambleFor } from "../../src/node/shell.ts";
 import { quote } from "../../src/playbook/dsl/render.ts";

@@ -4,7 +4,7 @@
  * avoid this, however long ago the cut was.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 

@@ -1,9 +1,9 @@
 /** Faults of Ceph monitors from bug reports: the proof of health and the diagnosis find them. Only with `--long`. */
 import assert from "node:assert/strict";
-import { ceph, dataOf } from "../../lab/ceph/witness.ts";
-import { until } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
-import { provide } from "../../lab/setup.ts";
+import { ceph, dataOf } from "../hosts/ceph/witness.ts";
+import { until } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
+import { provide } from "../hosts/setup.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { editConfig, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

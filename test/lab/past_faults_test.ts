@@ -1,6 +1,6 @@
 /** Faults from bug reports that have no detector of their own: the proof of health and the diagnosis find them. Only with `--long`. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { mustNotCountCrashLoop } from "./crash_loop.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { Site } from "./kit.ts";

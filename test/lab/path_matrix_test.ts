@@ -1,7 +1,7 @@
 /** The matrix of the paths between members, with the faults that only a real kernel shows. */
 import assert from "node:assert/strict";
-import { sh } from "../../lab/process.ts";
-import { provide } from "../../lab/setup.ts";
+import { sh } from "../hosts/process.ts";
+import { provide } from "../hosts/setup.ts";
 import { faultOf, type PathMatrix } from "../../src/model/path_matrix.ts";
 import { pathFindings } from "../../src/report/path_matrix.ts";
 import { Site } from "./kit.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { labUp, until } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
+import { labUp, until } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
 import { nodeShell } from "../../src/node/shell.ts";
 
 /** Whether a loop device has its image on this device. */

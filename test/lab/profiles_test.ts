@@ -1,11 +1,11 @@
 /**
- * Each service is adopted, repaired and recovered on hosts that are like Ubuntu 26.04, and like a hardened RHEL 8 (lab/profiles.ts).
+ * Each service is adopted, repaired and recovered on hosts that are like Ubuntu 26.04, and like a hardened RHEL 8 (test/hosts/profiles.ts).
  * `--job=PROFILE/SERVICE` selects one test. The release suite runs each as a job of its own.
  */
 import assert from "node:assert/strict";
-import { quorateCommand } from "../../lab/executable.ts";
-import { type Lab, until } from "../../lab/mod.ts";
-import type { Profile } from "../../lab/profiles.ts";
+import { quorateCommand } from "../hosts/executable.ts";
+import { type Lab, until } from "../hosts/mod.ts";
+import type { Profile } from "../hosts/profiles.ts";
 import type { Writer } from "../drivers/writer.ts";
 import { Manager } from "../explore/manager.ts";
 import { simplest } from "../explore/scenario.ts";

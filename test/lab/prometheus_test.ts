@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import dashboard from "../../examples/prometheus/grafana-dashboard.json" with { type: "json" };
-import { debianPackages } from "../../lab/packages.ts";
-import { sh, until } from "../../lab/process.ts";
+import { debianPackages } from "../hosts/packages.ts";
+import { sh, until } from "../hosts/process.ts";
 import { metricsText, updated } from "../../src/alerts/metrics.ts";
 import { add, type RunSummary } from "../../src/alerts/run_summary.ts";
 import type { Happening } from "../../src/model/event.ts";

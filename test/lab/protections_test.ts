@@ -1,8 +1,8 @@
 /** A configured protection that stops working is an incident, with an alert, a metric and exit code 3 from `status --check`. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { builtExecutable } from "../../lab/executable.ts";
-import { until } from "../../lab/mod.ts";
+import { builtExecutable } from "../hosts/executable.ts";
+import { until } from "../hosts/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import type { StatusDocument } from "../../src/features/status/json_and_exit_code.ts";
 import { tls } from "./certs_etcd_kit.ts";

@@ -1,6 +1,6 @@
 /** The `provision` command on real hosts, beyond the usual sequence of installer_test.ts. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Installation, provideAnsible } from "./installer_kit.ts";
 import { Site } from "./kit.ts";
 import { policy, THREE } from "./managed.ts";

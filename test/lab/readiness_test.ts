@@ -3,7 +3,7 @@
  * report ends when its cause is gone.
  */
 import assert from "node:assert/strict";
-import type { Lab } from "../../lab/mod.ts";
+import type { Lab } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { enablePasswords, THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";

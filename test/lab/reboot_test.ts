@@ -1,6 +1,6 @@
 /** `policy.reboot` on real hosts that are dead, or refuse to reboot. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

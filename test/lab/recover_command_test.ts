@@ -4,7 +4,7 @@
  * whenever the lost hosts come back.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { shellOf } from "../docs.ts";
 import type { Writer } from "../drivers/writer.ts";
 import { DATA, Site } from "./kit.ts";

@@ -3,7 +3,7 @@
  * format. recover_command_test.ts covers the failure cases.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest, rotating } from "./scope.ts";
 

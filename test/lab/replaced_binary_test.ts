@@ -1,6 +1,6 @@
 /** The binary of a running member was replaced, so its next start would be an unplanned upgrade. */
 import assert from "node:assert/strict";
-import type { EtcdVersion } from "../../lab/mod.ts";
+import type { EtcdVersion } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { variants } from "./scope.ts";
 

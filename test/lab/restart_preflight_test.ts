@@ -1,6 +1,6 @@
 /** The test before a planned stop, and the start guard, with units that Quorate did not write. */
 import assert from "node:assert/strict";
-import { labUp } from "../../lab/mod.ts";
+import { labUp } from "../hosts/mod.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";

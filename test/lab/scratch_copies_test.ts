@@ -1,6 +1,6 @@
 /** Every temporary instance is confined, has the member's limits, and starts only if the disk and the memory suffice. */
 import assert from "node:assert/strict";
-import { type Lab, labUp, SMALL_JVM, zkServe } from "../../lab/mod.ts";
+import { type Lab, labUp, SMALL_JVM, zkServe } from "../hosts/mod.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { Site } from "./kit.ts";
 import { type Managed, THREE } from "./managed.ts";

@@ -1,6 +1,6 @@
 /** Members crash while a run waits for something else. The same run has to start them, and to report the lost quorum. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { editConfig, startTool, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

@@ -1,6 +1,6 @@
 /** The users of ZooKeeper, Kafka and Ceph plant programs and links. Root runs and follows none of them. Only with `--long`. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { type Managed, THREE } from "./managed.ts";

@@ -1,7 +1,7 @@
 /** Another user owns etcd's binaries, settings and folders. Root runs nothing of that user, and follows none of its links. */
 import assert from "node:assert/strict";
-import { etcdArchive } from "../../lab/mod.ts";
-import { TLS } from "../../lab/tls.ts";
+import { etcdArchive } from "../hosts/mod.ts";
+import { TLS } from "../hosts/tls.ts";
 import { DATA, Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherStep, variants } from "./scope.ts";

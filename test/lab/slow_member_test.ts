@@ -1,6 +1,6 @@
 /** The first screen names a slow member and the resource that it lacks. */
 import assert from "node:assert/strict";
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import { Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

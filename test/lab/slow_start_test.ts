@@ -2,7 +2,7 @@
  * A member takes longer to start than its unit and a run allow. The next run must wait for the same start.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 

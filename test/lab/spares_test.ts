@@ -1,6 +1,6 @@
 /** Spares and `quorate watch` on real hosts. With `--long`: all three services. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { fileStore } from "../../src/state/store.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";

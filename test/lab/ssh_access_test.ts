@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import type { Lab } from "../../lab/mod.ts";
+import type { Lab } from "../hosts/mod.ts";
 import { Site } from "./kit.ts";
 import { long } from "./scope.ts";
 import { needing } from "../needs.ts";

@@ -1,7 +1,7 @@
 /** The status page in Debian's Chromium. `QUORATE_SCREENSHOTS=FOLDER` keeps a screenshot of each case. */
 import assert from "node:assert/strict";
 import type { Browser, Page } from "playwright-core";
-import { sh } from "../../lab/process.ts";
+import { sh } from "../hosts/process.ts";
 import { statusPage } from "../../src/features/status/page.ts";
 import { fleetPage, troubledPage } from "../unit/features/status/page_samples.ts";
 import { HOSTILE } from "../unit/report/fleet_samples.ts";

@@ -1,5 +1,5 @@
 /** The supervisor contract against a real systemd. */
-import { labUp } from "../../lab/mod.ts";
+import { labUp } from "../hosts/mod.ts";
 import { Host, service } from "../unit/node/host.ts";
 import { supervisorContract } from "../unit/supervisors/contract.ts";
 import { furtherTest } from "./scope.ts";

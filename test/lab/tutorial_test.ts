@@ -3,8 +3,8 @@
  * N". A `text` block right after it is an excerpt of its output, in which "…" stands for any text.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
-import { operatorShell } from "../../lab/operator_shell.ts";
+import { until } from "../hosts/mod.ts";
+import { operatorShell } from "../hosts/operator_shell.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 

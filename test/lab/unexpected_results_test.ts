@@ -1,7 +1,7 @@
 /** A plugin with mistakes, and a check that overlaps with a deletion. */
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { metadAdapter } from "../conformance/adapters/metad.ts";
 import { Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";

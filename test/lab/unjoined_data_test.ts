@@ -1,6 +1,6 @@
 /** Follows the advice of S3 for data that has another cluster id, and has never been part of a cluster. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

@@ -1,6 +1,6 @@
 /** S30 on real hosts: elections and exits between two checks are found, and planned work causes no false alarm. */
 import assert from "node:assert/strict";
-import { etcdArchive, until } from "../../lab/mod.ts";
+import { etcdArchive, until } from "../hosts/mod.ts";
 import { cephAdapter } from "../conformance/adapters/ceph.ts";
 import { etcdAdapter } from "../conformance/adapters/etcd.ts";
 import { kafkaAdapter } from "../conformance/adapters/kafka.ts";

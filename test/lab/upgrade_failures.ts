@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Crash } from "./crash.ts";
 import { editConfig } from "./managed.ts";
 import { badArchive, fresh, type Upgrades } from "./upgrade_kit.ts";

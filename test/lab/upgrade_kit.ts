@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { etcdArchive, type EtcdVersion, until } from "../../lab/mod.ts";
+import { etcdArchive, type EtcdVersion, until } from "../hosts/mod.ts";
 import { DATA, type Site } from "./kit.ts";
 
 export const WAY = ["3.5.33", "3.6.17", "3.7.4"] as const;

@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { cached, debianPackages, laterEtcd, repacked } from "../../lab/mod.ts";
+import { cached, debianPackages, laterEtcd, repacked } from "../hosts/mod.ts";
 import { fresh, type Upgrades } from "./upgrade_kit.ts";
 
 const NEXT = "3.5.30";

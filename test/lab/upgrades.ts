@@ -12,7 +12,7 @@
  */
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
-import type { EtcdVersion } from "../../lab/mod.ts";
+import type { EtcdVersion } from "../hosts/mod.ts";
 import { cephUpgrades } from "./ceph_upgrades.ts";
 import { Site } from "./kit.ts";
 import { bad, hangs, killed, marked, resumed } from "./upgrade_failures.ts";

@@ -1,6 +1,6 @@
 /** `watch` notices faults in which no process exits. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { clock } from "../../src/manager/compose.ts";
 import { cephAdapter } from "../conformance/adapters/ceph.ts";
 import { dynamicZooKeeper } from "../conformance/adapters/zookeeper.ts";

@@ -3,7 +3,7 @@
  * shell verifies the results.
  */
 import assert from "node:assert/strict";
-import { until, zkServe } from "../../lab/mod.ts";
+import { until, zkServe } from "../hosts/mod.ts";
 import { furtherStep, furtherTest } from "./scope.ts";
 import { editLog, OPTIONS, startAndFail, THREE, writer } from "./zookeeper_field_kit.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Lab, SMALL_JVM } from "../../lab/mod.ts";
+import { type Lab, SMALL_JVM } from "../hosts/mod.ts";
 import { DATA } from "./zookeeper_kit.ts";
 
 export const THREE = ["n1", "n2", "n3"];

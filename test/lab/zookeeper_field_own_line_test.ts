@@ -1,6 +1,6 @@
 /** Ensembles whose servers have a wildcard in their own lines, on hosts whose own names resolve to 127.0.1.1. */
 import assert from "node:assert/strict";
-import { SMALL_JVM, until, zkServe, zkWord } from "../../lab/mod.ts";
+import { SMALL_JVM, until, zkServe, zkWord } from "../hosts/mod.ts";
 import { beginZooKeeper, TheirZooKeeper } from "./adopt_zookeeper.ts";
 import { furtherTest } from "./scope.ts";
 import { THREE } from "./zookeeper_field_kit.ts";

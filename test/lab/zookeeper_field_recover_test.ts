@@ -1,6 +1,6 @@
 /** `recover` restores a complete ZooKeeper ensemble, although the servers still have data directories. */
 import assert from "node:assert/strict";
-import { zkServe, zkShell } from "../../lab/mod.ts";
+import { zkServe, zkShell } from "../hosts/mod.ts";
 import { furtherTest } from "./scope.ts";
 import { editLog, OPTIONS, startAndFail, THREE } from "./zookeeper_field_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";

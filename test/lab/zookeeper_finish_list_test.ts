@@ -1,6 +1,6 @@
 /** An operator follows the printed procedure that finishes an interrupted change of a static list. */
 import assert from "node:assert/strict";
-import { until, zkServe } from "../../lab/mod.ts";
+import { until, zkServe } from "../hosts/mod.ts";
 import { furtherTest } from "./scope.ts";
 import { editLog, OPTIONS, THREE } from "./zookeeper_field_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";

@@ -1,6 +1,6 @@
 /** Whatever a host's zoo.cfg says about a first start, its server joins the ensemble, and never serves alone. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";

@@ -1,6 +1,6 @@
 /** Faults that a running ZooKeeper server hides, and its start on an empty disk. */
 import assert from "node:assert/strict";
-import { installTls, TLS_CLASSES } from "../../lab/mod.ts";
+import { installTls, TLS_CLASSES } from "../hosts/mod.ts";
 import { furtherTest } from "./scope.ts";
 import { THREE } from "./zookeeper_field_kit.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";

@@ -3,7 +3,7 @@
  * results.
  */
 import assert from "node:assert/strict";
-import { SMALL_JVM, zkServe } from "../../lab/mod.ts";
+import { SMALL_JVM, zkServe } from "../hosts/mod.ts";
 import { THREE } from "./adopt_kit.ts";
 import { TheirZooKeeper } from "./adopt_zookeeper.ts";
 import { furtherTest } from "./scope.ts";

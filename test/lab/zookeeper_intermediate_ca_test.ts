@@ -1,6 +1,6 @@
 /** Servers whose clients need TLS have certificates of an intermediate CA, and trust only the root. */
 import assert from "node:assert/strict";
-import { TLS_CLASSES } from "../../lab/mod.ts";
+import { TLS_CLASSES } from "../hosts/mod.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
-import { type Lab, labUp, SMALL_JVM, zkMode, zkWord, type ZooKeeperVersion } from "../../lab/mod.ts";
+import { type Lab, labUp, SMALL_JVM, zkMode, zkWord, type ZooKeeperVersion } from "../hosts/mod.ts";
 import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { type Client, Managed } from "./managed.ts";
 

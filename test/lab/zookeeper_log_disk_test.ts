@@ -4,7 +4,7 @@
  * then bring it up to date.
  */
 import assert from "node:assert/strict";
-import { provide } from "../../lab/setup.ts";
+import { provide } from "../hosts/setup.ts";
 import { furtherStep, long, variants } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 

@@ -1,8 +1,8 @@
 /** Servers of ZooKeeper 3.9.6 or later, whose addresses are DNS names, need their IP addresses in their certificates. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { TLS_CLASSES, zkServe } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
+import { TLS_CLASSES, zkServe } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";

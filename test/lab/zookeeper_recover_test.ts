@@ -5,7 +5,7 @@
  * fenced.
  */
 import assert from "node:assert/strict";
-import { until, zkWord } from "../../lab/mod.ts";
+import { until, zkWord } from "../hosts/mod.ts";
 import { mustHaveRefusal } from "./refusals.ts";
 import { variants } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";

@@ -1,6 +1,6 @@
 /** `recover` and `restore` from data whose newest snapshot is corrupt, and whose clients had sessions. */
 import assert from "node:assert/strict";
-import { loggedIn, SMALL_JVM, zkServe } from "../../lab/mod.ts";
+import { loggedIn, SMALL_JVM, zkServe } from "../hosts/mod.ts";
 import { furtherTest, rotating } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 import { DAMAGED_COPY } from "../../plugins/zookeeper/check/damage.ts";

@@ -1,7 +1,7 @@
 /** Static ensembles that others built get out of trouble by doing what each refusal says. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { SMALL_JVM, until, zkMode, zkServe } from "../../lab/mod.ts";
+import { SMALL_JVM, until, zkMode, zkServe } from "../hosts/mod.ts";
 import { TheirZooKeeper } from "./adopt_zookeeper.ts";
 import { startTool } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

@@ -3,11 +3,11 @@
  * the reverse lookup of 127.0.0.1 gives `localhost`.
  */
 import assert from "node:assert/strict";
-import { cached } from "../../lab/later.ts";
-import { fromMaven } from "../../lab/maven.ts";
-import { until } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
-import { provide } from "../../lab/setup.ts";
+import { cached } from "../hosts/later.ts";
+import { fromMaven } from "../hosts/maven.ts";
+import { until } from "../hosts/mod.ts";
+import { sh } from "../hosts/process.ts";
+import { provide } from "../hosts/setup.ts";
 import { verifiedNames } from "../../plugins/zookeeper/certs/verified_names.ts";
 import { furtherTest } from "./scope.ts";
 

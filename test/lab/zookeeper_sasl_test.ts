@@ -4,7 +4,7 @@
  * and unit tests cover the login in every run.
  */
 import assert from "node:assert/strict";
-import { loggedIn, SMALL_JVM, zkShellWith } from "../../lab/mod.ts";
+import { loggedIn, SMALL_JVM, zkShellWith } from "../hosts/mod.ts";
 import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { furtherTest } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";

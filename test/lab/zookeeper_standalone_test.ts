@@ -1,6 +1,6 @@
 /** Servers that ran standalone, and were stopped and corrected before Quorate saw them: https://github.com/sleighzy/ansible-zookeeper/issues/26 */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";

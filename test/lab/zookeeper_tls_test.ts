@@ -4,7 +4,7 @@
  * restarts in every run.
  */
 import assert from "node:assert/strict";
-import { byTls, installTls, loggedIn, SMALL_JVM, TLS_CLASSES, zkShellWith } from "../../lab/mod.ts";
+import { byTls, installTls, loggedIn, SMALL_JVM, TLS_CLASSES, zkShellWith } from "../hosts/mod.ts";
 import { furtherTest } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 

@@ -1,6 +1,6 @@
 /** An ensemble is adopted while one of its servers is down, and so cannot say whose data it has. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until } from "../hosts/mod.ts";
 import { Manager } from "../explore/manager.ts";
 import { programAt } from "../explore/program.ts";
 import { simplest } from "../explore/scenario.ts";

@@ -6,9 +6,9 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { cached, debianPackages, laterZooKeeper, repacked, until } from "../../lab/mod.ts";
+import { cached, debianPackages, laterZooKeeper, repacked, until } from "../hosts/mod.ts";
 import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
-import { setup } from "../../lab/setup.ts";
+import { setup } from "../hosts/setup.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const ELECTIONS = 7;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash, createHmac, createPrivateKey, pbkdf2Sync, X509Certificate } from "node:crypto";
 import { fileURLToPath } from "node:url";
-import { must } from "../../lab/process.ts";
+import { must } from "../hosts/process.ts";
 import { hexOf, intOf, type MockKafka, mockKafka, onNode } from "../local/kafka-kraft/mock_kafka.ts";
 import { tempFolder } from "../unit/temp_folder.ts";
 

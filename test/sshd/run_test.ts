@@ -15,7 +15,7 @@ import {
   until,
 } from "./sshd.ts";
 import type { Fleet } from "../../src/model/fleet.ts";
-import { within } from "../../lab/process.ts";
+import { within } from "../hosts/process.ts";
 
 /** A timeout so long that it never expires during a test. */
 const NEVER_MS = 3_600_000;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LabOptions } from "../../../lab/mod.ts";
+import type { LabOptions } from "../../hosts/mod.ts";
 import { cephMon } from "../../../plugins/ceph-mon/mod.ts";
 import { Monitors } from "../../lab/ceph_kit.ts";
 import { cephOptions } from "../../sim/subject.ts";

@@ -5,8 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { basename } from "node:path";
-import type { EtcdVersion } from "../../../lab/mod.ts";
-import { TLS } from "../../../lab/tls.ts";
+import type { EtcdVersion } from "../../hosts/mod.ts";
+import { TLS } from "../../hosts/tls.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { Site } from "../../lab/kit.ts";
 import { etcdOptions } from "../../sim/subject.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import type { KafkaVersion } from "../../../lab/mod.ts";
+import type { KafkaVersion } from "../../hosts/mod.ts";
 import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import { Controllers, kafkaOptions } from "../../lab/kafka_kit.ts";
 import { CombinedWithLoad, ControllersWithBroker } from "../../lab/kafka_load.ts";

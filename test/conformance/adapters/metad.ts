@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import metad from "../../../examples/metad/metad.ts";
-import { type Lab, labUp } from "../../../lab/mod.ts";
+import { type Lab, labUp } from "../../hosts/mod.ts";
 import { hostsRunning, type Judge, type Serving } from "../../drivers/driver.ts";
 import { Managed } from "../../lab/managed.ts";
 import type { Adapter } from "../adapter.ts";

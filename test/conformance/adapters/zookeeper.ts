@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { TLS_CLASSES, type ZooKeeperVersion } from "../../../lab/mod.ts";
+import { TLS_CLASSES, type ZooKeeperVersion } from "../../hosts/mod.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import { DATA, Ensemble } from "../../lab/zookeeper_kit.ts";
 import { zookeeperOptions } from "../../sim/subject.ts";

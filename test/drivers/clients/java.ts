@@ -4,8 +4,8 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { cached, type Lab, TLS_CLASSES } from "../../../lab/mod.ts";
-import { sh } from "../../../lab/process.ts";
+import { cached, type Lab, TLS_CLASSES } from "../../hosts/mod.ts";
+import { sh } from "../../hosts/process.ts";
 
 export const CHEAP_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:-PrintWarnings " +
   "-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { installContainers } from "../../../lab/containers.ts";
-import { cached, type Lab, laterEtcd, type Running, until } from "../../../lab/mod.ts";
-import { placeOf } from "../../../lab/place.ts";
-import { run, sh } from "../../../lab/process.ts";
-import { TLS } from "../../../lab/tls.ts";
+import { installContainers } from "../../hosts/containers.ts";
+import { cached, type Lab, laterEtcd, type Running, until } from "../../hosts/mod.ts";
+import { placeOf } from "../../hosts/place.ts";
+import { run, sh } from "../../hosts/process.ts";
+import { TLS } from "../../hosts/tls.ts";
 import { type Ran, THREE } from "../../drivers/driver.ts";
 import { EtcdDriver } from "../../drivers/etcd.ts";
 import type { EtcdFleet } from "../../fleets/etcd.ts";

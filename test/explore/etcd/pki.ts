@@ -1,10 +1,10 @@
 /**
- * Certificates as operators make them, at the paths of lab/tls.ts. Each CA and each host has its files in a folder of the lab.
+ * Certificates as operators make them, at the paths of test/hosts/tls.ts. Each CA and each host has its files in a folder of the lab.
  *
  * @module
  */
-import type { Lab } from "../../../lab/mod.ts";
-import { must, sh } from "../../../lab/process.ts";
+import type { Lab } from "../../hosts/mod.ts";
+import { must, sh } from "../../hosts/process.ts";
 
 /**
  * `shared`: all members use one certificate. `chain`: an intermediate CA signs, and the CA file has only the root. `separate`:

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { labUp } from "../../../lab/mod.ts";
+import { labUp } from "../../hosts/mod.ts";
 import { type Service, Skip, type Table } from "../types.ts";
 import { disksOf, EtcdCluster } from "./cluster.ts";
 import { allows, merged, tables } from "./set_ups.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { EtcdVersion } from "../../../lab/mod.ts";
-import { TLS } from "../../../lab/tls.ts";
+import type { EtcdVersion } from "../../hosts/mod.ts";
+import { TLS } from "../../hosts/tls.ts";
 import type { Scenario } from "../types.ts";
 import { PEER_CA, type Pki } from "./pki.ts";
 

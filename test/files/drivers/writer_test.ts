@@ -1,6 +1,6 @@
 /** Every test on hosts relies on this class to notice a lost write. */
 import assert from "node:assert/strict";
-import type { Running } from "../../../lab/process.ts";
+import type { Running } from "../../hosts/process.ts";
 import { Writer } from "../../drivers/writer.ts";
 
 /** The last line is incomplete, so it does not count as an acknowledged write. */

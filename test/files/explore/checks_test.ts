@@ -1,6 +1,6 @@
 /** Each check of `explore` can fail. The client's answers and Quorate's output are scripted. */
 import assert from "node:assert/strict";
-import type { Running } from "../../../lab/mod.ts";
+import type { Running } from "../../hosts/mod.ts";
 import { crash } from "../../../src/cli/process/uncaught_errors.ts";
 import { Writer } from "../../drivers/writer.ts";
 import * as check from "../../explore/checks.ts";

@@ -41,7 +41,7 @@ Deno.test("every test file is in one job of --long, of the search and, unless it
 });
 
 Deno.test("no source file is named like a test", () => {
-  assert.deepEqual(["src", "plugins", "scripts", "lab", "bench"].flatMap(filesIn).filter(isTest), []);
+  assert.deepEqual(["src", "plugins", "scripts", "test/hosts"].flatMap(filesIn).filter(isTest), []);
 });
 
 Deno.test("a missing program skips only the files that need it", () => {

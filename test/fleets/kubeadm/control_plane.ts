@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Lab, type Running, until } from "../../../lab/mod.ts";
+import { type Lab, type Running, until } from "../../hosts/mod.ts";
 import { write } from "../files.ts";
 import { providePrograms } from "./programs.ts";
 

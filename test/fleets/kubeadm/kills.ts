@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import type { Stages } from "./life.ts";
 import type { KubeadmSite } from "./site.ts";
 import { reportFigures } from "../../figures.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { THREE } from "../../lab/adopt_kit.ts";
 import { auditUntouched } from "../audit.ts";
 import { MANIFEST } from "./control_plane.ts";

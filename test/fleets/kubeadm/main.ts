@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { labUp, until } from "../../../lab/mod.ts";
+import { labUp, until } from "../../hosts/mod.ts";
 import { THREE } from "../../lab/adopt_kit.ts";
 import { MANIFEST } from "./control_plane.ts";
 import { kills } from "./kills.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { cached, laterEtcd } from "../../../lab/mod.ts";
-import { ONE_AT_A_TIME } from "../../../lab/later.ts";
-import { exists } from "../../../lab/place.ts";
-import { sh } from "../../../lab/process.ts";
+import { cached, laterEtcd } from "../../hosts/mod.ts";
+import { ONE_AT_A_TIME } from "../../hosts/later.ts";
+import { exists } from "../../hosts/place.ts";
+import { sh } from "../../hosts/process.ts";
 
 /** These versions must match root/etc/kubeadm.yaml. */
 const [KUBERNETES, ETCD_IMAGE] = ["1.34.3", "lab.invalid/etcd:3.5.30-0"];

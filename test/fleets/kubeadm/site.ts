@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { parseDocument } from "yaml";
-import { type Lab, type Running, until } from "../../../lab/mod.ts";
+import { type Lab, type Running, until } from "../../hosts/mod.ts";
 import { Theirs } from "../../lab/adopt_kit.ts";
 import { type Ran, startTool } from "../../lab/managed.ts";
 import { ControlPlane, MANIFEST } from "./control_plane.ts";

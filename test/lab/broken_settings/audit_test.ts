@@ -1,6 +1,6 @@
 /** One setting is wrong before the first start, and `audit --from` must report the result. `TEST_SEED` draws other mistakes. */
 import assert from "node:assert/strict";
-import { type Lab, labUp, until } from "../../../lab/mod.ts";
+import { type Lab, labUp, until } from "../../hosts/mod.ts";
 import { runSeed } from "../../seed.ts";
 import { runTool } from "../managed.ts";
 import { furtherTest } from "../scope.ts";

@@ -1,5 +1,5 @@
 /** Each service as an operator installs it, up to its first start. The shell texts run on a host, with its `$name` and `$id`. */
-import { type LabHost, type LabOptions, SMALL_JVM, TLS_CLASSES } from "../../../lab/mod.ts";
+import { type LabHost, type LabOptions, SMALL_JVM, TLS_CLASSES } from "../../hosts/mod.ts";
 import type { Settings } from "./draw.ts";
 
 export interface Installation {

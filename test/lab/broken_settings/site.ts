@@ -1,5 +1,5 @@
 /** Installs a service by hand on the hosts of a lab, and reports the state of its members. */
-import { type Lab, until } from "../../../lab/mod.ts";
+import { type Lab, until } from "../../hosts/mod.ts";
 import type { Settings } from "./draw.ts";
 import type { Installation } from "./services.ts";
 

@@ -1,7 +1,7 @@
 /** Two OSDs on the hosts of the first monitors. A write needs both. */
-import { monitorsByHand } from "../../../lab/ceph/by_hand.ts";
-import { createOsds } from "../../../lab/ceph/osds.ts";
-import type { Lab } from "../../../lab/mod.ts";
+import { monitorsByHand } from "../../hosts/ceph/by_hand.ts";
+import { createOsds } from "../../hosts/ceph/osds.ts";
+import type { Lab } from "../../hosts/mod.ts";
 import { Monitors } from "../ceph_kit.ts";
 import { type Application, FIRST, found, LAST, newList, Operator, unwrapped, WAIT_MS } from "./operator.ts";
 

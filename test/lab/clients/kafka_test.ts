@@ -1,5 +1,5 @@
 /** Two brokers, of which only the first is on a host under `nodes:`. A write needs both. */
-import { BROKER_PROPERTIES, startBroker } from "../../../lab/kafka/broker.ts";
+import { BROKER_PROPERTIES, startBroker } from "../../hosts/kafka/broker.ts";
 import { Controllers } from "../kafka_kit.ts";
 import { type Application, FIRST, LAST, newList, Operator } from "./operator.ts";
 

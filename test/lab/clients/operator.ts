@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { editConfig, type Managed, mustExit, type Ran } from "../managed.ts";
 
 export const FIRST: readonly string[] = ["n1", "n2", "n3"];

@@ -1,8 +1,8 @@
 /** Debian's Patroni with PostgreSQL on the hosts of the first etcd members. Runs the example of docs/clients.md. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import type { Lab } from "../../../lab/mod.ts";
-import { operatorShell } from "../../../lab/operator_shell.ts";
+import type { Lab } from "../../hosts/mod.ts";
+import { operatorShell } from "../../hosts/operator_shell.ts";
 import { shellOf } from "../../docs.ts";
 import { Site } from "../kit.ts";
 import { type Application, FIRST, found, LAST, newList, Operator, WAIT_MS } from "./operator.ts";

@@ -1,7 +1,7 @@
 /** Two instances of an application compete for a lock, on hosts that are not in the config. */
 import assert from "node:assert/strict";
-import type { Lab } from "../../../lab/mod.ts";
-import lockHolder from "../../../lab/zookeeper/lock_holder.py" with { type: "text" };
+import type { Lab } from "../../hosts/mod.ts";
+import lockHolder from "../../hosts/zookeeper/lock_holder.py" with { type: "text" };
 import { Ensemble } from "../zookeeper_kit.ts";
 import { type Application, FIRST, LAST, newList, Operator } from "./operator.ts";
 

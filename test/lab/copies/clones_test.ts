@@ -1,6 +1,6 @@
 /** Machines are cloned beside a running cluster. The clones' config has the same service name, and uses the same manager. */
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { Monitors } from "../ceph_kit.ts";
 import { Controllers } from "../kafka_kit.ts";
 import { Site } from "../kit.ts";

@@ -1,7 +1,7 @@
 /** Types the commands of docs/failover.md. n1 to n3 are the first site, and n4 is the standby site. */
 import assert from "node:assert/strict";
-import { quorateCommand } from "../../../lab/executable.ts";
-import { until } from "../../../lab/mod.ts";
+import { quorateCommand } from "../../hosts/executable.ts";
+import { until } from "../../hosts/mod.ts";
 import { quote } from "../../../src/playbook/dsl/render.ts";
 import { shellOf } from "../../docs.ts";
 import { Site } from "../kit.ts";

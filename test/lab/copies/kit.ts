@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { provide } from "../../../lab/setup.ts";
-import { must } from "../../../lab/process.ts";
+import { provide } from "../../hosts/setup.ts";
+import { must } from "../../hosts/process.ts";
 import { Monitors } from "../ceph_kit.ts";
 import { Controllers } from "../kafka_kit.ts";
 import type { Managed } from "../managed.ts";

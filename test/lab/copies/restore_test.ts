@@ -1,7 +1,7 @@
 /** Production's backup is restored on other hosts: first as a rehearsal, and then after the loss of production's site. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { Site } from "../kit.ts";
 import { configOf, isRetired } from "../machines/kit.ts";
 import { editConfig, THREE } from "../managed.ts";

@@ -1,6 +1,6 @@
 /** One config file follows a service across three sites, each with one host. The operator does what the screens say. */
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import type { Message } from "../../../src/alerts/message.ts";
 import { Site } from "../kit.ts";
 import { configOf, isRetired } from "../machines/kit.ts";

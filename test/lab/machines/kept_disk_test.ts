@@ -1,6 +1,6 @@
 /** A system is reinstalled while its data disk is kept, and a host is replaced during its maintenance. */
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { eachService, KILL, onHosts, PATIENCE_MS, write } from "../each_service.ts";
 import { Site } from "../kit.ts";
 import { type Managed, THREE } from "../managed.ts";

@@ -3,7 +3,7 @@
  * a host that is not a member.
  */
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { Bystander } from "../bystander.ts";
 import { Monitors } from "../ceph_kit.ts";
 import { Site } from "../kit.ts";

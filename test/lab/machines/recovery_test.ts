@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { Monitors } from "../ceph_kit.ts";
 import { Site } from "../kit.ts";
 import { furtherTest } from "../scope.ts";

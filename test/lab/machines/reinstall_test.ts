@@ -1,6 +1,6 @@
 /** A host is reinstalled in set-ups that life_test.ts does not have. */
 import assert from "node:assert/strict";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { Monitors } from "../ceph_kit.ts";
 import { cluster, tls } from "../certs_etcd_kit.ts";
 import { CombinedNodes } from "../kafka_combined_kit.ts";

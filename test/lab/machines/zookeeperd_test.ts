@@ -1,6 +1,6 @@
 /** Debian's zookeeperd has an init script and a static list, and starts a standalone server on each new host. */
 import assert from "node:assert/strict";
-import { until, zkWord } from "../../../lab/mod.ts";
+import { until, zkWord } from "../../hosts/mod.ts";
 import { setUpZooKeeper } from "../../fleets/zookeeper.ts";
 import { editConfig, policy, THREE } from "../managed.ts";
 import { furtherTest } from "../scope.ts";

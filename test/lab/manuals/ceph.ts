@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { dataOf, mustBeInQuorum } from "../../../lab/ceph/witness.ts";
-import { type LabOptions, labUp } from "../../../lab/mod.ts";
+import { dataOf, mustBeInQuorum } from "../../hosts/ceph/witness.ts";
+import { type LabOptions, labUp } from "../../hosts/mod.ts";
 import { Monitors } from "../ceph_kit.ts";
 import { DOMAIN, Manual, STEP_MS, textOf } from "./manual.ts";
 

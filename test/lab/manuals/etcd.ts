@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { EtcdVersion } from "../../../lab/mod.ts";
+import type { EtcdVersion } from "../../hosts/mod.ts";
 import { Site } from "../kit.ts";
 import { DOMAIN, Manual, STEP_MS, textOf } from "./manual.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 import { dirname } from "node:path";
-import { type KafkaVersion, type Lab, labUp, until } from "../../../lab/mod.ts";
+import { type KafkaVersion, type Lab, labUp, until } from "../../hosts/mod.ts";
 import { SAMPLES } from "../../unit/kafka-kraft/samples.ts";
 import { SMALL_NODE } from "../kafka_combined_kit.ts";
 import { Controllers, type Layout } from "../kafka_kit.ts";

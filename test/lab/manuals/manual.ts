@@ -6,7 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import type { Lab } from "../../../lab/mod.ts";
+import type { Lab } from "../../hosts/mod.ts";
 import { type AdoptedConfig, type Managed, mustExit, runTool, writeSshConfig } from "../managed.ts";
 
 export const DOMAIN = "example.test";

@@ -5,7 +5,7 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import { labUp, SMALL_JVM, zkServe, type ZooKeeperVersion } from "../../../lab/mod.ts";
+import { labUp, SMALL_JVM, zkServe, type ZooKeeperVersion } from "../../hosts/mod.ts";
 import { Ensemble } from "../zookeeper_kit.ts";
 import { DOMAIN, Manual, numberOf, textOf } from "./manual.ts";
 

@@ -1,5 +1,5 @@
 /** Each service as a cluster that has formed, has data, and authenticates its peers. */
-import { SMALL_JVM, TLS_CLASSES } from "../../../lab/mod.ts";
+import { SMALL_JVM, TLS_CLASSES } from "../../hosts/mod.ts";
 import * as plain from "../broken_settings/services.ts";
 
 export interface Cluster extends plain.Installation {

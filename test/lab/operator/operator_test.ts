@@ -5,9 +5,9 @@
  * `TEST_SEED` draws other faults. `UPDATE_GOLDEN=1` records the screens in test/golden/outages.
  */
 import assert from "node:assert/strict";
-import { labUp, until } from "../../../lab/mod.ts";
-import { type OperatorShell, operatorShell } from "../../../lab/operator_shell.ts";
-import { provide } from "../../../lab/setup.ts";
+import { labUp, until } from "../../hosts/mod.ts";
+import { type OperatorShell, operatorShell } from "../../hosts/operator_shell.ts";
+import { provide } from "../../hosts/setup.ts";
 import { runSeed } from "../../seed.ts";
 import { Site } from "../broken_settings/site.ts";
 import { chosenJobs, furtherTest, option } from "../scope.ts";

@@ -5,9 +5,9 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { quorateCommand } from "../../../lab/executable.ts";
-import type { Lab } from "../../../lab/mod.ts";
-import { mongodbLab } from "../../../lab/mongodb.ts";
+import { quorateCommand } from "../../hosts/executable.ts";
+import type { Lab } from "../../hosts/mod.ts";
+import { mongodbLab } from "../../hosts/mongodb.ts";
 import { editConfig, environment, mustExit, policy, THREE } from "../managed.ts";
 import { furtherTest } from "../scope.ts";
 

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { until } from "../../../lab/mod.ts";
+import { until } from "../../hosts/mod.ts";
 import { emptyFolder, unreachable } from "../../files/cli/run.ts";
 import { monitor } from "./monitor.ts";
 

@@ -1,6 +1,6 @@
 /** What `check` reports about secrets, with the permissions of the executable. */
 import assert from "node:assert/strict";
-import { builtBundle } from "../../../lab/executable.ts";
+import { builtBundle } from "../../hosts/executable.ts";
 import { permissions } from "../../../scripts/compile/permissions.ts";
 import { type Ran, run } from "../../exe/kit.ts";
 import { Author, configOf } from "../../files/authoring/load/author.ts";

@@ -1,6 +1,6 @@
 /** The completion script of each shell runs in that shell. */
 import assert from "node:assert/strict";
-import { builtBundle } from "../../../lab/executable.ts";
+import { builtBundle } from "../../hosts/executable.ts";
 import { run } from "../../exe/kit.ts";
 import { inFolder, unreachable } from "../../files/cli/run.ts";
 

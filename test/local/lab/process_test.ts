@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "../../../lab/process.ts";
+import { spawn } from "../../hosts/process.ts";
 
 Deno.test("the end of a program is seen although its input stays open", async () => {
   const input = new TransformStream<Uint8Array<ArrayBuffer>>();

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { type EtcdVersion, etcdVersion, type Lab, labUp } from "../../../lab/mod.ts";
+import { type EtcdVersion, etcdVersion, type Lab, labUp } from "../../hosts/mod.ts";
 import { listOf, objectOf, parseJson } from "../../../plugins/etcd/check/json.ts";
 
 const DATA = "/var/lib/etcd/default";

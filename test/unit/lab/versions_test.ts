@@ -1,6 +1,6 @@
 /** Tests which etcd versions a test host can run, and where each version comes from. */
 import assert from "node:assert/strict";
-import { etcdVersion, laterEtcd } from "../../../lab/versions.ts";
+import { etcdVersion, laterEtcd } from "../../hosts/versions.ts";
 
 Deno.test("the lab maps a minor version to its newest pinned patch, and accepts exact versions from 3.5 on", () => {
   const names = ["3.4", "3.5", "3.6", "3.7", "3.5.12", "3.6.0"].map((text) =>

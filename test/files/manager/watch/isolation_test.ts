@@ -1,6 +1,6 @@
 /** Under `watch`, a service that is slow or flaps does not delay another service on the same host. */
 import assert from "node:assert/strict";
-import { until } from "../../../../lab/process.ts";
+import { until } from "../../../hosts/process.ts";
 import { parseConfig } from "../../../../src/config/read.ts";
 import { nodeChecks } from "../../../../src/engine/facts/node_checks.ts";
 import { clock, compose, type Composed } from "../../../../src/manager/compose.ts";

@@ -3,7 +3,7 @@
  * page.
  */
 import assert from "node:assert/strict";
-import { builtBundle } from "../../../../lab/executable.ts";
+import { builtBundle } from "../../../hosts/executable.ts";
 
 const root = new URL("../../../../", import.meta.url).pathname;
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { until } from "../../../../lab/process.ts";
+import { until } from "../../../hosts/process.ts";
 import { downloadCopy, listCopies } from "../../../../src/features/backup/copies.ts";
 import { localBackups, readRecord } from "../../../../src/features/backup/records.ts";
 import type { SnapshotFile } from "../../../../src/model/store.ts";

@@ -11,7 +11,7 @@
 const OPENING_WORDS: ReadonlySet<string> = new Set(
   ("a add adding alerts all allow an another any approval backups bring change changes check choose compact compare copy correct " +
     "create decide delete do each either enable end new waiting " +
-    "every find finish first fix follow for free give identify if in inspect install it its keep large leave let list look lower make member " +
+    "every find finish first fix follow for free give identify if in inspect install it its keep large leave let list log look lower make member " +
     "members mount move never no none nothing on once one only open probably put raise read remove removing renew repair replace restart " +
     "restarting restore run see set start starting stop stopping take the there these this to too two unknown unless unmask update " +
     "upgrade use wait when with without write").split(" "),

@@ -72,7 +72,7 @@ const PROPOSALS = 2n ** 65n;
  * a store that has only accepted it, which is ahead of a store without it. Of two accepted writes the later
  * proposal wins, as in Ceph, because the earlier proposal may have reached no majority.
  */
-function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "why"> {
+function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "revision" | "complete" | "why"> {
   const [, last, proposal] = LOG_END_LINE.exec(outputOf(asked) ?? "") ?? [];
   if (last === undefined) return noLogEnd(asked, "the last commit in the monitor's store cannot be read");
   const more = proposal === undefined ? "" : `, and one more accepted (proposal ${proposal})`;
@@ -81,5 +81,6 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "w
     // Count the store even if it is not the store in the latch, because it may be the newest of all.
     complete: true,
     log: { term: 0n, index: BigInt(last) * PROPOSALS + accepted, called: `version ${last}${more}` },
+    revision: BigInt(last),
   };
 }

@@ -90,7 +90,7 @@ releaseTest("after a failover, clients get neither a rehearsal nor the old site"
       await site.serving("n2");
       assert.match(
         await status(),
-        /original serves again on n2 .* first find out which side the clients use/,
+        /original serves again on n2 .* Next First find out which side the clients use/,
       );
       await until("the alert about the original", async () => {
         await site.applied(production);

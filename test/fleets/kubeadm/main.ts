@@ -47,6 +47,6 @@ Deno.test("if the image cannot be pulled, audit quotes the kubelet and offers no
   const { out, err } = await site.quorate("audit", "--from", "n1");
   const screen = (out + err).replaceAll(/[\s|]+/g, " ");
   assert.match(screen, / Log .*failed to pull/);
-  assert.match(screen, / Next Fix /);
+  assert.match(screen, / Next Read the rest of the log /);
   assert.doesNotMatch(screen, /quorate (recover|restore)/);
 });

@@ -101,10 +101,14 @@ export function withSetAsideData(input: Input, ways: readonly CandidateWay[]): r
   if (data === undefined) return ways;
   const way = wayBack(input, data);
   if (!isBeforeBackups(input, data.aside.clusterId, data.changedMs)) return [...ways, way];
-  // Whether this option may still bring back the data that the members used last.
-  const keepsNewerData = ({ rung, source }: CandidateWay): boolean =>
-    rung === "start" || rung === "recover" || source === "database";
   return [...ways.filter(keepsNewerData), way, ...ways.filter((other) => !keepsNewerData(other))];
+}
+
+/** Whether this option may still bring back the data that the members used last. */
+function keepsNewerData({ rung, source, action }: CandidateWay): boolean {
+  const hasNoData = action.kind === "liftObjections" &&
+    action.objections.some(({ reason }) => reason?.kind === "noData");
+  return !hasNoData && (rung === "start" || rung === "recover" || source === "database");
 }
 
 function wayBack(input: Input, data: SetAsideData): CandidateWay {

@@ -25,7 +25,7 @@ export const deno = (path: string, ...args: readonly string[]): string[] => [
 /** The command line of the executable that `QUORATE` names, or else of the source, on the same Deno as the compared programs. */
 export function quorate(...args: readonly string[]): string[] {
   const executable = Deno.env.get("QUORATE");
-  return executable === undefined ? deno("../src/main.ts", ...args) : [executable, ...args];
+  return executable === undefined ? deno("../../src/main.ts", ...args) : [executable, ...args];
 }
 
 /** The command line of this version, or of the source in another `tree` with that tree's own imports. */
@@ -53,7 +53,8 @@ export async function shippedOf(tree: string, folder: string): Promise<readonly 
 }
 
 /** Builds the bundle of this tree in the lab's folder. */
-export const shipped = (lab: Lab): Promise<readonly string[]> => shippedOf(file(".."), `${lab.dir}/quorate`);
+export const shipped = (lab: Lab): Promise<readonly string[]> =>
+  shippedOf(file("../.."), `${lab.dir}/quorate`);
 
 /** Downloads the imports of another tree. Throws with Deno's output if that fails. */
 export async function warmTree(tree: string): Promise<void> {

@@ -137,13 +137,14 @@ export function afterOwnCluster({ seen, request }: RuleInput, change: Change): R
   const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";
   if (!joins) return undefined;
   const node = change.node.name;
-  const { join, impostor, data } = seen.nodes[node] ?? {};
+  const { join, impostor, data, process } = seen.nodes[node] ?? {};
   if (!join?.servedAlone && impostor !== "joiner") return undefined;
   // A process with another role keeps that data in place, until an operator has moved it.
   if (request?.do === "retry" && impostor !== "joiner") return undefined;
+  const state = process === "no" ? "so Quorate has stopped it" : "and its process may still run";
   return {
     rule: "S3",
-    evidence: `${servedAloneText(node)}, so Quorate has stopped it. ` +
+    evidence: `${servedAloneText(node)}, ${state}. ` +
       `Clients may have written to that cluster; its data is in ${
         join?.keptIn ?? data?.place?.dataPath
       } on ${node}`,

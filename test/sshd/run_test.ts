@@ -20,6 +20,9 @@ import { within } from "../hosts/process.ts";
 /** A timeout so long that it never expires during a test. */
 const NEVER_MS = 3_600_000;
 
+/** The kernel accepts connections for it, and nothing is ever sent. No test waits for one, because a client may give up first. */
+const silentServer = () => Deno.listen({ hostname: "127.0.0.1", port: 0 });
+
 bothClients.test("a script's exit code and streams come back as they are", async ({ fleet }) => {
   const reply = await fleet.run("n", "echo out; echo err >&2; exit 7", { timeoutMs });
   assert.deepEqual(exited(reply), { code: 7, stdout: "out\n", stderr: "err\n" });
@@ -184,9 +187,8 @@ bothClients.test(
 );
 
 Deno.test("a host that is silent, refuses or cannot be resolved is reported as unreachable, with the reason", async () => {
-  using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  const port = silent.addr.transport === "tcp" ? silent.addr.port : 0;
-  const hold = silent.accept();
+  using silent = silentServer();
+  const { port } = silent.addr;
   await using fleet = fleetOf([
     { name: "silent", host: "127.0.0.1", ssh: { port, connectTimeoutMs: 300 } },
     { name: "refusing", host: "127.0.0.1", ssh: { port: freePort() } },
@@ -204,7 +206,6 @@ Deno.test("a host that is silent, refuses or cannot be resolved is reported as u
     assert.match(reply.trouble.detail, detail);
     assert.notEqual(reply.trouble.unblock, "");
   }
-  (await hold).close();
 });
 
 bothClients.test("a host that is too slow to log in is reported with the setting that waits longer", async ({ sshd }) => {
@@ -220,9 +221,8 @@ Deno.test("running a script on an unknown target throws", async () => {
 });
 
 bothClients.test("closing the fleet ends running scripts and pending connections at once", async ({ sshd }) => {
-  using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  const port = silent.addr.transport === "tcp" ? silent.addr.port : 0;
-  const hold = silent.accept();
+  using silent = silentServer();
+  const { port } = silent.addr;
   const fleet: Fleet = fleetOf([
     { name: "n", host: "127.0.0.1", ssh: sshd.ssh },
     { name: "silent", host: "127.0.0.1", ssh: { port, connectTimeoutMs: NEVER_MS } },
@@ -233,7 +233,6 @@ bothClients.test("closing the fleet ends running scripts and pending connections
   const replies = await within(fleet.close().then(() => Promise.all([running, opening])), timeoutMs);
   assert.deepEqual(replies?.map(({ kind }) => kind), ["lost", "unreachable"]);
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "unreachable");
-  (await hold).close();
 });
 
 builtIn.test("the number of connections that are opened at a time is limited", async ({ sshd }) => {
@@ -266,10 +265,13 @@ async function doorTo(
   sshd: Sshd,
   first: (from: Socket, came: number) => boolean,
 ): Promise<AsyncDisposable & { readonly ssh: SshSettings; came: number }> {
+  const sockets: Socket[] = [];
   const door = createServer((from) => {
+    sockets.push(from);
     from.on("error", () => {});
     if (first(from, ++opened.came)) return;
     const to = connectTcp({ host: "127.0.0.1", port: sshd.port }).on("error", () => {});
+    sockets.push(to);
     from.pipe(to).pipe(from);
   });
   await new Promise<void>((resolve) => door.listen(0, "127.0.0.1", resolve));
@@ -282,6 +284,8 @@ async function doorTo(
     ssh: { port: address.port, knownHosts: [known] },
     came: 0,
     async [Symbol.asyncDispose]() {
+      // The server closes only after all its connections.
+      for (const socket of sockets) socket.destroy();
       await new Promise((resolve) => door.close(resolve));
     },
   };

@@ -37,6 +37,8 @@ export interface Job {
    * If the runner is root, it starts this job as an ordinary user. Another job runs the tests that need root.
    */
   readonly dropsRoot?: true;
+  /** A job that runs longer is stopped, and fails. */
+  readonly limitSeconds?: number;
 }
 
 interface Group {
@@ -44,6 +46,9 @@ interface Group {
   readonly args: readonly string[];
   readonly files?: readonly string[];
 }
+
+/** For the jobs of the default run. The longest of them needs a quarter of this on a slow machine. */
+const limitSeconds = 20 * 60;
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 /** There are more jobs than cores, so V8's helper threads would only take turns with the other jobs. */
@@ -103,7 +108,12 @@ export const longTasks: readonly Job[] = [
 /** The two stages of `--release`. The prefixes keep a short job from being recorded as its long form. */
 export const releaseStages = (): readonly (readonly Job[])[] =>
   [
-    defaultRunOfGate().map((job): Job => ({ ...job, name: `default/${job.name}`, scope: "--release" })),
+    defaultRunOfGate().map((job): Job => ({
+      ...job,
+      name: `default/${job.name}`,
+      scope: "--release",
+      limitSeconds,
+    })),
     [
       ...jobsIn(gateOnHosts, "hosts", "release/"),
       ...jobsOf(gateInFull, true).map((job) => ({ ...job, name: `release/${job.name}` })),
@@ -161,7 +171,10 @@ function longestFirst(jobs: readonly Job[], prefix = ""): readonly Job[] {
  * whose names begin with it. Without names, all jobs are selected.
  */
 export function jobsOf(names: readonly string[], long = false): readonly Job[] {
-  if (!long) return longestFirst(merged(selected(names).filter((job) => !isLeftOut(job, names))));
+  if (!long) {
+    const jobs = merged(selected(names).filter((job) => !isLeftOut(job, names)));
+    return longestFirst(jobs.map((job) => ({ ...job, limitSeconds })));
+  }
   const isNamed = (job: Job): boolean => names.some((name) => job.name.startsWith(name));
   const tasks = longTasks.filter((job) => !searching.includes(job) || isNamed(job));
   const jobs = selected(names, tasks).map((job): Job =>

@@ -11,6 +11,7 @@ import { AS_ROOT, type Job, ONLY_LONG } from "./jobs.ts";
 import { ordinaryUser } from "./ordinary_user.ts";
 import { runnablePart } from "./programs.ts";
 import { type Counted, counted } from "./report.ts";
+import { limitTime, signalAll, textUntil } from "./time_limit.ts";
 
 export interface Ended extends Counted {
   readonly job: Job;
@@ -84,13 +85,7 @@ export async function stopAll(): Promise<void> {
   const pids = children.flatMap(([{ pid }, job]) =>
     job.level === "hosts" ? [pid] : [pid, ...descendantsOf(pid)]
   );
-  for (const pid of pids) {
-    try {
-      Deno.kill(pid, "SIGINT");
-    } catch {
-      // The process has just exited.
-    }
-  }
+  signalAll(pids, "SIGINT");
   await Promise.all(children.map(([child]) => child.status));
 }
 
@@ -130,8 +125,13 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   }).spawn();
   running.set(child, job);
   let hasFailedEarly = false;
-  const output = only ? "" : await outputOf(child, job, () => hasFailedEarly = true);
-  const { success } = await child.status;
+  // A single job shows its output, so whoever watches it can see where it hangs.
+  const limit = limitTime(child, only ? undefined : job.limitSeconds);
+  const printed = only ? "" : await outputOf(child, job, limit.outputEnd, () => hasFailedEarly = true);
+  const success = await limit.hasEndedInTime && (await child.status).success;
+  const output = await limit.hasEndedInTime
+    ? printed
+    : `${printed}\n\n${job.name} was stopped, because it did not end within ${job.limitSeconds} s.`;
   running.delete(child);
   const found = job.args[0] === "test"
     ? reportAt(`${base}.xml`)
@@ -194,11 +194,16 @@ function denoCommandOf({ name, args, files, scope }: Job, failed: readonly strin
  * Collects both streams of a child, without the lines of passed tests. A failed test is reported at once,
  * because its job may run for minutes.
  */
-async function outputOf(child: Deno.ChildProcess, job: Job, onFailure: () => void): Promise<string> {
+async function outputOf(
+  child: Deno.ChildProcess,
+  job: Job,
+  end: AbortSignal,
+  onFailure: () => void,
+): Promise<string> {
   const kept: string[] = [];
   const read = async (stream: ReadableStream<Uint8Array<ArrayBuffer>>): Promise<void> => {
     let rest = "";
-    for await (const piece of stream.pipeThrough(new TextDecoderStream())) {
+    for await (const piece of textUntil(end, stream)) {
       const lines = (rest + piece).split("\n");
       rest = lines.pop() ?? "";
       for (const line of lines) {

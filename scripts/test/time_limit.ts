@@ -1,0 +1,59 @@
+/**
+ * Keeps one job that hangs from holding up the whole run.
+ *
+ * @module
+ */
+import { descendantsOf } from "./process_tree.ts";
+
+export interface TimeLimit {
+  /** Settles when the process has ended. */
+  readonly hasEndedInTime: Promise<boolean>;
+  /** Aborts shortly after that, because a process that the job has left behind may keep its output open. */
+  readonly outputEnd: AbortSignal;
+}
+
+/**
+ * Interrupts the process after `seconds`, so that it can stop its hosts and name its running test. If it still runs
+ * `graceSeconds` later, it is killed with all its descendants.
+ */
+export function limitTime(child: Deno.ChildProcess, seconds?: number, graceSeconds = 30): TimeLimit {
+  let isLate = false;
+  const interrupt = (): void => {
+    isLate = true;
+    signalAll([child.pid], "SIGINT");
+  };
+  const kill = (): void => signalAll([child.pid, ...descendantsOf(child.pid)], "SIGKILL");
+  const timers = seconds === undefined
+    ? []
+    : [setTimeout(interrupt, seconds * 1000), setTimeout(kill, (seconds + graceSeconds) * 1000)];
+  const outputEnd = new AbortController();
+  const hasEndedInTime = child.status.then(() => {
+    timers.forEach((timer) => clearTimeout(timer));
+    AbortSignal.timeout(graceSeconds * 1000).addEventListener("abort", () => outputEnd.abort());
+    return !isLate;
+  });
+  return { hasEndedInTime, outputEnd: outputEnd.signal };
+}
+
+export function signalAll(pids: readonly number[], signal: Deno.Signal): void {
+  for (const pid of pids) {
+    try {
+      Deno.kill(pid, signal);
+    } catch {
+      // The process has just exited.
+    }
+  }
+}
+
+/** The text of a stream, until it closes or `end` aborts. */
+export async function* textUntil(
+  end: AbortSignal,
+  stream: ReadableStream<Uint8Array<ArrayBuffer>>,
+): AsyncGenerator<string> {
+  const reader = stream.getReader();
+  const decoder = new TextDecoder();
+  end.addEventListener("abort", () => reader.cancel());
+  for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+    yield decoder.decode(piece.value, { stream: true });
+  }
+}

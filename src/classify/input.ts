@@ -42,7 +42,7 @@ export interface Judge extends
 }
 
 /** Whether the plugin lacks this optional capability. */
-export const lacks = (judge: Judge & Partial<Pick<Service, Part | "lacks">>, part: Part): boolean =>
+export const lacks = (judge: Partial<Judge & Pick<Service, Part | "lacks">>, part: Part): boolean =>
   (part in judge && judge[part] === undefined) ||
   (part === "survey" && (judge.lacks?.recover.length ?? 0) > 0);
 type Part = "survey" | "cannotRestore";

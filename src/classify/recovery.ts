@@ -21,7 +21,7 @@ import { cannotBeginOn, type RecoveryOptions } from "../rules/recovery/s19_new_c
 import { judgeRecovery, type Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import { judgeRestore, type Restore } from "../rules/recovery/s19_restore.ts";
 import { readOnly } from "../rules/s23_paused.ts";
-import type { Input } from "./input.ts";
+import { type Input, lacks } from "./input.ts";
 import { objectionsToRunning } from "./objections.ts";
 
 interface Recovered {
@@ -44,7 +44,8 @@ export function chooseRecovery(
   wishes: RecoveryOptions,
   snapshot?: NewestSnapshot,
 ): Recovery | readonly Refusal[] {
-  return judgeRecovery(target, seen, withSnapshotCaveats(seen, disks, snapshot), wishes, service.withoutData);
+  const lastResorts = { withoutData: service.withoutData, lacksRestore: lacks(service, "cannotRestore") };
+  return judgeRecovery(target, seen, withSnapshotCaveats(seen, disks, snapshot), wishes, lastResorts);
 }
 
 /** Chooses the node to restore on, or refuses. `byDefault` is set if the operator has named no snapshot. */

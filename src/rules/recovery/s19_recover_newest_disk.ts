@@ -34,25 +34,32 @@ import { startsOf, testByStartText, toTestByStart } from "./s19_suspected_damage
 
 export type Recovery = FromDisk | Decided;
 
+/** What the plugin offers if no disk is usable. */
+interface LastResorts {
+  /** The plugin's own advice. */
+  readonly withoutData?: string | undefined;
+  readonly lacksRestore?: boolean;
+}
+
 /** The facts on which the decision about a recovery is based. */
 interface RecoveryFacts {
   readonly target: Target;
   readonly seen: Observation;
   readonly surveyed: Readonly<Record<string, Surveyed>>;
   readonly wishes: RecoveryOptions;
-  readonly withoutData: string | undefined;
+  readonly lastResorts: LastResorts;
 }
 
-/** Decides from one observation how to recover, or why not to. `withoutData`: the plugin's advice if no disk is usable. */
+/** Decides from one observation how to recover, or why not to. */
 export function judgeRecovery(
   target: Target,
   observed: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
   wishes: RecoveryOptions,
-  withoutData?: string,
+  lastResorts: LastResorts = {},
 ): Recovery | readonly Refusal[] {
   const seen = withStoredMembers(target, observed, surveyed, wishes.known);
-  const facts = { target, seen, surveyed, wishes, withoutData };
+  const facts = { target, seen, surveyed, wishes, lastResorts };
   const serving = servesNow(seen, wishes.known?.former, target.desired);
   if (serving !== undefined) return [serving];
   if (seen.conflicts.length > 0) return seen.conflicts;
@@ -71,7 +78,7 @@ export function judgeRecovery(
 
 /** Adds what would be refused after `--gone`, so that no operator gives up a host only to be refused for another reason. */
 function withLaterObjections(
-  { target, seen, surveyed, wishes, withoutData }: RecoveryFacts,
+  { target, seen, surveyed, wishes, lastResorts }: RecoveryFacts,
   observed: Observation,
   unknownHosts: readonly Refusal[],
 ): readonly Refusal[] {
@@ -86,7 +93,7 @@ function withLaterObjections(
   if (seen.state === "unknown") return unknownHosts;
   const gone = [...wishes.gone, ...toDeclareGone(unknownHosts)];
   if (gone.length === wishes.gone.length) return distinct(unknownHosts);
-  const afterwards = judgeRecovery(target, observed, surveyed, { ...wishes, gone }, withoutData);
+  const afterwards = judgeRecovery(target, observed, surveyed, { ...wishes, gone }, lastResorts);
   if ("kind" in afterwards) return distinct(unknownHosts);
   const needless = afterwards.filter(({ reason }) => reason?.kind === "enoughData");
   return distinct([...needless, ...unknownHosts, ...afterwards]);
@@ -97,7 +104,7 @@ function withLaterObjections(
  * newest disk.
  */
 function chooseDisk(facts: RecoveryFacts, hasStoredMembers: boolean): FromDisk | readonly Refusal[] {
-  const { target, seen, surveyed, wishes, withoutData } = facts;
+  const { target, seen, surveyed, wishes, lastResorts } = facts;
   // With `--gone`, the operator gives up a damaged disk although its log could be replayed.
   const usable = Object.entries(surveyed).filter(([node, disk]) =>
     !disk.replayable || !wishes.gone.includes(node)
@@ -109,7 +116,7 @@ function chooseDisk(facts: RecoveryFacts, hasStoredMembers: boolean): FromDisk |
   const [best] = current;
   if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) {
     const [database] = memberDatabases(seen, surveyed, wishes.gone, wishes.known?.former);
-    const refusal = noData(target, replaced, wishes.gone, database, withoutData);
+    const refusal = noData(target, replaced, wishes.gone, database, lastResorts);
     return [withTestFirst(refusal, toTestByStart(seen, wishes.known?.former))];
   }
   const newerDatabase = best && behindDatabase(seen, surveyed, wishes.gone, best, wishes.known?.former);
@@ -185,11 +192,11 @@ function withTestFirst(refusal: Refusal, suspects: readonly NodeFacts[]): Refusa
 
 /** The refusal if no disk has the current data. It lists the older sources, and leaves the choice to the operator. */
 function noData(
-  { service }: Target,
+  { service, desired }: Target,
   replaced: readonly Survivor[],
   gone: readonly string[],
   database: MemberDatabase | undefined,
-  withoutData: string | undefined,
+  { withoutData, lacksRestore }: LastResorts,
 ): Refusal {
   const fromDatabase = database && restoreArgs(service, gone, database.file);
   const orDatabase = database === undefined
@@ -206,24 +213,28 @@ function noData(
   ] as const;
   const [older] = replaced;
   if (older === undefined) {
-    const otherwise = withoutData === undefined ? ", or" : `. ${withoutData}. Otherwise`;
+    const bringBack = `bring a host back with its data${withoutData === undefined ? "" : `. ${withoutData}`}`;
+    const otherwise = withoutData === undefined ? ", or" : ". Otherwise";
+    const disks = desired.map(({ name }) => ({ kind: "dataMounted", node: name } as const));
     return {
       rule: "S19",
       evidence: "no disk holds usable data of the service",
-      unblock: `bring a host back with its data${otherwise} ${snapshot}${orDatabase}`,
+      unblock: lacksRestore ? bringBack : `${bringBack}${otherwise} ${snapshot}${orDatabase}`,
       reason: { kind: "noData" },
-      remedies: restores,
+      ...(lacksRestore ? adviceOf([], disks) : undefined) ?? { remedies: restores },
     };
   }
+  const goBack = { do: "again", args: ["--from", older.node.name] } as const;
+  const orSnapshot = lacksRestore ? "" : `, or ${snapshot}`;
   return {
     rule: "S19",
     evidence:
       `no readable disk holds the newest data of the service; ${older.node.name} holds data of cluster ` +
       `${older.clusterId}, which was replaced in an earlier recovery`,
     unblock:
-      `bring back a host that has the newest data, or ${snapshot}. To go back to the data from before that ` +
+      `bring back a host that has the newest data${orSnapshot}. To go back to the data from before that ` +
       `recovery instead, add --from ${older.node.name}${orDatabase}`,
     reason: { kind: "noData" },
-    remedies: [...restores, { do: "again", args: ["--from", older.node.name] }],
+    remedies: lacksRestore ? [goBack] : [...restores, goBack],
   };
 }

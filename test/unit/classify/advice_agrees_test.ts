@@ -94,6 +94,21 @@ Deno.test("recover offers --from for members that fail, although no run has reco
   });
 });
 
+Deno.test("recover without any data names restore only if the plugin has it", () => {
+  const seen = observed(
+    onAll((node) => ({ ...failed(node), data: { state: "empty", identity: "none", place } })),
+  );
+  const disks = onAll(() => ({ log: "none", answering: [] } as const));
+  const adviceFor = (cannotRestore?: () => undefined) => {
+    const found = chooseRecovery({ target: three, service: { cannotRestore } }, seen, disks, { gone: [] });
+    assert.ok(isRefused(found));
+    assert.equal(found[0]?.reason?.kind, "noData");
+    return JSON.stringify(found);
+  };
+  assert.match(adviceFor(() => undefined), /quorate restore/);
+  assert.doesNotMatch(adviceFor(undefined), /restore|snapshot/);
+});
+
 Deno.test("if all databases are behind their logs, no advice names a restore that is refused", () => {
   const seen = observed(
     onAll((node) => ({ ...failed(node), data: { state: "damaged", identity: idOf(node), place } })),

@@ -14,7 +14,7 @@ const NODE_TYPES = "npm:@types/node@24.19.5";
 const TEXT_IMPORTS = 'declare module "*" with { type: "text" } { const text: string; export default text; }';
 
 /** The executable is also checked alone, because only then must every refusal have advice; see src/cli/strict_refusals.ts. */
-const PROGRAMS = { all: "**/*.ts", executable: "src/main.ts" };
+const PROGRAMS = { all: ["**/*.ts"], executable: ["src/main.ts", "test/types/*.ts"] };
 
 const root = fileURLToPath(new URL("../", import.meta.url));
 const folder = `${root}node_modules/.cache/quorate/type-check`;
@@ -55,7 +55,7 @@ async function install(place: string, imports: Readonly<Record<string, string>>)
   return path;
 }
 
-function projectOf(files: string): object {
+function projectOf(files: readonly string[]): object {
   const own = Object.entries(config.imports).filter(([, path]) => path.startsWith("./"));
   return {
     compilerOptions: {
@@ -76,7 +76,7 @@ function projectOf(files: string): object {
       },
     },
     files: ["deno.d.ts"],
-    include: [`${root}${files}`],
+    include: files.map((pattern) => `${root}${pattern}`),
   };
 }
 

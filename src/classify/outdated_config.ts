@@ -13,12 +13,18 @@ import { departedEntries } from "../model/roster.ts";
 import { type Input, isDesired } from "./input.ts";
 import { isHostOf } from "./replaced_line.ts";
 
+/** The nodes of the config that have left the cluster, and the voters that have replaced them. */
+export interface Replacement {
+  readonly removed: readonly string[];
+  readonly present: readonly Member[];
+}
+
 type Outdated = Problem & Required<Pick<Problem, "nodes" | "unblock">> & {
   readonly members: readonly string[];
 };
 
-/** The advice is the config that matches the cluster. Undefined unless both signs of an outdated config are there. */
-export function outdatedConfig(input: Input): Outdated | undefined {
+/** Undefined unless both signs of an outdated config are there. */
+export function replacementSinceConfig(input: Input): Replacement | undefined {
   const { target, seen, judge: { claims } } = input;
   const { recordedMembers } = target;
   if (seen.state !== "held" || seen.conflicts.length > 0 || !claims || !recordedMembers) return undefined;
@@ -29,23 +35,37 @@ export function outdatedConfig(input: Input): Outdated | undefined {
     memberOn(seen, node.name) === undefined &&
     departedEntries(seen).some((entry) => isHostOf({ target, seen, service: { claims } }, entry, node))
   ).map(({ name }) => name);
-  if (unknown.length === 0 || nodes.length === 0) return undefined;
+  return unknown.length === 0 || nodes.length === 0 ? undefined : { removed: nodes, present: unknown };
+}
 
-  const [removed, present] = [nodes.join(", "), unknown.map(hostText).join(", ")];
+/** The advice is the config that matches the cluster. */
+export function outdatedConfig(input: Input): Outdated | undefined {
+  const replacement = replacementSinceConfig(input);
+  if (replacement === undefined) return undefined;
+  const { removed, present } = namesIn(replacement);
   return {
-    nodes,
-    members: unknown.map(({ id }) => id),
+    nodes: replacement.removed,
+    members: replacement.present.map(({ id }) => id),
     certainty: "probable",
     evidence:
       `the config is probably outdated: ${removed} has left the cluster, and the healthy voter ${present} ` +
       "was in no config that this management node has applied",
-    unblock:
-      `use the current config, or put ${present} in the place of ${removed}, under \`nodes:\` and \`members:\`. ` +
-      `If ${removed} is meant to return, keep both under \`nodes:\`: no healthy voter leaves before ${removed} has joined`,
+    unblock: configUpdateText(replacement),
     preconditions: [{ kind: "configured", key: "members" }],
     loses: null,
   };
 }
+
+export function configUpdateText(replacement: Replacement): string {
+  const { removed, present } = namesIn(replacement);
+  return `use the current config, or put ${present} in the place of ${removed}, under \`nodes:\` and \`members:\`. ` +
+    `If ${removed} is meant to return, keep both under \`nodes:\`: no healthy voter leaves before ${removed} has joined`;
+}
+
+const namesIn = ({ removed, present }: Replacement): Record<keyof Replacement, string> => ({
+  removed: removed.join(", "),
+  present: present.map(hostText).join(", "),
+});
 
 const hostText = ({ name, peerUrls: [url = ""] }: Member): string =>
   `${name} (${endpointIn(url)?.host ?? url})`;

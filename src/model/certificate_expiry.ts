@@ -5,7 +5,7 @@
  */
 import type { Expiry, NodeFacts } from "./node.ts";
 import { memberOn, type Observation } from "./observation.ts";
-import type { Precondition } from "./precondition.ts";
+import type { Problem } from "./problem.ts";
 import type { Refusal } from "./refusal.ts";
 
 type NodeExpiry = Expiry & { readonly node: string };
@@ -45,7 +45,7 @@ export function toRenew(
   seen: Observation,
   surplus: number,
   missing: readonly string[] = [],
-): { readonly text: string; readonly preconditions: readonly Precondition[] } | undefined {
+): Required<Pick<Problem, "evidence" | "unblock" | "preconditions">> | undefined {
   const expired = expiriesIn(seen).filter(({ state, managed }) => state === "expired" && !managed);
   const nodes = sortedSet(expired.map(({ node }) => node));
   const ableToRun = nodes.filter((node) => !missing.includes(node));
@@ -53,7 +53,8 @@ export function toRenew(
 
   const paths = sortedSet(expired.map(({ path }) => path));
   return {
-    text: `first renew the certificates that have expired on ${nodes.join(", ")} (${paths.join(", ")}), ` +
+    evidence: `certificates have expired on ${nodes.join(", ")}`,
+    unblock: `first renew the certificates that have expired on ${nodes.join(", ")} (${paths.join(", ")}), ` +
       `because they prevent new connections; \`quorate certs ${seen.service}\` lists all of them`,
     preconditions: nodes.map((node) => ({
       kind: "certificateValid",

@@ -152,7 +152,7 @@ export function toQueryText(seen: Observation, running: readonly NodeFacts[]): s
   if (running.every(isFrozen)) return `restart the service on ${namesOf(running)} with ${restart}`;
   const toleratedFailures = Math.floor((running.length - 1) / 2);
   const renewal = toRenew(seen, toleratedFailures);
-  if (renewal !== undefined) return renewal.text;
+  if (renewal !== undefined) return renewal.unblock;
   const known = [...new Set(running.flatMap(({ view }) => view?.toQuery ?? []))];
   const cure = causesIn(seen)?.cure;
   if (cure !== undefined) return [...known, cure].join("; ");

@@ -4,22 +4,28 @@
  * @module
  */
 import type { Change } from "../../model/change.ts";
-import type { NodeFacts } from "../../model/node.ts";
+import type { Trouble } from "../../model/fleet.ts";
+import type { Aside, DataPlace, NodeFacts } from "../../model/node.ts";
+import type { UnlistedCluster } from "../../model/old_cluster.ts";
 import type { Precondition } from "../../model/precondition.ts";
 import type { Problem } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Remedy } from "../../model/remedy.ts";
 import type { ClosedWay, Way } from "../../model/way.ts";
+import type { Replacement } from "../outdated_config.ts";
 
 /**
  * All that `Next` and `Other` may say: five kinds of advice, or else where the rest of the log is. An action that fits
- * none of them is not advice (docs/design/outages.md).
+ * none of them is not advice (docs/design/outages.md). No action takes a sentence of advice: it has facts, or a finding
+ * whose type demands its cure.
  */
-export type Actions = Commands & Cures & Returns & Processes & Decisions & Fallbacks & {
-  /** The advice of a refusal. Its type demands a remedy, a precondition or a decision (`src/model/refusal.ts`). */
-  readonly follow: { readonly advice: string };
+export type Actions = Commands & Cures & Returns & Processes & Decisions & Fallbacks & OfRefusals;
+
+/** The advice of a refusal. Its type demands a remedy, a precondition or a decision (`src/model/refusal.ts`). */
+interface OfRefusals {
+  readonly follow: { readonly refusal: Refusal };
   readonly liftObjections: { readonly objections: readonly Refusal[] };
-};
+}
 
 /** A command of Quorate, or an edit of its config, that the rules have permitted on the same facts. */
 interface Commands {
@@ -43,14 +49,17 @@ interface Commands {
   readonly finishRecovery: Commands["newCluster"] & { readonly isSurveyed: boolean };
   /** Find out whether `recover` can use the damaged data on these nodes. `args` is its dry run. */
   readonly surveyDisks: { readonly args: readonly string[]; readonly nodes: readonly string[] };
-  /** List the cluster's present hosts in the config. */
-  readonly listHosts: { readonly advice: string };
+  /** Add the hosts of the voters with these peer URLs to the config. */
+  readonly listVoters: { readonly urls: readonly string[] };
+  /** Use the config of the cluster that serves on other hosts. */
+  readonly listCluster: { readonly cluster: UnlistedCluster };
+  readonly updateConfig: { readonly replacement: Replacement };
   readonly searchWider: Readonly<Record<never, never>>;
 }
 
 /** The cure of a failed test. It comes from the same finding as the cause that the screen shows. */
 interface Cures {
-  readonly cure: { readonly tests: readonly Pick<Problem, "unblock">[] };
+  readonly cure: { readonly tests: readonly Problem[] };
   /**
    * Enough members run, but they have no leader. `isExplained`: the obstacles, or a cause that the plugin knows,
    * explain why.
@@ -72,6 +81,8 @@ interface Returns {
     readonly unlistedUrls: readonly string[];
     readonly objection: Refusal | undefined;
   };
+  /** Bring back a cluster whose hosts the config lacks. `mayForget`: the config's own hosts have no cluster. */
+  readonly bringClusterBack: { readonly cluster: UnlistedCluster; readonly mayForget: boolean };
   readonly awaitDisk: { readonly args: readonly string[]; readonly obstacles: readonly Obstacle[] };
   readonly findSnapshot: Readonly<Record<never, never>>;
 }
@@ -89,16 +100,28 @@ interface Decisions {
   /** State in the config that the data is this service's, with these `members` or else with `existing: true`. */
   readonly claimData: { readonly members: readonly string[] | undefined };
   /** Bring back data that Quorate has set aside. */
-  readonly copyBack: { readonly advice: string };
+  readonly copyBack: {
+    readonly node: string;
+    readonly place: DataPlace;
+    readonly aside: Aside;
+    readonly origin: DataOrigin;
+  };
 }
 
+/** What is known about the age of data that was set aside. */
+export type DataOrigin =
+  | { readonly is: "replaced" }
+  /** The data of the cluster `rival` may be newer. */
+  | { readonly is: "rivalled"; readonly rival: string }
+  | { readonly is: "dated"; readonly changedMs: number };
+
 interface Fallbacks {
-  /** These members have logged an error that no test explains. `advice` also says what Quorate does meanwhile. */
-  readonly readLog: { readonly nodes: readonly string[]; readonly advice?: string };
+  /** These members have logged an error that no test explains. `refusal` also says what Quorate does meanwhile. */
+  readonly readLog: { readonly nodes: readonly string[]; readonly refusal?: Refusal };
   readonly explain: { readonly node: string };
 }
 
-type Action = {
+export type Action = {
   readonly [Kind in keyof Actions]: { readonly kind: Kind } & Actions[Kind];
 }[keyof Actions];
 
@@ -125,7 +148,8 @@ export type Obstacle =
     | { readonly kind: "wrongData"; readonly member: string }
     | { readonly kind: "moved"; readonly address: string }
     | { readonly kind: "expired"; readonly paths: readonly string[] }
-    | { readonly kind: "other"; readonly advice: string }
+    | { readonly kind: "noAccess"; readonly trouble: Trouble }
+    | { readonly kind: "refused"; readonly refusal: Refusal }
   );
 
 export interface CandidateWay extends Omit<Way, "text" | "instruction" | "effect"> {
@@ -140,8 +164,15 @@ export interface CandidateWay extends Omit<Way, "text" | "instruction" | "effect
   readonly unlessOthersServe?: true;
 }
 
+/** The part of a refusal's advice that is recommended. */
+export const firstStepOf = ({ firstStep, unblock }: Refusal): string => firstStep ?? unblock;
+
+/** Two refusals with the same advice are one action. */
 export const actionKey = ({ action }: CandidateWay): string =>
-  JSON.stringify(action, (_key, value) => typeof value === "bigint" ? String(value) : value);
+  JSON.stringify(action, (key, value) => {
+    if (key === "refusal") return firstStepOf(value);
+    return typeof value === "bigint" ? String(value) : value;
+  });
 
 /** Keeps the first of several options with the same action. */
 export function withoutRepeats(ways: readonly CandidateWay[]): readonly CandidateWay[] {

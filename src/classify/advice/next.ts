@@ -10,7 +10,7 @@ import { needsOperator, type Refusal } from "../../model/refusal.ts";
 import type { Way } from "../../model/way.ts";
 import { servesOldData } from "../../rules/s32_rollback.ts";
 import type { Input } from "../input.ts";
-import { outdatedConfig } from "../outdated_config.ts";
+import { replacementSinceConfig } from "../outdated_config.ts";
 import { type CandidateWay, withoutRepeats } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
@@ -97,10 +97,10 @@ function failedFirstStart({ input: { seen, memory } }: Situation): readonly Cand
 
 /** If the config is outdated, correcting it comes before the change that it asks for. */
 function currentConfig({ input, verdict }: Situation): readonly CandidateWay[] {
-  const outdated = verdict.kind === "change" ? outdatedConfig(input) : undefined;
-  if (outdated?.unblock === undefined) return [];
-  const { unblock: advice, preconditions = [] } = outdated;
-  return [{ ...MANUAL, action: { kind: "listHosts", advice }, preconditions }];
+  const replacement = verdict.kind === "change" ? replacementSinceConfig(input) : undefined;
+  if (replacement === undefined) return [];
+  const preconditions = [{ kind: "configured", key: "members" }] as const;
+  return [{ ...MANUAL, action: { kind: "updateConfig", replacement }, preconditions }];
 }
 
 function repairs({ input, verdict, problems, background }: Situation): readonly CandidateWay[] {

@@ -23,7 +23,7 @@ export function obstaclesOf(seen: Observation, facts: NodeFacts, isMissing: bool
   const { node, trouble } = facts;
   if (!facts.reached) {
     if (trouble === undefined || trouble.code === "unreachable") return [hostDown(node)];
-    return [{ ...hostDown(node), kind: "other", advice: trouble.unblock }];
+    return [{ ...hostDown(node), kind: "noAccess", trouble }];
   }
   const known = knownObstacles(seen, facts, isMissing);
   if (known.length > 0) return known;
@@ -71,7 +71,7 @@ function fromRefusal(node: string, refusal: Refusal): Obstacle {
   }
   const common = { node, preconditions: preconditionsOf(refusal), remedies };
   if (remedies?.[0]?.do === "unit") return { ...common, kind: "unit", verb: remedies[0].verb };
-  return { ...common, kind: "other", advice: refusal.unblock };
+  return { ...common, kind: "refused", refusal };
 }
 
 export const hostDown = (node: string): Obstacle => ({

@@ -21,13 +21,12 @@ export const ownAdvice = (input: Input, refusal: Refusal): CandidateWay => ({
 });
 
 function actionOf(input: Input, refusal: Refusal): CandidateWay["action"] {
-  const advice = refusal.firstStep ?? refusal.unblock;
   const [precondition] = preconditionsOf(refusal);
   const node = precondition?.kind === "serviceWorks" ? precondition.node : undefined;
   if (node !== undefined && hasLastingFault(input, refusal, node)) {
-    return { kind: "readLog", advice, nodes: [node] };
+    return { kind: "readLog", refusal, nodes: [node] };
   }
-  return { kind: "follow", advice };
+  return { kind: "follow", refusal };
 }
 
 /** Whether a change has failed on the node, or its member keeps logging an error. Waiting is then unlikely to help. */

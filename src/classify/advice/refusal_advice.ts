@@ -8,7 +8,7 @@ import { adviceOf, keyOf, needsOperator, type Refusal } from "../../model/refusa
 import type { Remedy } from "../../model/remedy.ts";
 import { type ClosedWay, startsNewCluster } from "../../model/way.ts";
 import type { Input } from "../input.ts";
-import type { CandidateWay } from "./candidate.ts";
+import { type CandidateWay, firstStepOf } from "./candidate.ts";
 import { judgeAdvice } from "./manual_advice.ts";
 import { tryRungs } from "./way_out.ts";
 import { type Advice, adviceText } from "./wording.ts";
@@ -49,7 +49,7 @@ export function advised(input: Input, unjudged: Refusal): Refusal {
     // Set no `firstStep` if the alternative is to claim the data. Only the operator knows whose data it is, so both
     // options must be shown together.
     ...first.isOwnAdvice && second?.action.kind !== "claimData" &&
-      { firstStep: refusal.firstStep ?? refusal.unblock },
+      { firstStep: firstStepOf(refusal) },
     unblock: adviceText(input, { ways, hasNoUsableData, limit: unmentionedLimit(closed, ways) }),
     preconditions,
     ...advice,

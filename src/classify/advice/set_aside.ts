@@ -5,17 +5,15 @@
  * @module
  */
 import { Descent } from "../../model/descent.ts";
-import { duration } from "../../model/duration.ts";
 import type { Aside, DataPlace, NodeFacts } from "../../model/node.ts";
 import { formerClusters } from "../../model/observation.ts";
 import { servingHosts } from "../../model/old_cluster.ts";
-import { followProcedure } from "../../model/procedures.ts";
-import { pointOf } from "../../node/mount_proof.ts";
 import type { Input } from "../input.ts";
-import { type CandidateWay, isOpen } from "./candidate.ts";
+import { type CandidateWay, type DataOrigin, isOpen } from "./candidate.ts";
 import { isBeforeBackups } from "./data_order.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
 import { newClusters } from "./new_cluster.ts";
+import { ago } from "./set_aside_wording.ts";
 
 /** One directory that was set aside. */
 interface SetAsideData {
@@ -113,9 +111,7 @@ function keepsNewerData({ rung, source, action }: CandidateWay): boolean {
 
 function wayBack(input: Input, data: SetAsideData): CandidateWay {
   const { facts: { node }, place, aside } = data;
-  const { description, loses } = ageAndLoss(input, data);
-  const advice = `${node} still has data that Quorate has set aside${description}. ` +
-    `To bring it back, ${followProcedure("copy-data-back", `on ${node}, ${pathsText(place, aside)}`)}`;
+  const { origin, loses } = originAndLoss(input, data);
   const recovery = recoveryAfterCopy(input, data);
   return {
     rung: "recover",
@@ -124,22 +120,20 @@ function wayBack(input: Input, data: SetAsideData): CandidateWay {
     preconditions: [{ kind: "dataMounted", node }],
     remedies: recovery?.remedies ?? [],
     loses,
-    action: { kind: "copyBack", advice },
+    action: { kind: "copyBack", node, place, aside, origin },
     command: recovery?.command,
   };
 }
 
-const ago = ({ wallMs }: Input, ms: number): string => duration(Math.max(0, wallMs - ms));
-
 /** The times of the files give the data's age only if no other cluster can have later writes. */
-function ageAndLoss(input: Input, data: SetAsideData): { description: string; loses: string } {
+function originAndLoss(input: Input, data: SetAsideData): { origin: DataOrigin; loses: string } {
   const { memory, seen } = input;
   const { clusterId } = data.aside;
   const descent = new Descent(memory, seen.nodes);
   if (descent.isReplaced(clusterId)) {
     const { oldId, atMs = 0 } = memory.replacement ?? {};
     return {
-      description: `. It is from cluster ${clusterId}, which a recovery has replaced`,
+      origin: { is: "replaced" },
       loses: oldId === clusterId
         ? `all writes since that recovery, ${
           ago(input, atMs)
@@ -149,34 +143,9 @@ function ageAndLoss(input: Input, data: SetAsideData): { description: string; lo
   }
   const rival = [seen.newestBackupOf, ...setAsideData(input).map(({ aside }) => aside.clusterId)]
     .find((other) => other !== undefined && other !== clusterId && !descent.isReplaced(other));
-  if (rival !== undefined) {
-    const description = `. It is from cluster ${clusterId}, and the data of cluster ${rival} may be newer`;
-    return { description, loses: UNKNOWN_LOSS };
-  }
-  const age = ago(input, data.changedMs);
-  return {
-    description: `, and that was last changed ${age} ago${comparison(input, data)}`,
-    loses: `all writes of the last ${age}`,
-  };
-}
-
-function comparison(input: Input, { aside, changedMs }: SetAsideData): string {
-  const { newestBackupMs } = input.seen;
-  if (newestBackupMs === undefined) return "";
-  const order = isBeforeBackups(input, aside.clusterId, changedMs) ? "older" : "newer";
-  return `. The newest backup is ${order}: it was taken ${ago(input, newestBackupMs)} ago`;
-}
-
-/**
- * The directories to copy. A separate log was set aside with the same suffix. A mount point cannot be renamed, so its
- * data is in a private folder inside it (`quorate_rename_aside`).
- */
-function pathsText({ dataPath, log }: DataPlace, { path }: Aside): string {
-  const data = `from ${path} to ${dataPath}`;
-  if (log === undefined) return data;
-  const suffix = path.slice(path.lastIndexOf(".quorate-"));
-  const separator = pointOf(log.mount ?? "") === log.dataPath ? "/" : "";
-  return `${data}, and from ${log.dataPath}${separator}${suffix} to ${log.dataPath}`;
+  if (rival !== undefined) return { origin: { is: "rivalled", rival }, loses: UNKNOWN_LOSS };
+  const { changedMs } = data;
+  return { origin: { is: "dated", changedMs }, loses: `all writes of the last ${ago(input, changedMs)}` };
 }
 
 /**

@@ -112,12 +112,9 @@ function urlsOutsideConfig({ seen }: Input, missing: readonly string[]): readonl
 export function addUnlistedVoters(input: Input, missing: readonly string[]): CandidateWay | undefined {
   const urls = urlsOutsideConfig(input, missing);
   if (urls.length === 0) return undefined;
-  const advice = `add the host of ${
-    urls.join(" and that of ")
-  } under \`nodes:\`, so that Quorate can check it`;
   return {
     rung: "start",
-    action: { kind: "listHosts", advice },
+    action: { kind: "listVoters", urls },
     preconditions: [{ kind: "configured", key: "nodes" }],
     remedies: [],
     loses: null,

@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { addressOf, oldHostText, servingHosts, type UnlistedCluster } from "../../model/old_cluster.ts";
+import { addressOf, servingHosts, type UnlistedCluster } from "../../model/old_cluster.ts";
 import type { ReasonKind } from "../../model/reason.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import type { Input } from "../input.ts";
 import { afterStopOf } from "../recovery.ts";
-import { type CandidateWay, isOpen } from "./candidate.ts";
+import { type Action, type CandidateWay, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
 import { recoveries } from "./recover.ts";
@@ -33,42 +33,26 @@ export function waysToUnlistedCluster(
   if (servingHosts(cluster).length > 0) return [useItsConfig(cluster)];
   if (kind === "reachesNobody") return undefined;
   const isSilent = cluster.hosts.every(({ state }) => state === "silent");
-  return [bringBack(input, cluster, kind), ...isSilent ? withoutIt(input, cluster, copies) : []];
+  return [bringBack(cluster, kind), ...isSilent ? withoutIt(input, cluster, copies) : []];
 }
 
-const toConfig = (advice: string): Omit<CandidateWay, "loses"> => ({
+const toConfig = (action: Action): Omit<CandidateWay, "loses"> => ({
   // This rung comes before any older data.
   rung: "start",
-  action: { kind: "listHosts", advice },
+  action,
   preconditions: [{ kind: "configured", key: "nodes" }],
   remedies: [],
 });
 
-function useItsConfig({ hosts, otherConfig }: UnlistedCluster): CandidateWay {
-  const edit = otherConfig === undefined
-    ? `list only ${hosts.map(oldHostText).join(", ")} under \`nodes:\` and \`members:\``
-    : `use the config ${otherConfig}`;
-  return { ...toConfig(`${edit}. To move the cluster afterwards, see docs/failover.md`), loses: null };
-}
+const useItsConfig = (cluster: UnlistedCluster): CandidateWay => ({
+  ...toConfig({ kind: "listCluster", cluster }),
+  loses: null,
+});
 
-function bringBack(
-  { target }: Input,
-  { clusterId, hosts }: UnlistedCluster,
-  kind?: ReasonKind,
-): CandidateWay {
-  const names = hosts.map(oldHostText).join(", ");
-  const orForget = kind === "vanished"
-    ? `. If that cluster was destroyed on purpose, run \`quorate forget ${target.service} --cluster-id ${clusterId}\``
-    : ". Keep clients away from the replaced cluster";
-  return {
-    ...toConfig(
-      `if you can, bring ${names} back, and list ${
-        hosts.length === 1 ? "it" : "them"
-      } in the config${orForget}`,
-    ),
-    loses: `${UNKNOWN_LOSS} until the data there can be read`,
-  };
-}
+const bringBack = (cluster: UnlistedCluster, kind?: ReasonKind): CandidateWay => ({
+  ...toConfig({ kind: "bringClusterBack", cluster, mayForget: kind === "vanished" }),
+  loses: `${UNKNOWN_LOSS} until the data there can be read`,
+});
 
 /** The options that give the cluster up. They need the replaced cluster to be stopped. */
 function withoutIt(input: Input, cluster: UnlistedCluster, copies: Copies): readonly CandidateWay[] {

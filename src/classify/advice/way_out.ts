@@ -237,5 +237,5 @@ function renewalOf(
   renewal: ReturnType<typeof toRenew>,
 ): Pick<CandidateWay, "action" | "preconditions"> | undefined {
   return renewal &&
-    { action: { kind: "cure", tests: [{ unblock: renewal.text }] }, preconditions: renewal.preconditions };
+    { action: { kind: "cure", tests: [renewal] }, preconditions: renewal.preconditions };
 }

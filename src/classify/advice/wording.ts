@@ -20,9 +20,12 @@ import type { ClosedWay, Way } from "../../model/way.ts";
 import { testByStartText } from "../../rules/recovery/s19_suspected_damage.ts";
 import { stopText } from "../../rules/recovery/s19_unqueried.ts";
 import type { Input } from "../input.ts";
-import type { Actions, CandidateWay, Obstacle } from "./candidate.ts";
+import { configUpdateText } from "../outdated_config.ts";
+import { type Actions, type CandidateWay, firstStepOf, type Obstacle } from "./candidate.ts";
 import { mayCarryQuorum } from "./manual_advice.ts";
 import { failedAmong, ownErrorOf } from "./own_errors.ts";
+import { copyBackText } from "./set_aside_wording.ts";
+import { bringClusterBackText, listClusterText, listVotersText } from "./unlisted_wording.ts";
 
 type Words = Pick<Way, "text" | "instruction" | "effect" | "condition">;
 
@@ -83,12 +86,20 @@ function wordsOf(input: Input, way: CandidateWay): Words {
     case "wait":
       return byHand(`wait: ${action.why}`);
     case "follow":
+      return byHand(firstStepOf(action.refusal));
     case "copyBack":
-    case "listHosts":
-      return byHand(action.advice);
+      return byHand(copyBackText(input, action));
+    case "listVoters":
+      return byHand(listVotersText(action));
+    case "listCluster":
+      return byHand(listClusterText(action));
+    case "bringClusterBack":
+      return byHand(bringClusterBackText(service, action));
+    case "updateConfig":
+      return byHand(configUpdateText(action.replacement));
     case "readLog": {
       const words = errorWords(seen, action.nodes);
-      return { ...words, text: action.advice ?? words.text };
+      return action.refusal === undefined ? words : { ...words, text: firstStepOf(action.refusal) };
     }
     case "explain":
       return byHand(findCause(action.node));
@@ -361,9 +372,10 @@ function obstacleSteps(seen: Observation, obstacles: readonly Obstacle[]): reado
     ({ node, preconditions: _preconditions, remedies: _remedies, ...obstacle }) =>
       JSON.stringify([obstacle, seen.nodes[node]?.unit.name]),
   );
-  return [...groups.values()].flatMap((group) =>
+  const steps = [...groups.values()].flatMap((group) =>
     group[0] === undefined ? [] : obstacleStep(seen, group[0], [...new Set(group.map(({ node }) => node))])
   );
+  return [...new Set(steps)];
 }
 
 function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: readonly string[]): string {
@@ -396,8 +408,10 @@ function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: readonly str
       return `find out why the service on ${names} does not answer (\`quorate explain ${obstacle.node}\`), and restart it`;
     case "failed":
       return `${findCause(obstacle.node)}, and fix it${nodes.length === 1 ? "" : ` on ${names}`}`;
-    case "other":
-      return obstacle.advice;
+    case "noAccess":
+      return obstacle.trouble.unblock;
+    case "refused":
+      return obstacle.refusal.unblock;
   }
 }
 

@@ -162,7 +162,7 @@ function renewFirst(seen: Observation, majority: Majority): Refusal | undefined 
   return renewal &&
     {
       ...enoughData(seen, majority),
-      unblock: renewal.text,
+      unblock: renewal.unblock,
       ...adviceOf([], renewal.preconditions) ?? { preconditions: [{ kind: "certificateValid" }] },
     };
 }

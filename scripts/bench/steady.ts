@@ -46,7 +46,8 @@ export async function steady(rounds = 5, against?: string): Promise<readonly Row
   const older = against === undefined ? undefined : await shippedOf(against, `${lab.dir}/older`);
   const ours = {
     "quorate": () => steadyRun(lab, config, "state", program),
-    "quorate over ssh": () => steadyRun(lab, viaSsh, "state", program),
+    // Each config has its own state directory, because the first run after a change of the config does more work.
+    "quorate over ssh": () => steadyRun(lab, viaSsh, "state-ssh", program),
     ...against === undefined ? {} : { [against]: () => steadyRun(lab, config, "state-other", older) },
   };
   const clients = Object.entries({ ...ours, ...await peersOf(lab, hosts) });

@@ -52,6 +52,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["ceph-mon", 149350363, "the config lists only a monitor that has never finished its join"],
   ["zookeeper", 931760074, "an ensemble serves before it has a name, while one server still has no leader"],
   ["worst", 931760024, "all servers of an ensemble serve before it has a name"],
+  ["adopted", 869471739, "a frozen observer is removed with the locks of two of three voters"],
 ];
 
 for (const [service, seed, situation] of pinned) {

@@ -117,6 +117,18 @@ export function completes(world: World, by: RunHistory): void {
   by.case = by.initial = undefined;
 }
 
+/** A run needs the locks of most members. Exactly half is enough with most voters, if a learner's lock is among the rest. */
+function hasEnoughLocks(world: World, by: RunHistory): boolean {
+  const members = (world.record() ?? []).flatMap((member) => {
+    const node = world.nodeOf(member);
+    return node === undefined ? [] : { ...member, isLocked: world.host(node.name).lock?.by === by };
+  });
+  const surplus = (some: typeof members): number =>
+    2 * some.filter(({ isLocked }) => isLocked).length - some.length;
+  if (surplus(members) !== 0) return surplus(members) > 0;
+  return surplus(members.filter(({ role }) => role === "voter")) > 0;
+}
+
 /** Is called when a step with an effect starts on a node. */
 export function acts(world: World, by: RunHistory, step: string, effect: Effect): void {
   if (effect.does === "nothing") return;
@@ -125,7 +137,7 @@ export function acts(world: World, by: RunHistory, step: string, effect: Effect)
   const nodes = (world.record() ?? []).flatMap((member) => world.nodeOf(member) ?? []);
   const locked = nodes.filter((node) => world.host(node.name).lock?.by === by).length;
   if (
-    (irreversible(effect) || changesMembership(effect)) && 2 * locked <= nodes.length && nodes.length > 0 &&
+    (irreversible(effect) || changesMembership(effect)) && !hasEnoughLocks(world, by) && nodes.length > 0 &&
     known(world) && !by.fencesImpostor &&
     // Work on a host in maintenance needs no locks, because the maintenance mark protects it. Its cost for the quorum is
     // judged when the command runs.

@@ -109,6 +109,8 @@ else for (const [at, jobs] of stages.entries()) ends.push(...await runAll(jobs, 
 // The signal's listener ends this process, once the hosts are gone.
 if (interrupted) await new Promise(() => {});
 
+// A job that was stopped at its time limit may have left hosts.
+if (startsHosts && ends.some(({ failed }) => failed > 0)) sweep();
 if (flags.times) writeTimes();
 if (release) concludeGate();
 if (flags.hours !== undefined || isSearch) {

@@ -125,13 +125,13 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   }).spawn();
   running.set(child, job);
   let hasFailedEarly = false;
-  // A single job shows its output, so whoever watches it can see where it hangs.
+  // A single job needs no limit, because its live output shows where it hangs.
   const limit = limitTime(child, only ? undefined : job.limitSeconds);
   const printed = only ? "" : await outputOf(child, job, limit.outputEnd, () => hasFailedEarly = true);
-  const success = await limit.hasEndedInTime && (await child.status).success;
-  const output = await limit.hasEndedInTime
+  const success = await limit.hasExitedInTime && (await child.status).success;
+  const output = await limit.hasExitedInTime
     ? printed
-    : `${printed}\n\n${job.name} was stopped, because it did not end within ${job.limitSeconds} s.`;
+    : `${printed}\n\n${job.name} was stopped, because it did not exit within ${job.limitSeconds} s.`;
   running.delete(child);
   const found = job.args[0] === "test"
     ? reportAt(`${base}.xml`)

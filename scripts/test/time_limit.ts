@@ -6,20 +6,22 @@
 import { descendantsOf } from "./process_tree.ts";
 
 export interface TimeLimit {
-  /** Settles when the process has ended. */
-  readonly hasEndedInTime: Promise<boolean>;
+  /** Settles when the process has exited. */
+  readonly hasExitedInTime: Promise<boolean>;
   /** Aborts shortly after that, because a process that the job has left behind may keep its output open. */
   readonly outputEnd: AbortSignal;
 }
 
 /**
- * Interrupts the process after `seconds`, so that it can stop its hosts and name its running test. If it still runs
- * `graceSeconds` later, it is killed with all its descendants.
+ * Interrupts the process after `seconds`, so that it can stop its hosts and name its running test. Its descendants are killed
+ * when it has exited, or together with it `graceSeconds` later.
  */
 export function limitTime(child: Deno.ChildProcess, seconds?: number, graceSeconds = 30): TimeLimit {
   let isLate = false;
+  let descendants: readonly number[] = [];
   const interrupt = (): void => {
     isLate = true;
+    descendants = descendantsOf(child.pid);
     signalAll([child.pid], "SIGINT");
   };
   const kill = (): void => signalAll([child.pid, ...descendantsOf(child.pid)], "SIGKILL");
@@ -27,12 +29,13 @@ export function limitTime(child: Deno.ChildProcess, seconds?: number, graceSecon
     ? []
     : [setTimeout(interrupt, seconds * 1000), setTimeout(kill, (seconds + graceSeconds) * 1000)];
   const outputEnd = new AbortController();
-  const hasEndedInTime = child.status.then(() => {
+  const hasExitedInTime = child.status.then(() => {
     timers.forEach((timer) => clearTimeout(timer));
+    signalAll(descendants, "SIGKILL");
     AbortSignal.timeout(graceSeconds * 1000).addEventListener("abort", () => outputEnd.abort());
     return !isLate;
   });
-  return { hasEndedInTime, outputEnd: outputEnd.signal };
+  return { hasExitedInTime, outputEnd: outputEnd.signal };
 }
 
 export function signalAll(pids: readonly number[], signal: Deno.Signal): void {

@@ -3,18 +3,24 @@ import { limitTime, textUntil } from "../../../scripts/test/time_limit.ts";
 
 async function limited(script: string, seconds?: number, graceSeconds = 0.2) {
   const child = new Deno.Command("sh", { args: ["-c", script], stdin: "null", stdout: "piped" }).spawn();
-  const { hasEndedInTime, outputEnd } = limitTime(child, seconds, graceSeconds);
+  const { hasExitedInTime, outputEnd } = limitTime(child, seconds, graceSeconds);
   const output = (await Array.fromAsync(textUntil(outputEnd, child.stdout))).join("");
-  return { output, isInTime: await hasEndedInTime, signal: (await child.status).signal };
+  return { output, isInTime: await hasExitedInTime, signal: (await child.status).signal };
 }
 
-Deno.test("a job that ends within its limit is left alone", async () => {
+Deno.test("a job that exits within its limit is left alone", async () => {
   assert.deepEqual(await limited("echo done", 600, 600), { output: "done\n", isInTime: true, signal: null });
 });
 
 Deno.test("a job that hangs is interrupted", async () => {
   const { isInTime, signal } = await limited("exec sleep 600", 0.2, 600);
   assert.deepEqual([isInTime, signal], [false, "SIGINT"]);
+});
+
+Deno.test("the processes of an interrupted job are killed", async () => {
+  // The output stays open for as long as `sleep` runs.
+  const { output } = await limited("trap exit INT; (sleep 60; echo survived) & wait", 2, 600);
+  assert.equal(output, "");
 });
 
 Deno.test("a job that ignores the interruption is killed", async () => {

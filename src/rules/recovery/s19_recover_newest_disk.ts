@@ -115,7 +115,9 @@ function chooseDisk(facts: RecoveryFacts, hasStoredMembers: boolean): FromDisk |
 
   const [best] = current;
   if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) {
-    const [database] = memberDatabases(seen, surveyed, wishes.gone, wishes.known?.former);
+    const [database] = lastResorts.lacksRestore
+      ? []
+      : memberDatabases(seen, surveyed, wishes.gone, wishes.known?.former);
     const refusal = noData(target, replaced, wishes.gone, database, lastResorts);
     return [withTestFirst(refusal, toTestByStart(seen, wishes.known?.former))];
   }
@@ -192,7 +194,7 @@ function withTestFirst(refusal: Refusal, suspects: readonly NodeFacts[]): Refusa
 
 /** The refusal if no disk has the current data. It lists the older sources, and leaves the choice to the operator. */
 function noData(
-  { service, desired }: Target,
+  { service }: Target,
   replaced: readonly Survivor[],
   gone: readonly string[],
   database: MemberDatabase | undefined,
@@ -215,13 +217,12 @@ function noData(
   if (older === undefined) {
     const bringBack = `bring a host back with its data${withoutData === undefined ? "" : `. ${withoutData}`}`;
     const otherwise = withoutData === undefined ? ", or" : ". Otherwise";
-    const disks = desired.map(({ name }) => ({ kind: "dataMounted", node: name } as const));
     return {
       rule: "S19",
       evidence: "no disk holds usable data of the service",
       unblock: lacksRestore ? bringBack : `${bringBack}${otherwise} ${snapshot}${orDatabase}`,
       reason: { kind: "noData" },
-      ...(lacksRestore ? adviceOf([], disks) : undefined) ?? { remedies: restores },
+      ...lacksRestore ? { preconditions: [{ kind: "changedByHand", what: "data" }] } : { remedies: restores },
     };
   }
   const goBack = { do: "again", args: ["--from", older.node.name] } as const;

@@ -18,10 +18,10 @@ function commandsIn(line: string): readonly string[] {
 
 const DESTRUCTIVE_COMMAND = new RegExp(
   [
-    /(^|[;&|] *)(rm|rmdir|mv|cp|dd|shred|truncate|mkfs\S*|wipefs) /,
-    /\s>[^&=]|\s-delete\b/,
+    /(^|[\s;&|])(rm|rmdir|mv|cp|dd|shred|truncate|mkfs\S*|wipefs) /,
+    /\s>[^&=]|\s--?delete\b/,
     /kubeadm reset|--cluster-reset|--force-new-cluster|snapshot restore|ctl (compact|del)\b/,
-    /zkCleanup|deleteall|kafka-storage\S* format|--mkfs|--inject-monmap|update-mon-db/,
+    /zkCleanup|deleteall|kafka-storage\S* format|--mkfs|--inject-monmap|update-mon-db|monstore-tool.* rebuild/,
   ].map(({ source }) => source).join("|"),
 );
 
@@ -29,8 +29,8 @@ const DESTRUCTIVE_COMMAND = new RegExp(
 const DESTRUCTIVE_INSTRUCTION = new RegExp(
   [
     /(["`]|[.,:;] |\b(and|or|[Tt]hen|[Oo]therwise|first) )/,
-    /(delete|erase|wipe|reset|move|rename|overwrite|reformat|empty) (all |only )?/,
-    /((them|that) out|(its|the|their|that|this|those|these) (\w+ )?(data|logs?|store|database|disk|latch|file .+latch)\b)/,
+    /(delete|erase|wipe|reset|(re)?move|rename|overwrite|reformat|empty) (all |only )?/,
+    /((them|that) out|\$\{?\w*(dir|path)\b|(its|the|their|that|this|those|these) (\w+ )?(data|logs?|WAL(?!-)|store|database|disk|latch|file .+latch)\b)/,
   ].map(({ source }) => source).join(""),
   "i",
 );
@@ -38,6 +38,8 @@ const DESTRUCTIVE_INSTRUCTION = new RegExp(
 /** The commands in advice that touch no data of a service, and why. */
 const HARMLESS: readonly (readonly [RegExp, reason: string])[] = [
   [/^rm \S+[./](quorate-)?failed$/, "Quorate's mark of a failed upgrade"],
+  [/^rm \$\{quote\(`\$\{binary\}\.quorate-failed`/, "the same mark, as a remedy"],
+  [/^rm \$\{files\.join\(" "\)\} && systemctl daemon-reload/, "Quorate's own drop-in"],
   [/^mv \$\{parked\} \$\{manifest\}$/, "starts a static pod"],
   [/^key=.* >\S+keyring$/, "the monitor's key, which is fetched from the cluster"],
   [/^echo rocksdb >/, "the name of the store's backend"],
@@ -50,9 +52,17 @@ const NO_ADVICE = /^src\/(sim|cli\/help|cli\/check_on_hosts)\/|^src\/model\/manu
 /** Comments and the titles of steps are not advice. */
 const withoutTitles = (source: string): string => source.replace(/\btitle:\s+.*|^\s*(\/?\*|\/\/|#).*/gm, "");
 
+/** Scripts run the command of a remedy, and a shell function's advice has no backticks. */
+function bareCommandsIn(line: string, hasRemedies: boolean): readonly string[] {
+  const ofRemedy = hasRemedies ? /\bcommand(:| =) (sh)?["`](.*)/.exec(line)?.[3] : undefined;
+  const ofShell = /\bquorate_refuse "[^"]*" "([^"]*)"/.exec(line)?.[1];
+  return [ofRemedy, ofShell].filter((command) => command !== undefined);
+}
+
 function destructiveIn(source: string): readonly string[] {
+  const hasRemedies = /do: "run",\s+node\b/.test(source);
   return withoutTitles(source).split("\n").filter((line) => {
-    const advised = commandsIn(line).filter((command) =>
+    const advised = [...commandsIn(line), ...bareCommandsIn(line, hasRemedies)].filter((command) =>
       !HARMLESS.some(([harmless]) => harmless.test(command))
     );
     return DESTRUCTIVE_INSTRUCTION.test(line) || advised.some((command) => DESTRUCTIVE_COMMAND.test(command));
@@ -66,6 +76,13 @@ Deno.test("the check of advice rejects each kind of destructive step, and accept
       '"if a disk is full, run `zkCleanup.sh -n 3`"',
       "`run \\`systemctl stop ${unit} && rm -r ${dataDir}\\``",
       "`run \\`cp -aT ${aside} ${dataDir}\\``",
+      'remedies: [{ do: "run", node, command: `rm -rf ${dataDir}` }]',
+      '"run `sudo rm -rf /var/lib/etcd`"',
+      '"run `rsync -a --delete n1:/data/ /data`"',
+      'quorate_refuse "$dir is full" "run rm -rf $dir"',
+      "`delete ${dataDir} on ${node}`",
+      '"remove its data directory"',
+      '"delete the WAL"',
       '"stop the service, and move all its data aside"',
       '"inspect it. Otherwise delete the file `latch` on all nodes"',
       'quorate_refuse "$dir holds other data" "correct log.dirs, or move that data away"',

@@ -10,7 +10,7 @@ import { withCaution } from "../model/manual_work.ts";
 import { conditionOf } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
-import type { Problem } from "../model/problem.ts";
+import type { FailedTest, Problem } from "../model/problem.ts";
 import { eachOf } from "../model/refusal.ts";
 import type { SetupProblem } from "../playbook/contract/adopt.ts";
 import { assess, assessAdvice, knownCauses } from "./assess.ts";
@@ -51,7 +51,7 @@ export function assessUnmanaged(
   obstacles: readonly SetupProblem[],
   input?: Input,
   missed: readonly string[] = [],
-  unmet: readonly Problem[] = [],
+  unmet: readonly FailedTest[] = [],
 ): Unmanaged {
   const isComplete = input !== undefined && missed.length === 0;
   const availability = isComplete ? assess(input).availability : "unknown";
@@ -70,7 +70,7 @@ export function assessUnmanaged(
   };
 }
 
-const causesOf = (input: Input, down: readonly Problem[], unmet: readonly Problem[]): readonly Problem[] =>
+const causesOf = (input: Input, down: readonly Problem[], unmet: readonly FailedTest[]): readonly Problem[] =>
   [...knownCauses(input, down).causes ?? [], ...unmet].map((cause) => assessAdvice(input, cause));
 
 const STATES = {

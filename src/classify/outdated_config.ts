@@ -14,7 +14,7 @@ import { type Input, isDesired } from "./input.ts";
 import { isHostOf } from "./replaced_line.ts";
 
 /** The nodes of the config that have left the cluster, and the voters that have replaced them. */
-export interface Replacement {
+export interface ReplacedMembers {
   readonly removed: readonly string[];
   readonly present: readonly Member[];
 }
@@ -24,7 +24,7 @@ type Outdated = Problem & Required<Pick<Problem, "nodes" | "unblock">> & {
 };
 
 /** Undefined unless both signs of an outdated config are there. */
-export function replacementSinceConfig(input: Input): Replacement | undefined {
+export function replacementSinceConfig(input: Input): ReplacedMembers | undefined {
   const { target, seen, judge: { claims } } = input;
   const { recordedMembers } = target;
   if (seen.state !== "held" || seen.conflicts.length > 0 || !claims || !recordedMembers) return undefined;
@@ -56,13 +56,13 @@ export function outdatedConfig(input: Input): Outdated | undefined {
   };
 }
 
-export function configUpdateText(replacement: Replacement): string {
+export function configUpdateText(replacement: ReplacedMembers): string {
   const { removed, present } = namesIn(replacement);
   return `use the current config, or put ${present} in the place of ${removed}, under \`nodes:\` and \`members:\`. ` +
     `If ${removed} is meant to return, keep both under \`nodes:\`: no healthy voter leaves before ${removed} has joined`;
 }
 
-const namesIn = ({ removed, present }: Replacement): Record<keyof Replacement, string> => ({
+const namesIn = ({ removed, present }: ReplacedMembers): Record<keyof ReplacedMembers, string> => ({
   removed: removed.join(", "),
   present: present.map(hostText).join(", "),
 });

@@ -5,7 +5,7 @@
  */
 import type { Expiry, NodeFacts } from "./node.ts";
 import { memberOn, type Observation } from "./observation.ts";
-import type { Problem } from "./problem.ts";
+import type { FailedTest } from "./problem.ts";
 import type { Refusal } from "./refusal.ts";
 
 type NodeExpiry = Expiry & { readonly node: string };
@@ -45,7 +45,7 @@ export function toRenew(
   seen: Observation,
   surplus: number,
   missing: readonly string[] = [],
-): Required<Pick<Problem, "evidence" | "unblock" | "preconditions">> | undefined {
+): FailedTest | undefined {
   const expired = expiriesIn(seen).filter(({ state, managed }) => state === "expired" && !managed);
   const nodes = sortedSet(expired.map(({ node }) => node));
   const ableToRun = nodes.filter((node) => !missing.includes(node));

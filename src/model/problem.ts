@@ -41,6 +41,9 @@ export interface Problem {
   readonly actionable?: false;
 }
 
+/** A test that has failed, with its cure. One finding has both, so the cause and the advice cannot disagree. */
+export type FailedTest = Problem & Required<Pick<Problem, "unblock" | "preconditions">>;
+
 const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "rolledBack", "unstable"];
 
 /**

@@ -20,13 +20,15 @@ export const actions: readonly Action[] = [
   // @ts-expect-error An action takes no sentence beside its facts.
   { kind: "readLog", nodes: ["n1"], advice },
   // @ts-expect-error A cure needs the evidence of its failed test.
-  { kind: "cure", tests: [{ unblock: advice }] },
+  { kind: "cure", tests: [{ unblock: advice, preconditions: [] }] },
+  // @ts-expect-error A failed test needs its cure.
+  { kind: "cure", tests: [{ evidence: "the port is closed" }] },
 ];
 
 // @ts-expect-error An obstacle takes no sentence.
 export const obstacle: Obstacle = { kind: "refused", node: "n1", advice };
 
-/** True if the value is no refusal. The check of the whole tree permits any refusal (test/loose_refusals.ts). */
+/** True if the value is not a refusal. The check of the whole tree permits any refusal (test/loose_refusals.ts). */
 type Rejected<Value> = Value extends Refusal ? IsLoose : true;
 type IsLoose = "tests" extends keyof Compiled ? true : false;
 

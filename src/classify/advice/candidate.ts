@@ -8,11 +8,11 @@ import type { Trouble } from "../../model/fleet.ts";
 import type { Aside, DataPlace, NodeFacts } from "../../model/node.ts";
 import type { UnlistedCluster } from "../../model/old_cluster.ts";
 import type { Precondition } from "../../model/precondition.ts";
-import type { Problem } from "../../model/problem.ts";
+import type { FailedTest } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Remedy } from "../../model/remedy.ts";
 import type { ClosedWay, Way } from "../../model/way.ts";
-import type { Replacement } from "../outdated_config.ts";
+import type { ReplacedMembers } from "../outdated_config.ts";
 
 /**
  * All that `Next` and `Other` may say: five kinds of advice, or else where the rest of the log is. An action that fits
@@ -53,13 +53,13 @@ interface Commands {
   readonly listVoters: { readonly urls: readonly string[] };
   /** Use the config of the cluster that serves on other hosts. */
   readonly listCluster: { readonly cluster: UnlistedCluster };
-  readonly updateConfig: { readonly replacement: Replacement };
+  readonly updateConfig: { readonly replacement: ReplacedMembers };
   readonly searchWider: Readonly<Record<never, never>>;
 }
 
 /** The cure of a failed test. It comes from the same finding as the cause that the screen shows. */
 interface Cures {
-  readonly cure: { readonly tests: readonly Problem[] };
+  readonly cure: { readonly tests: readonly FailedTest[] };
   /**
    * Enough members run, but they have no leader. `isExplained`: the obstacles, or a cause that the plugin knows,
    * explain why.
@@ -89,6 +89,7 @@ interface Returns {
 
 /** A named process is stopped, started or left alone, or Quorate gets its access back. */
 interface Processes {
+  /** `why` describes the state, and is not advice. */
   readonly wait: { readonly why: string };
   readonly removeObstacles: { readonly obstacles: readonly Obstacle[] };
   readonly startByHand: { readonly nodes: readonly string[] };
@@ -159,7 +160,7 @@ export interface CandidateWay extends Omit<Way, "text" | "instruction" | "effect
   /** The running members that the operator has to stop first. */
   readonly toStop?: readonly NodeFacts[];
   /** The failed tests whose cures are all the manual work that this option needs. */
-  readonly toCure?: readonly Problem[];
+  readonly toCure?: readonly FailedTest[];
   /** Other hosts may serve the cluster, and this option would then be harmful. */
   readonly unlessOthersServe?: true;
 }
@@ -170,7 +171,7 @@ export const firstStepOf = ({ firstStep, unblock }: Refusal): string => firstSte
 /** Two refusals with the same advice are one action. */
 export const actionKey = ({ action }: CandidateWay): string =>
   JSON.stringify(action, (key, value) => {
-    if (key === "refusal") return firstStepOf(value);
+    if (key === "refusal" && value !== undefined) return firstStepOf(value);
     return typeof value === "bigint" ? String(value) : value;
   });
 

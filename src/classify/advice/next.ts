@@ -5,7 +5,7 @@
  * @module
  */
 import type { Verdict } from "../../model/change.ts";
-import { nodesOf, type Problem } from "../../model/problem.ts";
+import { type FailedTest, nodesOf, type Problem } from "../../model/problem.ts";
 import { needsOperator, type Refusal } from "../../model/refusal.ts";
 import type { Way } from "../../model/way.ts";
 import { servesOldData } from "../../rules/s32_rollback.ts";
@@ -29,7 +29,7 @@ export interface Background extends Copies {
   /** Refusals that may have caused the outage, such as a refused renewal of a certificate. */
   readonly causes?: readonly Refusal[];
   /** The requirements that have failed their tests. They change the advice, and never a verdict. */
-  readonly unmet?: readonly Problem[];
+  readonly unmet?: readonly FailedTest[];
   /** The open decisions between a copy and its original, which the nodes do not show. */
   readonly decisions?: readonly Refusal[];
 }
@@ -41,7 +41,7 @@ interface Situation {
   /** The most urgent first. */
   readonly problems: readonly Problem[];
   /** The failed tests whose cures are advised. */
-  readonly failedTests: readonly Problem[];
+  readonly failedTests: readonly FailedTest[];
   readonly background: Background;
 }
 

@@ -5,7 +5,7 @@
  */
 import { oneAtATime } from "../../model/manual_work.ts";
 import { reportsDamage, reportsLeader } from "../../model/member_process.ts";
-import { isSplit, nodesOf, type Problem } from "../../model/problem.ts";
+import { type FailedTest, isSplit, nodesOf, type Problem } from "../../model/problem.ts";
 import { startsNewCluster } from "../../model/way.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay } from "./candidate.ts";
@@ -16,8 +16,8 @@ import { judgeAdvice } from "./manual_advice.ts";
 export function testedCauses(
   input: Input,
   problem: Problem | undefined,
-  unmet: readonly Problem[],
-): readonly Problem[] {
+  unmet: readonly FailedTest[],
+): readonly FailedTest[] {
   // No cure joins two clusters. The operator first has to choose one.
   if (problem === undefined || isSplit(problem)) return [];
   const explainsProblem = (cause: Problem): boolean =>
@@ -28,11 +28,11 @@ export function testedCauses(
 /** Puts the cures of the failed tests ahead of the options, or into the first one. */
 export function withCures(
   input: Input,
-  causes: readonly Problem[],
+  causes: readonly FailedTest[],
   ways: readonly CandidateWay[],
 ): readonly CandidateWay[] {
   if (causes.length === 0) return ways;
-  const ofStarts = causes.filter(({ preconditions }) => preconditions?.[0]?.kind === "serviceWorks");
+  const ofStarts = causes.filter(({ preconditions }) => preconditions[0]?.kind === "serviceWorks");
   const ofRunning = causes.filter((cause) => !ofStarts.includes(cause));
   const isCurable = hindersMajority(input, causes);
   const [first, ...others] = ways.map((way): CandidateWay =>
@@ -52,7 +52,7 @@ export function withCures(
 }
 
 /** The usual caution for an unknown quorum requires healthy peers, which a fault of all members rules out. */
-function withCaution(input: Input, cause: Problem): Problem {
+function withCaution(input: Input, cause: FailedTest): FailedTest {
   const { seen, target } = input;
   const isShared = target.desired.every(({ name }) => nodesOf(cause).includes(name));
   const isUnseen = seen.state === "unknown" && seen.conflicts.length === 0 &&
@@ -65,12 +65,12 @@ function withCaution(input: Input, cause: Problem): Problem {
   };
 }
 
-function cures(input: Input, tests: readonly Problem[]): readonly CandidateWay[] {
+function cures(input: Input, tests: readonly FailedTest[]): readonly CandidateWay[] {
   if (tests.length === 0) return [];
   return [{
     rung: "correct",
     action: { kind: "cure", tests },
-    preconditions: tests.flatMap(({ preconditions = [] }) => preconditions),
+    preconditions: tests.flatMap(({ preconditions }) => preconditions),
     remedies: [],
     loses: lossInSameCluster(input),
   }];

@@ -13,7 +13,7 @@ import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
 import { movedText } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
-import type { Problem } from "../../model/problem.ts";
+import type { FailedTest } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { systemctl } from "../../model/unit_command.ts";
 import type { ClosedWay, Way } from "../../model/way.ts";
@@ -47,7 +47,7 @@ function afterStops(toStop: readonly NodeFacts[], words: Words): Words {
   return { ...words, text: stopFirst(words.text), instruction: stopFirst(words.instruction) };
 }
 
-function afterCures(tests: readonly Problem[], command: Way["command"]): Words {
+function afterCures(tests: readonly FailedTest[], command: Way["command"]): Words {
   const instruction = curesText(tests);
   if (command === undefined) return byHand(`${instruction}. Then restart the service there`);
   return { instruction, text: `${instruction}. Then run ${commandText(command)}` };

@@ -15,7 +15,7 @@ import type { Diagnosis } from "../../model/diagnosis.ts";
 import { hasFailed } from "../../model/member_process.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { CheckResult } from "../../model/plan.ts";
-import type { Problem } from "../../model/problem.ts";
+import type { FailedTest } from "../../model/problem.ts";
 import { startsNewCluster } from "../../model/way.ts";
 import { testRequirements, withRequirements } from "../diagnosis/requirements/mod.ts";
 import { startProblems } from "../diagnosis/requirements/start_problems.ts";
@@ -98,7 +98,7 @@ export async function diagnoseUnhealthy(
   seen: Observation,
   dir?: string,
   names?: readonly string[],
-): Promise<{ readonly diagnoses: readonly Diagnosis[]; readonly unmet: readonly Problem[] }> {
+): Promise<{ readonly diagnoses: readonly Diagnosis[]; readonly unmet: readonly FailedTest[] }> {
   if (seen.state === "held" && seen.members.every(({ health }) => health === "healthy")) {
     return { diagnoses: [], unmet: [] };
   }

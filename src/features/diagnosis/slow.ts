@@ -7,7 +7,7 @@ import type { ServiceRun } from "../../engine/outside.ts";
 import type { Diagnosis, DiagnosisFinding, Rates } from "../../model/diagnosis.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
-import type { Problem } from "../../model/problem.ts";
+import type { FailedTest } from "../../model/problem.ts";
 import { RATE_SECONDS } from "./time_limit.ts";
 import { startProblems } from "./requirements/start_problems.ts";
 import { diagnosesOf, unhealthyNodes } from "./unhealthy.ts";
@@ -58,7 +58,7 @@ export async function findingsWithRates(
   seen: Observation,
   dir: string,
   nodes: readonly HostNode[] = unhealthyNodes(run, seen),
-): Promise<{ readonly diagnoses: readonly Diagnosis[]; readonly unmet: readonly Problem[] }> {
+): Promise<{ readonly diagnoses: readonly Diagnosis[]; readonly unmet: readonly FailedTest[] }> {
   const [found, rates, requirements] = await Promise.all([
     diagnosesOf(run, seen, dir, nodes),
     hasSymptom(run, seen) && canCompare(seen) ? ratesOf(run, seen) : new Map(),

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { assess, knownCauses } from "../../../src/classify/assess.ts";
 import type { NodeFacts, RecordedMember } from "../../../src/model/node.ts";
-import type { Problem } from "../../../src/model/problem.ts";
+import type { FailedTest } from "../../../src/model/problem.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
 import {
@@ -38,7 +38,7 @@ function screenOf(
   factsOf: (node: string) => Facts,
   { unmet = [], verbose = false, existing = true }: {
     readonly existing?: boolean;
-    readonly unmet?: readonly Problem[];
+    readonly unmet?: readonly FailedTest[];
     readonly verbose?: boolean;
   } = {},
 ): string {
@@ -63,11 +63,12 @@ Deno.test("while a majority has its data, only the verbose screen offers a new c
 });
 
 Deno.test("a requirement that has failed its test is the cause, and gives the next action", () => {
-  const unmet: readonly Problem[] = [{
+  const unmet: readonly FailedTest[] = [{
     nodes: ["n1", "n2", "n3"],
     certainty: "proven",
     evidence: "the port 2380 is blocked",
     unblock: "open port 2380",
+    preconditions: [],
   }];
   assert.match(
     screenOf(leaderless, { unmet }),
@@ -156,7 +157,12 @@ Deno.test("no lost write is attributed to a member that has never started", () =
 
 Deno.test("a tested fault of a majority hides `recover`, also if no list of members is known", () => {
   const unlisted = (node: string): Facts => ({ ...leaderless(node), latch: "none" });
-  const blocked = { nodes: ["n1", "n2", "n3"], evidence: "the port is blocked", unblock: "open it" };
+  const blocked = {
+    nodes: ["n1", "n2", "n3"],
+    evidence: "the port is blocked",
+    unblock: "open it",
+    preconditions: [],
+  };
   const storedMembers = ["n1", "n4", "n5"].map((node) => listed(node));
   const listsOthers = (node: string): Facts => ({ ...unlisted(node), storedMembers });
   assert.match(screenOf(listsOthers), /recover/, "without the fault");

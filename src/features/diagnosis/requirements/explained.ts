@@ -8,12 +8,12 @@ import type { ServiceRun } from "../../../engine/outside.ts";
 import { inputOf } from "../../../engine/read_only_check.ts";
 import type { Assessment } from "../../../model/assessment.ts";
 import type { Assessed } from "../../../model/event.ts";
-import type { Problem } from "../../../model/problem.ts";
+import type { FailedTest } from "../../../model/problem.ts";
 
 export async function explained(
   run: ServiceRun,
   { seen, target, assessment, refusedCauses = [] }: Assessed,
-  unmet: readonly Problem[],
+  unmet: readonly FailedTest[],
 ): Promise<Assessment> {
   if (unmet.length === 0) return assessment;
   const input = inputOf({ ...run, target }, seen, await run.outside.store.readMemory(), false);

@@ -11,7 +11,7 @@ import { hostAndPort } from "../../../model/endpoint.ts";
 import type { Path } from "../../../model/network.ts";
 import type { NodeFacts } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
-import type { Problem } from "../../../model/problem.ts";
+import type { FailedTest } from "../../../model/problem.ts";
 import { shortened } from "../../../node/last_error.ts";
 import { lastErrorOf } from "../../../playbook/checks/answers.ts";
 import { placedOn } from "../../../playbook/contract/placement.ts";
@@ -94,7 +94,7 @@ const neededAfter = ({ why, restrictions = [] }: FailedHandshake): string =>
     }`;
 
 /** Combines the failed handshakes into one cause, which quotes only the first failure. */
-export function handshakeProblems(failures: readonly FailedHandshake[]): readonly Problem[] {
+export function handshakeProblems(failures: readonly FailedHandshake[]): readonly FailedTest[] {
   const [first, ...others] = failures;
   if (first === undefined) return [];
   const nodes = [...new Set(failures.flatMap(({ from, to }) => [from, to]))].sort();

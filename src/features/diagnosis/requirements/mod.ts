@@ -10,7 +10,7 @@ import { hasMoved, movedText } from "../../../model/member_process.ts";
 import type { Path } from "../../../model/network.ts";
 import { memberOn, type Observation } from "../../../model/observation.ts";
 import type { PathMatrix, TestedPath } from "../../../model/path_matrix.ts";
-import { nodesOf, type Problem } from "../../../model/problem.ts";
+import { type FailedTest, nodesOf } from "../../../model/problem.ts";
 import { pathFindings } from "../../../report/path_matrix.ts";
 import { hasLostAddress } from "../lost_address.ts";
 import { handshakeProblems, testHandshakes } from "./handshakes.ts";
@@ -20,7 +20,7 @@ interface Requirements {
   /** The tested network paths. Omitted if there are fewer than two members, or if the paths were not tested. */
   readonly paths?: PathMatrix | undefined;
   /** The requirements that have failed their tests, each with its advice. */
-  readonly unmet: readonly Problem[];
+  readonly unmet: readonly FailedTest[];
 }
 
 /**

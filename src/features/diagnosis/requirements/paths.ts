@@ -12,7 +12,7 @@ import {
   type PathFault,
   type PathMatrix,
 } from "../../../model/path_matrix.ts";
-import type { Problem } from "../../../model/problem.ts";
+import type { FailedTest } from "../../../model/problem.ts";
 import { pathFindings } from "../../../report/path_matrix.ts";
 
 const listOf = <Item>(items: readonly Item[], text: (item: Item) => string | number): string =>
@@ -43,7 +43,7 @@ const ADVICE: Readonly<Record<PathFault, (cells: readonly PathCell[]) => string>
  * Reports only the first kind of fault that occurs, because it may cause the others. A client port is no cause, because a
  * member that is blocked for clients still votes.
  */
-export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Problem[] {
+export function pathProblems(matrix: PathMatrix, seen: Observation): readonly FailedTest[] {
   const cells = matrix.cells.map((cell) => ({
     ...cell,
     ports: cell.ports.filter(({ use }) => use === "peer"),

@@ -5,10 +5,10 @@
  */
 import type { Diagnosis } from "../../../model/diagnosis.ts";
 import { shapeOf } from "../../../model/log_text.ts";
-import type { Problem } from "../../../model/problem.ts";
+import type { FailedTest } from "../../../model/problem.ts";
 
 /** Members whose obstacles differ only in their own names and in numbers share one cause. */
-export function startProblems(diagnoses: readonly Diagnosis[]): readonly Problem[] {
+export function startProblems(diagnoses: readonly Diagnosis[]): readonly FailedTest[] {
   const obstacles = diagnoses.flatMap(({ node, obstacle }) => obstacle ? { node, ...obstacle } : []);
   return [...Map.groupBy(obstacles, ({ node, fix }) => shapeOf(fix, [node])).values()].flatMap((same) => {
     const [first, ...others] = same;

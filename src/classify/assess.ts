@@ -67,7 +67,12 @@ export function assessVerdict(input: Input, verdict: Verdict, background: Backgr
   const { seen, target } = input;
   const decisive = decisiveState(input, verdict);
   const problems = problemsOf(input, decisive.verdict).map((problem) => judgeAdvice(input, problem));
-  const warnings = [...warningsOf(seen, target.policy, problems), ...clientWarnings(input, problems)];
+  // `withSpares` adds its note only to the refusals of a refused verdict.
+  const areSparesExplained = verdict.kind === "refused";
+  const warnings = [
+    ...warningsOf(seen, target.policy, problems, areSparesExplained),
+    ...clientWarnings(input, problems),
+  ];
   const ranked = [...background.decisions ?? [], ...problems, ...slowProblems(seen.slow ?? [], problems)];
   const { causes: known = [] } = knownCauses(input, problems);
   const tested = testedCauses(input, ranked[0], background.unmet ?? []);

@@ -14,11 +14,12 @@ import { nodesOf, type Problem } from "../model/problem.ts";
 import { systemctl } from "../model/unit_command.ts";
 import { fromNotice } from "../released/notices.ts";
 
-/** All warnings that `problems` do not already state. */
+/** All warnings that `problems` do not already state. `areSparesExplained`: they say whether a spare replaces a host. */
 export function warningsOf(
   seen: Observation,
   policy: Policy,
   problems: readonly Problem[] = [],
+  areSparesExplained = true,
 ): readonly Warning[] {
   // A node that serves another cluster describes that cluster, so its advice would lead clients there.
   const rivals = seen.conflicts.flatMap(({ reason }) =>
@@ -35,7 +36,10 @@ export function warningsOf(
     ...serviceWarnings(seen),
     ...mixedVersions(seen),
   ];
-  return merged(all.filter((warning) => !problems.some((problem) => isAboutSameHost(warning, problem))));
+  const isRepeated = (warning: Warning): boolean =>
+    (warning.code !== "spare" || areSparesExplained) &&
+    problems.some((problem) => isAboutSameHost(warning, problem));
+  return merged(all.filter((warning) => !isRepeated(warning)));
 }
 
 /** Merges identical warnings of several nodes into one. */

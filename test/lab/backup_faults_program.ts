@@ -5,6 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
 import { sshDirectory } from "../../src/features/backup/copy_over_ssh.ts";
 import { directory } from "../../src/features/backup/copy_to_directory.ts";
 import { localBackups, readRecord } from "../../src/features/backup/records.ts";
@@ -76,4 +77,6 @@ assert.deepEqual([code, readRecord(m.backups).backup.failure?.why], [
   1,
   "no room is left on that file system",
 ]);
-assert.deepEqual([localBackups(m.backups), [...Deno.readDirSync(m.share)].length], [[], 1]);
+// The copy may have created its folder before the disk was full.
+const inShare = readdirSync(m.share, { recursive: true }).filter((name) => name !== "metadata");
+assert.deepEqual([localBackups(m.backups), inShare], [[], [".quorate-copies"]]);

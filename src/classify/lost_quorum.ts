@@ -18,6 +18,7 @@ import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { unstartedVoters } from "../rules/recovery/s19_never_started.ts";
 import { unidentifiedCluster } from "../rules/s01_bootstrap.ts";
+import { onlyJoinersServe } from "../rules/s03_joiner.ts";
 import { unknownQuorum } from "../rules/s24_unknown_quorum.ts";
 import { startOrder } from "../rules/s27_start_order.ts";
 import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
@@ -175,12 +176,14 @@ export function unreadMemberList({ target, seen, mayWait }: Input): Verdict | un
   const serving = all.filter(({ view }) => serves(view) && !former.has(view?.identity?.clusterId ?? ""));
   if (serving[0] === undefined || !all.some(hasLatch)) return undefined;
   const answers = serving.map(({ node, view }) => `${node} (${view?.trouble ?? "it gave none"})`);
-  const refusals: readonly Refusal[] = [{
-    rule: "S24",
-    evidence: `the quorum is held, but the member list could not be read: ${answers.join(", ")}`,
-    unblock: findCause(serving[0].node),
-    reason: { kind: "membersUnread", nodes: serving.map(({ node }) => node) },
-  }];
+  const refusals: readonly Refusal[] = [
+    onlyJoinersServe(serving, target.service) ?? {
+      rule: "S24",
+      evidence: `the quorum is held, but the member list could not be read: ${answers.join(", ")}`,
+      unblock: findCause(serving[0].node),
+      reason: { kind: "membersUnread", nodes: serving.map(({ node }) => node) },
+    },
+  ];
   return mayWait
     ? { kind: "wait", why: "the member list could not be read", refusals }
     : { kind: "refused", refusals };

@@ -132,6 +132,28 @@ export function joinerServesAlone(
   }];
 }
 
+/**
+ * The refusal if each serving member has a list, but also an unconfirmed join. They cannot confirm each other, because they
+ * may have formed a cluster together.
+ */
+export function onlyJoinersServe(serving: readonly NodeFacts[], service: string): Refusal | undefined {
+  if (!serving.every(({ join, view }) => join && view && hasTrustedList(view))) return undefined;
+  const nodes = serving.map(({ node }) => node);
+  const names = nodes.join(", ");
+  return {
+    rule: "S24",
+    evidence: `a quorum serves, but no earlier voter has confirmed the join of ${names}`,
+    ...decide(
+      `check with the service's own client whether your data is on ${names}`,
+      "the writes of the cluster that you give up",
+      ["it is", markAside(service, nodes, "witnesses")],
+      ["it is not", `stop the service on ${names}, and bring the earlier voters back`],
+    ),
+    reason: { kind: "membersUnread", nodes },
+    preconditions: nodes.map((node) => ({ kind: "changedByHand", what: "witnesses", node })),
+  };
+}
+
 /** Refuses to start a node again that has served a cluster of its own. The same settings would have the same result. */
 export function afterOwnCluster({ seen, request }: RuleInput, change: Change): Refusal | undefined {
   const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";

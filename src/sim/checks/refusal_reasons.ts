@@ -86,7 +86,7 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
   S22: ["unsupported"],
   S23: ["paused", "notAllowed", "readOnly", "upgradePaused"],
   // Members that wait for a quorum during their start answer nothing, for up to `policy.joinTimeout`.
-  S24: ["quorumUnknown"],
+  S24: ["quorumUnknown", "membersUnread"],
   S26: ["marginAtRisk", "joinUnderWay"],
   S27: ["diverged"],
   S28: ["pathBlocked"],
@@ -349,6 +349,8 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
       return lost(truth);
     case "quorumUnknown":
       return truth.world.record() === undefined && reason.nodes.every((node) => at(node)?.process);
+    case "membersUnread":
+      return reason.nodes.every((node) => at(node)?.marks.has("witnesses"));
     case "paused":
       return truth.target.policy.paused;
     case "notAllowed":

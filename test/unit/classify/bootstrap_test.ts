@@ -16,6 +16,7 @@ import {
   masked,
   type Over,
   place,
+  recorded,
   sick,
   target,
   unreachable,
@@ -151,6 +152,19 @@ Deno.test("a cluster that serves reads without a member list is neither lost nor
   const v = classify(input(t, cluster(t, three, seen)));
   assert.ok(v.kind === "refused");
   assert.deepEqual(v.refusals[0]?.reason, { kind: "membersUnread", nodes: ["n1", "n2"] });
+});
+
+Deno.test("if only unconfirmed joiners serve, the operator is asked whether they have the data", () => {
+  const t = target(three, hosts);
+  const members = [recorded("a1", "n1"), recorded("a2", "n2")];
+  const joiner = (id: string) => ({
+    view: view(id, { members }),
+    join: { clusterId, witnesses: ["a1", "a2", "a3"].filter((other) => other !== id), committed: {} },
+  });
+  const seen: Over = { state: "unknown", nodes: { n1: joiner("a1"), n2: joiner("a2"), n3: down } };
+  const verdict = classify(input(t, cluster(t, three, seen)));
+  assert.ok(verdict.kind === "refused");
+  assert.match(verdict.refusals[0]?.unblock ?? "", /If it is, .*\/witnesses on n1, n2\. If it is not, stop/);
 });
 
 Deno.test("a stopped sole member is started, not bootstrapped, although the config lists three", () => {

@@ -53,6 +53,8 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["zookeeper", 931760074, "an ensemble serves before it has a name, while one server still has no leader"],
   ["worst", 931760024, "all servers of an ensemble serve before it has a name"],
   ["adopted", 869471739, "a frozen observer is removed with the locks of two of three voters"],
+  ["ceph-mon", 869471654, "two joins are interrupted, and an operator removes their last witness"],
+  ["ceph-mon", 273, "an operator disables a member while the adoption writes the latches"],
 ];
 
 for (const [service, seed, situation] of pinned) {

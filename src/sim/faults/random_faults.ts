@@ -228,6 +228,8 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
     world.end(host, "success");
     host.unit = { ...host.unit, enabled: false };
     host.stoppedByPerson = world.time.now;
+    host.wasStoppedDuringAdoption = host.marks.size === 0 &&
+      [...world.hosts.values()].some(({ marks }) => marks.has("latch"));
     later(world, 5_000, 90_000, () => {
       if (host.stoppedByPerson !== undefined) host.unit = { ...host.unit, enabled: true };
       host.stoppedByPerson = undefined;

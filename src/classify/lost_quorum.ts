@@ -176,8 +176,11 @@ export function unreadMemberList({ target, seen, mayWait }: Input): Verdict | un
   const serving = all.filter(({ view }) => serves(view) && !former.has(view?.identity?.clusterId ?? ""));
   if (serving[0] === undefined || !all.some(hasLatch)) return undefined;
   const answers = serving.map(({ node, view }) => `${node} (${view?.trouble ?? "it gave none"})`);
+  const others = target.desired.map(({ name }) => name).filter((name) =>
+    !serving.some(({ node }) => node === name)
+  );
   const refusals: readonly Refusal[] = [
-    onlyJoinersServe(serving, target.service) ?? {
+    onlyJoinersServe(serving, others, target.service) ?? {
       rule: "S24",
       evidence: `the quorum is held, but the member list could not be read: ${answers.join(", ")}`,
       unblock: findCause(serving[0].node),

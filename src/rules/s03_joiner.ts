@@ -8,6 +8,7 @@
  */
 import type { Change } from "../model/change.ts";
 import { decide } from "../model/decision.ts";
+import { findCause } from "../model/diagnosis.ts";
 import type { JoinRecord } from "../model/join_record.ts";
 import { hasTrustedList } from "../model/member_lists.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
@@ -134,13 +135,17 @@ export function joinerServesAlone(
 
 /**
  * The refusal if each serving member has a list, but also an unconfirmed join. They cannot confirm each other, because they
- * may have formed a cluster together.
+ * may have formed a cluster together. `others`: the desired nodes that do not serve.
  */
-export function onlyJoinersServe(serving: readonly NodeFacts[], service: string): Refusal | undefined {
+export function onlyJoinersServe(
+  serving: readonly NodeFacts[],
+  others: readonly string[],
+  service: string,
+): Refusal | undefined {
   if (!serving.every(({ join, view }) => join && view && hasTrustedList(view))) return undefined;
   const nodes = serving.map(({ node }) => node);
   const names = nodes.join(", ");
-  return {
+  const refusal = {
     rule: "S24",
     evidence: `a quorum serves, but no earlier voter has confirmed the join of ${names}`,
     ...decide(
@@ -150,7 +155,26 @@ export function onlyJoinersServe(serving: readonly NodeFacts[], service: string)
       ["it is not", `stop the service on ${names}, and bring the earlier voters back`],
     ),
     reason: { kind: "membersUnread", nodes },
-    preconditions: nodes.map((node) => ({ kind: "changedByHand", what: "witnesses", node })),
+  } as const;
+  const ids = serving.map(({ view }) => view?.identity?.memberId);
+  const hasOtherVoter = serving.some(({ view }) =>
+    view?.members?.some(({ id, role }) => role === "voter" && !ids.includes(id))
+  );
+  const [other] = others;
+  if (!hasOtherVoter || other === undefined) {
+    return {
+      ...refusal,
+      preconditions: nodes.map((node) => ({ kind: "changedByHand", what: "witnesses", node })),
+    };
+  }
+  // The answer of one earlier voter settles the question, so that comes first.
+  const firstStep = `${findCause(other)}, and fix it`;
+  return {
+    ...refusal,
+    evidence: `${refusal.evidence}: Quorate sees no serving member on ${others.join(", ")}`,
+    firstStep,
+    unblock: `${firstStep}. If the earlier voters are gone for good, ${refusal.unblock}`,
+    loses: null,
   };
 }
 

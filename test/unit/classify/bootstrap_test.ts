@@ -167,6 +167,20 @@ Deno.test("if only unconfirmed joiners serve, the operator is asked whether they
   assert.match(verdict.refusals[0]?.unblock ?? "", /If it is, .*\/witnesses on n1, n2\. If it is not, stop/);
 });
 
+Deno.test("if only a joiner answers, the first advice is to reach the earlier voters", () => {
+  const t = target(three, hosts);
+  const n1 = {
+    view: view("a1", { members: [recorded("a1", "n1"), recorded("a2", "n2"), recorded("a3", "n3")] }),
+    join: { clusterId, witnesses: ["a2", "a3"], committed: {} },
+  };
+  const seen: Over = { state: "unknown", nodes: { n1, n2: unreachable, n3: unreachable } };
+  const verdict = classify(input(t, cluster(t, three, seen)));
+  assert.ok(verdict.kind === "refused");
+  const { evidence, firstStep, loses } = verdict.refusals[0] ?? assert.fail();
+  assert.match(evidence, /join of n1: .* on n2, n3$/);
+  assert.deepEqual([firstStep, loses], ["find the cause with `quorate explain n2`, and fix it", null]);
+});
+
 Deno.test("a stopped sole member is started, not bootstrapped, although the config lists three", () => {
   const alone = { ...down, ...latch({ clusterId, memberId: idOf(cluster(target("n1"), "n1"), "n1") }, "n1") };
   assert.equal(lost("n1", three, { n1: alone }), "restart n1");

@@ -37,7 +37,7 @@ export interface Job {
    * If the runner is root, it starts this job as an ordinary user. Another job runs the tests that need root.
    */
   readonly dropsRoot?: true;
-  /** A job that runs longer is stopped, and fails. */
+  /** If no test passes for this long, the job is stopped, and fails. */
   readonly limitSeconds?: number;
 }
 
@@ -47,7 +47,7 @@ interface Group {
   readonly files?: readonly string[];
 }
 
-/** For the jobs of the default run. The longest of them needs a quarter of this on a slow machine. */
+/** For the jobs of the default run. Their longest test needs a few minutes on a slow machine. */
 const limitSeconds = 20 * 60;
 
 const root = fileURLToPath(new URL("../../", import.meta.url));

@@ -11,7 +11,7 @@ import { AS_ROOT, type Job, ONLY_LONG } from "./jobs.ts";
 import { ordinaryUser } from "./ordinary_user.ts";
 import { runnablePart } from "./programs.ts";
 import { type Counted, counted } from "./report.ts";
-import { limitTime, signalAll, textUntil } from "./time_limit.ts";
+import { limitTime, signalAll, textUntil, type TimeLimit } from "./time_limit.ts";
 
 export interface Ended extends Counted {
   readonly job: Job;
@@ -127,11 +127,11 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   let hasFailedEarly = false;
   // A single job needs no limit, because its live output shows where it hangs.
   const limit = limitTime(child, only ? undefined : job.limitSeconds);
-  const printed = only ? "" : await outputOf(child, job, limit.outputEnd, () => hasFailedEarly = true);
+  const printed = only ? "" : await outputOf(child, job, limit, () => hasFailedEarly = true);
   const success = await limit.hasExitedInTime && (await child.status).success;
   const output = await limit.hasExitedInTime
     ? printed
-    : `${printed}\n\n${job.name} was stopped, because it did not exit within ${job.limitSeconds} s.`;
+    : `${printed}\n\n${job.name} was stopped, because no test had passed for ${job.limitSeconds} s.`;
   running.delete(child);
   const found = job.args[0] === "test"
     ? reportAt(`${base}.xml`)
@@ -197,13 +197,13 @@ function denoCommandOf({ name, args, files, scope }: Job, failed: readonly strin
 async function outputOf(
   child: Deno.ChildProcess,
   job: Job,
-  end: AbortSignal,
+  limit: TimeLimit,
   onFailure: () => void,
 ): Promise<string> {
   const kept: string[] = [];
   const read = async (stream: ReadableStream<Uint8Array<ArrayBuffer>>): Promise<void> => {
     let rest = "";
-    for await (const piece of textUntil(end, stream)) {
+    for await (const piece of textUntil(limit.outputEnd, stream)) {
       const lines = (rest + piece).split("\n");
       rest = lines.pop() ?? "";
       for (const line of lines) {
@@ -211,6 +211,7 @@ async function outputOf(
           onFailure();
           console.log(`${line.trim()}\n  in: ${commandOf(job)}`);
         }
+        if (/(^| \.\.\.) ok \(/.test(line)) limit.restart();
         if (!/ \.\.\. (ok|ignored) \(/.test(line)) kept.push(line);
       }
     }

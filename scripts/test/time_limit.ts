@@ -10,6 +10,8 @@ export interface TimeLimit {
   readonly hasExitedInTime: Promise<boolean>;
   /** Aborts shortly after that, because a process that the job has left behind may keep its output open. */
   readonly outputEnd: AbortSignal;
+  /** Starts the time again, because a job that makes progress is only slow. */
+  restart(): void;
 }
 
 /**
@@ -25,17 +27,24 @@ export function limitTime(child: Deno.ChildProcess, seconds?: number, graceSecon
     signalAll([child.pid], "SIGINT");
   };
   const kill = (): void => signalAll([child.pid, ...descendantsOf(child.pid)], "SIGKILL");
-  const timers = seconds === undefined
-    ? []
-    : [setTimeout(interrupt, seconds * 1000), setTimeout(kill, (seconds + graceSeconds) * 1000)];
+  let timers: readonly ReturnType<typeof setTimeout>[] = [];
+  let hasExited = false;
+  const stopTimers = (): void => timers.forEach((timer) => clearTimeout(timer));
+  const restart = (): void => {
+    if (seconds === undefined || isLate || hasExited) return;
+    stopTimers();
+    timers = [setTimeout(interrupt, seconds * 1000), setTimeout(kill, (seconds + graceSeconds) * 1000)];
+  };
+  restart();
   const outputEnd = new AbortController();
   const hasExitedInTime = child.status.then(() => {
-    timers.forEach((timer) => clearTimeout(timer));
+    hasExited = true;
+    stopTimers();
     signalAll(descendants, "SIGKILL");
     AbortSignal.timeout(graceSeconds * 1000).addEventListener("abort", () => outputEnd.abort());
     return !isLate;
   });
-  return { hasExitedInTime, outputEnd: outputEnd.signal };
+  return { hasExitedInTime, outputEnd: outputEnd.signal, restart };
 }
 
 export function signalAll(pids: readonly number[], signal: Deno.Signal): void {

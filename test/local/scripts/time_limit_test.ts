@@ -17,6 +17,14 @@ Deno.test("a job that hangs is interrupted", async () => {
   assert.deepEqual([isInTime, signal], [false, "SIGINT"]);
 });
 
+Deno.test("a job that makes progress may exceed the limit", async () => {
+  const child = new Deno.Command("sleep", { args: ["1.5"] }).spawn();
+  const { hasExitedInTime, restart } = limitTime(child, 1);
+  // Timers fire in their order, however slow the machine is.
+  const progress = setInterval(restart, 100);
+  assert.equal(await hasExitedInTime.finally(() => clearInterval(progress)), true);
+});
+
 Deno.test("the processes of an interrupted job are killed", async () => {
   // The output stays open for as long as `sleep` runs.
   const { output } = await limited("trap exit INT; (sleep 60; echo survived) & wait", 2, 600);

@@ -12,6 +12,7 @@ const releases = [
   { version: "0.5.0", commit: "db2bc051" },
   { version: "0.6.0", commit: "5fc607d4" },
   { version: "0.7.0", commit: "4275f640" },
+  { version: "0.8.0", commit: "5ea7f840" },
 ] as const;
 
 export const RELEASES: readonly string[] = releases.map(({ commit }) => commit);

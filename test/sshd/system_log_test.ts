@@ -27,8 +27,10 @@ class LoggingNode {
     return `${this.sshd.directory}/${name}`;
   }
 
+  /** Renames the file, because an earlier logger may still be starting, and a write would then fail with ETXTBSY. */
   setLogger(script: string): void {
-    Deno.writeTextFileSync(this.path("bin/logger"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    Deno.writeTextFileSync(this.path("bin/logger.new"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    Deno.renameSync(this.path("bin/logger.new"), this.path("bin/logger"));
   }
 
   /** Waits for so many lines, and returns all that have arrived. */

@@ -243,6 +243,8 @@ export type {
   Discovery,
   FoundHost,
   Remark,
+  SetupFinding,
+  SetupObstacle,
   SetupProblem,
   Wishes,
   WrittenOptions,
@@ -375,6 +377,9 @@ export {
   oneAtATime,
   ONLY_ON_OWN_DATA,
 } from "./src/model/manual_work.ts";
+export type { AdviceText } from "./src/model/advice_text.ts";
+export { type AdviceStep, advise, adviseAll, adviseOn } from "./src/model/advise.ts";
+export { afterFailedUpgrade, NEXT_RUN, NO_RESTART } from "./src/model/usual_advice.ts";
 export { decide } from "./src/model/decision.ts";
 export { followProcedure } from "./src/model/procedures.ts";
 export { type Quorum, quorumOf, quorumText } from "./src/model/quorum.ts";

@@ -6,6 +6,7 @@
  * @module
  */
 import {
+  advise,
   anyVoter,
   type ChangeOf,
   decide,
@@ -34,9 +35,10 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
       rule: "S1",
       evidence:
         "no node has a monitor, and Quorate creates a storage cluster only if the config asks for one",
-      unblock:
-        "to manage an existing cluster, run `quorate init --from HOST`. If there is no cluster yet, set " +
-        "`createCluster: true` under `options:`",
+      unblock: advise(
+        { to: "manage an existing cluster", run: "quorate init --from HOST" },
+        { if: "there is no cluster yet", set: "`createCluster: true` under `options:`" },
+      ),
       remedies: [{ do: "set", key: "options.createCluster", value: true }],
       reason: { kind: "unsupported", what: "newCluster" },
     };
@@ -50,7 +52,7 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
       return {
         rule: "S1",
         evidence: `whether ${node} belongs to a storage cluster is unknown`,
-        unblock: `inspect /etc/ceph and /var/lib/ceph on ${node}`,
+        unblock: advise({ check: "/etc/ceph and /var/lib/ceph", on: node }),
         reason: { kind: "unreadable", node, what: "data" },
       };
     }
@@ -58,9 +60,9 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
       rule: "S1",
       evidence: `${node} belongs to a storage cluster: Quorate found ${trace}`,
       ...decide(
-        "find out what has become of that cluster",
+        advise({ findOut: "what has become of that cluster" }),
         "any data of that cluster that you give up",
-        ["it is still needed", "start its monitors, and run `quorate init --from HOST`"],
+        ["it is still needed", advise({ start: "its monitors" }, "and", { run: "quorate init --from HOST" })],
         [
           "it was destroyed on purpose, or never created",
           followProcedure("move-file-aside", `for ${trace} on ${node}`),

@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  advise,
   allObjections,
   type Change,
   type HostNode,
@@ -104,7 +105,7 @@ const joinsNow = (facts: NodeFacts | undefined): Objection | undefined =>
     ? {
       rule: "S8",
       evidence: `the monitor on ${facts.node} is ${detailsOf(facts).state}`,
-      unblock: "wait until it has joined",
+      unblock: advise({ wait: "until it has joined" }),
       reason: { kind: "notServing", node: facts.node },
       passes: true,
     }

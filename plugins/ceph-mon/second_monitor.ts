@@ -6,6 +6,7 @@
  * @module
  */
 import {
+  advise,
   all,
   type Change,
   type HostNode,
@@ -35,7 +36,7 @@ export const mustBeNoMember = (node: HostNode) =>
     must(
       isNoMember(node),
       `either ${node.name} has just become a member, or the other monitors have no quorum without it`,
-      "nothing to do: the next run checks again",
+      advise({ nothing: "the next run checks again" }),
       { actionable: false },
     ),
     { title: `check that the other monitors hold the quorum, and that ${node.name} is not a member` },
@@ -98,9 +99,12 @@ export function mayNotStartSecond(
         first.node ?? first.id
       } has no quorum without ${host.name}, which exited before it finished joining. Quorate does not start ${host.name} again ` +
       `until it has verified that no old monitor is on ${hosts}`,
-    unblock:
-      `check that ${hosts} is reachable and has no monitor data. If that host is gone for good, remove it from \`nodes:\`: ` +
-      `the next run starts ${host.name}`,
+    unblock: advise(
+      { check: `that ${hosts} is reachable and has no monitor data` },
+      { if: "that host is gone for good", unset: ["it", "`nodes:`"] },
+      ":",
+      { note: `the next run starts ${host.name}` },
+    ),
     reason: { kind: "quorumLost", missing: [host.name], needed: 2, voters: 2 },
     preconditions: [{ kind: "hostUp", node: hosts }],
   };

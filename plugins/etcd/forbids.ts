@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  advise,
   allObjections,
   type Change,
   type HostNode,
@@ -71,7 +72,11 @@ function missingEtcdForbids(bound: Bound, change: Change, seen: Observation): Re
     rule: "node",
     evidence:
       `${node.name} has no etcd, and options.archives has no version that is compatible with the other members`,
-    unblock: `install the members' version of etcd on ${node.name}, or add that version to options.archives`,
+    unblock: advise(
+      { install: "the members' version of etcd", on: node.name },
+      "or",
+      { add: ["that version", "options.archives"] },
+    ),
     reason: { kind: "lacksPrograms", node: node.name, programs: [bound.etcd.binary] },
   };
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type HostNode, type Member, memberText, type Objection, type Observation } from "quorate";
+import { advise, type HostNode, type Member, memberText, type Objection, type Observation } from "quorate";
 import { listenersIn } from "./broker/broker.ts";
 import { endpoint, endpointOf, type KafkaKraftOptions } from "./options.ts";
 
@@ -32,9 +32,11 @@ export function copiedListener(
   return first && {
     rule: "S22",
     evidence: `${options.config} on ${name} has the endpoint of ${memberText(first.owner)}, ${first.found}`,
-    unblock: `on ${name}, set ${options.listener}://${ownEndpoint} in ${
-      copied.map(({ key }) => key).join(" and ")
-    }`,
+    unblock: advise({
+      set: `${options.listener}://${ownEndpoint}`,
+      in: copied.map(({ key }) => key).join(" and "),
+      on: name,
+    }),
     reason: { kind: "unsupported", what: "listener", node: name },
     preconditions: [{ kind: "hostSetting", node: name }],
   };

@@ -1,4 +1,4 @@
-import type { DetailsOf, PluginDetails, Problem } from "quorate";
+import type { AdviceText, DetailsOf, PluginDetails, Problem } from "quorate";
 
 /** A `format` that runs before each start. */
 export interface Format {
@@ -17,7 +17,7 @@ export interface Unsupported extends Problem {
     | "idleInterval"
     | "commandLine"
     | "unreadable";
-  readonly unblock: string;
+  readonly unblock: AdviceText;
 }
 
 /** Kafka's sample properties, which were never used. */

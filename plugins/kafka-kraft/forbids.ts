@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  advise,
   allObjections,
   type Change,
   type HostNode,
@@ -76,7 +77,7 @@ function startObjections(change: Change, cluster: PeersContext): readonly (Objec
     return detailsOf(seen.nodes[name]).sample && {
       rule: "S22",
       evidence: `${name} has its data, but ${options.config} there is Kafka's sample`,
-      unblock: `restore that file on ${name}`,
+      unblock: advise({ restore: "that file", on: name }),
       reason: { kind: "unsupported", what: "directories", node: name },
       preconditions: [{ kind: "hostSetting", node: name }],
     };
@@ -116,7 +117,7 @@ export function sameIds({ ids }: KafkaKraftOptions): Objection | undefined {
   return same && {
     rule: "S22",
     evidence: `${same.join(" and ")} have the same node.id`,
-    unblock: "correct `ids` under `options:`",
+    unblock: advise({ correct: "`ids` under `options:`" }),
     reason: { kind: "unsupported", what: "nodeId" },
     preconditions: [{ kind: "configured", key: "options.ids" }],
   };
@@ -177,15 +178,19 @@ function badNodeId(
     const taken = takenBy(memberText(holder));
     if (holder.health !== "unhealthy") {
       if (holder.id !== leaving?.id || combinedOn(node, seen)) return taken;
-      const unblock = `to take over that id, stop the controller on ${
-        memberText(holder)
-      }; or ${taken.unblock}`;
+      const unblock = advise(
+        { to: "take over that id", stop: "the controller", on: memberText(holder) },
+        "or",
+        taken.unblock,
+      );
       return { ...taken, unblock };
     }
     // A new broker gets the replicas of a dead broker only if it has the same id.
-    const unblock = `to take over that id, first remove ${
-      memberText(holder)
-    } from \`members:\`; or ${taken.unblock}`;
+    const unblock = advise(
+      { to: "take over that id", do: advise("first", { removeMember: memberText(holder) }) },
+      "or",
+      taken.unblock,
+    );
     return { ...taken, unblock, needsRemovalFirst: holder.id === leaving?.id };
   }
 
@@ -210,8 +215,10 @@ function takenByObserver(name: string, nodeId: string, seen: Observation): Objec
 const needsOtherId = (name: string, evidence: string): Objection => ({
   rule: "S22",
   evidence,
-  unblock:
-    `set \`ids: { ${name}: "NUMBER" }\` under \`options:\`, with a number that no broker or controller has`,
+  unblock: advise({
+    set: `\`ids: { ${name}: "NUMBER" }\` under \`options:\``,
+    with: "a number that no broker or controller has",
+  }),
   reason: { kind: "unsupported", what: "nodeId", node: name },
   preconditions: [{ kind: "configured", key: `options.ids.${name}` }],
 });

@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  advise,
   allObjections,
   type Change,
   type HostNode,
@@ -33,7 +34,7 @@ import { idsAreWritten, noId, plannedHighestId } from "./server_ids.ts";
 export const PORTS = {
   evidence:
     "the ports differ between the servers, but Quorate writes only one set of ports into the lists of servers",
-  change: "give all servers the same ports, in every list of servers",
+  change: advise({ give: ["all servers", "the same ports, in every list of servers"] }),
 } as const;
 
 /** Refuses every change if the ports differ between nodes. */
@@ -41,7 +42,7 @@ export function portsForbid(all: readonly ZooKeeperOptions[]): Refusal | undefin
   return new Set(all.map((o) => `${o.clientPort} ${o.quorumPort} ${o.electionPort}`)).size < 2 ? undefined : {
     rule: "S22",
     evidence: PORTS.evidence,
-    unblock: `${PORTS.change}; or set policy.readOnly`,
+    unblock: advise(PORTS.change, "alternatively", { set: "policy.readOnly" }),
     reason: { kind: "unsupported", what: "portsDiffer" },
     preconditions: [{ kind: "changedByHand", what: "portsDiffer" }],
   };
@@ -60,8 +61,16 @@ export function zookeeperForbids(
       evidence: `Quorate does not ${
         change.case === "bootstrap" ? "form an ensemble" : "change the version of a server"
       } that an init script starts`,
-      unblock:
-        "replace the init script with a systemd unit, as docs/zookeeper.md says, and remove options.initScript",
+      unblock: advise(
+        {
+          to: "replace the init script with a systemd unit",
+          manual: ["zookeeper.md", "Debian's zookeeperd"],
+        },
+        "and",
+        {
+          removeKey: "options.initScript",
+        },
+      ),
       reason: { kind: "unsupported", what: "initScript" },
       preconditions: [{ kind: "changedByHand", what: "initScript" }],
     };
@@ -88,7 +97,7 @@ const unwritable = ({ settings }: ZooKeeperOptions): readonly Refusal[] =>
     rule: "S22",
     evidence: `options.settings.${key} has a value with spaces, quotes or other characters ` +
       "that Quorate cannot write into zoo.cfg",
-    unblock: "remove that key from options.settings, and set it in zoo.cfg by hand",
+    unblock: advise({ unset: ["that key", "options.settings"] }, "and", { set: "it in zoo.cfg by hand" }),
     reason: { kind: "unsupported", what: "settingNotPlain", setting: key },
     preconditions: [{ kind: "configured", key: `options.settings.${key}` }],
   }));
@@ -140,11 +149,17 @@ function serversForbid(
       evidence: `server ${id} runs on ${change.node.name}, but the list of servers gives it the address ${
         peerUrls.join(", ")
       }`,
-      unblock:
-        `if the other servers hold the quorum without this server, ${
-          inShell(`reconfig -remove ${id}`)
-        }. The next apply retires the data on ` +
-        `${change.node.name}, and that node joins again with a new id`,
+      unblock: advise(
+        {
+          if: "the other servers hold the quorum without this server",
+          do: inShell(`reconfig -remove ${id}`),
+        },
+        ".",
+        {
+          note:
+            `the next apply retires the data on ${change.node.name}, and that node joins again with a new id`,
+        },
+      ),
       reason: { kind: "unsupported", what: "otherAddress", node: change.node.name, member: id },
       preconditions: [{ kind: "changedByHand", what: "otherAddress", node: change.node.name }],
     };
@@ -173,7 +188,11 @@ function reconfigDisabled(seen: Observation): Refusal | undefined {
     return member.health === "healthy" && /^\d+$/.test(member.id) && settings !== undefined &&
       !isTrue(settings.reconfigEnabled);
   });
-  const useStatic = "set membership: static, and Quorate changes the list in each zoo.cfg";
+  const useStatic = advise(
+    { set: "membership: static" },
+    "and",
+    { note: "Quorate changes the list in each zoo.cfg" },
+  );
   if (withoutReconfig === undefined) return undefined;
   return {
     rule: "S22",
@@ -181,8 +200,15 @@ function reconfigDisabled(seen: Observation): Refusal | undefined {
       `${withoutReconfig.node} runs without reconfigEnabled=true, so the members of this ensemble cannot be changed while it runs`,
     unblock: useStatic,
     ...wildcardIn(seen) === undefined && {
-      unblock:
-        `${useStatic}. Or set reconfigEnabled=true and standaloneEnabled=false in each zoo.cfg, which needs a restart`,
+      unblock: advise(
+        useStatic,
+        "alternatively",
+        {
+          set: "reconfigEnabled=true and standaloneEnabled=false",
+          in: "each zoo.cfg",
+          which: "needs a restart",
+        },
+      ),
       effect: restartsByHand(useStatic),
     },
     remedies: [{ do: "set", key: "options.membership", value: "static" }],
@@ -199,7 +225,7 @@ function behindAnotherJoin({ name }: HostNode, seen: Observation): Refusal | und
   return other && {
     rule: "S8",
     evidence: `${name} has to wait: ${other.node ?? `server ${other.id}`} has joined and is not a voter yet`,
-    unblock: "nothing to do: a later run promotes or removes the server that has joined",
+    unblock: advise({ nothing: "a later run promotes or removes the server that has joined" }),
     reason: { kind: "joinUnderWay", member: other.id, node: name },
     actionable: false,
   };

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { type AdviceText, advise, CHANGING_MEMBERS } from "quorate";
 
 /** The key of zoo.cfg that lists the allowed "four-letter words", ZooKeeper's admin commands. The default is only `srvr`. */
 export const WORDS = "4lw.commands.whitelist";
@@ -19,13 +20,26 @@ export function withConf(found: readonly (string | undefined)[]): string {
 }
 
 /** Advice to run a command such as `set /quorate …`, which needs a login because not everybody may write that znode. */
-export const inShell = (command: string): string =>
-  "open ZooKeeper's shell on a member, and enter `addauth` with the credentials from " +
-  `options.auth or /var/lib/quorate/SERVICE/super. Then ${command}`;
+export const inShell = (command: string): AdviceText =>
+  advise(
+    { start: "ZooKeeper's shell", on: "a member" },
+    ",",
+    { shell: "addauth", with: "the credentials from options.auth or /var/lib/quorate/SERVICE/super" },
+    "and",
+    { shell: command },
+  );
 
-const SET_SUPER_USER = "set superUser to the name of that user in zoo.cfg";
-const USE_SUPER_DIGEST =
-  "put `digest super:PASSWORD`, for a super user (superDigest), into a file on each host. Then set options.auth to the path of that file";
+export const CHANGE_BY_HAND: AdviceText = advise(
+  { note: "the members of this ensemble have to be changed by hand" },
+  CHANGING_MEMBERS,
+);
 
 /** Advice for a SASL user that may not change the members. */
-export const giveRights = (): string => `${SET_SUPER_USER}, which needs a restart. Or ${USE_SUPER_DIGEST}`;
+export const giveRights = (): AdviceText =>
+  advise(
+    { set: "superUser to the name of that user", in: "zoo.cfg", which: "needs a restart" },
+    "alternatively",
+    { add: ["`digest super:PASSWORD`, for a super user (superDigest),", "a file"], on: "each host" },
+    "then",
+    { set: "options.auth to the path of that file" },
+  );

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation, Refusal } from "quorate";
+import { advise, type Observation, type Refusal } from "quorate";
 import { inShell } from "./manual_advice.ts";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
 import { detailsOf } from "./details.ts";
@@ -27,17 +27,22 @@ export function noId(options: ZooKeeperOptions, seen: Observation): Refusal {
   const areAllUsed = idsAreWritten(seen);
   const znodeAndValue = `/quorate "${seen.clusterId} HIGHEST"`;
   // In a static ensemble, the list of servers follows in the same value.
-  const keepList = isStatic(options) ? " followed by the rest of its old value" : "";
+  const keepList = isStatic(options) ? ", followed by the rest of the old value" : "";
   const allUsed = {
     evidence: "all 255 server ids have been used, and a new server needs an unused one",
-    unblock: "make sure that no disk of a former server can come back; then, " +
-      inShell(`set ${znodeAndValue}${keepList}, where HIGHEST is the highest id in use`),
+    unblock: advise(
+      { check: "that no disk of a former server can come back" },
+      "then",
+      inShell(`set ${znodeAndValue}`),
+      { note: `the value HIGHEST is the highest id in use${keepList}` },
+    ),
   };
   const notRecorded = {
     evidence:
       "/quorate does not say which server ids have been used, and Quorate needs that list to change members",
-    unblock: inShell(
-      `create ${znodeAndValue}, where HIGHEST is the highest id that a server of this ensemble ever had`,
+    unblock: advise(
+      inShell(`create ${znodeAndValue}`),
+      { note: "the value HIGHEST is the highest id that a server of this ensemble ever had" },
     ),
   };
   const { evidence, unblock } = areAllUsed ? allUsed : notRecorded;

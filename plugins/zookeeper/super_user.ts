@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Change, type Observation, type Refusal, voters } from "quorate";
+import { advise, type Change, type Observation, type Refusal, voters } from "quorate";
 import { giveRights } from "./manual_advice.ts";
 import type { ZooKeeperOptions } from "./options.ts";
 import { restartsByHand } from "./restart_advice.ts";
@@ -20,7 +20,12 @@ export function failedLoginForbids(change: Change, seen: Observation): Refusal |
     evidence: `Quorate cannot log in to ZooKeeper: ${
       failing.map((f) => `${f.node} (${detailsOf(f).loginError})`).join(", ")
     }`,
-    unblock: "fix the login error, and apply again; no server has to be restarted",
+    unblock: advise(
+      { fix: "the login error" },
+      "and",
+      { again: "apply" },
+      { note: "no server has to be restarted" },
+    ),
     reason: { kind: "unsupported", what: "noLogin", nodes: failing.map((f) => f.node) },
     preconditions: [{ kind: "configured", key: "options.clientSasl" }],
   };
@@ -53,15 +58,21 @@ export function missingSuperUserForbids(
   const cause = options.auth === undefined
     ? "options.auth is not set, and Quorate has not created a super user on these servers"
     : `the file ${options.auth} (options.auth) does not exist or cannot be read`;
-  const pathAdvice = options.auth === undefined
-    ? ", and set options.auth to its path"
-    : `, at ${options.auth}`;
+
   return {
     rule: "S22",
     evidence: `Quorate has no super user to change the members with on ${names}: ${cause}`,
-    unblock:
-      "put `digest super:PASSWORD`, with the password of the servers' super user (superDigest), into a " +
-      `file of mode 600 on each host${pathAdvice}`,
+    unblock: advise(
+      {
+        add: [
+          "`digest super:PASSWORD`, with the password of the servers' super user (superDigest),",
+          options.auth === undefined ? "a file of mode 600" : `the file ${options.auth}, of mode 600,`,
+        ],
+        on: "each host",
+      },
+      "and",
+      options.auth === undefined && { set: "options.auth to its path" },
+    ),
     reason,
     preconditions: [{ kind: "configured", key: "options.auth" }],
   };

@@ -4,6 +4,8 @@
  * @module
  */
 import { dirname } from "node:path";
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { pathExists } from "../state/path_exists.ts";
 import { metricsFailure } from "./metrics_failure.ts";
 import { openSentRecord } from "./sent_record.ts";
@@ -25,7 +27,7 @@ export async function metricsState({ config }: AlertedRun, { dir }: Sources): Pr
   if (textfile === undefined) return notConfigured("metrics.textfile is not set");
   const folder = dirname(textfile);
   const failure = await metricsFailure(dir, textfile);
-  const unwritten = (evidence: string, unblock: string): ProtectionState =>
+  const unwritten = (evidence: string, unblock: AdviceText): ProtectionState =>
     broken("the metrics cannot be written", [
       {
         subject: textfile,
@@ -37,17 +39,24 @@ export async function metricsState({ config }: AlertedRun, { dir }: Sources): Pr
       },
     ]);
   // systemd makes a folder writable for a service only if it exists when the service starts.
-  const reinstall = "`quorate schedule install` lets the scheduler write there, and restarts it";
+
   if (!pathExists(folder)) {
     return unwritten(
       `${folder}, the folder of metrics.textfile, does not exist`,
-      "run `quorate schedule install`, which creates it; without an installed scheduler, create it by hand",
+      advise(
+        { run: "quorate schedule install", which: "creates it" },
+        ";",
+        { unless: "Quorate has installed the scheduler", shell: `mkdir -p ${folder}` },
+      ),
     );
   }
   if (failure !== undefined) {
     return unwritten(
       `the last run could not write ${textfile}: ${failure}`,
-      `make ${folder} writable; ${reinstall}`,
+      advise(
+        { make: [folder, "writable"] },
+        { note: "`quorate schedule install` lets the scheduler write there, and restarts it" },
+      ),
     );
   }
   return pathExists(textfile)
@@ -69,8 +78,12 @@ export async function alertsState(
       subject: channel,
       rule: "config",
       evidence: `not sent since ${since}: ${why}`,
-      unblock:
-        "repair the receiver, and check it with `quorate alert --test`; each run sends the alerts again",
+      unblock: advise(
+        { repair: "the receiver" },
+        "and",
+        { check: "it", with: "`quorate alert --test`" },
+        { note: "each run sends the alerts again" },
+      ),
       preconditions: [{ kind: "managerAccess", to: "alerts" }],
     })),
   );

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { type NamedChange, nameIn } from "../model/change.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";
 import {
@@ -17,6 +18,7 @@ import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Protection, SpareUse } from "../model/protection.ts";
 import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
+import { SEE_STATUS } from "../model/usual_advice.ts";
 import { isRecovery } from "../report/headline.ts";
 
 /** A lost quorum. Times are ISO 8601 in UTC. */
@@ -136,8 +138,9 @@ const withLoss = (summary: RunSummary): RunSummary =>
     ? summary
     : { ...summary, outage: { since: summary.time } };
 
-const REPAIRING =
-  "nothing to do yet: Quorate is repairing this problem, and will send another alert with the result";
+const REPAIRING = advise({
+  nothing: "Quorate is repairing this problem, and will send another alert with the result",
+});
 
 /**
  * The summary of a running run, as if it had ended with its newest check. `cures` is set if the run is about to clear
@@ -150,8 +153,11 @@ export function interimOf(summary: RunSummary, cures?: "alarm"): RunSummary {
   );
   const outcomeWithQuorum = cures ? "refused" : "unfinished";
   const outcome = seen?.outage === undefined ? outcomeWithQuorum : "quorumLost";
-  const unblock =
-    "see `quorate status`. Quorate is still working on this, and will send another alert with the result";
+  const unblock = advise(
+    SEE_STATUS,
+    ".",
+    { note: "Quorate is still working on this, and will send another alert with the result" },
+  );
   return {
     ...rest,
     ...seen && troubles && { seen: { ...seen, troubles } },

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { latchedClusters } from "../model/cluster_ids.ts";
 import { isAdopted, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -36,7 +37,7 @@ function unconfirmedCopy({ target, seen }: Evidence): Refusal | undefined {
   return {
     rule: "S33",
     evidence: "this cluster is a copy that the config does not confirm",
-    unblock: `see \`quorate status ${target.service}\``,
+    unblock: advise({ see: `quorate status ${target.service}` }),
     remedies: [quorate("status", target.service)],
   };
 }

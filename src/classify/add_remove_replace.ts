@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn, neverStarted, takesPart } from "../model/observation.ts";
@@ -111,8 +112,11 @@ const hasObserver = ({ seen }: Input, node: string): boolean => memberOn(seen, n
 const listedObserver = ({ name }: HostNode): Refusal => ({
   rule: "S22",
   evidence: `${name} is a permanent non-voter, and \`members:\` lists only voters`,
-  unblock:
-    `remove ${name} from \`members:\`, which leaves it in the cluster; or give it a vote with the service's own client`,
+  unblock: advise(
+    { removeMember: name, which: "leaves it in the cluster" },
+    "or",
+    { give: ["it", "a vote"], with: "the service's own client" },
+  ),
   reason: { kind: "unsupported", what: "observer", node: name },
   preconditions: [{ kind: "configured", key: "members" }],
 });

@@ -4,20 +4,20 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Assessment } from "../model/assessment.ts";
-import { findCause } from "../model/diagnosis.ts";
 import { withCaution } from "../model/manual_work.ts";
 import { conditionOf } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
 import type { FailedTest, Problem } from "../model/problem.ts";
 import { eachOf } from "../model/refusal.ts";
-import type { SetupProblem } from "../playbook/contract/adopt.ts";
+import type { SetupObstacle, SetupProblem } from "../playbook/contract/adopt.ts";
 import { assess, assessAdvice, knownCauses } from "./assess.ts";
 import type { Input } from "./input.ts";
 
 /** Returns the remark after the rules have judged the restart that it advises. */
-export function assessRemark(input: Input, remark: SetupProblem): SetupProblem {
+export function assessRemark<Remark extends SetupProblem>(input: Input, remark: Remark): Remark {
   if (remark.effect === undefined) return remark;
   // Ignore two objections of the plugin: the limitation that this very restart removes, and a missing name, which the
   // first `apply` assigns.
@@ -48,7 +48,7 @@ export interface Unmanaged extends Pick<Assessment, "availability" | "problems" 
  * @param unmet The requirements that have failed their tests.
  */
 export function assessUnmanaged(
-  obstacles: readonly SetupProblem[],
+  obstacles: readonly SetupObstacle[],
   input?: Input,
   missed: readonly string[] = [],
   unmet: readonly FailedTest[] = [],
@@ -86,7 +86,12 @@ function membersDown(seen: Observation, missed: readonly string[]): readonly Pro
     const nodes = checked.filter((facts) => stateOf(seen, facts) === state).map(({ node }) => node);
     if (nodes[0] === undefined) return [];
     const evidence = `the service ${text} on ${nodes.join(", ")}`;
-    return [{ nodes, certainty: "proven", evidence, unblock: `${findCause(nodes[0])}, and fix it` }];
+    return [{
+      nodes,
+      certainty: "proven",
+      evidence,
+      unblock: advise({ findCause: nodes[0] }, "and", { fix: "it" }),
+    }];
   });
 }
 

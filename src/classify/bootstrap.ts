@@ -7,7 +7,8 @@ import type { Verdict } from "../model/change.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { type Member, neverStarted } from "../model/observation.ts";
 import { distinct, type Refusal } from "../model/refusal.ts";
-import { bootstrapObjections, changedBootstrapMembers, resumeBootstrap } from "../rules/s01_bootstrap.ts";
+import { bootstrapObjections } from "../rules/s01_bootstrap.ts";
+import { changedBootstrapMembers, resumeBootstrap } from "../rules/s01_unfinished_bootstrap.ts";
 import { due, type Finding, hostNode, type Input, isDesired, lacks, refused } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 

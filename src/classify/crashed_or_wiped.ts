@@ -4,13 +4,14 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { caseKey } from "../model/change_key.ts";
-import { findCause } from "../model/diagnosis.ts";
 import { isStarting, keepsFailingToStart } from "../model/member_process.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberText, neverStarted, type Observation } from "../model/observation.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
 import { toRebuild } from "../model/request.ts";
+import { fixAndRetry } from "../model/usual_advice.ts";
 import { isFullyChecked } from "../rules/node_fit.ts";
 import { RETRY } from "../rules/retry_backoff.ts";
 import { neverRan } from "./bootstrap.ts";
@@ -70,7 +71,7 @@ export function silentMember(member: Member, { nodes }: Observation): Refusal {
     rule: isDead ? "S4" : "S24",
     evidence: `${memberText(member)} cannot be reached over SSH (${detail}), and ` +
       (isDead ? "the other members say that it does not answer" : "no other member reports its state"),
-    unblock: `bring ${memberText(member)} back`,
+    unblock: advise({ bringBack: memberText(member) }),
     reason: { kind: "memberSilent", member: member.id, node: member.node },
   };
 }
@@ -178,7 +179,7 @@ function afterBackoff(
   return refused({
     rule: "S5",
     evidence: `${node.name} keeps crashing: ${refusal.evidence}`,
-    unblock: `${findCause(node.name)}, fix it, and run \`quorate apply --retry\``,
+    unblock: fixAndRetry(node.name),
     reason: { kind: "notServing", node: node.name },
     remedies: [RETRY],
   });

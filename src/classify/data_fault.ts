@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { findCause } from "../model/diagnosis.ts";
+import { type AdviceText, asAdvice } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { causesIn } from "../model/causes.ts";
 import { ownErrorOf } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
@@ -23,7 +24,8 @@ export function dataFault(input: Input, member: Member, facts: NodeFacts): Refus
   return {
     rule: "S3",
     evidence: known?.evidence ?? `the data on ${node} cannot be read: ${data.why}`,
-    unblock: known?.cure ?? `check the disk and the permissions of ${data.place?.dataPath} on ${node}`,
+    unblock: known?.cure ??
+      advise({ check: `the disk and the permissions of ${data.place?.dataPath}`, on: node }),
     reason: { kind: "unreadable", node, what: "data" },
   };
 }
@@ -43,17 +45,28 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
     reason: { kind: "dataMissing", node, member: id },
   } as const;
   if (volatile !== undefined) {
-    return { ...refusal, unblock: volatile.now.replace("SERVICE NODE", `${target.service} ${node}`) };
+    return {
+      ...refusal,
+      unblock: asAdvice(volatile.now.replace("SERVICE NODE", `${target.service} ${node}`)),
+    };
   }
   if (neverRan(facts)) {
     const evidence = `member ${id} was never started on ${node}: its bootstrap was interrupted`;
-    return { ...refusal, evidence, unblock: `${node} has to join as a new member`, preconditions: [] };
+    return {
+      ...refusal,
+      evidence,
+      unblock: advise({ note: `the node ${node} has to join as a new member` }),
+      preconditions: [],
+    };
   }
   if (hasWrongPath(facts)) {
-    const otherwise = input.judge.hasNodeOptions
-      ? `or under \`nodeOptions:\` if only ${node} differs`
-      : `or give ${node} the same directory as the other members, with any data that it has`;
-    const unblock = `correct the data directory under \`options:\`, ${otherwise}`;
+    const unblock = advise(
+      { correct: "the data directory under `options:`" },
+      "or",
+      input.judge.hasNodeOptions
+        ? { if: `only ${node} differs`, correct: "it under `nodeOptions:`" }
+        : { give: [node, "the same directory as the other members, with any data that it has"] },
+    );
     return { ...refusal, unblock, preconditions: [{ kind: "configured", key: "options" }] };
   }
   if (data.state === "blank") {
@@ -75,9 +88,13 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
 const reinstalledHost = (member: Member, { node }: NodeFacts): Refusal => ({
   rule: "S3",
   evidence: reinstalledText(member),
-  unblock:
-    `if the former disk of ${node} still exists, start the host from that disk, or make sure that it never starts again: ` +
-    "two disks must never vote as one member",
+  unblock: advise(
+    { if: `the former disk of ${node} still exists`, start: "the host from that disk" },
+    "or",
+    { check: "that it never starts again" },
+    ":",
+    { note: "no two disks may vote as one member" },
+  ),
   reason: { kind: "dataMissing", node, member: member.id },
 });
 
@@ -90,24 +107,34 @@ const hiddenDefault = ({ id }: Member, { node, unit }: NodeFacts): Refusal => ({
   evidence:
     `${node} has the data of member ${id}, but runs the package's default instance, which was started ` +
     "before that data was in place",
-  unblock: `stop that instance on ${node} with ${
-    systemctl("stop", unit)
-  }; the next \`quorate apply\` starts the member`,
+  unblock: advise(
+    { stop: "that instance", on: node, with: systemctl("stop", unit) },
+    { note: "the next `quorate apply` starts the member" },
+  ),
   reason: { kind: "notServing", node },
   remedies: [{ do: "unit", node, verb: "stop" }],
 });
 
-function usualAdvice(facts: NodeFacts): string {
+function usualAdvice(facts: NodeFacts): AdviceText {
   const { node, data, latch } = facts;
-  const mount = `mount the right disk on ${node}, or correct the path of its data`;
+  const mount = advise({ mount: "the right disk", on: node }, "or", { correct: "the path of its data" });
   // Without a latch, the member may have failed at its very first start, before it stored anything.
   const mayBeFirstStart = latch === "none" && (data.state === "empty" || data.state === "blank");
   const point = typeof latch === "object" ? replaceableAt(latch) : undefined;
   if (point !== undefined && data.state === "unknown") {
-    return `${mount}. If that disk is lost, detach it, and mount a newly formatted disk at ${point}; Quorate accepts that`;
+    return advise(
+      mount,
+      { if: "that disk is lost and detached", mount: `a newly formatted disk at ${point}` },
+      { note: "Quorate accepts that" },
+    );
   }
   if (!mayBeFirstStart || ownErrorOf(facts) === undefined) return mount;
-  return `${findCause(node)}, and fix it. If the member has ever run, first ${mount}`;
+  return advise(
+    { findCause: node },
+    "and",
+    { fix: "it" },
+    { if: "the member has ever run", do: advise("first", mount) },
+  );
 }
 
 /** The id of the member whose intact data the node has. */

@@ -11,6 +11,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
@@ -113,8 +114,13 @@ function notRestarted(nodes: readonly string[], why: Refusal): Refusal {
     rule: why.rule,
     evidence:
       `the service on ${names} runs with expired certificates, but Quorate does not restart it: ${why.evidence}`,
-    unblock:
-      `repair what \`quorate status\` reports, and apply again. Alternatively, restart the service on ${names} by hand when an outage is acceptable`,
+    unblock: advise(
+      { repair: "what `quorate status` reports" },
+      "and",
+      { again: "apply" },
+      "alternatively",
+      { restart: `the service on ${names} by hand when an outage is acceptable` },
+    ),
     reason: { kind: "runsExpired", nodes },
   };
 }

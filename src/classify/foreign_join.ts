@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { findCause } from "../model/diagnosis.ts";
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { duration, durationText } from "../model/duration.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -32,7 +33,7 @@ export function foreignJoin(input: Input, node: HostNode): Exclude<Finding, { ki
   const limitMs = input.target.policy.restartAfterMs ?? DEFAULT_LIMIT_MS;
   const idleMs = input.wallMs - (stallOf(input, name)?.sinceMs ?? input.wallMs);
   const ageMs = facts.activity?.ageMs;
-  const refusalWith = (state: string, unblock: string): Refusal => ({
+  const refusalWith = (state: string, unblock: AdviceText): Refusal => ({
     rule: objection.rule,
     evidence: `${objection.evidence}, and is not a member yet${state}`,
     unblock,
@@ -44,9 +45,17 @@ export function foreignJoin(input: Input, node: HostNode): Exclude<Finding, { ki
       why: `${name} is joining`,
       refusal: refusalWith(
         ageMs === undefined ? "" : `. It was started ${duration(ageMs)} ago`,
-        `wait if it has much data to copy: \`quorate apply\` reports the join as stuck after ${
-          durationText(limitMs)
-        } without progress. Otherwise ${findCause(name)}`,
+        advise(
+          { if: "it has much data to copy", wait: "for the join" },
+          ":",
+          {
+            note: `\`quorate apply\` reports the join as stuck after ${
+              durationText(limitMs)
+            } without progress`,
+          },
+          "otherwise",
+          { findCause: name },
+        ),
       ),
     };
   }
@@ -54,10 +63,18 @@ export function foreignJoin(input: Input, node: HostNode): Exclude<Finding, { ki
     kind: "refusal",
     refusal: refusalWith(
       `. The join is stuck: it has made no progress for ${duration(idleMs)}`,
-      `${
-        findCause(name)
-      }, and fix it; the join then continues. To give the join up, stop the service on ${name}, and run ` +
-        `\`quorate apply\`, which sets its data aside${isDesired(input, name) ? " and adds it again" : ""}`,
+      advise(
+        { findCause: name },
+        "and",
+        { fix: "it" },
+        { note: "the join then continues" },
+        { to: "give the join up", stop: "the service", on: name },
+        "and",
+        {
+          run: "quorate apply",
+          which: `sets its data aside${isDesired(input, name) ? " and adds it again" : ""}`,
+        },
+      ),
     ),
   };
 }

@@ -3,12 +3,15 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { whoseData } from "../model/decision.ts";
-import { dataAside, markAside } from "../model/procedures.ts";
+import { markAside } from "../model/procedures.ts";
 import { formerClusters } from "../model/observation.ts";
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { allObjections, needsOperator, type Refusal } from "../model/refusal.ts";
+import { toFindData, toReadFiles } from "../model/usual_advice.ts";
 import { fewerVotersText } from "../rules/leaving.ts";
 import { isFullyChecked, noRoomFor } from "../rules/node_fit.ts";
 import { foreignJoin } from "./foreign_join.ts";
@@ -31,7 +34,7 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
   if (refusal.reason?.kind === "unreachable") {
     return {
       ...refusal,
-      unblock: toReach(input, node.name, refusal) + fewerVotersText(input, node.name),
+      unblock: advise(unreachableAdvice(input, node.name, refusal), fewerVotersText(input, node.name)),
       remedies: [{ do: "removeMember", node: node.name, replace: true }],
     };
   }
@@ -49,13 +52,18 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
  * The advice for an unreachable node. It needs a caution if a recovery has given the host up: such hosts still have the
  * old cluster's data, and that cluster serves again if a majority of them returns.
  */
-function toReach({ seen, target }: Input, node: string, { unblock }: Refusal): string {
+function unreachableAdvice({ seen, target }: Input, node: string, { unblock }: Refusal): AdviceText {
   const list = target.spares?.some(({ name }) => name === node) ? "`spares:`" : "`members:`";
-  if (formerClusters(seen.nodes).size === 0) {
-    return `${unblock}; if ${node} is gone for good, remove it from ${list}`;
-  }
-  return `if ${node} is gone for good, remove it from ${list} or replace it there. If a recovery has given it up, keep it off. ` +
-    `Otherwise ${unblock}`;
+  const ifGone = advise({ if: `${node} is gone for good`, unset: ["it", list] });
+  if (formerClusters(seen.nodes).size === 0) return advise(unblock, ";", ifGone);
+  return advise(
+    ifGone,
+    "or",
+    { add: ["another node", "that list in its place"] },
+    { if: "a recovery has given it up", keep: ["it", "powered off"] },
+    "otherwise",
+    unblock,
+  );
 }
 
 function occupied(input: Input, node: HostNode, facts: NodeFacts): Refusal | undefined {
@@ -72,18 +80,21 @@ function occupied(input: Input, node: HostNode, facts: NodeFacts): Refusal | und
   };
 }
 
-function toCheckData(service: string, facts: NodeFacts): string {
+function toCheckData(service: string, facts: NodeFacts): AdviceText {
   const { node, data, latch, started } = facts;
   // Each of these marks records where the data was.
   const marks = Object.entries({ latch, started }).flatMap(([name, mark]) =>
     typeof mark === "object" ? name : []
   );
   if (data.identity === "none" && marks.length > 0) {
-    return "mount the data disk, or correct the service's options. If the data is gone for good, " +
-      markAside(service, [node], ...marks);
+    return advise(
+      { mount: "the data disk" },
+      "or",
+      { correct: "the service's options" },
+      { if: "the data is gone for good", do: markAside(service, [node], ...marks) },
+    );
   }
-  if (data.unreadable) return `make the files readable; or, if nobody needs them, ${dataAside([facts])}`;
-  return `make the data directory readable, mount its disk, or name the same directory in the options and in the service's own settings on ${node}`;
+  return data.unreadable ? toReadFiles(facts) : toFindData(node);
 }
 
 function hasData(input: Input, node: HostNode, facts: NodeFacts): Refusal | undefined {
@@ -104,7 +115,9 @@ function hasData(input: Input, node: HostNode, facts: NodeFacts): Refusal | unde
     return {
       rule: "S15",
       evidence: `${name} still holds the data of its former member ${member}`,
-      unblock: `Quorate sets that data aside first, once no other refusal keeps it from retiring ${name}`,
+      unblock: advise({
+        note: `Quorate sets that data aside first, once no other refusal keeps it from retiring ${name}`,
+      }),
       reason,
       preconditions: [{ kind: "foreignDataRemoved", node: name }],
     };
@@ -112,7 +125,7 @@ function hasData(input: Input, node: HostNode, facts: NodeFacts): Refusal | unde
   return {
     rule: "S15",
     evidence: `${name} holds data that is not from a former member of this cluster`,
-    ...whoseData(facts, "choose another host under `members:`"),
+    ...whoseData(facts, advise({ choose: "another host under `members:`" })),
     reason,
   };
 }
@@ -121,9 +134,9 @@ function hasProcess({ node, process, view, lock }: NodeFacts): Refusal | undefin
   if (process === "no" && view === undefined) return undefined;
   // A package's default instance has no data to lose.
   if (view?.pristine === "yes") return undefined;
-  const stop = `identify that process, and stop it on ${node}`;
+  const stop = advise({ identify: "that process" }, "and", { stop: "it", on: node });
   const unblock = lock === "held"
-    ? `wait, because another run may be adding this node. If nothing changes, ${stop}`
+    ? advise({ wait: "for another run, which may be adding this node" }, { if: "nothing changes", do: stop })
     : stop;
   if (process === "no") {
     return {

@@ -7,6 +7,7 @@
 
 /** A process older than this that has no data has lost it, so waiting does not help. */
 const STARTING_MS = 20_000;
+import { advise } from "../model/advise.ts";
 import { type Finding, type Input, isDesired, wait } from "./input.ts";
 
 export const findLateData = (input: Input): readonly Finding[] =>
@@ -19,7 +20,7 @@ export const findLateData = (input: Input): readonly Finding[] =>
     return [wait(evidence, {
       rule: "S24",
       evidence,
-      unblock: "nothing to do: the next run checks again",
+      unblock: advise({ nothing: "the next run checks again" }),
       reason: { kind: "notServing", node },
       actionable: false,
     })];

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { causesIn } from "../model/causes.ts";
 import type { Verdict } from "../model/change.ts";
 import { failedChanges, namedBy } from "../model/change_key.ts";
@@ -164,7 +165,7 @@ function lostQuorumRefusal(
   return {
     rule: "S19",
     evidence: evidence.join("; "),
-    unblock: "bring members back with their data",
+    unblock: advise({ bringBack: "members", with: "their data" }),
     reason,
   };
 }

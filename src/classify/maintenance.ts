@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Verdict } from "../model/change.ts";
 import { namedBy, tryKey } from "../model/change_key.ts";
 import { EXPIRY_TASK, type Hold, holdText } from "../model/maintenance.ts";
@@ -160,10 +161,15 @@ export function explainMaintenance({ seen }: Input, verdict: Verdict): Verdict {
   const held = Object.values(seen.nodes).flatMap(({ node, hold }) => hold ? [{ node, hold }] : []);
   if (held[0] === undefined) return verdict;
   const text = held.map(({ node, hold }) => holdText(node, hold)).join("; ");
-  const end = `\`quorate maintain ${held[0].node} --done\``;
+  const end = `quorate maintain ${held[0].node} --done` as const;
   if (verdict.kind === "quorumLost") {
-    const unblock =
-      `${text}; if its member can run, start the member with ${end}. Otherwise: ${verdict.refusal.unblock}`;
+    const unblock = advise(
+      { note: `the maintenance keeps a member stopped: ${text}` },
+      ";",
+      { if: "it can run", start: "the member", with: `\`${end}\`` },
+      "otherwise",
+      verdict.refusal.unblock,
+    );
     return { ...verdict, refusal: { ...verdict.refusal, unblock } };
   }
   const isOnlyCause = voters(seen).every((member) => member.health === "healthy" || member.maintenance);
@@ -174,7 +180,7 @@ export function explainMaintenance({ seen }: Input, verdict: Verdict): Verdict {
     refusal.reason === undefined || !isAboutMargin(refusal.reason) ? refusal : {
       rule: refusal.rule,
       evidence: `${text}, and counts as down: ${refusal.evidence}`,
-      unblock: `wait until that maintenance has ended, or end it with ${end}`,
+      unblock: advise({ wait: "until that maintenance has ended" }, "or", { to: "end it", run: end }),
       reason: refusal.reason,
       ...refusal.risk && { risk: refusal.risk },
       actionable: false,
@@ -205,8 +211,11 @@ function nodesTime({ seen, wallMs }: Input): number {
 const alreadyMarked = (node: string, hold: Hold): Refusal => ({
   rule: "masked",
   evidence: holdText(node, hold),
-  unblock:
-    `to end the maintenance: \`quorate maintain ${node} --done\`; to set a new end time: \`quorate maintain ${node} --extend\``,
+  unblock: advise(
+    { to: "end the maintenance", run: `quorate maintain ${node} --done` },
+    ";",
+    { to: "set a new end time", run: `quorate maintain ${node} --extend` },
+  ),
   reason: { kind: "inMaintenance", node },
   remedies: [quorate("maintain", node, "--done"), quorate("maintain", node, "--extend")],
 });

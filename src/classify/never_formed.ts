@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { causesIn } from "../model/causes.ts";
 import { findCause } from "../model/diagnosis.ts";
 import type { NodeFacts } from "../model/node.ts";
@@ -44,9 +45,10 @@ export function notFormed({ seen, target }: Input): Refusal {
     evidence: `no member has data from a quorum: the service runs on ${started.join(", ")}` +
       (missing.length === 0 ? "" : `, and has no data on ${missing.join(", ")}`),
     unblock: lacksMembers
-      ? `if this cluster is meant to be new, create the member on ${
-        missing.join(", ")
-      } as that on ${first} was created`
+      ? advise({
+        if: "this cluster is meant to be new",
+        start: `a member on ${missing.join(", ")}, created as that on ${first} was`,
+      })
       : causesIn(seen)?.cure ?? findCause(first),
     preconditions: [{ kind: "membersConnected", nodes: hosts.map(({ node }) => node) }],
     loses: FORMER_CLUSTER,

@@ -4,10 +4,12 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { stoppedIn, type Verdict } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { SEE_STATUS } from "../model/usual_advice.ts";
 
 /** The report of a lost quorum. Undefined if the quorum is held, or if its loss is not proven (S24). */
 export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefined {
@@ -42,7 +44,9 @@ export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefin
       ...missing.map((facts) => `${facts.node} ${facts.reached ? "is not running" : "cannot be reached"}`),
       ...starting.map((facts) => `${facts.node} is still starting`),
     ].join("; "),
-    unblock: starts.length === 0 ? "see `quorate status`" : `\`quorate apply\` starts ${starts.join(", ")}`,
+    unblock: starts.length === 0
+      ? SEE_STATUS
+      : advise({ note: `\`quorate apply\` starts ${starts.join(", ")}` }),
     reason: { kind: "quorumLost", missing: missing.map((facts) => facts.node), needed, voters },
   };
 }

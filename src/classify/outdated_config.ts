@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import type { Verdict } from "../model/change.ts";
 import { endpointIn } from "../model/endpoint.ts";
 import { type Member, memberOn, voters } from "../model/observation.ts";
@@ -19,7 +21,8 @@ export interface ReplacedMembers {
   readonly present: readonly Member[];
 }
 
-type Outdated = Problem & Required<Pick<Problem, "nodes" | "unblock">> & {
+type Outdated = Problem & Required<Pick<Problem, "nodes">> & {
+  readonly unblock: AdviceText;
   readonly members: readonly string[];
 };
 
@@ -56,10 +59,18 @@ export function outdatedConfig(input: Input): Outdated | undefined {
   };
 }
 
-export function configUpdateText(replacement: ReplacedMembers): string {
+export function configUpdateText(replacement: ReplacedMembers): AdviceText {
   const { removed, present } = namesIn(replacement);
-  return `use the current config, or put ${present} in the place of ${removed}, under \`nodes:\` and \`members:\`. ` +
-    `If ${removed} is meant to return, keep both under \`nodes:\`: no healthy voter leaves before ${removed} has joined`;
+  return advise(
+    { use: "the current config" },
+    "or",
+    { listHost: present },
+    "and",
+    { replaceMember: [removed, "it"] },
+    { if: `${removed} is meant to return`, check: "that both stay under `nodes:`" },
+    ":",
+    { note: `no healthy voter leaves before ${removed} has joined` },
+  );
 }
 
 const namesIn = ({ removed, present }: ReplacedMembers): Record<keyof ReplacedMembers, string> => ({

@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { caseKey } from "../model/change_key.ts";
 import { hostnameOf } from "../model/inventory.ts";
@@ -11,6 +13,7 @@ import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { PROVISION } from "../model/request.ts";
+import { SEE_STATUS } from "../model/usual_advice.ts";
 import { full, heldByPerson } from "../rules/node_fit.ts";
 import { RETRY } from "../rules/retry_backoff.ts";
 import { isDead } from "../rules/s05_health.ts";
@@ -77,7 +80,13 @@ export const despiteProvision = (
   refusal === undefined || input.judge.provision === undefined || !wasProvisioned(input, node) ? refusal : {
     ...refusal,
     evidence: `${refusal.evidence}, although the provision command has succeeded`,
-    unblock: `${refusal.unblock}. Or correct the provision command, and run \`quorate apply --retry\``,
+    unblock: advise(
+      refusal.unblock,
+      "alternatively",
+      { correct: "the provision command" },
+      "and",
+      { run: "quorate apply --retry" },
+    ),
     remedies: [refusal.remedies?.[0] ?? RETRY, ...refusal.remedies?.slice(1) ?? []],
   };
 
@@ -106,12 +115,14 @@ export function findProvision(
   const id = own === undefined ? idToJoin(input, node, replaced) : installerId(judge, own);
   if (id === undefined) {
     return refused(
-      objection ?? noInventory(node, "its id is not known yet; see `quorate status`"),
+      objection ?? noInventory(node, "its id is not known yet", SEE_STATUS),
     );
   }
   const staying = seen.members.filter((member) => member !== replaced);
   const inventory = inventoryOf({ service: judge, target, format }, staying, { node, id });
-  if (typeof inventory !== "string") return refused(noInventory(node, inventory.flaw));
+  if (typeof inventory !== "string") {
+    return refused(noInventory(node, inventory.flaw, advise({ correct: "that" })));
+  }
   const work = { id, hostname: hostnameOf(format, { node, id }), replaces: replaced?.node, inventory };
   return due(requestedTask(PROVISION, memberOrNone(seen, node), node, why, { do: PROVISION, ...work }));
 }
@@ -122,10 +133,11 @@ const idToJoin = (
   replaced: Member | undefined,
 ): string | undefined => installerIds === undefined ? node.name : installerIds.toJoin(node, seen, replaced);
 
-const noInventory = ({ name }: HostNode, why: string): Refusal => ({
+const noInventory = ({ name }: HostNode, why: string, unblock: AdviceText): Refusal => ({
   rule: "config",
-  evidence: `the provision command cannot run for ${name}, because Quorate cannot write its inventory`,
-  unblock: why,
+  evidence:
+    `the provision command cannot run for ${name}, because Quorate cannot write its inventory: ${why}`,
+  unblock,
   reason: { kind: "unsupported", what: "needs", node: name },
   preconditions: [{ kind: "configured", key: "inventory" }],
 });

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { caseKey } from "../model/change_key.ts";
 import { damageError } from "../model/member_process.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
@@ -47,7 +48,7 @@ export function damaged(input: Input, member: Member, node: HostNode, facts: Nod
     evidence: `the data on ${node.name} is damaged, and ${
       refusal?.evidence ?? `nothing proves that the data belongs to member ${member.id}`
     }: ${why}`,
-    unblock: `check that the right disk is mounted on ${node.name}`,
+    unblock: advise({ check: "that the right disk is mounted", on: node.name }),
     reason: { kind: "dataDamaged", node: node.name },
   });
 }
@@ -77,7 +78,7 @@ export function requestedRebuild(input: Input): Finding | undefined {
       evidence: member === undefined
         ? `${node.name} is not a member, so there is nothing to rebuild`
         : `${node.name} is not under \`members:\`, so it would not join again`,
-      unblock: "run `quorate plan` to see what is pending",
+      unblock: advise({ run: "quorate plan", which: "shows what is pending" }),
       reason: { kind: member === undefined ? "notRecorded" : "notDesired", node: node.name },
     });
   }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change, KeptSnapshot } from "../model/change.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
@@ -153,7 +154,7 @@ export const onlyDatabase = ({ node, revision, file, recovery }: MemberDatabase)
     rule: "S19",
     evidence:
       `no snapshot is stored, but the database on ${node} is readable and ends at revision ${revision}`,
-    unblock: `to start from that database, add --snapshot ${file}`,
+    unblock: advise({ to: "start from that database", addFlags: `--snapshot ${file}` }),
     reason: { kind: "newerDatabase", node },
     remedies: [{ do: "again", args: ["--snapshot", file] }],
   });

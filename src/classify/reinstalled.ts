@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { firstName } from "../model/member_name.ts";
 import type { HostNode, Machine, MountedDisk, NodeFacts } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
@@ -20,7 +22,7 @@ import type { Input } from "./input.ts";
 interface Doubt {
   readonly needs: "operator" | "settings";
   readonly why: string;
-  readonly unblock: string;
+  readonly unblock: AdviceText;
 }
 
 /**
@@ -64,7 +66,7 @@ export function compareWithRoster(
     return {
       needs: "operator",
       why: `SSH reaches a machine on which the address ${node.address} is not found`,
-      unblock: `correct the host of ${node.name} under \`nodes:\``,
+      unblock: advise({ correct: `the host of ${node.name} under \`nodes:\`` }),
     };
   }
   const host = { name: node.name, machine, isSame };
@@ -92,7 +94,7 @@ function otherDiskDoubt(recorded: readonly MountedDisk[], host: ComparedHost): D
       return {
         needs: "settings",
         why: `it also had data in ${disk.dataPath}, which its settings no longer name`,
-        unblock: `restore the service's settings and mounts on ${name}`,
+        unblock: advise({ restore: "the service's settings and mounts", on: name }),
       };
     }
     const doubt = doubtAbout(disk, found, host);
@@ -131,19 +133,19 @@ function doubtAbout(
   found: MountedDisk | undefined,
   { name, machine, isSame }: ComparedHost,
 ): Doubt | undefined {
-  const doubt = (why: string, unblock: string): Doubt => ({ needs: "operator", why, unblock });
+  const doubt = (why: string, unblock: AdviceText): Doubt => ({ needs: "operator", why, unblock });
   if (found === undefined || firstName(found.dataPath) !== firstName(recorded.dataPath)) {
     const why = `the other members have recorded it in ${recorded.dataPath}`;
-    return doubt(why, `correct the path of the data on ${name}, or in the config`);
+    return doubt(why, advise({ correct: `the path of the data on ${name}, or in the config` }));
   }
-  const mount = `mount the right disk on ${name}`;
+  const mount = advise({ mount: "the right disk", on: name });
   if (!isRoot(recorded) && recorded.mount !== found.mount) {
     return doubt(`it was on a disk at ${pointOf(recorded.mount)}, which is not mounted`, mount);
   }
   if (isSame && isRoot(recorded) && !isRoot(found)) {
     const point = pointOf(found.mount);
     const why = `a file system is now mounted at ${point}, and may hide the data`;
-    return doubt(why, `unmount ${point} on ${name}, and look for the data there`);
+    return doubt(why, advise({ unmount: point, on: name }, "and", { check: "whether the data is there" }));
   }
   const { fsUuid } = recorded;
   if (fsUuid === undefined || fsUuid === found.fsUuid || !machine.attached.includes(fsUuid)) return undefined;

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Changes } from "../model/change.ts";
 import { completionsOf, tryKey } from "../model/change_key.ts";
 import type { HostNode } from "../model/node.ts";
@@ -67,7 +68,10 @@ export function findLeaderTransfer(
     return [refused({
       rule: "S11",
       evidence: node === undefined ? "none of the nodes in the config is the leader" : noSuccessor,
-      unblock: `see \`quorate status ${input.target.service}\` for the members and their health`,
+      unblock: advise({
+        see: `quorate status ${input.target.service}`,
+        which: "shows the members and their health",
+      }),
       reason: { kind: "leaderStays", member: leader?.id ?? "" },
       preconditions: [{ kind: "serviceWorks", node: to }],
     })];
@@ -82,7 +86,7 @@ export function findLeaderTransfer(
 export const withoutQuorum = ({ target, seen }: Input): Refusal => ({
   rule: "S24",
   evidence: `${target.service} has no quorum (${quorumText(seen.quorum)})`,
-  unblock: `first run \`quorate apply ${target.service}\``,
+  unblock: advise("first", { run: `quorate apply ${target.service}` }),
   reason: { kind: "quorumUnknown", nodes: [] },
 });
 
@@ -133,7 +137,11 @@ export function shutdownBeside({ seen }: Input, name: string): Refusal | undefin
   const refusal: Refusal = {
     rule: "S6",
     evidence: `${name} has to keep running, because a shutdown of ${node} is scheduled`,
-    unblock: `wait until ${node} is back, or cancel the shutdown with \`shutdown -c\` there`,
+    unblock: advise(
+      { wait: `until ${node} is back` },
+      "or",
+      { to: "cancel the shutdown", shell: "shutdown -c", on: node },
+    ),
     reason: { kind: "notServing", node },
   };
   return unlessAccepted(seen, refusal, { name: "doubtfulVoter", step: "stop", of: name });
@@ -144,7 +152,11 @@ const notAllHealthy = ({ target }: Input, members: readonly Member[]): Refusal =
   evidence: `a rolling restart requires all members to be healthy, but these members are not: ${
     members.map(memberText).join(", ")
   }`,
-  unblock: `first repair them; \`quorate status ${target.service}\` shows what is wrong`,
+  unblock: advise(
+    "first",
+    { repair: "them" },
+    { note: `\`quorate status ${target.service}\` shows what is wrong` },
+  ),
   reason: {
     kind: "marginAtRisk",
     step: "restart",

@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { Statement } from "../model/advice_steps.ts";
+import { advise } from "../model/advise.ts";
 import { expiredOn } from "../model/certificate_expiry.ts";
 import { caseKey } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
@@ -100,8 +102,11 @@ export function notServing(input: Input, member: Member, node: HostNode, facts: 
   if (paths.length > 0) {
     return refused({
       ...diagnosis,
-      unblock: `renew what has expired on ${node.name}: ${paths.join(", ")}. ` +
-        `\`quorate certs ${input.target.service}\` lists all certificates`,
+      unblock: advise(
+        { renew: `what has expired on ${node.name}: ${paths.join(", ")}` },
+        ".",
+        { note: `\`quorate certs ${input.target.service}\` lists all certificates` },
+      ),
       preconditions: [{ kind: "certificateValid", node: node.name, paths }],
     });
   }
@@ -150,24 +155,24 @@ function withRestartOutlook(
 ): Refusal {
   const { memory, target: { policy } } = input;
   const { restartAfterMs = 0 } = policy;
-  const sentences = [diagnosis.unblock];
+
   const mayRetry = objection === undefined && caseKey("repairCrashed", node) in memory.attempts;
-  if (objection !== undefined) {
-    sentences.push(`Quorate will not restart the member, because ${objection.evidence}`);
-  } else if (mayRetry) {
-    sentences.push("A restart has not helped so far; `quorate apply --retry` tries one more");
-  } else {sentences.push(
-      `Quorate restarts the member once it has made no progress for ${restartAfterMs / 1000} s`,
-    );}
+  let outlook: Statement = `Quorate restarts the member once it has made no progress for ${
+    restartAfterMs / 1000
+  } s`;
+  if (mayRetry) outlook = "a restart has not helped so far; `quorate apply --retry` tries one more";
+  if (objection !== undefined) outlook = `Quorate will not restart the member, because ${objection.evidence}`;
 
   // The memory of any young process grows for a moment, so only longer work suggests that it loads data.
-  if ((stallOf(input, node)?.busyMs ?? 0) >= restartAfterMs) {
-    const limit = durationText(loadingLimitMs(memory, node, policy));
-    sentences.push(
-      `It may be loading its data, which is allowed to take ${limit}; if it needs longer, raise policy.joinTimeout`,
+  const mayLoad = (stallOf(input, node)?.busyMs ?? 0) >= restartAfterMs;
+  const limit = durationText(loadingLimitMs(memory, node, policy));
+  const ifLoading = mayLoad &&
+    advise(
+      { note: `it may be loading its data, which is allowed to take ${limit}` },
+      ";",
+      { if: "it needs longer", raise: "policy.joinTimeout" },
     );
-  }
-  const refusal = { ...diagnosis, unblock: sentences.join(". ") };
+  const refusal = { ...diagnosis, unblock: advise(diagnosis.unblock, ".", { note: outlook }, ifLoading) };
   return mayRetry ? { ...refusal, remedies: [RETRY] } : refusal;
 }
 
@@ -192,7 +197,11 @@ export function diagnosisOf(
   }
   const trouble = stopped ? "a signal has stopped its process" : facts.view?.trouble ?? "it serves no reads";
   if (facts.unit.active === "activating") {
-    const unblock = `nothing to do while the member loads its data; if loading does not finish, ${check}`;
+    const unblock = advise(
+      { wait: "while the member loads its data" },
+      ";",
+      { if: "loading does not finish", do: check },
+    );
     return { rule: "S5", evidence: `${node.name} is still starting: ${trouble}${logged}`, unblock, reason };
   }
   return {

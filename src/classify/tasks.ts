@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { completionsOf, tryKey } from "../model/change_key.ts";
 import type { Member, Memory } from "../model/observation.ts";
@@ -19,7 +20,7 @@ import { nodeObjection } from "./objections.ts";
 const checkFailed = (task: string, node: string, error: string): Refusal => ({
   rule: "playbook",
   evidence: `the check of the task ${task} failed on ${node}: ${error}`,
-  unblock: "correct the task's `check` command, which must finish within 3 s",
+  unblock: advise({ correct: "the task's `check` command", which: "must finish within 3 s" }),
   reason: { kind: "stepUnknown", step: task },
 });
 
@@ -112,8 +113,11 @@ function mayDisturb(input: Input, task: ServiceTask, isSettled: boolean): boolea
 const notNow = (task: string, service: string): Refusal => ({
   rule: "S7",
   evidence: `the task ${task} interrupts each member in turn, and not all members are healthy`,
-  unblock:
-    `repair the members that \`quorate status ${service}\` names, or wait until their maintenance has ended`,
+  unblock: advise(
+    { repair: `the members that \`quorate status ${service}\` names` },
+    "or",
+    { wait: "until their maintenance has ended" },
+  ),
   reason: { kind: "stepForbids", step: task },
 });
 

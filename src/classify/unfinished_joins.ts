@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, neverStarted } from "../model/observation.ts";
@@ -53,7 +54,7 @@ function namingLearner(member: Member, refusal: Refusal): Refusal {
   return {
     ...refusal,
     evidence: `the learner ${member.id} ${state}, and blocks all other joins; ${refusal.evidence}`,
-    unblock: `${refusal.unblock}. To give up this join, remove ${member.node} from \`members:\``,
+    unblock: advise(refusal.unblock, { to: "give up this join", removeMember: refusal.reason.node }),
   };
 }
 
@@ -86,8 +87,9 @@ function removalOfAbandoned(input: Input, member: Member): Finding {
     evidence: `the learner ${member.id} (${
       member.peerUrls.join(", ")
     }) does not answer, and is on no node in the config`,
-    unblock:
-      "nothing to do: Quorate removes it after `policy.joinTimeout`, or as soon as another node has to join",
+    unblock: advise({
+      nothing: "Quorate removes it after `policy.joinTimeout`, or as soon as another node has to join",
+    }),
     reason: { kind: "joinUnderWay", member: member.id },
     actionable: false,
   });
@@ -114,7 +116,7 @@ function unknownProcess(node: HostNode, facts: NodeFacts | undefined): Refusal |
   return {
     rule: "S24",
     evidence: `it is unknown whether the service runs on ${node.name}`,
-    unblock: `find out why its processes cannot be listed: \`quorate status\``,
+    unblock: advise({ findOut: "why its processes cannot be listed" }, ":", { see: "quorate status" }),
     reason: { kind: "unreadable", node: node.name, what: "processes" },
   };
 }

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { isStarting } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -34,9 +35,17 @@ export function startNeverEnds({ node, unit }: NodeFacts): Refusal {
     rule: "node",
     evidence: `the member on ${node} serves, but ${name} is still starting. ` +
       "If that start times out, systemd stops the member",
-    unblock: `correct ${name} on ${node}, so that its start finishes: check that Type= fits the command ` +
-      "(a process that stays in the foreground must not have Type=forking or Type=oneshot), and that each ExecStartPost= exits. " +
-      "The correction takes effect at the member's next start",
+    unblock: advise(
+      { correct: name, on: node, soThat: "its start finishes" },
+      ":",
+      {
+        check:
+          "that Type= fits the command (a process that stays in the foreground must not have Type=forking or Type=oneshot), " +
+          "and that each ExecStartPost= exits",
+      },
+      ".",
+      { note: "the correction takes effect at the member's next start" },
+    ),
     reason: { kind: "unsupported", what: "startNeverEnds", node },
     preconditions: [{ kind: "hostSetting", node }],
   };
@@ -47,7 +56,10 @@ function runsOverridden({ target }: Input, node: string, override: string): Refu
     rule: "node",
     evidence: `the member on ${node} runs with settings that Quorate gave to one start only (${override}), ` +
       "and systemd would not restart it after a crash",
-    unblock: `run \`quorate restart ${target.service}\`, which starts each member with its own settings`,
+    unblock: advise({
+      run: `quorate restart ${target.service}`,
+      which: "starts each member with its own settings",
+    }),
     reason: { kind: "unsupported", what: "temporaryOverride", node },
     remedies: [quorate("restart", target.service)],
   };

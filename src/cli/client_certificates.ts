@@ -11,6 +11,7 @@ import type { CertificateListing } from "../features/certs/listing.ts";
 import { mustBeNew, writeNew } from "../features/certs/new_files.ts";
 import { type ManagedRun, observe, situationOf } from "../features/certs/situation.ts";
 import { track, trackedClients, untrack } from "../features/certs/tracked_clients.ts";
+import { advise } from "../model/advise.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { agreedCas } from "../features/certs/due_files.ts";
 import {
@@ -66,7 +67,7 @@ export async function issueClient(
     const trusted = agreedCas(inventories, certificates.leaves[0]?.ca ?? "");
     const cas = [trusted, signer.anchors, chain.slice(1)].find(({ length }) => length > 0) ?? [];
     if (rootsOf(chain, cas).length === 0) {
-      throw new CertificateError(`the members do not trust ${signer.name}`, "see `quorate certs`");
+      throw new CertificateError(`the members do not trust ${signer.name}`, advise({ see: "quorate certs" }));
     }
     writeNew(dir, { "client.key": key, "client.crt": pemOf(chain), "ca.crt": pemOf(cas) });
     const state = stateDir(cli, flags);

@@ -10,6 +10,7 @@ import type { Adopter, Adopting, From, Refused } from "../features/adopt/adopt.t
 import { connections, type HostConnections } from "../features/adopt/connections.ts";
 import { readYaml } from "../features/adopt/yaml.ts";
 import { type LoadedFiles, parseConfig } from "../config/read.ts";
+import { advise } from "../model/advise.ts";
 import { loadPluginFile } from "./plugin_file.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
 import { findOtherQuorum } from "../engine/facts/other_quorums.ts";
@@ -207,9 +208,13 @@ const invalid = (problems: ReturnType<typeof parseConfig>["problems"]): Refused 
   remarks: problems.filter((problem) => problem.severity === "error").map((problem) => ({
     kind: "stop",
     evidence: `the generated config would not be valid: ${problem.message}`,
-    unblock: `the config expects ${
-      problem.expected ?? problem.hint ?? "something else"
-    }: change the setting on the hosts, or pass a value with --option`,
+    unblock: advise(
+      { note: `the config expects ${problem.expected ?? problem.hint ?? "something else"}` },
+      ":",
+      { correct: "the setting", on: "the hosts" },
+      "or",
+      { set: "a value", with: "--option" },
+    ),
   })),
 });
 

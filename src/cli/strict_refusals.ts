@@ -1,13 +1,13 @@
 /**
  * Makes the compiler reject a refusal in Quorate's own code, including the built-in plugins, if it needs an operator
- * but has no remedy or precondition. Custom plugins are compiled without this file, so those of earlier releases still
+ * but has no remedy or precondition, or if its advice is a plain string. Custom plugins are compiled without this file, so those of earlier releases still
  * compile.
  *
  * @module
  */
-import type {} from "../model/refusal.ts";
+import type {} from "../model/advice_text.ts";
 
-declare module "../model/refusal.ts" {
+declare module "../model/advice_text.ts" {
   interface Compiled {
     readonly executable: true;
   }

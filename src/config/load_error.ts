@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Config, ConfigProblem } from "./config.ts";
 
@@ -14,7 +15,10 @@ const errorPlace = ({ path, line, message }: ConfigProblem): string =>
 export const loadRefusal = (subject: string, error: ConfigProblem): Refusal => ({
   rule: "config",
   evidence: `${subject} does not load, so Quorate changes and repairs nothing (${errorPlace(error)})`,
-  unblock: "correct the error that `quorate validate` shows; the next run reads the file again",
+  unblock: advise(
+    { correct: "the error that `quorate validate` shows" },
+    { note: "the next run reads the file again" },
+  ),
   remedies: [{ do: "quorate", args: ["validate"] }],
 });
 

@@ -13,10 +13,12 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Reply, Session } from "../model/fleet.ts";
 import { type Member, memberOn, type Observation, type Target, voters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { NEXT_RUN } from "../model/usual_advice.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
 import type { ServiceRun } from "./outside.ts";
 
@@ -195,15 +197,18 @@ const tooFew = (unmet: LockGroup, held: ReadonlySet<string>): Refusal => ({
   evidence:
     `the lock is held on ${unmet.nodes.filter((node) => held.has(node)).length} of the ${unmet.size} ` +
     `${unmet.name}, but ${neededIn(unmet, held)} are needed`,
-  unblock: "check the network between this machine and the nodes; the next run continues",
+  unblock: advise({ check: "the network between this machine and the nodes" }, NEXT_RUN),
   reason: { kind: "notLocked" },
 });
 
 const cannotLock = (node: string, why: string): Refusal => ({
   rule: "S20",
   evidence: `the lock on ${node} could not be taken: ${why}`,
-  unblock:
-    `check that ${node} is reachable and that its /run/quorate is writable. Quorate must lock a majority of the nodes`,
+  unblock: advise(
+    { check: `that ${node} is reachable and that its /run/quorate is writable` },
+    ".",
+    { note: "Quorate must lock a majority of the nodes" },
+  ),
   reason: { kind: "notLocked", node },
 });
 
@@ -220,10 +225,19 @@ function unreached(silent: readonly string[], seen: Observation, isMajority: boo
   }
   return {
     ...refusal,
-    unblock:
-      `a majority of the nodes under \`members:\` must be reachable, and ${silent.join(", ")} ${
-        silent.length === 1 ? "is" : "are"
-      } not. ` +
-      "Replace hosts that are gone for good: put new ones under `nodes:` and `members:` (`quorate edit`), and run `quorate apply`",
+    unblock: advise(
+      {
+        note: `a majority of the nodes under \`members:\` must be reachable, and ${silent.join(", ")} ${
+          silent.length === 1 ? "is" : "are"
+        } not`,
+      },
+      {
+        to: "replace hosts that are gone for good",
+        add: ["new ones", "`nodes:` and `members:`"],
+        with: "`quorate edit`",
+      },
+      "and",
+      { run: "quorate apply" },
+    ),
   };
 }

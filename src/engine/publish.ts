@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -23,9 +24,12 @@ export async function publish(
   return error === undefined ? undefined : {
     rule: "config",
     evidence: `the client addresses could not be published: ${error}`,
-    unblock:
-      "correct the file or command under `publish:`; each run tries again. Until publishing works, repairs continue, " +
-      "but healthy members are not removed",
+    unblock: advise(
+      { correct: "the file or command under `publish:`" },
+      { note: "each run tries again" },
+      ".",
+      { note: "Quorate continues to repair meanwhile, but removes no healthy member" },
+    ),
     reason: { kind: "notPublished" },
   };
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { nodesAhead } from "../playbook/survey/lost_writes.ts";
 import type { Proposal } from "./recovery_proposal.ts";
@@ -28,7 +29,7 @@ const risksOf = ({ begins, change, consequences: { drops = [] } }: Proposal): re
 export const STATE_CHANGED: Refusal = {
   rule: "S19",
   evidence: "the state of the hosts has changed since the confirmation prompt was shown",
-  unblock: "run the command again, and check what it would do now",
+  unblock: advise({ again: true }, "and", { check: "what it would do now" }),
   reason: { kind: "changedMeanwhile" },
   remedies: [{ do: "again", args: [] }],
 };

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
@@ -69,7 +70,7 @@ export class RunEnd {
     const cause = this.preparation?.refusals[0];
     const explained = cause && {
       evidence: `${refusal.evidence}; ${cause.evidence}`,
-      unblock: `${cause.unblock}. Otherwise: ${refusal.unblock}`,
+      unblock: advise(cause.unblock, "otherwise", refusal.unblock),
     };
     const reported: Refusal = { ...refusal, ...explained };
     const lost = refusal.reason?.kind === "quorumLost" ? refusal.reason.missing : [];

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { StateError } from "../state/state_error.ts";
@@ -42,7 +43,14 @@ export class RunMemory {
 export const cannotRecord = (evidence: string): Refusal => ({
   rule: "state",
   evidence,
-  unblock:
-    "free some space in the state directory, make it writable, or choose another one with --state. Until then, runs check the nodes but change nothing",
+  unblock: advise(
+    { free: "some space", in: "the state directory" },
+    ",",
+    { make: ["it", "writable"] },
+    "or",
+    { choose: "another one", with: "--state" },
+    ".",
+    { note: "Quorate checks the nodes meanwhile, but changes nothing" },
+  ),
   reason: { kind: "notWritable" },
 });

@@ -14,6 +14,7 @@
  */
 import { type Lease, type LeaseHold, type LeaseReply, type Leases, nodeLocksOnly } from "../engine/lease.ts";
 import type { Clock } from "../engine/outside.ts";
+import { advise } from "../model/advise.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { EtcdConnection, Owner } from "./etcd.ts";
 import { Unreachable } from "./unreachable.ts";
@@ -149,7 +150,10 @@ const leaseUnknown = (service: string, why: string): Refusal => ({
   rule: "S20",
   evidence:
     `it is unknown whether another management node is working on ${service}, because the etcd cluster that stores the leases does not answer: ${why}`,
-  unblock:
-    "make the etcd under `lock:` in the config reachable from this machine. If you have only one management node, you can instead remove `lock:`",
+  unblock: advise(
+    { make: ["the etcd under `lock:` in the config", "reachable"] },
+    "or",
+    { if: "you have only one management node", removeKey: "`lock:`" },
+  ),
   reason: { kind: "leaseUnknown" },
 });

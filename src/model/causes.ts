@@ -3,11 +3,13 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
+import { adviseAll, adviseOn } from "./advise.ts";
 import type { Observation } from "./observation.ts";
 
 interface Causes {
   readonly evidence: string;
-  readonly cure: string;
+  readonly cure: AdviceText;
   /** The acknowledged writes that the fixes in `cure` are known to discard. */
   readonly loses?: string;
 }
@@ -21,13 +23,14 @@ export function causesIn({ nodes }: Pick<Observation, "nodes">): Causes | undefi
     notices.flatMap(({ text, cure, loses }) => cure === undefined ? [] : [{ node, text, cure, loses }])
   );
   if (found.length === 0) return undefined;
-  const prefixedWithNodes = (key: "text" | "cure"): readonly string[] =>
-    [...Map.groupBy(found, (cause) => cause[key])]
-      .map(([text, causes]) => `${[...new Set(causes.map(({ node }) => node))].join(", ")}: ${text}`);
+  const nodesOf = (causes: typeof found): string => [...new Set(causes.map(({ node }) => node))].join(", ");
   const loses = [...new Set(found.flatMap((cause) => cause.loses ?? []))].join(", and ");
   return {
-    evidence: prefixedWithNodes("text").join("; "),
-    cure: `on ${prefixedWithNodes("cure").join("; on ")}`,
+    evidence: [...Map.groupBy(found, ({ text }) => text)].map(([text, same]) => `${nodesOf(same)}: ${text}`)
+      .join("; "),
+    cure: adviseAll(
+      [...Map.groupBy(found, ({ cure }) => cure)].map(([cure, same]) => adviseOn(nodesOf(same), cure, ":")),
+    ),
     ...loses !== "" && { loses },
   };
 }

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
+import { advise } from "./advise.ts";
 import type { Expiry, NodeFacts } from "./node.ts";
 import { memberOn, type Observation } from "./observation.ts";
 import type { FailedTest } from "./problem.ts";
@@ -54,8 +56,14 @@ export function toRenew(
   const paths = sortedSet(expired.map(({ path }) => path));
   return {
     evidence: `certificates have expired on ${nodes.join(", ")}`,
-    unblock: `first renew the certificates that have expired on ${nodes.join(", ")} (${paths.join(", ")}), ` +
-      `because they prevent new connections; \`quorate certs ${seen.service}\` lists all of them`,
+    unblock: advise(
+      "first",
+      {
+        renew: `the certificates that have expired on ${nodes.join(", ")} (${paths.join(", ")})`,
+        which: "prevent new connections",
+      },
+      { note: `\`quorate certs ${seen.service}\` lists all of them` },
+    ),
     preconditions: nodes.map((node) => ({
       kind: "certificateValid",
       node,
@@ -114,17 +122,29 @@ function expiryProblem(
   return {
     rule: "node",
     evidence,
-    unblock: `\`quorate certs ${service}\` lists all certificates. ${advice(owner, managed, service)}`,
+    unblock: advise(
+      { note: `\`quorate certs ${service}\` lists all certificates` },
+      advice(owner, managed, service),
+    ),
     reason: { kind: "certificateExpires", of: owner, expired },
   };
 }
 
-function advice(owner: Owner, managed: boolean, service: string): string {
+function advice(owner: Owner, managed: boolean, service: string): AdviceText {
   if (!managed) {
-    const byHand = owner === "ca" ? "Replace the CA" : "Renew them";
-    return `${byHand}, or set options.tls.issue so that Quorate can do it`;
+    return advise(
+      { renew: owner === "ca" ? "the CA" : "them" },
+      "or",
+      { set: "options.tls.issue", soThat: "Quorate can do it" },
+    );
   }
-  if (owner === "member") return "`quorate apply` renews them";
-  return `Set a new CA in options.tls.issue, and run \`quorate certs rotate ${service} trust\`. ` +
-    "If the old CA has already expired, set the new CA and run `quorate apply`";
+  if (owner === "member") return advise({ note: "`quorate apply` renews them" });
+  return advise(
+    { set: "a new CA in options.tls.issue" },
+    "and",
+    { run: `quorate certs rotate ${service} trust` },
+    { if: "the old CA has already expired", set: "the new CA" },
+    "and",
+    { run: "quorate apply" },
+  );
 }

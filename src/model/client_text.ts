@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
+import { advise } from "./advise.ts";
 import type { ListedMembers, Stranding } from "./clients.ts";
 
 const MOST_NAMED = 8;
@@ -39,29 +41,34 @@ export function strandedText(stranded: Stranding["stranded"]): string {
   ).join("; ");
 }
 
-export const updatedCommand = (service: string): string => `\`quorate apply ${service} --clients-updated\``;
+export const updatedCommand = (service: string): `quorate ${string}` =>
+  `quorate apply ${service} --clients-updated`;
 
 /**
  * The advice to update the clients' address lists. Quorate notices the update of a list that it can read. For other
  * lists, the operator has to tell it.
  */
-export function updateAdvice(service: string, { stranded, endpoints }: Stranding): string {
+export function updateAdvice(service: string, { stranded, endpoints }: Stranding): AdviceText {
   const list = endpoints === undefined ? ` from \`quorate endpoints ${service}\`` : `: \`${endpoints}\``;
   // Patroni would treat a URL scheme as part of the host name.
   const scheme = /^\w+:\/\//.exec(endpoints ?? "")?.[0];
   const form = scheme === undefined ? "" : ` (without \`${scheme}\` if the old list has none)`;
   const them = stranded.length === 1 ? "it" : "them";
   if (stranded.every(({ isRunning }) => isRunning)) {
-    return `restart ${them} with the new list${list}${form}; ` +
-      `for a client that has reloaded its list or follows the members, run ${
-        updatedCommand(service)
-      } instead`;
+    return advise(
+      { restart: them, with: `the new list${list}${form}` },
+      "or",
+      { if: "a client has reloaded its list or follows the members", run: updatedCommand(service) },
+    );
   }
-  const advice =
-    `give ${them} the new list${list}${form}, and restart each client that does not follow the members`;
+  const advice = advise(
+    { give: [them, `the new list${list}${form}`] },
+    "and",
+    { restart: "each client that does not follow the members" },
+  );
   return stranded.every(({ origin }) => origin === "read")
     ? advice
-    : `${advice}; then run ${updatedCommand(service)}`;
+    : advise(advice, "then", { run: updatedCommand(service) });
 }
 
 export const strandingText = (service: string, stranding: Stranding): string =>

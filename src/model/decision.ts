@@ -3,37 +3,48 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
+import { advise } from "./advise.ts";
 import type { NodeFacts } from "./node.ts";
 import { dataAside } from "./procedures.ts";
 import type { Decision } from "./refusal.ts";
 
 /** The evidence for one answer, and the command, config edit or procedure that follows from it. */
-type Answer = readonly [when: string, action: string];
+type Answer = readonly [when: string, action: AdviceText];
 
 /**
  * Words a decision. It has at least two answers. `loses`: the writes that the costliest answer discards.
  *
  * ```ts
- * import { decide } from "quorate";
- * const { unblock } = decide("ask its owner", "nothing", ["it is needed", "keep it"], ["it is not", "stop it"]);
- * console.assert(unblock === "ask its owner. If it is needed, keep it. If it is not, stop it");
+ * import { advise, decide } from "quorate";
+ * const { unblock } = decide(
+ *   advise({ identify: "its owner" }),
+ *   "nothing",
+ *   ["it is needed", advise({ start: "it" })],
+ *   ["it is not", advise({ stop: "it" })],
+ * );
+ * console.assert(unblock === "identify its owner. If it is needed, start it. If it is not, stop it");
  * ```
  */
 export function decide(
-  question: string,
+  question: AdviceText,
   loses: string,
   ...answers: readonly [Answer, Answer, ...Answer[]]
 ): Decision {
-  const unblock = [question, ...answers.map(([when, action]) => `If ${when}, ${action}`)].join(". ");
+  const unblock = advise(question, ...answers.map(([when, action]) => ({ if: when, do: action })));
   return { unblock, loses } as Decision;
 }
+
+export const WHICH_CLUSTER: AdviceText = advise({
+  check: "with the service's own client which cluster has your data",
+});
 
 export const GIVEN_UP_DATA = "the writes in any data that you give up";
 
 /** The decision about data of unknown origin. `ifNeeded`: what to do if the data stays. */
-export const whoseData = (facts: Pick<NodeFacts, "node" | "data">, ifNeeded: string): Decision =>
+export const whoseData = (facts: Pick<NodeFacts, "node" | "data">, ifNeeded: AdviceText): Decision =>
   decide(
-    `find out whose data ${facts.node} has`,
+    advise({ findOut: `whose data ${facts.node} has` }),
     GIVEN_UP_DATA,
     ["it is needed", ifNeeded],
     ["nobody needs it", dataAside([facts])],
@@ -48,7 +59,7 @@ export function whichCluster(one: Side, other: Side, ...further: readonly Answer
     dataAside(givenUp),
   ];
   return decide(
-    "check with the service's own client which cluster has your data",
+    WHICH_CLUSTER,
     "the writes of the cluster that you give up",
     keeping(one, other),
     keeping(other, one),

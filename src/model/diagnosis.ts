@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
+import { advise } from "./advise.ts";
 
 /** One line of evidence. */
 export interface DiagnosisFinding {
@@ -56,7 +58,7 @@ export interface Lead {
 export interface StartObstacle {
   readonly certainty: "proven" | "probable";
   readonly evidence: string;
-  readonly fix: string;
+  readonly fix: AdviceText;
 }
 
 export type Resource = "disk" | "CPU" | "memory" | "network" | "JVM" | "process";
@@ -126,4 +128,4 @@ export const summaryOf = ({ findings }: Diagnosis): readonly string[] =>
  * The advice if the cause is unknown. `quorate explain` quotes the logs, so no message has to tell the operator to read
  * them.
  */
-export const findCause = (node: string): string => `find the cause with \`quorate explain ${node}\``;
+export const findCause = (node: string): AdviceText => advise({ findCause: node });

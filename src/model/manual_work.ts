@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { type AdviceText, asAdvice } from "./advice_text.ts";
 
 /** What happens to members if an operator follows a piece of advice. */
 export interface ManualEffect {
@@ -12,7 +13,7 @@ export interface ManualEffect {
   /** The affected nodes, which are handled one at a time. Defaults to the node of the notice, or else to all members. */
   readonly nodes?: readonly string[];
   /** The part of the advice that needs no stop or restart. Only this part is shown if the rules forbid the effect. */
-  readonly otherwise?: string;
+  readonly otherwise?: AdviceText;
   /**
    * The advice must not suggest a `quorate` command, because the plugin may refuse Quorate's own restarts until this
    * work is done.
@@ -23,18 +24,20 @@ export interface ManualEffect {
 }
 
 /** The caution that ends advice to stop or restart working members (S6). `command` is a command that shows their health. */
-export const oneAtATime = (command?: string): string =>
+export const oneAtATime = (command?: string): `one member at a time${string}` =>
   `one member at a time, and only while ${
     command === undefined ? "all others are healthy" : `\`${command}\` shows all others as healthy`
   }`;
 
 /** The caution that follows advice to change the member list (S7, S8). */
-export const CHANGING_MEMBERS =
-  "Add or remove one voter at a time, and only while the others hold the quorum. A node that joins must have no earlier data";
+export const CHANGING_MEMBERS: AdviceText = asAdvice(
+  "Add or remove one voter at a time, and only while the others hold the quorum. A node that joins must have no earlier data",
+);
 
 /** The caution that follows advice to start a member whose data Quorate has not identified (S3). */
-export const ONLY_ON_OWN_DATA =
-  "Start a member only on the data that it last used in this cluster: with other data it could overwrite the other members' data";
+export const ONLY_ON_OWN_DATA: AdviceText = asAdvice(
+  "Start a member only on the data that it last used in this cluster: with other data it could overwrite the other members' data",
+);
 
 /**
  * For custom plugins: the advice to remove the data of these nodes safely (S15, S17). Quorate's own advice uses

@@ -7,6 +7,8 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
+import { advise } from "./advise.ts";
 import { oneAtATime } from "./manual_work.ts";
 import type { NodeFacts, ServiceView } from "./node.ts";
 import { dataAside } from "./procedures.ts";
@@ -47,7 +49,7 @@ function leaderOf({ leaderId, term, members }: ServiceView): string | undefined 
 export function toEqualLists(
   views: TrustedViews,
   facts: Readonly<Record<string, NodeFacts>>,
-): { readonly advice: string; readonly strangers: readonly string[] } {
+): { readonly advice: AdviceText; readonly strangers: readonly string[] } {
   const [largestGroup = [], ...others] = [...Map.groupBy(views, ([, view]) => listKey(view)).values()]
     .sort((a, b) => b.length - a.length);
   const leaders = largestGroup.flatMap(([, view]) => leaderOf(view) ?? []);
@@ -56,20 +58,28 @@ export function toEqualLists(
   const strangers = differing.filter(([, view]) => !leaders.includes(leaderOf(view) ?? "")).map(([node]) =>
     node
   );
-  const restart =
-    `give all members the same list, that of the leader, with the same spelling of each address. Restart ${oneAtATime()}`;
+  const restart = advise(
+    { give: ["all members", "the same list, that of the leader, with the same spelling of each address"] },
+    { restart: oneAtATime() },
+  );
   if (strangers.length === 0) {
-    return { strangers, advice: `all members follow the same leader, so ${restart}` };
+    return { strangers, advice: advise({ note: "all members follow the same leader" }, ":", restart) };
   }
 
   const names = strangers.join(", ");
   const writer = largestGroup[0]?.[0];
-  const advice = `${names} may belong to another cluster than ${own}. ` +
-    `Before you change any list, write a new value through ${writer}, and read it through ${names}. ` +
-    `If the value arrives, ${restart}. ` +
-    `If it does not, and ${own} should have your data, ${
-      dataAside(strangers.flatMap((node) => facts[node] ?? []))
-    }`;
+  const advice = advise(
+    { note: `the members on ${names} may belong to another cluster than ${own}` },
+    {
+      check:
+        `whether a new value that you write through ${writer} can be read through ${names}, before you change any list`,
+    },
+    { if: "the value arrives", do: restart },
+    {
+      if: `it does not, and ${own} should have your data`,
+      do: dataAside(strangers.flatMap((node) => facts[node] ?? [])),
+    },
+  );
   return { strangers, advice };
 }
 
@@ -85,9 +95,11 @@ export function listsDiffer(
   return [{
     rule: "S2",
     evidence: `${first[0]} and ${other[0]} report different member lists`,
-    unblock: `if somebody is changing the members, wait for the next run. Otherwise ${
-      toEqualLists(views, facts).advice
-    }`,
+    unblock: advise(
+      { if: "somebody is changing the members", wait: "for the next run" },
+      "otherwise",
+      toEqualLists(views, facts).advice,
+    ),
     reason: { kind: "listsDiffer", nodes: [first[0], other[0]] },
     effect: { does: "restarts", byHand: true },
   }];

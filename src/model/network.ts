@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
+import { advise, adviseAll } from "./advise.ts";
 import { hostAndPort } from "./endpoint.ts";
 import type { Problem } from "./problem.ts";
 import type { Member } from "./member.ts";
@@ -64,7 +66,7 @@ export function effectOfPathAdvice(paths: readonly BlockedPath[]): Pick<Problem,
 }
 
 /** The advice on how to unblock these paths. */
-export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): string {
+export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): AdviceText {
   const unresolved = all.filter(({ why }) => why === UNKNOWN_NAME);
   const blocked = all.filter((path) => !path.onlyLarge && !unresolved.includes(path));
   const toAdvertised = blocked.filter((path) => path.configured !== undefined);
@@ -79,43 +81,46 @@ export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): stri
   if (unresolved.length > 0) advice.unshift(nameAdvice(unresolved));
   if (toConfigured.length > 0) advice.push(openPorts(toConfigured));
   if (lossyPairs.size > 0) {
-    advice.push(`correct the MTU or the packet filter between ${[...lossyPairs].join(", and between ")}`);
+    advice.push(
+      advise({ correct: `the MTU or the packet filter between ${[...lossyPairs].join(", and between ")}` }),
+    );
   }
-  return advice.filter((text) => text !== "").join("; ");
+  return adviseAll(advice.filter((text) => text !== ""));
 }
 
 /** The advice for names that do not resolve, or that resolve to another host. */
-export function nameAdvice(paths: readonly Pick<Path, "from" | "address">[]): string {
+export function nameAdvice(paths: readonly Pick<Path, "from" | "address">[]): AdviceText {
   const listOf = (key: "from" | "address"): string =>
     [...new Set(paths.map((path) => path[key]))].sort().join(", ");
-  return `correct ${listOf("address")} in /etc/hosts or DNS for ${listOf("from")}`;
+  return advise({ correct: listOf("address"), in: `/etc/hosts or DNS for ${listOf("from")}` });
 }
 
 /**
  * The advice if the member list has an unreachable address for the node `to`, which differs from its address in the
  * config.
  */
-function advertisedAddressAdvice(to: string, paths: readonly Path[], mayRestart: boolean): string {
+function advertisedAddressAdvice(to: string, paths: readonly Path[], mayRestart: boolean): AdviceText {
   const listOf = (field: (path: Path) => string | undefined): string =>
     [...new Set(paths.map(field))].join(", ");
   const endpoints = listOf(({ address, port }) => hostAndPort(address, port));
   const sources = listOf(({ from }) => from);
   const configured = listOf((path) => path.configured);
   const isLoopback = paths.every(({ address }) => /^(localhost$|127\.|::1$)/.test(address));
-  const choices: string[] = [];
-  if (!isLoopback) choices.push(`make ${endpoints} lead to ${to} from ${sources}`);
-  if (mayRestart) choices.push(`let ${to} advertise ${configured}, which needs a restart`);
-  return choices.join(", or ");
+  return advise(
+    !isLoopback && { leadTo: [endpoints, `${to} from ${sources}`] },
+    "or",
+    mayRestart && { set: `${configured} as the advertised address of ${to}`, which: "needs a restart" },
+  );
 }
 
 /** The advice to open blocked ports, for example "open TCP port 2380 and 2379 of n4 for n1, n2". */
-function openPorts(blocked: readonly Path[]): string {
+function openPorts(blocked: readonly Path[]): AdviceText {
   const targets = [...Map.groupBy(blocked, (p) => p.to)].map(([to, paths]) => {
     const ports = new Set(paths.map(({ port }) => port));
     const sources = new Set(paths.map(({ from }) => from));
     return `TCP port ${[...ports].join(" and ")} of ${to} for ${[...sources].join(", ")}`;
   });
-  return `open ${targets.join(", and ")}`;
+  return advise({ open: targets.join(", and ") });
 }
 
 /**

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
 import type { Trouble } from "./fleet.ts";
 import type { Tri } from "./tri.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
@@ -147,7 +148,7 @@ export interface UnitFacts {
    * Why the service does not start at boot (`what`), and how to enable it (`now`). Under systemd, it is only set for an
    * enabled unit whose target is disabled.
    */
-  readonly disabled?: { readonly what: string; readonly now: string };
+  readonly disabled?: { readonly what: string; readonly now: AdviceText };
   /** The file with which Quorate has overridden the member's settings for one start only. Omitted if there is none. */
   readonly temporaryOverride?: string;
   /** The command with which an operator stops the member and keeps it stopped. Defaults to the systemd command. */
@@ -383,7 +384,7 @@ export interface NodeFacts {
    * Set if the service keeps its data where each stop erases it, such as inside its container. `what` is the situation,
    * and `now` the fix.
    */
-  readonly volatile?: { readonly what: string; readonly now: string };
+  readonly volatile?: { readonly what: string; readonly now: AdviceText };
   /** Why the check of a task has failed, by the name of the task. */
   readonly taskErrors?: Readonly<Record<string, string>>;
   /** The output of each task's check, by the name of the task; none if the check failed. */

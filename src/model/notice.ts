@@ -4,7 +4,7 @@
  * @module
  */
 import type { Problem } from "./problem.ts";
-import type { IsStrict } from "./refusal.ts";
+import type { AdviceText, IsStrict } from "./advice_text.ts";
 
 /** A notice must state its certainty. Only custom plugins and tests may omit it, and it is then unknown. */
 type StatedCertainty = IsStrict extends true ? Required<Pick<Problem, "certainty">>
@@ -40,7 +40,7 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   /** Set if the whole service refuses writes until an operator acts. */
   readonly alarm?: Alarm;
   /** Set if the problem can keep the cluster from forming a quorum: what an operator has to do. */
-  readonly cure?: string;
+  readonly cure?: AdviceText;
   /** The acknowledged writes that `cure` may discard, as a noun phrase. Omitted if that is unknown. */
   readonly loses?: string;
   /** A running member logs an error that points to damaged data. That proves nothing, so it only affects the advice. */
@@ -71,7 +71,7 @@ interface Alarm {
   /** The service's name for the alarm, such as NOSPACE or CORRUPT. */
   readonly name: string;
   /** What an operator has to do, including the commands. */
-  readonly unblock: string;
+  readonly unblock: AdviceText;
   /** The commands of `unblock`, as a script that root can run on this node. Omitted if they need an operator's judgment. */
   readonly script?: string;
 }

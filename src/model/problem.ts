@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
 import type { ManualEffect } from "./manual_work.ts";
 import type { Precondition } from "./precondition.ts";
 import type { Reason, ReasonKind } from "./reason.ts";
@@ -27,7 +28,7 @@ export interface Problem {
   /** How the manual work in `unblock` affects members. By default it is derived from `remedies` and `preconditions`. */
   readonly effect?: ManualEffect | undefined;
   /** The recommended part of `unblock`. Only set if `unblock` also names alternatives. */
-  readonly firstStep?: string;
+  readonly firstStep?: AdviceText;
   /** The commands and config edits that `unblock` names, as data. Each one is an alternative; the first is recommended. */
   readonly remedies?: readonly Remedy[];
   /** The conditions that an operator has to meet before using a remedy. By default they are derived from `reason`. */
@@ -42,7 +43,9 @@ export interface Problem {
 }
 
 /** A test that has failed, with its cure. One finding has both, so the cause and the advice cannot disagree. */
-export type FailedTest = Problem & Required<Pick<Problem, "unblock" | "preconditions">>;
+export type FailedTest = Problem & Required<Pick<Problem, "preconditions">> & {
+  readonly unblock: AdviceText;
+};
 
 const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "rolledBack", "unstable"];
 

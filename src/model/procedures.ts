@@ -4,18 +4,10 @@
  *
  * @module
  */
+import type { Procedure } from "./advice_steps.ts";
+import type { AdviceText } from "./advice_text.ts";
+import { advise } from "./advise.ts";
 import type { NodeFacts } from "./node.ts";
-
-export const PROCEDURES = [
-  "move-data-aside",
-  "move-file-aside",
-  "move-data",
-  "copy-data-back",
-  "compact-history",
-  "purge-logs",
-  "add-osd-maps",
-  "use-broker-log",
-] as const;
 
 /**
  * The advice to follow a procedure of the manual. `where` has the host and the exact paths.
@@ -25,11 +17,11 @@ export const PROCEDURES = [
  * console.assert(followProcedure("move-file-aside", "for /etc/a on n1").endsWith("for /etc/a on n1"));
  * ```
  */
-export const followProcedure = (name: typeof PROCEDURES[number], where: string): string =>
-  `follow \`quorate explain ${name}\` ${where}`;
+export const followProcedure = (name: Procedure, where: string): AdviceText =>
+  advise({ procedure: [name, where] });
 
 /** The advice to give up the data on these nodes. Nodes with the same paths are named together. */
-export function dataAside(nodes: readonly Pick<NodeFacts, "node" | "data">[]): string {
+export function dataAside(nodes: readonly Pick<NodeFacts, "node" | "data">[]): AdviceText {
   const byPaths = Map.groupBy(
     nodes,
     ({ data: { place } }) =>
@@ -42,14 +34,18 @@ export function dataAside(nodes: readonly Pick<NodeFacts, "node" | "data">[]): s
 }
 
 /** The advice to give up these marks of Quorate, or else all of them. */
-export function markAside(service: string, nodes: readonly string[], ...marks: readonly string[]): string {
+export function markAside(
+  service: string,
+  nodes: readonly string[],
+  ...marks: readonly string[]
+): AdviceText {
   const folder = `/var/lib/quorate/${service}`;
   const paths = marks.map((mark) => `${folder}/${mark}`).join(" and ") || folder;
   return followProcedure("move-file-aside", `for ${paths} on ${nodes.join(", ")}`);
 }
 
 /** The advice to give up a node's member: first its data, and once that is gone, its identity record. */
-export const memberAside = (service: string, facts: NodeFacts): string =>
+export const memberAside = (service: string, facts: NodeFacts): AdviceText =>
   facts.data.identity === "none" && facts.view === undefined
     ? markAside(service, [facts.node], "latch")
     : dataAside([facts]);

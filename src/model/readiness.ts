@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
 import type { Problem } from "./problem.ts";
 
 /**
@@ -28,7 +29,7 @@ export type ReadinessResult =
     | Problem & {
       /** `unsupported`: a limit of Quorate with this release or setup. `unknown`: the test gave no answer. */
       readonly result: "fails" | "unsupported" | "unknown";
-      readonly unblock: string;
+      readonly unblock: AdviceText;
       /** The limitation also applies to an ordinary, healthy cluster, so `status` does not warn. */
       readonly byDesign?: true;
     }

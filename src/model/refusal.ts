@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { AdviceText, IsStrict } from "./advice_text.ts";
 import { type ContestedData, impliedBy, type PhysicalReason, type Precondition } from "./precondition.ts";
 import type { Problem } from "./problem.ts";
 import type { ReasonKind } from "./reason.ts";
@@ -16,7 +17,8 @@ export { type RuleName, ruleNames } from "./rule_name.ts";
 /** A problem that keeps Quorate from making a change. */
 export type Refusal = Problem & {
   readonly rule: RuleName;
-  readonly unblock: string;
+  readonly unblock: AdviceText;
+
   /** Set if the objection protects only availability, so that an operator may override it with `--accept`. */
   readonly risk?: Risk;
 } & (IsStrict extends true ? Advice : unknown);
@@ -41,20 +43,10 @@ declare const MADE_BY_DECIDE: unique symbol;
 
 /** The advice of a problem that has several answers. Only `decide` makes one; the last field exists only for the compiler. */
 export interface Decision {
-  readonly unblock: string;
+  readonly unblock: AdviceText;
   readonly loses: string;
   readonly [MADE_BY_DECIDE]: true;
 }
-
-/**
- * Other files add a key to this interface to say what is being compiled, which decides `IsStrict`. See
- * `src/cli/strict_refusals.ts`.
- */
-// deno-lint-ignore no-empty-interface
-export interface Compiled {}
-export type IsStrict = "tests" extends keyof Compiled ? false
-  : "executable" extends keyof Compiled ? true
-  : false;
 
 /** The identity of a refusal: its reason, or its text if a custom plugin gave no reason. */
 export const keyOf = ({ rule, reason, evidence }: Refusal): string =>

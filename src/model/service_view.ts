@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
 import type { Position } from "./position.ts";
 import type { Tri } from "./tri.ts";
 
@@ -48,7 +49,7 @@ export interface WriteFault {
   /** A clause about the member, such as "its transaction log does not grow". */
   readonly why: string;
   /** What an operator has to do. If omitted, a restart helps. */
-  readonly fix?: string;
+  readonly fix?: AdviceText;
 }
 
 /** What the service reports when it is queried on its own node. */
@@ -70,7 +71,7 @@ export interface ServiceView {
    * a clause without a full stop. Such a member is neither restarted nor replaced, so do not set this after a mere
    * timeout.
    */
-  readonly toQuery?: string;
+  readonly toQuery?: AdviceText;
   /** The option that `toQuery` asks for, if it is not set and takes a path. The suggested command then includes it. */
   readonly missingPathOption?: string;
   /**

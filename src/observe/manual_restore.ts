@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { serves } from "../model/member_lists.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, type Observation } from "../model/observation.ts";
@@ -38,12 +39,15 @@ export function conflictsWithRestoreAdvice(
   { conflicts, nodes, service }: Observation,
 ): Observation["conflicts"] {
   if (!wasRestoredByHand(nodes)) return conflicts;
-  const advice = `if you have restored the cluster by hand, run \`quorate ${ACCEPT_ROLLBACK} ${service}\``;
+  const advice = advise({
+    if: "you have restored the cluster by hand",
+    run: `quorate ${ACCEPT_ROLLBACK} ${service}`,
+  });
   return conflicts.map((conflict) => {
     const { reason, unblock } = conflict;
     const facts = reason?.kind === "contradicts" ? nodes[reason.node] : undefined;
     if (facts === undefined || !isRestored(facts, nodes)) return conflict;
-    return { ...conflict, unblock: `${advice}. Otherwise ${unblock}` };
+    return { ...conflict, unblock: advise(advice, "otherwise", unblock) };
   });
 }
 

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
@@ -31,7 +32,10 @@ export function withDamageTests(
     const why =
       `the plugin ${service.plugin} has no test that proves that the data on ${node.name} is damaged`;
     return [
-      step("refuse", refuse("S12", why, `if it is, run \`quorate rebuild ${service.name} ${node.name}\``)),
+      step(
+        "refuse",
+        refuse("S12", why, advise({ if: "it is", run: `quorate rebuild ${service.name} ${node.name}` })),
+      ),
     ];
   }
   const { unit, dataDir } = placedOn(service, node);

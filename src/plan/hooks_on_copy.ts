@@ -5,12 +5,13 @@
  * @module
  */
 import { copyNameIn, isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
+import { SEE_STATUS } from "../model/usual_advice.ts";
 import { all } from "../playbook/dsl/probe.ts";
 import { must, type Step, step } from "../playbook/dsl/step.ts";
 import type { ChangeToPlan } from "./change_to_plan.ts";
 
 /** Takes the place of the hooks in the plan and in the run. Its condition is empty, so it always holds. */
-const SKIP_HOOKS = step("skip-hooks", must(all(), "", ""), {
+const SKIP_HOOKS = step("skip-hooks", must(all(), "", SEE_STATUS), {
   title: "skip the hooks, because this cluster is a copy that the config does not confirm",
 });
 

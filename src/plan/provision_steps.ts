@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Provision } from "../model/inventory.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
@@ -28,7 +29,16 @@ export function provisionSteps(
     const why = `Quorate cannot keep the provision command from starting ${name} on ${host.name}, because ${
       diskId === undefined ? "the plugin has no `diskId`" : "systemd does not run it"
     }`;
-    return [step("refuse", refuse("config", why, `prepare ${host.name} by hand, or remove \`provision:\``))];
+    return [
+      step(
+        "refuse",
+        refuse(
+          "config",
+          why,
+          advise({ install: `${name} on ${host.name} by hand` }, "or", { removeKey: "`provision:`" }),
+        ),
+      ),
+    ];
   }
   const onNode = { on: node(host), idempotent: true } as const;
   const facts = seen.nodes[host.name];

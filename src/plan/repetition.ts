@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { type Change, subjectOf } from "../model/change.ts";
 import { completedKey, SAME_CHANGE_LIMIT } from "../model/change_key.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
@@ -35,9 +36,12 @@ function withoutProgress(change: Change, seen: Observation): Refusal {
     return {
       rule: "playbook",
       evidence: `${subject} is a learner, and no step of the playbook gives it a vote`,
-      unblock:
-        "wait if the service promotes learners automatically; otherwise add `promote` to the plugin. " +
-        `If ${subject} is never to vote, let the plugin report it as an observer (\`isNonVoter\`), and remove it from \`members:\``,
+      unblock: advise(
+        { unless: "the service promotes learners automatically", add: ["`promote`", "the plugin"] },
+        { if: `${subject} is never to vote`, set: "`isNonVoter` for it in the plugin" },
+        "and",
+        { removeMember: "it" },
+      ),
       reason,
     };
   }
@@ -45,8 +49,10 @@ function withoutProgress(change: Change, seen: Observation): Refusal {
     rule: "playbook",
     evidence:
       `${change.case} of ${subject} makes no progress: by the effects of its steps, it is needed again afterwards`,
-    unblock:
-      `add the missing step or effect to the playbook; \`quorate explain ${change.case}\` shows the steps`,
+    unblock: advise(
+      { add: ["the missing step or effect", "the playbook"] },
+      { note: `\`quorate explain ${change.case}\` shows the steps` },
+    ),
     reason,
   };
 }

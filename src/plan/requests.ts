@@ -5,6 +5,7 @@
  * @module
  */
 import { memberOrNone, requestedTask } from "../classify/requests.ts";
+import { advise } from "../model/advise.ts";
 import type { Change, Changes } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
@@ -123,6 +124,11 @@ const cannotTransfer = ({ name, plugin }: Service): Step =>
     refuse(
       "S11",
       `${plugin} has no command that transfers leadership; it elects a leader when the current one stops`,
-      `use \`quorate maintain NODE\` or \`quorate restart ${name}\`, which wait for that election`,
+      advise(
+        { run: "quorate maintain NODE" },
+        "or",
+        { run: `quorate restart ${name}` },
+        { note: "each waits for that election" },
+      ),
     ),
   );

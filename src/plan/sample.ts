@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Case, Change } from "../model/change.ts";
 import type { HostNode, Latch, NodeFacts } from "../model/node.ts";
 import type { Member, Observation, Policy, Target } from "../model/observation.ts";
@@ -221,7 +222,7 @@ export function sampleCase(
         evidence: `${
           missing.join(", ")
         } cannot be started, and ${needed} of ${desired.length} members are needed`,
-        unblock: `bring ${missing.join(" or ")} back`,
+        unblock: advise({ bringBack: missing.join(" or ") }),
         reason: { kind: "quorumLost", missing, needed, voters: desired.length },
         preconditions: missing.map((node) => ({ kind: "hostUp", node })),
       };

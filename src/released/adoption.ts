@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { asAdvice } from "../model/advice_text.ts";
 import { withCaution } from "../model/manual_work.ts";
 import {
   findProcess,
@@ -23,7 +24,7 @@ const originals = new WeakMap<Adopt, Discovery>();
 export const problemOfRemark = ({ kind, what, now }: Remark): SetupProblem => ({
   kind,
   evidence: what,
-  unblock: now,
+  unblock: asAdvice(now),
 });
 
 const remarkOf = ({ kind, host, evidence, unblock, effect }: SetupProblem): Remark => ({
@@ -57,7 +58,7 @@ export const discoveryOf = (adopt: Adopt): Discovery =>
     runs: (asks) => adopt.runs(asks),
     unsupportedRelease(asks, wishes) {
       const remark = adopt.unsupportedRelease?.(asks, wishes);
-      return remark && { evidence: remark.what, unblock: remark.now };
+      return remark && { evidence: remark.what, unblock: asAdvice(remark.now) };
     },
     read(found, wishes, yaml) {
       const { remarks, ...config } = adopt.read(found, wishes, yaml);
@@ -69,7 +70,7 @@ export const discoveryOf = (adopt: Adopt): Discovery =>
 export type Stop = (what: string, now: string) => Remark;
 
 /** `obstacleOn` for a plugin that reports remarks. */
-export const stopOn = (host: string): Stop => (what, now) => remarkOf(obstacleOn(host)(what, now));
+export const stopOn = (host: string): Stop => (what, now) => remarkOf(obstacleOn(host)(what, asAdvice(now)));
 
 /** `findProcess` for a plugin that reports remarks. */
 export function runningOn(host: string, asks: Asks, sought: Sought, wishes: Wishes): Running | Remark {

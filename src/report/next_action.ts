@@ -4,7 +4,7 @@
  * @module
  */
 import type { WayBack } from "../model/audit.ts";
-import { PROCEDURES } from "../model/procedures.ts";
+import { PROCEDURES } from "../model/advice_steps.ts";
 import type { Way } from "../model/way.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { sentence } from "./sentence.ts";

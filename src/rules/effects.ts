@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import {
   memberById,
   memberOn,
@@ -141,8 +142,10 @@ function forbidsInterruption(
 export const unsupportedByRules = (what: never): Refusal => ({
   rule: "playbook",
   evidence: `no safety rule covers ${JSON.stringify(what)}`,
-  unblock:
-    "use a case and an effect that this version of Quorate supports; `quorate check` shows where the error is",
+  unblock: advise(
+    { use: "a case and an effect that this version of Quorate supports" },
+    { note: "`quorate check` shows where the error is" },
+  ),
   reason: { kind: "wrongStep", step: "unknown" },
 });
 
@@ -159,6 +162,6 @@ export function forbidsWithoutQuorum(seen: Observation, effect: Effect): Refusal
 export const NO_VISIBLE_QUORUM: Refusal = {
   rule: "S24",
   evidence: "no member serves reads at the moment, so the effect of the next step on the quorum is unknown",
-  unblock: "nothing to do: the next run continues when the quorum is held",
+  unblock: advise({ nothing: "the next run continues when the quorum is held" }),
   reason: { kind: "quorumUnknown", nodes: [] },
 };

@@ -4,12 +4,19 @@
  *
  * @module
  */
+import { type AdviceStep, advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import type { RuleInput } from "./rule.ts";
+
+const OWN_UNIT = advise({ give: ["the member", "a unit of its own"] }, "and", { set: "options.unit to it" });
+const FORMER_GUARD: AdviceStep = {
+  once: "the former unit no longer starts the member",
+  unset: ["zz-quorate-guard.conf", "its drop-ins"],
+};
 
 function foreignUnit(facts: NodeFacts | undefined): Refusal | undefined {
   if (facts?.foreignUnit === undefined) return undefined;
@@ -21,9 +28,14 @@ function foreignUnit(facts: NodeFacts | undefined): Refusal | undefined {
       evidence: `${
         unit.name ?? "the unit"
       } on ${node} is not proven to be this service's own unit: ${facts.foreignUnit}`,
-      unblock:
-        "if it runs only this service, put the name of the service's software into its Description=, and run `systemctl daemon-reload`. " +
-        "Otherwise give the member a unit of its own, and set options.unit to it. Once the former unit no longer starts the member, delete its zz-quorate-guard.conf",
+      unblock: advise(
+        { if: "it runs only this service", add: ["the name of the service's software", "its Description="] },
+        "and",
+        { shell: "systemctl daemon-reload" },
+        "otherwise",
+        OWN_UNIT,
+        FORMER_GUARD,
+      ),
       reason,
       preconditions: [{ kind: "hostSetting", node }],
     };
@@ -32,9 +44,19 @@ function foreignUnit(facts: NodeFacts | undefined): Refusal | undefined {
     rule: "node",
     evidence: `${unit.name ?? "the unit"} on ${node} is not this service's own unit: ${facts.foreignUnit}. ` +
       "So Quorate cannot guard, stop or repair the member",
-    unblock: "give the member a unit of its own, and set options.unit to it. While the member runs, " +
-      "`quorate init --from HOST -` prints such a unit, and how to switch to it. Then delete any zz-quorate-guard.conf of the former unit. " +
-      "If the unit does run only this service, name the service's software in its Description= instead",
+    unblock: advise(
+      OWN_UNIT,
+      ".",
+      {
+        note:
+          "`quorate init --from HOST -` prints such a unit while the member runs, and how to switch to it",
+      },
+      FORMER_GUARD,
+      {
+        if: "the unit does run only this service",
+        add: ["the name of the service's software", "its Description= instead"],
+      },
+    ),
     reason,
     preconditions: [{ kind: "configured", key: "options.unit" }],
   };
@@ -79,7 +101,7 @@ function strayGuard({ node, strayGuards }: NodeFacts): Refusal | undefined {
   return {
     rule: "node",
     evidence: `on ${node}, ${strayGuardText(strayGuards)}`,
-    unblock: `remove that guard: run \`${command}\` on ${node}`,
+    unblock: advise({ to: "remove that guard", shell: command, on: node }),
     reason: { kind: "unsupported", what: "strayGuard", node },
     remedies: [{ do: "run", node, command }],
   };

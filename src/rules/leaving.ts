@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { memberOn, neverStarted, voters } from "../model/observation.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
 import { unlessAccepted } from "./accepted_risks.ts";
@@ -32,9 +34,9 @@ export function cannotBeKeptOut(input: RuleInput, { member, successor }: Leaving
   const unfenced = reasonToKeep === undefined
     ? cannotFence(member, target.policy.removeUnfenced)
     : notReplaced(member, reasonToKeep);
-  const caution = member.health === "healthy" ? fewerVotersText(input) : "";
+  const caution = member.health === "healthy" && fewerVotersText(input);
   return allObjections([
-    unfenced && { ...unfenced, unblock: unfenced.unblock + caution },
+    unfenced && { ...unfenced, unblock: advise(unfenced.unblock, caution) },
     stopsForGood(target, seen, member.node),
   ]);
 }
@@ -54,16 +56,19 @@ export function leavesTooSoon({ seen }: RuleInput, { member, removals }: Leaving
  * A sentence for advice that ends with fewer healthy voters, or else an empty string. `without` is a node that the
  * advice removes from `members:`.
  */
-export function fewerVotersText({ target, seen }: RuleInput, without?: string): string {
+export function fewerVotersText({ target, seen }: RuleInput, without?: string): AdviceText | undefined {
   const leaving = voters(seen).filter(({ node, health }) =>
     health === "healthy" && !target.desired.some(({ name }) => name === node)
   );
   const joining = target.desired.filter(({ name }) =>
     name !== without && memberOn(seen, name) === undefined && seen.nodes[name]?.reached
   );
-  if (seen.state !== "held" || leaving.length <= joining.length) return "";
+  if (seen.state !== "held" || leaving.length <= joining.length) return undefined;
   const { healthy } = seen.quorum;
   const left = healthy - leaving.length + joining.length;
   const count = left === 1 ? "1 healthy voter" : `${left} healthy voters`;
-  return `. Unless a new member joins, the cluster is then left with ${count} instead of ${healthy}`;
+  return advise({
+    unless: "a new member joins",
+    note: `the cluster is then left with ${count} instead of ${healthy}`,
+  });
 }

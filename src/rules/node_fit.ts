@@ -4,19 +4,26 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise, adviseOn } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
-import { findCause } from "../model/diagnosis.ts";
 import { holdText } from "../model/maintenance.ts";
 import type { HostNode, NodeFacts, WriteFault } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { FULL_BYTES } from "../model/precondition.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
+import { NEXT_RUN, toReach } from "../model/usual_advice.ts";
 import type { RuleInput } from "./rule.ts";
 
-const readOnlyAdvice = (node: string): string =>
-  `${findCause(node)}, and remount the disk read-write. ` +
-  "If the disk is broken, mount an empty one in its place; `quorate status` then prints the next step";
+const readOnlyAdvice = (node: string): AdviceText =>
+  advise(
+    { findCause: node },
+    "and",
+    { remount: "the disk" },
+    { if: "the disk is broken", mount: "an empty one in its place" },
+    { note: "`quorate status` then prints the next step" },
+  );
 
 /**
  * All reasons why Quorate cannot act on this node, or undefined. Without root, only that is reported, because the other
@@ -27,7 +34,7 @@ export function unfit(node: Pick<HostNode, "name">, facts: NodeFacts | undefined
     return {
       rule: "S4",
       evidence: `${node.name} cannot be reached: ${facts?.trouble?.detail ?? "it was not checked"}`,
-      unblock: facts?.trouble?.unblock ?? `make ${node.name} reachable over SSH`,
+      unblock: toReach(node.name, facts?.trouble),
       reason: { kind: "unreachable", node: node.name, trouble: facts?.trouble?.code },
     };
   }
@@ -36,7 +43,7 @@ export function unfit(node: Pick<HostNode, "name">, facts: NodeFacts | undefined
     facts.missing.length === 0 ? undefined : {
       rule: "node",
       evidence: `${node.name} lacks ${facts.missing.join(", ")}`,
-      unblock: `install ${facts.missing.join(", ")} on ${node.name}`,
+      unblock: advise({ install: facts.missing.join(", "), on: node.name }),
       reason: { kind: "lacksPrograms", node: node.name, programs: facts.missing },
     },
     facts.disk?.readOnly !== true ? undefined : {
@@ -51,7 +58,7 @@ export function unfit(node: Pick<HostNode, "name">, facts: NodeFacts | undefined
 const notRoot = (nodes: readonly [string, ...string[]]): Refusal => ({
   rule: "node",
   evidence: `the SSH user on ${nodes.join(", ")} is not root`,
-  unblock: `log in as root on ${nodes.join(", ")}, or set \`ssh.become: sudo\``,
+  unblock: advise({ logInAs: "root", on: nodes.join(", ") }, "or", { set: "`ssh.become: sudo`" }),
   reason: { kind: "notRoot", node: nodes[0] },
   ...nodes.length > 1 && { nodes },
   remedies: [{ do: "set", key: "ssh.become", value: "sudo" }],
@@ -76,11 +83,12 @@ export function full({ name }: Pick<HostNode, "name">, facts: NodeFacts | undefi
   const { path, holds = "data", noInodes } = facts.disk;
   const directory = path ?? `the ${holds} directory`;
   const [oldest] = facts.aside;
-  const oldData = oldest ? ` (data of former members is kept there, the oldest in ${oldest.path})` : "";
+  const oldData = oldest &&
+    advise({ note: `the data of former members is kept there, the oldest in ${oldest.path}` });
   return {
     rule: "node",
     evidence: `the disk with ${directory} on ${name} ${noInodes ? "has no free inode" : "is full"}`,
-    unblock: `free some ${noInodes ? "inodes" : "space"} on ${name}${oldData}; the next run continues`,
+    unblock: advise({ free: noInodes ? "some inodes" : "some space", on: name }, ";", oldData, NEXT_RUN),
     reason: { kind: "diskFull", node: name },
     preconditions: [
       noInodes
@@ -114,7 +122,7 @@ export function noRoomForMarks(facts: NodeFacts): Refusal | undefined {
     rule: "node",
     evidence:
       `the disk with ${facts.noRoomIn} on ${facts.node} is full, so Quorate cannot write its own files there`,
-    unblock: `free some space on ${facts.node}; the next run continues`,
+    unblock: advise({ free: "some space", on: facts.node }, NEXT_RUN),
     reason: { kind: "diskFull", node: facts.node },
     preconditions: [{ kind: "freeSpace", node: facts.node, bytes: FULL_BYTES, path: facts.noRoomIn }],
   };
@@ -128,11 +136,11 @@ export function diskFault({ node, disk }: NodeFacts): WriteFault | undefined {
     return { why: `${diskText} is read-only`, fix: readOnlyAdvice(node) };
   }
   if (disk.noInodes) {
-    return { why: `${diskText} has no free inode`, fix: `delete files on that disk of ${node}` };
+    return { why: `${diskText} has no free inode`, fix: advise({ free: "some inodes", on: node }) };
   }
   // A file system without a size, such as ramfs, reports no free space either.
   const isFull = disk.totalBytes > 0 && disk.freeBytes + (disk.reservedBytes ?? 0) < FULL_BYTES;
-  return isFull ? { why: `${diskText} is full`, fix: `free some space on ${node}` } : undefined;
+  return isFull ? { why: `${diskText} is full`, fix: advise({ free: "some space", on: node }) } : undefined;
 }
 
 /**
@@ -158,7 +166,12 @@ export function heldByPerson(
 const maskedUnit = (node: string, { unit }: NodeFacts): Refusal => ({
   rule: "masked",
   evidence: `the unit on ${node} is masked, so an operator has taken the node out of service`,
-  unblock: `if the member should run again, unmask the unit on ${node} with ${systemctl("unmask", unit)}`,
+  unblock: advise({
+    if: "the member should run again",
+    unmask: "the unit",
+    on: node,
+    with: systemctl("unmask", unit),
+  }),
   reason: { kind: "heldByPerson", node, unit: "masked" },
   remedies: [{ do: "unit", node, verb: "unmask" }],
 });
@@ -169,7 +182,7 @@ function disabledUnit(node: string, { unit, latch }: NodeFacts): Refusal {
     return {
       rule: "masked",
       evidence: `${node} stays stopped: ${unit.disabled.what}`,
-      unblock: `on ${node}, ${unit.disabled.now}`,
+      unblock: adviseOn(node, unit.disabled.now),
       preconditions: [{ kind: "serviceWorks", node }],
       reason,
     };
@@ -179,8 +192,10 @@ function disabledUnit(node: string, { unit, latch }: NodeFacts): Refusal {
   return {
     rule: "masked",
     evidence: `the unit on ${node} is stopped and disabled: an operator disabled it${orReinstalled}`,
-    unblock:
-      `if the member should run again, enable the unit on ${node} with ${enable}; the next \`quorate apply\` starts it`,
+    unblock: advise(
+      { if: "the member should run again", enable: "the unit", on: node, with: enable },
+      { note: "the next `quorate apply` starts it" },
+    ),
     reason,
     remedies: [{ do: "unit", node, verb: "enable" }],
   };
@@ -194,7 +209,11 @@ export const inMaintenance = (node: string, facts: NodeFacts | undefined): Refus
   facts?.hold && {
     rule: "masked",
     evidence: holdText(node, facts.hold),
-    unblock: `wait until the maintenance has ended, or end it with \`quorate maintain ${node} --done\``,
+    unblock: advise(
+      { wait: "until the maintenance has ended" },
+      "or",
+      { to: "end it", run: `quorate maintain ${node} --done` },
+    ),
     reason: { kind: "inMaintenance", node },
     actionable: false,
   };

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type Effect, preflightNodeOf } from "../playbook/dsl/effect.ts";
 import { changesMembership, votesByItself } from "../playbook/dsl/effect_traits.ts";
@@ -13,7 +15,7 @@ interface Misplaced {
   readonly rule: Refusal["rule"];
   readonly step: Step;
   readonly what: string;
-  readonly unblock: string;
+  readonly unblock: AdviceText;
 }
 
 /** A step, and its position among the other steps. */
@@ -74,7 +76,11 @@ type Violation = Omit<Misplaced, "step"> | undefined;
 
 function duplicateId({ step, listedBefore }: Position): Violation {
   if (!listedBefore.some(({ id }) => id === step.id)) return undefined;
-  return { rule: "playbook", what: "an earlier step has the same id", unblock: "give each step its own id" };
+  return {
+    rule: "playbook",
+    what: "an earlier step has the same id",
+    unblock: advise({ give: ["each step", "its own id"] }),
+  };
 }
 
 /**
@@ -89,7 +95,7 @@ function unpreparedJoin({ step: { effect }, finished }: Position): Violation {
   return {
     rule: "S12",
     what: `no earlier step prepares ${effect.node}`,
-    unblock: "first add a step that prepares the node, such as stageNode",
+    unblock: advise("first", { add: ["a step that prepares the node, such as stageNode,", "the playbook"] }),
   };
 }
 
@@ -99,7 +105,7 @@ function earlyPromotion({ step: { effect }, pending }: Position): Violation {
   return {
     rule: "S8",
     what: `${effect.node} would get its vote before it has joined and is in sync`,
-    unblock: "move this step after the steps that register and start the node",
+    unblock: advise({ moveSteps: ["this step", "after the steps that register and start the node"] }),
   };
 }
 
@@ -110,7 +116,7 @@ function latePreflight({ step, listedBefore }: Position): Violation {
   return {
     rule: "S12",
     what: `the preflight of ${node} runs only after the members have been changed`,
-    unblock: "move this step before the steps that register or remove a member",
+    unblock: advise({ moveSteps: ["this step", "before the steps that register or remove a member"] }),
   };
 }
 
@@ -121,7 +127,7 @@ function missingFence({ step: { effect }, finished }: Position): Violation {
   return {
     rule: "S16",
     what: `no earlier step fences ${effect.node}`,
-    unblock: "first add a step that fences the node",
+    unblock: advise("first", { add: ["a step that fences the node", "the playbook"] }),
   };
 }
 
@@ -137,7 +143,7 @@ function earlySetAside({ step: { effect }, pending }: Position): Violation {
   return {
     rule: "S15",
     what: `the data on ${effect.node} would be set aside while its member is still in the member list`,
-    unblock: "move this step after the step that removes the member",
+    unblock: advise({ moveSteps: ["this step", "after the step that removes the member"] }),
   };
 }
 
@@ -152,7 +158,11 @@ function missingSnapshot({ step, listedBefore, finished }: Position): Violation 
   return {
     rule: "S18",
     what: "no earlier step fetches a snapshot",
-    unblock: "move the snapshot steps before this step, or set policy.backup: false",
+    unblock: advise(
+      { moveSteps: ["the snapshot steps", "before this step"] },
+      "or",
+      { set: "policy.backup: false" },
+    ),
   };
 }
 

@@ -4,8 +4,10 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { memberOn, type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { NEXT_RUN } from "../model/usual_advice.ts";
 
 export function provisionsFencedOnly(seen: Observation, node: string): Refusal | undefined {
   const member = memberOn(seen, node);
@@ -14,7 +16,7 @@ export function provisionsFencedOnly(seen: Observation, node: string): Refusal |
   return {
     rule: "S16",
     evidence: `${node} is not fenced, so the provision command could start or restart the service there`,
-    unblock: `stop the service on ${node} unless it is a member; the next run continues`,
+    unblock: advise({ unless: `${node} is a member`, stop: "the service", on: node }, NEXT_RUN),
     reason: { kind: "stepForbids", step: `provision:${node}` },
   };
 }

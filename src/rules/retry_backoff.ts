@@ -4,10 +4,10 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { backoffMs } from "../model/backoff.ts";
 import type { Case } from "../model/change.ts";
 import { namedBy } from "../model/change_key.ts";
-import { findCause } from "../model/diagnosis.ts";
 import type { Attempts, Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
@@ -52,9 +52,17 @@ export function retryBackoff(
   return {
     rule: "S8",
     evidence: `${failedText(key, failures)}${error === undefined ? "" : `; its last error: ${error}`}`,
-    unblock:
-      `${findCause(node ?? "NODE")} and \`quorate journal\`, fix it, and run \`quorate apply --retry\`. ` +
-      `Otherwise the next try is at ${nextTry} UTC`,
+    unblock: advise(
+      { findCause: node ?? "NODE" },
+      "and",
+      { see: "quorate journal" },
+      "then",
+      { fix: "it" },
+      "and",
+      { run: "quorate apply --retry" },
+      "otherwise",
+      { note: `the next try is at ${nextTry} UTC` },
+    ),
     reason: { kind: "triedInVain", change: key, tries: failures.count },
     preconditions: [{ kind: "serviceWorks", node }],
     remedies: [RETRY],
@@ -77,7 +85,7 @@ function failedJustNow(key: string, failures: Attempts, waitMs: number): Refusal
     return {
       rule: "S8",
       evidence,
-      unblock: "nothing to do: a later run tries again",
+      unblock: advise({ nothing: "a later run tries again" }),
       reason,
       actionable: false,
     };
@@ -85,9 +93,7 @@ function failedJustNow(key: string, failures: Attempts, waitMs: number): Refusal
   return {
     rule: "S8",
     evidence: `${evidence}; its last error: ${failures.error}`,
-    unblock: "correct that" +
-      (failures.node === undefined ? "" : ` on ${failures.node}`) +
-      ", then run `quorate apply --retry`",
+    unblock: advise({ correct: "that", on: failures.node }, "and", { run: "quorate apply --retry" }),
     reason,
     preconditions: [{ kind: "serviceWorks", node: failures.node }],
     remedies: [RETRY],

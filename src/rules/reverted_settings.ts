@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import { generatedOn, generatedText } from "../model/owner.ts";
@@ -64,8 +65,13 @@ export function revertedTwice(
     evidence: `${key} on ${name} was reverted twice, so Quorate does not set it again. ` +
       `${values}` +
       (owner ? `. ${generatedText(...owner)}` : ""),
-    unblock: `give ${owner?.[0].by ?? "the tool that writes it"} the same value as Quorate, or take ` +
-      "the setting out of Quorate's config. `quorate apply --retry` sets it once more",
+    unblock: advise(
+      { give: [owner?.[0].by ?? "the tool that writes it", "the same value as Quorate"] },
+      "or",
+      { removeKey: "the setting" },
+      ".",
+      { note: "`quorate apply --retry` sets it once more" },
+    ),
     reason: { kind: "reverted", node: name, setting: key },
     remedies: [RETRY],
   };

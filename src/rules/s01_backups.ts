@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { confirmationOf, type ExistingBackups } from "../model/existing_backups.ts";
 import type { Observation } from "../model/observation.ts";
@@ -44,13 +45,19 @@ export function bootstrapDespiteBackups(
     const backups = count === 1 ? "1 backup" : `${count} backups`;
     evidence.unshift(`it has ${backups}; the newest is ${newest.name} in ${newest.place}`);
   }
-  const bootstrapAdvice = `To start an empty cluster instead, run \`quorate bootstrap ${service}\``;
+  const bootstrapAdvice = advise({
+    to: "start an empty cluster instead",
+    run: `quorate bootstrap ${service}`,
+  });
   return {
     rule: "S1",
     evidence: `no host has data of ${service}, but ${evidence.join("; ")}`,
-    unblock: newest === undefined
-      ? `correct that, and the next run checks again. ${bootstrapAdvice}`
-      : `to bring the data back, run \`quorate restore ${service}\`. ${bootstrapAdvice}`,
+    unblock: advise(
+      newest === undefined
+        ? advise({ correct: "that" }, "and", { note: "the next run checks again" })
+        : { to: "bring the data back", run: `quorate restore ${service}` },
+      bootstrapAdvice,
+    ),
     reason: { kind: "backupsExist", newest: newest?.name, unlisted: unlisted.map(({ place }) => place) },
     ...newest
       ? { remedies: [quorate("restore", service, "--dry-run")] }

@@ -7,34 +7,43 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { type AdviceStep, advise } from "../model/advise.ts";
 import { decide, whoseData } from "../model/decision.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { ONLY_ON_OWN_DATA } from "../model/manual_work.ts";
 import { serves } from "../model/member_lists.ts";
-import type { HostNode, Intent, NodeFacts } from "../model/node.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, type Target, voters } from "../model/observation.ts";
 import { whereaboutsOf } from "../model/old_cluster.ts";
-import { dataAside, markAside } from "../model/procedures.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Decision, Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
+import { toFindData, toReach } from "../model/usual_advice.ts";
 import { judgeForget } from "./s01_forget.ts";
 import { answersText } from "./s24_unknown_quorum.ts";
 
-const bootstrapRefusal = <const R extends Reason>(
+export const bootstrapRefusal = <const R extends Reason>(
   reason: R,
   evidence: string,
-  unblock: string,
+  unblock: AdviceText,
 ) => ({ rule: "S1", evidence, unblock, reason } as const);
 
-const bootstrapDecision = <const R extends Reason>(
+export const bootstrapDecision = <const R extends Reason>(
   reason: R,
   evidence: string,
   decision: Decision,
 ) => ({ rule: "S1", evidence, ...decision, reason } as const);
 
 export const FORMER_CLUSTER = "all data of the former cluster, if there was one";
+
+const CORRECT_HOSTS: AdviceStep = { correct: "the hosts under `nodes:`" };
+
+const ifDestroyed = (service: string, cluster: string): AdviceStep => ({
+  if: "the cluster was destroyed on purpose",
+  run: `quorate forget ${service} --cluster-id ${cluster}`,
+});
 
 /** All reasons why this service must not be bootstrapped now. An empty list proves that the cluster has never existed. */
 export function bootstrapObjections(
@@ -50,7 +59,8 @@ export function bootstrapObjections(
     return isStarted(facts) && typeof facts?.data.identity === "object" &&
       facts.data.identity.clusterId === memory.clusterId;
   });
-  const orRestore = hasRestore ? `. If a backup is left, run \`quorate restore ${target.service}\`` : "";
+  const orRestore = hasRestore &&
+    advise({ if: "a backup is left", run: `quorate restore ${target.service}` });
   const traces = target.nodes.flatMap((node) =>
     tracesOn(target.service, node, seen.nodes[node.name], wanted.has(node.name))
   )
@@ -67,13 +77,13 @@ export function bootstrapObjections(
         { kind: "vanished" },
         `${target.service} is expected to exist, but no host has any of its data`,
         decide(
-          "check that the config has every host of the cluster, because others may still serve",
+          advise({ check: "that the config has every host of the cluster, because others may still serve" }),
           `${FORMER_CLUSTER}${hasRestore ? "; with `restore`, any write that the backup lacks" : ""}`,
           [
             "the cluster has never had data, or is to start empty",
-            "delete `existing: true` from the config, and run `quorate apply`",
+            advise({ removeKey: "`existing: true`" }, "and", { run: "quorate apply" }),
           ],
-          ["it has had data", `find out where the data went${orRestore}`],
+          ["it has had data", advise({ findOut: "where the data went" }, orRestore)],
         ),
       ),
       remedies: hasRestore ? [restore, startEmpty] : [startEmpty],
@@ -91,9 +101,12 @@ export function bootstrapObjections(
     ...bootstrapRefusal(
       { kind: "vanished", cluster: memory.clusterId },
       `${target.service} existed before (cluster ${memory.clusterId}), ${where}`,
-      `find out where the data went${orRestore}. If the cluster was ` +
-        `destroyed on purpose, run \`quorate forget ${target.service} --cluster-id ${memory.clusterId}\`. ` +
-        "For a second cluster beside it, choose another service name",
+      advise(
+        { findOut: "where the data went" },
+        orRestore,
+        ifDestroyed(target.service, memory.clusterId),
+        { to: "start a second cluster beside it", choose: "another service name" },
+      ),
     ),
     remedies: [hasRestore ? restore : quorate("forget", target.service, "--cluster-id", memory.clusterId)],
   }];
@@ -105,16 +118,21 @@ function secondCluster(
   { clusterId, hosts }: NonNullable<Target["servesElsewhere"]>,
   hasRestore: boolean,
 ): Refusal {
-  const orCopy = hasRestore
-    ? `. For a copy of that cluster, run \`quorate restore ${service} --foreign\` with this config`
-    : "";
   return {
     ...bootstrapRefusal(
       { kind: "vanished", cluster: clusterId },
       `the hosts of this config are empty, and ${service} already serves on ${
         hosts.join(", ")
       } (cluster ${clusterId})`,
-      `for a second, empty cluster, choose another service name, or use another --state${orCopy}`,
+      advise(
+        { to: "start a second, empty cluster", choose: "another service name, or another --state" },
+        hasRestore &&
+          {
+            to: "make a copy of that cluster",
+            run: `quorate restore ${service} --foreign`,
+            with: "this config",
+          },
+      ),
     ),
     preconditions: [{ kind: "configured", key: "services" }],
     loses: null,
@@ -129,7 +147,7 @@ function withAdviceForLostData(
   target: Target,
   seen: Observation,
   refusal: Refusal,
-  orRestore: string,
+  orRestore: AdviceText | false,
 ): Refusal {
   const { reason } = refusal;
   if (reason?.kind !== "latched" || judgeForget(target, seen, reason.cluster).refusals.length > 0) {
@@ -138,10 +156,13 @@ function withAdviceForLostData(
   return {
     ...refusal,
     evidence: `${refusal.evidence}, but has none of its data`,
-    unblock: `find out where the data went${orRestore}. If the cluster was destroyed on purpose, run ` +
-      `\`quorate forget ${target.service} --cluster-id ${reason.cluster}\``,
+    unblock: advise(
+      { findOut: "where the data went" },
+      orRestore,
+      ifDestroyed(target.service, reason.cluster),
+    ),
     remedies: [quorate("forget", target.service, "--cluster-id", reason.cluster)],
-    ...orRestore !== "" &&
+    ...orRestore !== false &&
       { loses: "with `restore`, any write that the backup lacks; with `forget`, all data of the cluster" },
   };
 }
@@ -157,10 +178,11 @@ function tracesOn(
     return [bootstrapRefusal(
       { kind: "unreachable", node: node.name, trouble: facts?.trouble?.code },
       `${node.name} cannot be asked: ${facts?.trouble?.detail ?? "it was not checked"}`,
-      facts?.trouble?.unblock ??
-        (desired
-          ? `make ${node.name} reachable`
-          : `make ${node.name} reachable, or remove it from \`nodes:\``),
+      advise(
+        toReach(node.name, facts?.trouble),
+        "or",
+        !desired && facts?.trouble === undefined && { unset: ["it", "`nodes:`"] },
+      ),
     )];
   }
   if (typeof facts.latch !== "string") {
@@ -169,10 +191,13 @@ function tracesOn(
       { kind: "latched", node: node.name, member: memberId, cluster: clusterId },
       `${node.name} was member ${memberId} of cluster ${clusterId} (according to its identity record)`,
       decide(
-        "find out what has become of that cluster",
+        advise({ findOut: "what has become of that cluster" }),
         "all data of that cluster, if you forget it",
-        ["it is still needed", "start its members again"],
-        ["it was destroyed on purpose", `run \`quorate forget ${service} --cluster-id ${clusterId}\``],
+        ["it is still needed", advise({ start: "its members again" })],
+        [
+          "it was destroyed on purpose",
+          advise({ run: `quorate forget ${service} --cluster-id ${clusterId}` }),
+        ],
       ),
     )];
   }
@@ -180,7 +205,7 @@ function tracesOn(
     return [bootstrapRefusal(
       { kind: "unreadable", node: node.name, what: "marks" },
       `Quorate's files on ${node.name} cannot be read`,
-      `look at /var/lib/quorate on ${node.name}`,
+      advise({ check: "/var/lib/quorate", on: node.name }),
     )];
   }
   if (facts.view !== undefined && facts.view.pristine !== "yes" && facts.intent === "none") {
@@ -190,7 +215,7 @@ function tracesOn(
     return [bootstrapRefusal(
       { kind: "unreadable", node: node.name, what: "data" },
       `the data directory of ${node.name} cannot be checked: ${facts.data.why ?? "it could not be read"}`,
-      `make the data directory readable, mount its disk, or name the same directory in the options and in the service's own settings on ${node.name}`,
+      toFindData(node.name),
     )];
   }
   // Quorate writes the marks `intent` and `started` before it starts a node in a bootstrap. So if a node has both, its
@@ -202,8 +227,12 @@ function tracesOn(
 }
 
 function alreadyAnswers(node: string, { process, view }: NodeFacts): Refusal {
-  const unblock =
-    `identify that service. If nobody needs it, stop it on ${node}. Otherwise correct the hosts under \`nodes:\``;
+  const unblock = advise(
+    { identify: "that service" },
+    { if: "nobody needs it", stop: "it", on: node },
+    "otherwise",
+    CORRECT_HOSTS,
+  );
   const detail = view?.trouble === undefined ? "" : `: ${view.trouble}`;
   if (process === "no") {
     return bootstrapRefusal({ kind: "answers", node }, `something answers on ${node}${detail}`, unblock);
@@ -222,14 +251,18 @@ function holdsData(facts: NodeFacts): Refusal {
       `${node} holds data${owner} without any history: it has never been in a quorum, or it was wiped`,
       whoseData(
         facts,
-        "start this member only if no other node can have the cluster's data: members without a history could outvote that node",
+        advise(
+          { start: "this member only if no other node can have the cluster's data" },
+          ":",
+          { note: "the members without a history could outvote that node" },
+        ),
       ),
     );
   }
   return bootstrapDecision(
     reason,
     `${node} holds data${owner}`,
-    whoseData(facts, `start this member together with the other members. ${ONLY_ON_OWN_DATA}`),
+    whoseData(facts, advise({ start: "this member together with the other members" }, ONLY_ON_OWN_DATA)),
   );
 }
 
@@ -255,8 +288,15 @@ export function unrelatedCluster(target: Target, seen: Observation): readonly Re
       `a service already answers on ${names || "a host"} (cluster ${seen.clusterId}). ` +
         `Quorate has never managed it as ${target.service}, and no majority of the configured ` +
         "members belongs to that cluster",
-      `if that cluster is ${target.service}, list exactly its members under members: (${names}), and run quorate apply before you change that list. ` +
-        "Otherwise correct the hosts under `nodes:`, or stop that cluster if nobody needs it",
+      advise(
+        { if: `that cluster is ${target.service}`, set: `exactly its members under members: (${names})` },
+        "and",
+        { run: "quorate apply", soThat: "Quorate records them before you change that list" },
+        "otherwise",
+        CORRECT_HOSTS,
+        "or",
+        { if: "nobody needs that cluster", stop: "it" },
+      ),
     ),
     ...nodes.length === 0
       ? { preconditions: [{ kind: "configured", key: "members" }] }
@@ -279,10 +319,16 @@ export function unidentifiedCluster(
   const refusal = bootstrapRefusal(
     { kind: "runs", node },
     `a cluster serves requests, but Quorate cannot identify it on ${answersText(serving)}`,
-    `if that cluster is ${service}, ${
-      view?.trouble === undefined ? findCause(node) : `fix the problem reported for ${node}`
-    }. ` +
-      "Otherwise correct the hosts under `nodes:`",
+    advise(
+      {
+        if: `that cluster is ${service}`,
+        do: view?.trouble === undefined
+          ? findCause(node)
+          : advise({ fix: `the problem reported for ${node}` }),
+      },
+      "otherwise",
+      CORRECT_HOSTS,
+    ),
   );
   // Replace the default precondition, which is to stop the service, because this cluster may have clients.
   return { ...refusal, preconditions: [{ kind: "serviceWorks", node }] };
@@ -301,115 +347,13 @@ export function newBesideLatched(seen: Observation, node: string): Refusal | und
   const refusal = bootstrapRefusal(
     { kind: "latched", node: other, member: latch.memberId, cluster: latch.clusterId },
     `${node} would start as a member of a new cluster, although cluster ${latch.clusterId} exists (according to the identity record on ${other})`,
-    "change the playbook to start the member as `existing`, so that the member joins the cluster or uses its own data",
+    advise({
+      correct: "the playbook",
+      soThat: "it starts the member as `existing`: the member then joins the cluster or uses its own data",
+    }),
   );
   return { ...refusal, preconditions: [{ kind: "playbookAllows", place: "start" }] };
 }
 
-interface Resumption {
-  /**
-   * The nodes that the bootstrap may start. A node that has never started starts as `new`, and the others start on
-   * their own data.
-   */
-  readonly startable: readonly HostNode[];
-  readonly token: string | undefined;
-  readonly refusals: readonly Refusal[];
-}
-
-/**
- * Chooses the nodes with which an unfinished bootstrap continues. Two kinds of node may have lost acknowledged writes, and are left
- * out: one that was started and is empty now, and one that lacks its intent although another node was started. The other nodes
- * continue if they are a majority, because every acknowledged write is on a majority too.
- */
-export function resumeBootstrap(target: Target, seen: Observation): Resumption {
-  const desired = target.desired.map((node) => ({ node, facts: seen.nodes[node.name] }));
-  // Ignore the intent on a node that is not desired and has never started, because it is left over from an abandoned
-  // attempt.
-  const intents = target.nodes
-    .filter((node) =>
-      target.desired.some((wanted) => wanted.name === node.name) || isStarted(seen.nodes[node.name])
-    )
-    .flatMap((node) => intentOf(seen.nodes[node.name]));
-  const tokens = [...new Set(intents.map((intent) => intent.token))];
-  const anyStarted = target.nodes.some((node) => isStarted(seen.nodes[node.name]));
-  const refuse = (refusal: Refusal): Resumption => ({ startable: [], token: undefined, refusals: [refusal] });
-  if (!anyStarted) return { startable: target.desired, token: tokens[0], refusals: [] };
-  if (tokens.length > 1) {
-    return refuse({
-      ...bootstrapRefusal(
-        { kind: "twoBootstraps", tokens },
-        `two unfinished bootstraps were found (tokens ${tokens.join(", ")})`,
-        `two management nodes each began a bootstrap. Choose which one to continue, and ${
-          markAside(target.service, ["each node of the other"])
-        }`,
-      ),
-      preconditions: [{ kind: "changedByHand", what: "twoBootstraps" }],
-    });
-  }
-  // An abandoned attempt may have the same token. So the intents of the started nodes say which members the cluster has.
-  const begun = target.nodes.map((node) => seen.nodes[node.name]).filter(isStarted).flatMap(intentOf);
-  const mismatch = (begun.length > 0 ? begun : [intents[0]])
-    .map((intent) => changedBootstrapMembers(target, intent)).find((refusal) => refusal !== undefined);
-  if (mismatch !== undefined) return refuse(mismatch);
-  const startable = desired.filter(({ facts }) =>
-    facts !== undefined && intentOf(facts).length > 0 &&
-    (facts.started === "none" || facts.data.state === "present")
-  ).map(({ node }) => node);
-  const { needed } = quorumOf(desired.length, 0);
-  // Do not count data as wiped if only a logged error suggests damage, because it may be intact. `tracesOn` refuses in
-  // that case, and advises a start.
-  const wiped = desired.filter(({ node, facts }) => !startable.includes(node) && !facts?.data.suspected).map((
-    { node },
-  ) => node.name);
-  if (desired.length - wiped.length >= needed) return { startable, token: tokens[0], refusals: [] };
-  const holders = desired.filter(({ facts }) => isStarted(facts) && facts?.data.state === "present").map((
-    { node },
-  ) => node.name);
-  const all = desired.flatMap(({ facts }) => facts ?? []);
-  return refuse(bootstrapDecision(
-    { kind: "bootstrapLostData", nodes: wiped },
-    `an unfinished bootstrap started the service on ${wiped.join(", ")}, but there is no ` +
-      "usable data now. The member has not stored any yet, the data has been lost, or the " +
-      "member was removed. Starting again could lose acknowledged writes",
-    decide(
-      "find out whether clients have written to the cluster",
-      FORMER_CLUSTER,
-      // If members were removed since the bootstrap, the quorum is smaller than the intent says.
-      [
-        "they have",
-        holders.length === 0
-          ? "bring the disks back"
-          : `start the service on ${
-            holders.join(", ")
-          }, which helps if they are a majority of the remaining members`,
-      ],
-      [
-        "nothing was written yet",
-        `${dataAside(all)}, and then ${markAside(target.service, ["each of them"])}`,
-      ],
-    ),
-  ));
-}
-
-/**
- * Refuses if the config's members have changed during an unfinished bootstrap, because another member list would give
- * another cluster id.
- */
-export function changedBootstrapMembers(target: Target, intent: Intent | undefined): Refusal | undefined {
-  const wanted = target.desired.map(({ name }) => name).sort();
-  const begun = (intent?.members ?? []).toSorted();
-  if (wanted.join() === begun.join()) return undefined;
-  return {
-    rule: "S1",
-    evidence: `a bootstrap with ${begun.join()} has started, and the config now lists ${wanted.join()}`,
-    unblock: `set members: back to [${begun.join()}], let the bootstrap finish, and then change the members`,
-    reason: { kind: "otherBootstrap", begun, wanted },
-    remedies: [{ do: "set", key: "members", value: begun }],
-  };
-}
-
-const intentOf = (facts: NodeFacts | undefined): readonly Intent[] =>
-  facts === undefined || typeof facts.intent === "string" ? [] : [facts.intent];
-
-const isStarted = (facts: NodeFacts | undefined): boolean =>
+export const isStarted = (facts: NodeFacts | undefined): boolean =>
   facts !== undefined && typeof facts.started !== "string";

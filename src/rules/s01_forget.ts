@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { whoseData } from "../model/decision.ts";
 import { markAside } from "../model/procedures.ts";
 import type { NodeFacts } from "../model/node.ts";
@@ -44,7 +45,7 @@ export const stillExists = (seen: Observation, clusterId: string): Refusal | und
 const hasLatchOf = ({ latch }: NodeFacts, clusterId: string): boolean =>
   typeof latch !== "string" && latch.clusterId === clusterId;
 
-const INSPECT_HOST = "inspect the host, and try again";
+const INSPECT_HOST = advise({ check: "the host" }, "and", { again: true });
 
 const notChecked = (node: string): Refusal => ({
   rule: "S24",
@@ -57,7 +58,7 @@ const notInConfig = (node: string, cluster: string): Refusal => ({
   rule: "S1",
   evidence:
     `${node} was a voter of cluster ${cluster} and is not under \`nodes:\`, so Quorate cannot check it`,
-  unblock: `add ${node} under nodes: again, to prove that nothing of the cluster is left there`,
+  unblock: advise({ to: "prove that nothing of the cluster is left there", listHost: node }),
   reason: { kind: "notInConfig", node, cluster },
 });
 
@@ -67,7 +68,9 @@ function remainsOn(facts: NodeFacts, clusterId: string, service: string): Refusa
     return {
       rule: "S24",
       evidence: `${node} cannot be checked: ${trouble?.detail ?? "no answer"}`,
-      unblock: trouble?.unblock ?? "bring the host back: it may hold data of the cluster",
+      unblock: trouble === undefined
+        ? advise({ bringBack: "the host" }, ":", { note: "it may hold data of the cluster" })
+        : advise({ restoreAccess: trouble }),
       reason: { kind: "unreachable", node, trouble: trouble?.code },
     };
   }
@@ -93,7 +96,10 @@ function remainingProcess(facts: NodeFacts, clusterId: string): Refusal | undefi
     evidence: running === clusterId
       ? `cluster ${clusterId} runs on ${node}`
       : `the service, or a similar process, is running on ${node}`,
-    unblock: `if cluster ${clusterId} is no longer needed, first stop the service on that host`,
+    unblock: advise({
+      if: `cluster ${clusterId} is no longer needed`,
+      do: advise("first", { stop: "the service", on: "that host" }),
+    }),
     reason: { kind: "runs", node, cluster: running },
   };
 }
@@ -109,7 +115,11 @@ function remainingData(
     return {
       rule: "S3",
       evidence: `the data on ${node} cannot be checked: ${why ?? "it could not be read"}`,
-      unblock: `mount the disk; if it is gone for good, ${markAside(service, [node], "latch")}`,
+      unblock: advise(
+        { mount: "the disk" },
+        ";",
+        { if: "it is gone for good", do: markAside(service, [node], "latch") },
+      ),
       reason: { kind: "unreadable", node, what: "data" },
     };
   }
@@ -119,7 +129,7 @@ function remainingData(
   return {
     rule: "S15",
     evidence: `${node} holds data of cluster ${cluster ?? "that cannot be read"}`,
-    ...whoseData(facts, "do not forget the cluster"),
+    ...whoseData(facts, advise({ doNot: ["forget", "the cluster"] })),
     reason: { kind: "holdsData", node, cluster },
   };
 }

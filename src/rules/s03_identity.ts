@@ -6,13 +6,15 @@
  *
  * @module
  */
+import { advise, adviseOn } from "../model/advise.ts";
 import { clusterIdsOn, latchedClusters, likeliestCluster } from "../model/cluster_ids.ts";
-import { decide, GIVEN_UP_DATA, whichCluster } from "../model/decision.ts";
+import { decide, GIVEN_UP_DATA, WHICH_CLUSTER, whichCluster } from "../model/decision.ts";
 import { findCause } from "../model/diagnosis.ts";
 import type { Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
 import { dataAside, markAside, memberAside } from "../model/procedures.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Decision, Refusal } from "../model/refusal.ts";
+import { LEAVE_SERVICE } from "../model/usual_advice.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
 /** Refuses if two different clusters serve, because choosing either one would be a guess. */
@@ -41,7 +43,7 @@ export function twoClusters(
 
 const ANOTHER_SERVICE = [
   "the other one is needed too",
-  "remove its hosts from this service instead",
+  advise({ unset: ["its hosts", "this service instead"] }),
 ] as const;
 
 const namesOf = (nodes: readonly NodeFacts[]): readonly string[] => nodes.map(({ node }) => node);
@@ -85,7 +87,12 @@ export function sameIdsOtherData(
           `So Quorate cannot tell whether ${others.join(", ")} left the cluster, or whether ` +
           `${name} started on an empty disk`,
         ...decide(
-          `run the command again, because a busy database may change during the read. If that does not help, query ${name}`,
+          advise(
+            { again: true },
+            ":",
+            { note: "a busy database may change during the read" },
+            { if: "that does not help", check: `${name} with the service's own client` },
+          ),
           GIVEN_UP_DATA,
           ["it has your data", keepAlone],
           ["it does not", dataAside(own)],
@@ -99,9 +106,9 @@ export function sameIdsOtherData(
         `${name} serves alone with the id of cluster ${identity.clusterId}, and has never known the members on ` +
         `${others.join(", ")}. Either ${name} started on an empty disk, or it was restored by hand`,
       ...decide(
-        `find out what happened on ${name}`,
+        advise({ findOut: "what happened", on: name }),
         GIVEN_UP_DATA,
-        ["its data disk was mounted too late", "restart the service there"],
+        ["its data disk was mounted too late", advise({ restart: "the service there" })],
         ["its data is lost", dataAside(own)],
         ["you restored it on purpose", keepAlone],
       ),
@@ -124,10 +131,16 @@ export const twoNodesOneMember = (
     (member.name === "" ? "" : ` (${member.name})`) +
     ` matches more than one node: ${namesOf(nodes).join(", ")}`,
   ...decide(
-    "find out which node is the original",
+    advise({ findOut: "which node is the original" }),
     GIVEN_UP_DATA,
-    ["they are the same machine", "keep only one of them under `nodes:`"],
-    ["one is a copy", `on that one only, ${nodes.map((facts) => memberAside(service, facts)).join(", or ")}`],
+    ["they are the same machine", advise({ unset: ["all but one of them", "`nodes:`"] })],
+    [
+      "one is a copy",
+      adviseOn(
+        "that one only",
+        advise(...nodes.flatMap((facts) => [memberAside(service, facts), "or"] as const)),
+      ),
+    ],
   ),
   reason: { kind: "memberTwice", member: member.id, nodes: namesOf(nodes) },
 });
@@ -144,13 +157,13 @@ export function selfContradiction(facts: NodeFacts, service: string): readonly R
   const conflicts: Refusal[] = [];
   if (running !== undefined && disk !== undefined && !isSameIdentity(running, disk)) {
     const decision = decide(
-      "find out which identity is right",
+      advise({ findOut: "which identity is right" }),
       GIVEN_UP_DATA,
       [
         "an installer has changed only the id on the disk",
-        `write ${running.memberId} there again, before the service restarts`,
+        advise({ restore: `the id ${running.memberId} there, before the service restarts` }),
       ],
-      ["the disk is right", "restart the service there"],
+      ["the disk is right", advise({ restart: "the service there" })],
       ["the disk has the wrong data", dataAside([facts])],
     );
     conflicts.push(
@@ -254,7 +267,7 @@ export function foreignData(
       evidence: `the nodes hold the data of two clusters: ${own} on ${nodesWith(own)}; ` +
         `${cluster} on ${nodesWith(cluster)}`,
       ...decision,
-      unblock: `${decision.unblock}. Yours may be one that has no quorum now`,
+      unblock: advise(decision.unblock, ".", { note: "the right one may have no quorum now" }),
       reason,
     }];
   }
@@ -265,9 +278,9 @@ export function foreignData(
     return [{ rule: "S3", evidence, ...dataOrLatch(service, alike, ...split), reason }];
   }
   const decision = decide(
-    `find out whether cluster ${cluster} is still needed`,
+    advise({ findOut: `whether cluster ${cluster} is still needed` }),
     GIVEN_UP_DATA,
-    [`${node} belongs to another service`, "remove the node from this service"],
+    [`${node} belongs to another service`, LEAVE_SERVICE],
     ["that cluster is gone for good", memberAside(service, holder)],
   );
   return [{ rule: "S3", evidence, ...decision, reason }];
@@ -291,14 +304,16 @@ function unjoinedData(
   // A voter needs `quorate rebuild`, because without a latch `apply` cannot know that its empty directory is on the
   // right disk.
   const discard = isVoter
-    ? `${
-      dataAside(unjoined.filter((facts) => facts.node === node))
-    }, and run \`quorate rebuild ${service} ${node}\``
+    ? advise(
+      dataAside(unjoined.filter((facts) => facts.node === node)),
+      "and",
+      { run: `quorate rebuild ${service} ${node}` },
+    )
     : dataAside(unjoined.filter((facts) => !voters.includes(facts.node)));
   const decision = decide(
     findCause(node),
     GIVEN_UP_DATA,
-    ["another service needs that data", "remove the node from this service"],
+    ["another service needs that data", LEAVE_SERVICE],
     ["none does", discard],
   );
   return { rule: "S3", evidence, ...decision, reason };
@@ -339,7 +354,7 @@ function dataAndLatchIds(
  */
 const dataOrLatch = (service: string, nodes: readonly NodeFacts[], held: string, latched: string): Decision =>
   decide(
-    "check with the service's own client which cluster has your data",
+    WHICH_CLUSTER,
     GIVEN_UP_DATA,
     [`it is ${held}, for example after a rebuild by hand`, markAside(service, namesOf(nodes), "latch")],
     [`it is ${latched}`, dataAside(nodes)],

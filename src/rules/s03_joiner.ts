@@ -6,9 +6,9 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { decide } from "../model/decision.ts";
-import { findCause } from "../model/diagnosis.ts";
 import type { JoinRecord } from "../model/join_record.ts";
 import { hasTrustedList } from "../model/member_lists.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
@@ -124,10 +124,13 @@ export function joinerServesAlone(
     evidence:
       `${node} serves without the voters that it was to join, and none of them has confirmed the join`,
     ...decide(
-      "find out what has become of those voters",
+      advise({ findOut: "what has become of those voters" }),
       "the writes of the cluster that you give up",
       ["you have removed them yourself", markAside(service, [node], "witnesses")],
-      ["they still belong to the cluster", `stop the service on ${node}, and bring them back`],
+      [
+        "they still belong to the cluster",
+        advise({ stop: "the service", on: node }, "and", { bringBack: "them" }),
+      ],
     ),
     reason: { kind: "joinerServedAlone", node },
   }];
@@ -149,10 +152,10 @@ export function onlyJoinersServe(
     rule: "S24",
     evidence: `a quorum serves, but no earlier voter has confirmed the join of ${names}`,
     ...decide(
-      `check with the service's own client whether your data is on ${names}`,
+      advise({ check: `with the service's own client whether your data is on ${names}` }),
       "the writes of the cluster that you give up",
       ["it is", markAside(service, nodes, "witnesses")],
-      ["it is not", `stop the service on ${names}, and bring the earlier voters back`],
+      ["it is not", advise({ stop: "the service", on: names }, "and", { bringBack: "the earlier voters" })],
     ),
     reason: { kind: "membersUnread", nodes },
   } as const;
@@ -168,12 +171,12 @@ export function onlyJoinersServe(
     };
   }
   // The answer of one earlier voter settles the question, so that comes first.
-  const firstStep = `${findCause(other)}, and fix it`;
+  const firstStep = advise({ findCause: other }, "and", { fix: "it" });
   return {
     ...refusal,
     evidence: `${refusal.evidence}: Quorate sees no serving member on ${others.join(", ")}`,
     firstStep,
-    unblock: `${firstStep}. If the earlier voters are gone for good, ${refusal.unblock}`,
+    unblock: advise(firstStep, { if: "the earlier voters are gone for good", do: refusal.unblock }),
     loses: null,
   };
 }
@@ -194,8 +197,11 @@ export function afterOwnCluster({ seen, request }: RuleInput, change: Change): R
       `Clients may have written to that cluster; its data is in ${
         join?.keptIn ?? data?.place?.dataPath
       } on ${node}`,
-    unblock:
-      `find the setting on ${node} that lets an empty member form a cluster, remove it, and run \`quorate apply --retry\``,
+    unblock: advise(
+      { correct: `the setting on ${node} that lets an empty member form a cluster` },
+      "and",
+      { run: "quorate apply --retry" },
+    ),
     reason: { kind: "joinerServedAlone", node },
     remedies: [RETRY],
   };

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { whichCluster } from "../model/decision.ts";
 import type { ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
@@ -72,7 +73,10 @@ export function twoLeaders(
     rule: "S3",
     evidence: `two clusters serve at once, each with its own leader and data: ${described.join("; ")}`,
     ...decision,
-    unblock: `${decision.unblock}. Never give these members the same list while they have different data`,
+    unblock: advise(
+      decision.unblock,
+      { doNot: ["give", "these members the same list while they have different data"] },
+    ),
     reason: { kind: "twoLeaders", nodes: doubted },
   }];
 }

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { decide } from "../model/decision.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -34,10 +35,13 @@ export function namesake(target: Target, seen: Observation): readonly Refusal[] 
       `its data is in ${first.latch.dataPath}, but the service in this config uses ` +
       `${first.dataPath}`,
     ...decide(
-      "compare the two directories",
+      advise({ compare: "the two directories" }),
       "unknown",
-      ["these are two services", "rename the service in this config under `services:`"],
-      ["they are the same service", "correct its dataDir under `options:`"],
+      [
+        "these are two services",
+        advise({ give: ["the service in this config", "another name under `services:`"] }),
+      ],
+      ["they are the same service", advise({ correct: "its dataDir under `options:`" })],
     ),
     reason: { kind: "foreignData", node: first.name, cluster: first.latch.clusterId },
   }];

@@ -5,8 +5,9 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
-import { decide } from "../model/decision.ts";
+import { decide, WHICH_CLUSTER } from "../model/decision.ts";
 import {
   formerClusters,
   isAdopted,
@@ -47,12 +48,19 @@ export function otherQuorumServes(seen: Observation, answers: readonly NamedQuor
     evidence: `two clusters serve with the same id, each with its own data. One runs on ${own}. ` +
       `The other lists ${theirs}, and answers at ${host}, which ${setting} on ${node} names`,
     ...decide(
-      "check with the service's own client which cluster has your data",
+      WHICH_CLUSTER,
       "the writes of the cluster that you give up",
-      [`it is the one at ${host}`, `stop the service on ${own}, and run \`quorate audit --from ${host}\``],
+      [
+        `it is the one at ${host}`,
+        advise({ stop: "the service", on: own }, "and", { run: `quorate audit --from ${host}` }),
+      ],
       [
         `it is the one on ${own}`,
-        `stop the other cluster, or remove its hosts from ${setting} if it has to keep running`,
+        advise(
+          { stop: "the other cluster" },
+          "or",
+          { if: "it has to keep running", unset: ["its hosts", setting] },
+        ),
       ],
     ),
     reason: {

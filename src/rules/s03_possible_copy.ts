@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { serves } from "../model/member_lists.ts";
 import type { NodeFacts, PossibleCopy } from "../model/node.ts";
@@ -39,34 +40,45 @@ export function mayBeCopy(
     evidence: copyText(node, possibleCopy),
     reason: { kind: "possibleCopy", node, member: memberId },
   } as const;
-  const correction = `if the address of ${node} in the config is wrong, correct it`;
+  const correction = advise({ if: `the address of ${node} in the config is wrong`, correct: "it" });
   if (original === "untested" && possibleCopy.machine === "same") {
     return {
       ...problem,
-      unblock:
-        `${correction}. Otherwise the next run repeats the test; \`quorate hosts\` shows what the nodes lack`,
+      unblock: advise(
+        correction,
+        "otherwise",
+        { note: "the next run repeats the test" },
+        { note: "`quorate hosts` shows what the nodes lack" },
+      ),
       remedies: [quorate("hosts")],
     };
   }
   if (state !== "held") {
     return {
       ...problem,
-      unblock: `${correction}. To make a cluster of this data, see \`quorate recover ${service} --dry-run\``,
+      unblock: advise(
+        correction,
+        { to: "make a cluster of this data", see: `quorate recover ${service} --dry-run` },
+      ),
       remedies: [quorate("recover", service, "--dry-run")],
     };
   }
   if (original === "answers") {
     return {
       ...problem,
-      unblock:
-        `${correction}. If ${node} is to replace that member, stop and disable the service at ${recordedAt}`,
+      unblock: advise(
+        correction,
+        { if: `${node} is to replace that member`, stopAndDisable: `the service at ${recordedAt}` },
+      ),
       preconditions: [{ kind: "configured", key: `nodes.${node}` }],
     };
   }
   return {
     ...problem,
-    unblock:
-      `${correction}. If the machine at ${recordedAt} is gone for good, run \`quorate rebuild ${service} ${node}\``,
+    unblock: advise(
+      correction,
+      { if: `the machine at ${recordedAt} is gone for good`, run: `quorate rebuild ${service} ${node}` },
+    ),
     remedies: [quorate("rebuild", service, node)],
   };
 }
@@ -132,15 +144,17 @@ export function runningCopies(nodes: readonly NodeFacts[]): readonly Refusal[] {
     if (possibleCopy.machine !== "other" && possibleCopy.original !== "silent") {
       return [{
         ...problem,
-        unblock:
-          `find out whether ${possibleCopy.recordedAt} leads to ${node} itself, as with NAT. If it does, set it as ` +
-          `the \`address\` of ${node} in the config. If it is another machine, stop the service on the copy`,
+        unblock: advise(
+          { findOut: `whether ${possibleCopy.recordedAt} leads to ${node} itself, as with NAT` },
+          { if: "it does", set: `it as the \`address\` of ${node} in the config` },
+          { if: "it is another machine", stop: "the service", on: "the copy" },
+        ),
         preconditions: [{ kind: "configured", key: `nodes.${node}` }],
       }];
     }
     return [{
       ...problem,
-      unblock: `stop and disable the service on ${node}, and run \`quorate status\` again`,
+      unblock: advise({ stopAndDisable: "the service", on: node }, "and", { run: "quorate status" }),
       remedies: [{ do: "unit", node, verb: "stop" }],
     }];
   });

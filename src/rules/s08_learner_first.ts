@@ -6,8 +6,8 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { joinKey } from "../model/change_key.ts";
-import { findCause } from "../model/diagnosis.ts";
 import { type Member, memberText, type Memory, type Observation } from "../model/observation.ts";
 import type { Objection, Refusal } from "../model/refusal.ts";
 
@@ -20,7 +20,7 @@ export function oneLearner(seen: Observation, node: string): Refusal | undefined
   return {
     rule: "S8",
     evidence: `${node} has to wait: ${memberText(waiting)} has joined but is not a voter yet`,
-    unblock: "nothing to do: a later run promotes or removes the joining member",
+    unblock: advise({ nothing: "a later run promotes or removes the joining member" }),
     reason: { kind: "joinUnderWay", member: waiting.id, node },
     actionable: false,
   };
@@ -34,7 +34,11 @@ export function promoteInSync(member: Member | undefined, node: string): Objecti
     evidence: member === undefined
       ? `${node} is not a member yet, so it cannot be promoted`
       : `the learner on ${node} (${member.id}) is not in sync with the leader yet`,
-    unblock: `wait while ${node} loads the leader's snapshot; if it does not catch up, ${findCause(node)}`,
+    unblock: advise(
+      { wait: `while ${node} loads the leader's snapshot` },
+      ";",
+      { if: "it does not catch up", findCause: node },
+    ),
     reason: member === undefined
       ? { kind: "notRecorded", node }
       : { kind: "notInSync", node, member: member.id },

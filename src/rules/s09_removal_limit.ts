@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Memory, Policy, Removals } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -33,7 +34,7 @@ export function removalLimitReached(
     evidence: `${subject} has to wait: ${removals.done} of ${removals.votersAtStart} voters ` +
       `${removals.done === 1 ? "is" : "are"} already removed, which is the limit for one run ` +
       "and for one policy.removalWindow",
-    unblock: "nothing to do: the next run continues",
+    unblock: advise({ nothing: "the next run continues" }),
     reason: {
       kind: "enoughRemoved",
       of: subject,

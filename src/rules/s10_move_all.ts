@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { memberText, type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -14,7 +15,11 @@ export function keepsNobody(target: Target, seen: Observation): Refusal | undefi
   return {
     rule: "S10",
     evidence: `the config keeps none of the current members (${recorded.map(memberText).join(", ")})`,
-    unblock: "check that this is the right config; to replace every member, set policy.moveAll: true",
+    unblock: advise(
+      { check: "that this is the right config" },
+      ";",
+      { to: "replace every member", set: "policy.moveAll: true" },
+    ),
     reason: { kind: "keepsNobody", members: recorded.map((member) => member.id) },
     remedies: [{ do: "set", key: "policy.moveAll", value: true }],
   };

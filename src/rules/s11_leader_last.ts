@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { type Member, memberText, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { unlessAccepted } from "./accepted_risks.ts";
@@ -17,8 +18,7 @@ export function leaderLast(seen: Observation, member: Member): Refusal | undefin
   const refusal: Refusal = {
     rule: "S11",
     evidence: `${memberText(member)} is still the leader`,
-    unblock: "nothing to do: the next run transfers leadership first. " +
-      `To do it yourself, make ${memberText(successor)} the leader`,
+    unblock: advise({ nothing: `the next run transfers leadership to ${memberText(successor)} first` }),
     reason: { kind: "leaderStays", member: member.id },
     remedies: [{ do: "again", args: [] }],
   };

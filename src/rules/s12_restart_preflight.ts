@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
@@ -58,8 +59,11 @@ export function restartPreflightRefusal(
       evidence:
         `${node.name} might not rejoin after a restart, because ${other.name} runs with an expired certificate (${file})`,
       unblock: certificates?.issue === undefined
-        ? `renew the certificate on ${other.name}; \`quorate certs\` lists all of them`
-        : "run `quorate apply`, which renews it; `quorate certs` shows why, if Quorate cannot issue certificates",
+        ? advise({ renew: "the certificate", on: other.name }, { note: "`quorate certs` lists all of them" })
+        : advise(
+          { run: "quorate apply", which: "renews it" },
+          { note: "`quorate certs` shows why, if Quorate cannot issue certificates" },
+        ),
       reason: { kind: "unsupported", what: "certificate", node: other.name },
       preconditions: [{ kind: "certificateValid", node: other.name }],
     }];

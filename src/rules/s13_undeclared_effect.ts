@@ -6,6 +6,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import { EXPIRY_TASK } from "../model/maintenance.ts";
@@ -93,10 +95,16 @@ export function undeclaredStop(
   return facts?.process === "no" && facts.unit.active === "inactive" ? [`${nameOf(member)} was stopped`] : [];
 }
 
-export const undeclaredAdvice = (service: string): string =>
-  "check the step's command in `quorate journal`, and correct the plugin or playbook, unless an operator or another tool made that " +
-  `change. Then run \`quorate apply ${service} --retry\`, which also sets aside the data of a removed member. Until then, Quorate ` +
-  "starts stopped members, but makes no other repair";
+export const undeclaredAdvice = (service: string): AdviceText =>
+  advise(
+    { check: "the step's command in `quorate journal`" },
+    "and",
+    { correct: "the plugin or playbook, unless an operator or another tool made that change" },
+    "then",
+    { run: `quorate apply ${service} --retry`, which: "also sets aside the data of a removed member" },
+    ".",
+    { note: "Quorate starts stopped members until then, but makes no other repair" },
+  );
 
 type Situation = Pick<RuleInput, "seen" | "memory" | "request">;
 

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Aside } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { newerThan } from "../model/old_data.ts";
@@ -27,7 +28,7 @@ export function forbidsPrune(seen: Observation, node: string, paths: readonly st
   const refuse = (evidence: string, path?: string): Refusal => ({
     rule: "S14",
     evidence,
-    unblock: "nothing to do: the data is kept",
+    unblock: advise({ nothing: "the data is kept" }),
     reason: { kind: "asideNeeded", node, path },
     actionable: false,
   });

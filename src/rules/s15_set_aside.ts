@@ -13,12 +13,14 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { whoseData } from "../model/decision.ts";
-import { dataAside } from "../model/procedures.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { LEAVE_SERVICE, toReadFiles } from "../model/usual_advice.ts";
 import { originalOf } from "./s15_clone.ts";
 
 /** Refuses to set aside the data on a node, unless that data is proven to be of no use to the cluster. */
@@ -28,7 +30,7 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
   const refuse = <const R extends Reason>(
     reason: R,
     evidence: string,
-    unblock: string,
+    unblock: AdviceText,
   ) => ({ rule: "S15", evidence, unblock, reason } as const);
   if (facts === undefined || data === undefined || data.state === "unknown") {
     return refuse(
@@ -42,14 +44,14 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     return refuse(
       { kind: "runs", node },
       `the processes on ${node} cannot be listed, so the service may still run there`,
-      `find out why the processes on ${node} cannot be listed: \`quorate status\``,
+      advise({ findOut: `why the processes on ${node} cannot be listed` }, ":", { see: "quorate status" }),
     );
   }
   if (facts.process !== "no") {
     return refuse(
       { kind: "runs", node },
       `the service still runs on ${node}`,
-      "nothing to do: the next run stops the service first",
+      advise({ nothing: "the next run stops the service first" }),
     );
   }
   // The earlier voters hold the quorum without this node, so its cluster is not theirs.
@@ -58,7 +60,7 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     return refuse(
       { kind: "unreadable", node, what: "owner" },
       `${node} holds ${data.state === "damaged" ? "damaged " : ""}data, and its member id cannot be read`,
-      whoseData(facts, `make its ids readable`).unblock,
+      whoseData(facts, advise({ make: ["its ids", "readable"] })).unblock,
     );
   }
   const { clusterId, memberId } = data.identity;
@@ -74,7 +76,7 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     const stays = refuse(
       { kind: "currentData", node, member: memberId },
       `the data on ${node} belongs to member ${memberId}, which is a current member`,
-      "nothing to do: the data of a current member stays",
+      advise({ nothing: "the data of a current member stays" }),
     );
     return { ...stays, actionable: false };
   }
@@ -82,7 +84,7 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     return {
       rule: "S15",
       evidence: `the data on ${node} belongs to another cluster, ${clusterId}`,
-      ...whoseData(facts, "remove the node from this service"),
+      ...whoseData(facts, LEAVE_SERVICE),
       reason: { kind: "foreignData", node, cluster: clusterId, own: seen.clusterId },
     };
   }
@@ -90,7 +92,7 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     return refuse(
       { kind: "lastCopy", node, member: memberId },
       `there is no quorum, so the data on ${node} (member ${memberId}) may be the last copy`,
-      "first bring the quorum back",
+      advise("first", { bringBack: "the quorum" }),
     );
   }
   return undefined;
@@ -109,7 +111,7 @@ export function forbidsRebuild(seen: Observation, node: string, member: string):
       rule: "S15",
       evidence:
         `${node} holds the data of member ${identity.memberId} of cluster ${identity.clusterId}, not of member ${member}`,
-      ...whoseData(facts, `mount the right disk on ${node}`),
+      ...whoseData(facts, advise({ mount: "the right disk", on: node })),
       reason: { kind: "wrongData", node, member, holds: identity.memberId },
     };
   }
@@ -141,17 +143,19 @@ function neededForQuorum(seen: Observation, node: string, member: string): Refus
   };
 }
 
-function toGainQuorum(seen: Observation, unhealthy: readonly string[]): string {
-  if (unhealthy.length > 0) return `first repair ${unhealthy.join(", ")}`;
+function toGainQuorum(seen: Observation, unhealthy: readonly string[]): AdviceText {
+  if (unhealthy.length > 0) return advise("first", { repair: unhealthy.join(", ") });
   return seen.state === "held"
-    ? "first add members: this needs at least three voters"
-    : "first bring the quorum back";
+    ? advise("first", { addMember: "further nodes" }, { note: "this needs at least three voters" })
+    : advise("first", { bringBack: "the quorum" });
 }
 
-function toMakeReadable(node: string, facts: NodeFacts | undefined): string {
-  if (facts?.data.unreadable) {
-    return `make the files readable; or, if nobody needs them, ${dataAside([facts])}`;
-  }
-  if (!facts?.reached) return `make ${node} reachable`;
-  return `mount the data disk of ${node}, or correct the data directory in the service's options`;
+function toMakeReadable(node: string, facts: NodeFacts | undefined): AdviceText {
+  if (facts?.data.unreadable) return toReadFiles(facts);
+  if (!facts?.reached) return advise({ reach: node });
+  return advise(
+    { mount: `the data disk of ${node}` },
+    "or",
+    { correct: "the data directory in the service's options" },
+  );
 }

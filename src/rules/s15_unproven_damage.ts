@@ -3,9 +3,10 @@
  *
  * @module
  */
-import { findCause } from "../model/diagnosis.ts";
+import { advise } from "../model/advise.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
+import { fixAndRetry } from "../model/usual_advice.ts";
 import { RETRY } from "./retry_backoff.ts";
 
 /** The refusal to rebuild a member automatically. `finding` says why the tests have not confirmed the damage. */
@@ -14,9 +15,14 @@ export const dataStays = (service: string, node: string, finding: string, error?
   evidence: `${node} fails with an error that suggests damaged ` +
     `data${error === undefined ? "" : ` (${error})`}, but Quorate leaves the data in ` +
     `place: ${finding}`,
-  unblock: `${findCause(node)}, fix it, and run ` +
-    `\`quorate apply --retry\`. If the data is unusable, run \`quorate rebuild ${service} ${node}\`, which renames the data ` +
-    "directory and copies the data from the other members",
+  unblock: advise(
+    fixAndRetry(node),
+    {
+      if: "the data is unusable",
+      run: `quorate rebuild ${service} ${node}`,
+      which: "renames the data directory and copies the data from the other members",
+    },
+  ),
   reason: { kind: "damageUnproven", node },
   remedies: [RETRY, quorate("rebuild", service, node)],
 });

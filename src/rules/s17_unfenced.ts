@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Member } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -15,7 +16,11 @@ export function cannotFence(member: Member, removeUnfenced: boolean): Refusal | 
     evidence: `member ${member.id} (${member.name || "never started"}, ` +
       `${member.peerUrls.join(", ")}) is not on any node in the config, so Quorate cannot ` +
       "stop it from coming back",
-    unblock: "add its host under `nodes:` (not to `members:`), or set policy.removeUnfenced: true",
+    unblock: advise(
+      { listNonMember: "its host" },
+      "or",
+      { set: "policy.removeUnfenced: true" },
+    ),
     reason: { kind: "cannotFence", member: member.id },
     remedies: [{ do: "set", key: "policy.removeUnfenced", value: true }],
   };
@@ -29,8 +34,10 @@ export const notReplaced = (member: Member, why: string): Refusal => ({
   rule: "S17",
   evidence: `the config no longer has the host of member ${member.id} (${member.name}, ` +
     `${member.peerUrls.join(", ")}). ${why}`,
-  unblock: "if the config is wrong, correct it. To remove that member anyway, add its host under `nodes:` " +
-    "with a name of its own (not to `members:`)",
+  unblock: advise(
+    { if: "the config is wrong", correct: "it" },
+    { to: "remove that member anyway", listNonMember: "its host", with: "a name of its own" },
+  ),
   reason: { kind: "cannotFence", member: member.id },
   preconditions: [{ kind: "configured", key: "nodes" }],
 });
@@ -43,7 +50,7 @@ export const replacementUndecided = (member: Member): Refusal => ({
   rule: "S17",
   evidence: `the config no longer has the host of member ${member.id}. This run began without a quorum, ` +
     "so it has not checked that host",
-  unblock: "nothing to do: the next run continues",
+  unblock: advise({ nothing: "the next run continues" }),
   reason: { kind: "cannotFence", member: member.id },
   actionable: false,
 });

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { allows, type WorkKind, workKinds } from "../model/allowed_work.ts";
 import { type Change, type Changes, changeTitle, namedChange } from "../model/change.ts";
 import { caseKey } from "../model/change_key.ts";
@@ -56,8 +57,10 @@ function withheld(
   return {
     rule: "S23",
     evidence: `Quorate would ${work}, but policy.allow does not list ${missing.join(" and ")}`,
-    unblock: `to approve it once, run \`quorate ${approval.join(" ")}\`. ` +
-      `To permit such work from now on, add ${missing.join(" and ")} to policy.allow`,
+    unblock: advise(
+      { to: "approve it once", run: approval },
+      { to: "permit such work from now on", add: [missing.join(" and "), "policy.allow"] },
+    ),
     reason: { kind: "notAllowed", work, kinds: missing },
     remedies: [
       quorate(...approval),

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { type AdviceStep, advise } from "../model/advise.ts";
 import type { Change, VersionChange } from "../model/change.ts";
 import { CHANGING_MEMBERS } from "../model/manual_work.ts";
 import type { Target } from "../model/observation.ts";
@@ -17,7 +18,7 @@ export function paused(target: Target): Refusal | undefined {
   return {
     rule: "S23",
     evidence: `${target.service} differs from the config, but is paused (policy.paused: true)`,
-    unblock: "to allow changes again, set paused: false",
+    unblock: advise({ to: "allow changes again", set: "paused: false" }),
     reason: { kind: "paused" },
     remedies: [{ do: "set", key: "policy.paused", value: false }],
   };
@@ -27,14 +28,20 @@ export function paused(target: Target): Refusal | undefined {
 export function readOnly({ service, policy }: Target, change?: Change): Refusal | undefined {
   if (policy.readOnly === undefined) return undefined;
   const firstStep = change?.case === "repairCrashed" && !change.stalled
-    ? `start the service on ${change.node.name} by hand, with the data that it last used in this cluster`
-    : `make the change by hand. ${CHANGING_MEMBERS}`;
+    ? advise({
+      start: `the service on ${change.node.name} by hand, with the data that it last used in this cluster`,
+    })
+    : advise({ note: "the change has to be made by hand" }, CHANGING_MEMBERS);
   return {
     rule: "S23",
     evidence:
       `Quorate does not change ${service}, because the service is set to read-only: ${policy.readOnly}`,
-    unblock:
-      `${firstStep}. To let Quorate make changes, fix the cause that policy.readOnly gives, and then remove that setting`,
+    unblock: advise(
+      firstStep,
+      { to: "let Quorate make changes", fix: "the cause that policy.readOnly gives" },
+      "and",
+      { removeKey: "that setting" },
+    ),
     firstStep,
     reason: { kind: "readOnly" },
   };
@@ -54,11 +61,18 @@ export function pausedBefore(
         ? `Once it is upgraded to ${to}, no new member can join with version ${from} (policy.upgrade.pause)`
         : `Its upgrade to ${to} is the point of no return: afterwards, Quorate cannot put version ${from} back ` +
           "(policy.upgrade.pause)"),
-    unblock: `if ${to} works well on the other members, ${pinVersionAdvice(to, version)}remove ` +
-      `\`pause:\` from policy.upgrade; the next run upgrades ${node.name}` +
-      (noWayBack
-        ? ""
-        : `. To abandon the upgrade, set \`version:\` to ${from} and allow \`downgrade: true\` there`),
+    unblock: advise(
+      {
+        if: `${to} works well on the other members`,
+        do: advise(pinVersionAdvice(to, version), "and", { unset: ["`pause:`", "policy.upgrade"] }),
+      },
+      { note: `the next run upgrades ${node.name}` },
+      !noWayBack &&
+        {
+          to: "abandon the upgrade",
+          set: `\`version:\` to ${from}, and \`downgrade: true\` under policy.upgrade`,
+        },
+    ),
     reason: { kind: "upgradePaused", node: node.name, version: to },
   };
 }
@@ -67,7 +81,7 @@ export function pausedBefore(
  * The advice to set `version:` to an intermediate version. Once `pause:` is removed, a run would otherwise continue to
  * the config's version, through further irreversible upgrades.
  */
-function pinVersionAdvice(to: string, version: string): string {
+function pinVersionAdvice(to: string, version: string): AdviceStep | false {
   const minorVersion = to.split(".").slice(0, 2).join(".");
-  return `${version}.`.startsWith(`${minorVersion}.`) ? "" : `set \`version:\` to "${minorVersion}" and `;
+  return !`${version}.`.startsWith(`${minorVersion}.`) && { set: `\`version:\` to "${minorVersion}"` };
 }

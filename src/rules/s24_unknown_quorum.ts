@@ -4,9 +4,10 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise, adviseAll } from "../model/advise.ts";
 import { causesIn } from "../model/causes.ts";
 import { toRenew } from "../model/certificate_expiry.ts";
-import { findCause } from "../model/diagnosis.ts";
 import { shapeOf } from "../model/log_text.ts";
 import { isStarting, reportsLeader } from "../model/member_process.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
@@ -144,23 +145,33 @@ export const answersText = (nodes: readonly NodeFacts[]): string =>
     return `${namesOf(same)} (${others.length === 0 ? "" : "for example: "}${answer})`;
   }).join(", ");
 
-export const toListProcesses = (nodes: string): string => `let Quorate's login read /proc on ${nodes}`;
+export const toListProcesses = (nodes: string): AdviceText =>
+  advise({ give: ["Quorate's login", "read access to /proc"], on: nodes });
 
 /** What an operator has to do so that Quorate can query these running members. */
-export function toQueryText(seen: Observation, running: readonly NodeFacts[]): string {
+export function toQueryText(seen: Observation, running: readonly NodeFacts[]): AdviceText {
   const restart = systemctl("restart", ...running.map(({ unit }) => unit));
-  if (running.every(isFrozen)) return `restart the service on ${namesOf(running)} with ${restart}`;
+  if (running.every(isFrozen)) return advise({ restart: "the service", on: namesOf(running), with: restart });
   const toleratedFailures = Math.floor((running.length - 1) / 2);
   const renewal = toRenew(seen, toleratedFailures);
   if (renewal !== undefined) return renewal.unblock;
   const known = [...new Set(running.flatMap(({ view }) => view?.toQuery ?? []))];
   const cure = causesIn(seen)?.cure;
-  if (cure !== undefined) return [...known, cure].join("; ");
-  const steps = known.length > 0 ? known.join("; ") : findCause(running[0]?.node ?? "NODE") +
-    ", and check the address and the credentials that Quorate uses";
+  if (cure !== undefined) return adviseAll([...known, cure]);
+  const steps = known.length > 0 ? adviseAll(known) : advise(
+    { findCause: running[0]?.node ?? "NODE" },
+    "and",
+    { check: "the address and the credentials that Quorate uses" },
+  );
   if (running.some(reportsLeader)) return steps;
-  return `${steps}. If a member does not answer its own clients either, it may hang: restart it with ${restart}. ` +
-    "It may still vote, so do that only if all other members serve clients, or none does";
+  return advise(
+    steps,
+    { if: "a member does not answer its own clients either", note: "it may hang" },
+    ":",
+    { restart: "it", with: restart },
+    ".",
+    { note: "it may still vote, so that is safe only if all other members serve clients, or none does" },
+  );
 }
 
 /** Says which of `names` Quorate cannot see, and how to change that. */
@@ -170,7 +181,7 @@ export function unknownQuorum(seen: Observation, names: readonly string[]): Refu
   const unreached = known.filter(({ reached }) => !reached);
   const unlisted = names.filter((name) => seen.nodes[name] === undefined);
   const evidence: string[] = [];
-  const steps: string[] = [];
+  const steps: AdviceText[] = [];
   const preconditions: Precondition[] = [];
   if (running.length > 0) {
     const cause = causesIn(seen)?.evidence;
@@ -184,21 +195,26 @@ export function unknownQuorum(seen: Observation, names: readonly string[]): Refu
   }
   if (unreached.length > 0) {
     evidence.push(`Quorate cannot check ${answersText(unreached)}`);
-    const fixes = new Set(unreached.flatMap((facts) => isSilent(facts) ? [] : facts.trouble?.unblock ?? []));
-    steps.push(`make ${namesOf(unreached)} reachable over SSH`, ...fixes);
+    const troubles = unreached.flatMap((facts) => isSilent(facts) ? [] : facts.trouble ?? []);
+    steps.push(
+      advise({ reach: namesOf(unreached) }),
+      ...troubles.map((restoreAccess) => advise({ restoreAccess })),
+    );
     preconditions.push(...unreached.map(({ node }) => ({ kind: "hostUp", node } as const)));
   }
   if (unlisted.length > 0) {
     evidence.push(`the config has no host for ${unlisted.join(", ")}`);
-    steps.push(`add ${unlisted.join(", ")} under \`nodes:\``);
+    steps.push(advise({ listHost: unlisted.join(", ") }));
     preconditions.push(...unlisted.map((node) => ({ kind: "configured", key: `nodes.${node}` } as const)));
   }
   const mayBeGone = running.length === 0 && unreached.every(isSilent);
   return {
     rule: "S24",
     evidence: `the cluster may be serving: ${evidence.join("; ")}`,
-    unblock: steps.join("; ") +
-      (mayBeGone ? ". For hosts that are gone for good, see `quorate explain S19`" : ""),
+    unblock: advise(
+      adviseAll(steps),
+      mayBeGone && { if: "hosts are gone for good", see: "quorate explain S19" },
+    ),
     reason: { kind: "quorumUnknown", nodes: names },
     preconditions,
   };

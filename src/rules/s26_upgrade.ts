@@ -20,6 +20,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { VersionChange } from "../model/change.ts";
 import { memberText, neverStarted, type Observation, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -35,7 +36,7 @@ export function forbidsUpgrade(
       rule: "S26",
       evidence: `${memberText(joining)} is still joining, so ${node.name} must wait before its upgrade ` +
         `to ${to}`,
-      unblock: "nothing to do: the upgrade begins when all members are voters",
+      unblock: advise({ nothing: "the upgrade begins when all members are voters" }),
       reason: { kind: "joinUnderWay", member: joining.id, node: node.name },
       actionable: false,
     };
@@ -47,7 +48,7 @@ export function forbidsUpgrade(
     rule: "S26",
     evidence: `${names} ${unhealthy.length === 1 ? "is" : "are"} not healthy, so no member is ` +
       `upgraded to ${to}`,
-    unblock: `first repair ${names}; \`quorate status\` shows what is wrong`,
+    unblock: advise("first", { repair: names }, { note: "`quorate status` shows what is wrong" }),
     reason: {
       kind: "marginAtRisk",
       step: "upgrade",

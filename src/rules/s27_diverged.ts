@@ -13,6 +13,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { followProcedure } from "../model/procedures.ts";
 import { caseTraits, type Change } from "../model/change.ts";
 import { memberById, memberText, type Observation, voters } from "../model/observation.ts";
@@ -45,13 +47,23 @@ export function diverged(seen: Observation): Refusal | undefined {
 const namesOf = (seen: Observation, ids: readonly string[]): string =>
   ids.flatMap((id) => memberById(seen, id) ?? []).map(memberText).join(", ");
 
-function toChooseData({ service, members, nodes }: Observation): string {
+function toChooseData({ service, members, nodes }: Observation): AdviceText {
   const disable = systemctl("disable --now", ...members.flatMap(({ node = "" }) => nodes[node]?.unit ?? []));
-  const advice =
-    "if a member is down, bring it back, so that there is a majority. Otherwise find out which member has the right data. " +
-    `Then run ${disable} on all members, and run \`quorate recover ${service} --from NODE\``;
-  if (Object.values(nodes).some(({ latch }) => typeof latch === "object")) return advice;
-  return `${advice}. If it cannot identify the data, because no member has an identity record yet, see S27 in docs/refusals.md`;
+  const hasLatch = Object.values(nodes).some(({ latch }) => typeof latch === "object");
+  return advise(
+    { if: "a member is down", bringBack: "it", soThat: "there is a majority" },
+    "otherwise",
+    { findOut: "which member has the right data" },
+    "then",
+    { stop: "all members", with: disable },
+    "and",
+    { run: `quorate recover ${service} --from NODE` },
+    !hasLatch &&
+      {
+        if: "it cannot identify the data, because no member has an identity record yet",
+        see: "quorate explain S27",
+      },
+  );
 }
 
 function minorityDiffers(seen: Observation, minority: readonly string[], comparison: string): Refusal {
@@ -67,27 +79,34 @@ function minorityDiffers(seen: Observation, minority: readonly string[], compari
   );
   const rebuilds = adviceOf(nodes.map((node) => quorate("rebuild", seen.service, node)));
   if (rebuilds !== undefined) {
-    const commands = nodes.map((node) => `\`quorate rebuild ${seen.service} ${node}\``).join(", then ");
+    const commands = advise(
+      ...nodes.flatMap((node) =>
+        [advise({ run: `quorate rebuild ${seen.service} ${node}` }), "then"] as const
+      ),
+    );
     return {
       ...problem,
-      unblock: `replace the diverged data with a copy from the majority: ${commands}`,
+      unblock: advise({ to: "replace the diverged data with a copy from the majority", do: commands }),
       ...rebuilds,
     };
   }
   if (observers.length > 0) {
     return {
       ...problem,
-      unblock:
-        `Quorate does not manage observers, so ${
-          followProcedure("move-data-aside", `for the data of ${namesOf(seen, observers)}`)
-        }. ` +
-        "Then give the observer its id again, and start it",
+      unblock: advise(
+        { note: "Quorate does not manage observers" },
+        followProcedure("move-data-aside", `for the data of ${namesOf(seen, observers)}`),
+        "then",
+        { give: ["the observer", "its id again"] },
+        "and",
+        { start: "it" },
+      ),
       preconditions: [{ kind: "changedByHand", what: "observer" }],
     };
   }
   return {
     ...problem,
-    unblock: "add the member's host under `nodes:`, so that Quorate can remove the member",
+    unblock: advise({ listHost: "the member's host", soThat: "Quorate can remove the member" }),
     preconditions: [{ kind: "configured", key: "nodes" }],
   };
 }

@@ -5,7 +5,8 @@
  *
  * @module
  */
-import { findCause } from "../model/diagnosis.ts";
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import { hasFailed } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -51,21 +52,30 @@ export function startOrder(
       rule: "S27",
       evidence: `the cluster has no quorum, and ${node} has writes that ${others.join(", ")} lack. ` +
         "It may have accepted them alone, and an election without it would discard them",
-      unblock: `${node} must take part in the election, so ${later.join(", ")} must wait. ` +
-        `Unless ${node} is still loading its data, ${findCause(node)}, fix it, and run ` +
-        `\`quorate apply\` again. ${ifPeerIsBroken(running)}If ${node} cannot be repaired, see ` +
-        "`quorate explain S27`",
+      unblock: advise(
+        { note: `the election needs ${node}, so ${later.join(", ")} must wait` },
+        { unless: `${node} is still loading its data`, findCause: node },
+        ",",
+        { fix: "it" },
+        "and",
+        { run: "quorate apply" },
+        ifPeerIsBroken(running),
+        { if: `${node} cannot be repaired`, see: "quorate explain S27" },
+      ),
       reason: { kind: "diverged", groups: [others, [node]], minority: [] },
       preconditions: [{ kind: "serviceWorks", node }],
     },
   };
 }
 
-function ifPeerIsBroken(running: readonly NodeFacts[]): string {
-  if (running.length === 0) return "";
+function ifPeerIsBroken(running: readonly NodeFacts[]): AdviceText | undefined {
+  if (running.length === 0) return undefined;
   const names = running.map(({ node }) => node).join(" or ");
   const disable = systemctl("disable --now", ...running.map(({ unit }) => unit));
-  return `The fault may also be on ${names}: after ${disable} there, \`apply\` starts another member instead. `;
+  return advise({
+    note:
+      `the fault may also be on ${names}: after ${disable} there, \`apply\` starts another member instead`,
+  });
 }
 
 const clusterOf = ({ data: { identity } }: NodeFacts): string | undefined =>

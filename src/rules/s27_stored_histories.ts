@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { divergenceOf } from "../model/divergence.ts";
 import { formerClusters, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -31,9 +32,18 @@ export function divergedOnDisk(seen: Observation, nodes: readonly string[]): Ref
       rule: "S27",
       evidence:
         `the cluster has no quorum, and its disks hold different histories (at ${divergence.at}, ${values})`,
-      unblock: "do not start the members: they would serve different data, or discard writes. " +
-        `Run ${disable} on all members, and find out which has the right data. Then run ` +
-        `\`quorate recover ${seen.service} --from NODE\`. That loses the writes that only the other members have`,
+      unblock: advise(
+        { doNot: ["start", "the members"] },
+        ":",
+        { note: "they would serve different data, or discard writes" },
+        { stop: "all members", with: disable },
+        "and",
+        { findOut: "which has the right data" },
+        "then",
+        { run: `quorate recover ${seen.service} --from NODE` },
+        ".",
+        { note: "that loses the writes that only the other members have" },
+      ),
       reason: {
         kind: "diverged",
         groups: divergence.groups.map((group) => group.members.toSorted()).sort(),

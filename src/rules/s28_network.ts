@@ -8,11 +8,13 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { type BlockedPath, effectOfPathAdvice, pathAdvice, pathsText, quorumOver } from "../model/network.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberById, memberOn, type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { NEXT_RUN } from "../model/usual_advice.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { changesMembership, interrupts } from "../playbook/dsl/effect_traits.ts";
 import { isActing, type Step } from "../playbook/dsl/step.ts";
@@ -113,8 +115,13 @@ export function reliesOnUnprovenPath(during: Observation, what: string): Refusal
     rule: "S28",
     evidence:
       `${what} needs the path from ${from} to ${to}, but Quorate could not test whether that path carries large writes`,
-    unblock:
-      `check that ${from} has bash, and can connect to port ${port} of ${to}; or install iputils and iproute2 there, and allow ping`,
+    unblock: advise(
+      { check: `that ${from} has bash, and can connect to port ${port} of ${to}` },
+      "alternatively",
+      { install: "iputils and iproute2 there" },
+      "and",
+      { open: "the path for ping" },
+    ),
     reason: { kind: "pathBlocked", from, to, port, largePackets: "unknown" },
   };
 }
@@ -128,11 +135,13 @@ function refusalFor(paths: readonly BlockedPath[], situation: string): Refusal |
   return {
     rule: "S28",
     evidence: `${situation}: ${pathsText(paths.slice(0, MAX_PATHS_SHOWN))}${more}`,
-    unblock: pathAdvice(paths) +
-      (paths.some((path) => path.configured === undefined && !path.onlyLarge)
-        ? ", or correct `address` in the config"
-        : "") +
-      "; the next run continues",
+    unblock: advise(
+      pathAdvice(paths),
+      "or",
+      paths.some((path) => path.configured === undefined && !path.onlyLarge) &&
+        { correct: "`address` in the config" },
+      NEXT_RUN,
+    ),
     ...effectOfPathAdvice(paths),
     reason: {
       kind: "pathBlocked",

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
@@ -38,9 +39,11 @@ export function stopsForGood(
     rule: "S29",
     evidence: `removing ${node} would stop ${units.join(", ")} on that node permanently, because of ` +
       "a systemd dependency on the service",
-    unblock: `replace Requires=, BindsTo= or PartOf= in ${units.join(", ")} with Wants=; ` +
-      "or, to accept the stop, set policy.stopDependents: " +
-      `[${value.join(", ")}]`,
+    unblock: advise(
+      { set: `Wants= instead of Requires=, BindsTo= or PartOf= in ${units.join(", ")}` },
+      "or",
+      { to: "accept the stop", set: `policy.stopDependents: [${value.join(", ")}]` },
+    ),
     reason: { kind: "stopsDependents", node, units },
     remedies: [{ do: "set", key: "policy.stopDependents", value }],
   };

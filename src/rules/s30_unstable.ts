@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { type Change, disturbs } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -22,15 +23,22 @@ export function unstable({ stability, state, members }: Observation): Refusal | 
   );
   const example = nodes[0] ?? members.find(({ leader }) => leader)?.node ?? "NODE";
   const task = nodes.length > 0
-    ? `find out why the service exits on ${nodes.join(", ")}`
-    : "check the disks, the load and the network of the members";
+    ? advise({ findOut: "why the service exits", on: nodes.join(", ") })
+    : advise({ check: "the disks, the load and the network of the members" });
   const waitMs = untilMs - checkedMs;
   return {
     rule: "S30",
     nodes,
     evidence,
-    unblock: `${task}; \`quorate explain ${example}\` compares that host with the others. ` +
-      `Without another election or exit, the service counts as stable in ${minutes(waitMs)}`,
+    unblock: advise(
+      task,
+      { note: `\`quorate explain ${example}\` compares that host with the others` },
+      ".",
+      {
+        unless: "there is another election or exit",
+        note: `the service counts as stable in ${minutes(waitMs)}`,
+      },
+    ),
     reason: {
       kind: "unstable",
       elections: totalOf(recent, "election"),

@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn, type Observation, takesPart } from "../model/observation.ts";
@@ -26,10 +28,15 @@ export function rolledBack(seen: Observation): Refusal | undefined {
     rule: "S32",
     nodes: [],
     evidence: `the cluster's data was rolled back: ${comparisonText(rollback)}`,
-    unblock: `choose which data to keep. The lost writes may be ${places.join("; ")}. ` +
-      laterDataAdvice(seen) +
-      `Once the cluster serves the data that you want, run \`quorate ${ACCEPT_ROLLBACK} ${service}\`. ` +
-      "Until then, Quorate deletes no old data or backup, and replaces no member's data",
+    unblock: advise(
+      { choose: "which data to keep" },
+      ".",
+      { note: `the lost writes may be ${places.join("; ")}` },
+      laterDataAdvice(seen),
+      { once: "the cluster serves the data that you want", run: `quorate ${ACCEPT_ROLLBACK} ${service}` },
+      ".",
+      { note: "Quorate deletes no old data or backup until then, and replaces no member's data" },
+    ),
     reason: { kind: "rolledBack", counter: rollback.counter, committed: rollback.committed },
     preconditions: [{ kind: "changedByHand", what: "rollback" }],
     remedies: [quorate(ACCEPT_ROLLBACK, service)],
@@ -37,14 +44,20 @@ export function rolledBack(seen: Observation): Refusal | undefined {
   };
 }
 
-function laterDataAdvice({ rollback, service }: Observation): string {
+function laterDataAdvice({ rollback, service }: Observation): AdviceText | undefined {
   const { holders = [] } = rollback ?? {};
-  if (holders.length === 0) return "";
+  if (holders.length === 0) return undefined;
   const source = holders.length === 1 ? holders[0] : "NODE";
-  return `Do not start the service on ${
-    holders.join(", ")
-  }. To keep that data instead of the present data, stop and ` +
-    `disable the service on the other members, and run \`quorate recover ${service} --from ${source}\`. `;
+  return advise(
+    { doNot: ["start", "the service"], on: holders.join(", ") },
+    {
+      to: "keep that data instead of the present data",
+      stopAndDisable: "the service",
+      on: "the other members",
+    },
+    "and",
+    { run: `quorate recover ${service} --from ${source}` },
+  );
 }
 
 /**
@@ -81,8 +94,11 @@ function startsLaterHistory(seen: Observation, change: Change): Refusal | undefi
   return {
     rule: "S32",
     evidence,
-    unblock:
-      `do not start the service on ${node.name}. It needs a new copy of the data from the other members`,
+    unblock: advise(
+      { doNot: ["start", "the service"], on: node.name },
+      ".",
+      { note: "it needs a new copy of the data from the other members" },
+    ),
     reason: { kind: "wrongData", node: node.name, member, holds: member },
   };
 }

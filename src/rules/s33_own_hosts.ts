@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import { whyInOtherUse, whyNotPermitted } from "../model/former_host.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
@@ -26,7 +27,7 @@ function forbidsHost({ nodes }: Target, seen: Observation, name: string): Refusa
   return why === undefined ? undefined : {
     rule: "S33",
     evidence: `${node?.host ?? name} is not under \`nodes:\`, and ${why}`,
-    unblock: "if Quorate is to change that host, list it under `nodes:`",
+    unblock: advise({ if: "Quorate is to change that host", listHost: "it" }),
     reason: { kind: "notInConfig", node: name },
   };
 }

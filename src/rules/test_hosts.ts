@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -22,7 +23,7 @@ export function testsOnlyTestService({ service }: Observation, node: string): Re
   return {
     rule: "playbook",
     evidence: `a step on ${node} has the effect \`tests\`, which only \`quorate check --on\` may use`,
-    unblock: "declare what the step really does",
+    unblock: advise({ set: "the effect that the step really has" }),
     reason: { kind: "wrongStep", step: "unknown" },
   };
 }

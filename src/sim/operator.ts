@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { advise } from "../model/advise.ts";
 import type { Outcome } from "../model/event.ts";
 import { keyOf, preconditionsOf, type Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
@@ -350,7 +351,12 @@ export class Operator {
       host.unit.enabled = false;
     }
     const remedies = [quorate("recover", "SERVICE", "--from", best.name)] as const;
-    await this.#follow([{ rule: "S27", evidence: "no majority", unblock: "recover", remedies }], []);
+    await this.#follow([{
+      rule: "S27",
+      evidence: "no majority",
+      unblock: advise({ run: "quorate recover" }),
+      remedies,
+    }], []);
   }
 
   /** Checks that it is right that no advice is left. */

@@ -4,7 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { PROCEDURES } from "../../src/model/procedures.ts";
+import { PROCEDURES } from "../../src/model/advice_steps.ts";
+import { withStepTexts } from "./advice_steps.ts";
 import { sourceFiles } from "./source_files.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
@@ -37,9 +38,11 @@ const DESTRUCTIVE_INSTRUCTION = new RegExp(
 
 /** The commands in advice that touch no data of a service, and why. */
 const HARMLESS: readonly (readonly [RegExp, reason: string])[] = [
-  [/^rm \S+[./](quorate-)?failed$/, "Quorate's mark of a failed upgrade"],
-  [/^rm \$\{quote\(`\$\{binary\}\.quorate-failed`/, "the same mark, as a remedy"],
+  [/^rm \$\{quote\(`\$\{binary\}\.quorate-failed`/, "Quorate's mark of a failed upgrade"],
+  [/^rm \$\{mark\}$/, "the same mark, in a sentence"],
+  [/^rm \$\{REBOOT_MARK\}$/, "Quorate's mark of a planned reboot"],
   [/^rm \$\{files\.join\(" "\)\} && systemctl daemon-reload/, "Quorate's own drop-in"],
+  [/ inspect --format .* >\/etc\/\$\{name\}\.env\)$/, "saves a container's variables for its new unit"],
   [/^mv \$\{parked\} \$\{manifest\}$/, "starts a static pod"],
   [/^key=.* >\S+keyring$/, "the monitor's key, which is fetched from the cluster"],
   [/^echo rocksdb >/, "the name of the store's backend"],
@@ -61,7 +64,7 @@ function bareCommandsIn(line: string, hasRemedies: boolean): readonly string[] {
 
 function destructiveIn(source: string): readonly string[] {
   const hasRemedies = /do: "run",\s+node\b/.test(source);
-  return withoutTitles(source).split("\n").filter((line) => {
+  return withoutTitles(withStepTexts(source)).split("\n").filter((line) => {
     const advised = [...commandsIn(line), ...bareCommandsIn(line, hasRemedies)].filter((command) =>
       !HARMLESS.some(([harmless]) => harmless.test(command))
     );
@@ -83,6 +86,10 @@ Deno.test("the check of advice rejects each kind of destructive step, and accept
       "`delete ${dataDir} on ${node}`",
       '"remove its data directory"',
       '"delete the WAL"',
+      'advise({ shell: "kubeadm reset", on: node })',
+      "advise({ shell: `rm -rf ${dataDir}` })",
+      'advise({ unset: ["its data", node] })',
+      'advise({ stop: "etcd", lines: ["rm -r /var/lib/etcd"] })',
       '"stop the service, and move all its data aside"',
       '"inspect it. Otherwise delete the file `latch` on all nodes"',
       'quorate_refuse "$dir holds other data" "correct log.dirs, or move that data away"',

@@ -1,5 +1,6 @@
 /** Advice for work by hand states the conditions under which that work is safe (src/model/manual_work.ts). */
 import assert from "node:assert/strict";
+import { withStepTexts } from "./advice_steps.ts";
 import { files } from "./imports.ts";
 
 /**
@@ -9,7 +10,7 @@ import { files } from "./imports.ts";
 const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = {
   "changes a member list": [
     /same list|(change|add|remove)s? (the|that|this) (members?|list|monitor|server|voter|controller)\b[^.;]* by hand/i,
-    /CHANGING_MEMBERS|Never give|short outage|one server at a time|follow the same leader/,
+    /CHANGING_MEMBERS|do not give|short outage|one server at a time|follow the same leader/,
   ],
   "restarts a working member": [
     /\brestart (the members|the servers|them|that (controller|server|member|monitor)|each(?! client)|all)\b/i,
@@ -25,7 +26,9 @@ const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = 
 const NEAR = 6;
 
 function unsafeIn(source: string): readonly string[] {
-  const lines = source.split("\n").map((line) => /^\s*(\/?\*|\/\/|import |title:)/.test(line) ? "" : line);
+  const lines = withStepTexts(source).split("\n").map((line) =>
+    /^\s*(\/?\*|\/\/|import |title:)/.test(line) ? "" : line
+  );
   return lines.flatMap((line, at) =>
     Object.entries(WORK).flatMap(([work, [asks, safeIf]]) =>
       asks.test(line) && !safeIf.test(lines.slice(Math.max(0, at - NEAR), at + NEAR + 1).join("\n"))
@@ -44,6 +47,7 @@ Deno.test("the check of manual advice detects advice that lacks its condition", 
       "start ZooKeeper on each server that is not serving",
     ]
   ) assert.equal(unsafeIn(`unblock: "${advice}"`).length, 1, advice);
+  assert.equal(unsafeIn('advise({ restart: "that controller" })').length, 1);
   assert.deepEqual(unsafeIn("unblock: `restart that controller: ${oneAtATime()}`"), []);
 });
 

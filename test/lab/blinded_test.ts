@@ -36,7 +36,7 @@ furtherTest("etcd is left alone if Quorate cannot query it", async (test) => {
   }
   await site.lab.each(THREE, `printf 'ETCDCTL_%s\\n' USER=root:secret CACERT=${DIR}/ca.pem >${ctlEnv}`);
   await playBlindings(test, site, options, {
-    login: { onHost: edited(ctlEnv, "s/secret/wrong/"), names: /put ETCDCTL_USER/ },
+    login: { onHost: edited(ctlEnv, "s/secret/wrong/"), names: /add ETCDCTL_USER/ },
     CA: { onHost: OTHER_CA, names: /options\.tls\.ca/ },
     address: { inConfig: wrongAddress, names: MISMATCH },
     port: { inConfig: wrongClientPort, names: MISMATCH },
@@ -68,7 +68,7 @@ furtherTest("ZooKeeper is left alone if Quorate cannot query it", async (test) =
   };
   await site.exits(await site.formed(THREE, { options }), 0, `backup ${site.service}`);
   await playBlindings(test, site, options, {
-    login: { onHost: edited(jaas, "/Client/s/secret/wrong/"), names: /put a login/ },
+    login: { onHost: edited(jaas, "/Client/s/secret/wrong/"), names: /add a login/ },
     CA: { onHost: OTHER_CA, names: /ssl\.trustStore\.location/ },
     address: { inConfig: wrongAddress, names: MISMATCH },
     port: { inConfig: wrongClientPort, names: /set options\.clientPort to 2181/ },

@@ -89,7 +89,7 @@ for (const version of ["3.5"] as const) {
     await using c = await cluster(version, { autoTls: "both" });
     await c.run("apply");
     await c.run(`ca init ${c.site.lab.dir}/pki`);
-    assert.match((await c.apply({ autoTls: "both", tls }, 3)).err, /[Ff]irst move the peers to http/);
+    assert.match((await c.apply({ autoTls: "both", tls }, 3)).err, /move the peers to http first/);
     await c.apply({ autoTls: "clients", tls: { ...tls, only: "clients" } });
     assert.deepEqual(await c.schemes(), THREE.map(() => "http https"));
     await c.apply({ tls });

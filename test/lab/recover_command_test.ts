@@ -202,7 +202,7 @@ furtherTest(
         /S20 {4}the lock on n\d could not be taken/,
         "two of five nodes are no majority to grow with",
       );
-      assert.match(said, /and n3, n4, n5 are not\. Replace hosts that are gone for good/);
+      assert.match(said, /and n3, n4, n5 are not\. To replace hosts that are gone for good/);
       await site.reaches(two, "n1", "n2");
       await writer.goesOn("in the new cluster");
     });

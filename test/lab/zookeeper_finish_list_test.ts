@@ -7,7 +7,7 @@ import { Ensemble } from "./zookeeper_kit.ts";
 
 const ZOO_CFG = "/etc/zookeeper/quorate/zoo.cfg";
 const PROCEDURE =
-  /Stop and disable ZooKeeper on (\w+)\. On (.+?), leave exactly these voters (.+?) Restart ZooKeeper on \2,/;
+  /Stop and disable ZooKeeper on (\w+)\. On (.+?), set exactly these voters (.+?) Restart ZooKeeper on \2,/;
 
 furtherTest("a diverged server that an old list needs is rebuilt as the refusal advises", async () => {
   await using site = await Ensemble.up("zkfinish", 4, "static", "3.8", OPTIONS);

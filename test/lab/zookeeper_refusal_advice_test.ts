@@ -121,7 +121,7 @@ furtherTest(
     await set(site, "members", left);
     const advice = await advises(
       site,
-      /Set policy.paused: true, and stop ZooKeeper on all of n1, n2, n3. Leave only these/,
+      /Set policy.paused: true, and stop ZooKeeper on all of n1, n2, n3. Set only these/,
     );
     const { out } = await site.quorate("status");
     assert.match(

@@ -75,7 +75,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S1",
     "a node that was started as new and is empty now is started as new again",
     seeing,
-    s01(
+    rules("s01_unfinished_bootstrap")(
       'facts !== undefined && intentOf(facts).length > 0 &&\n    (facts.started === "none" || facts.data.state === "present")',
       "facts !== undefined",
     ),

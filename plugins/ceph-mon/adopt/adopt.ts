@@ -7,6 +7,7 @@
 import {
   type Adopt,
   adoptWith,
+  advise,
   type Discovered,
   followProcedure,
   type FoundHost,
@@ -33,11 +34,17 @@ export const adoptMonitors: Adopt = adoptWith({
       /(?:ceph version |"version": *")((\d+)\.\d+\.\d+)/.exec((release ?? status)?.out ?? "") ?? [];
     return !(Number(major) < 14) ? undefined : {
       evidence: `Ceph ${version} is not supported, because its monitors lack the protocol msgr2`,
-      unblock: "upgrade to Ceph 16.2 or later first",
+      unblock: advise({ upgrade: "to Ceph 16.2 or later first" }),
     };
   },
-  unread:
-    "fix the reported error. Quorate queries the cluster with the `ceph` command, using the key in the monitor's data directory",
+  unread: advise(
+    { fix: "the reported error" },
+    ".",
+    {
+      note:
+        "Quorate queries the cluster with the `ceph` command, using the key in the monitor's data directory",
+    },
+  ),
   read,
 });
 

@@ -4,6 +4,8 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   type Asked,
   type Asks,
   findProcess,
@@ -66,7 +68,11 @@ export function monitorAt(
   if (asks.ceph?.code !== 0) {
     return problemOnHost(
       "there is no `ceph` program",
-      "install ceph-common there: Quorate needs that package to query the cluster",
+      advise(
+        { install: "ceph-common there" },
+        ":",
+        { note: "Quorate needs that package to query the cluster" },
+      ),
     );
   }
   const name = UNIT.exec(monitor.unit)?.[1] ?? "";
@@ -81,7 +87,10 @@ export function monitorAt(
     effect: { does: "restarts" },
     ...problemOnHost(
       `its admin socket gave an incomplete answer: ${error}`,
-      "check that /run/ceph exists and that perl is installed. If the socket was deleted, a restart of the monitor creates it again",
+      advise(
+        { check: "that /run/ceph exists and that perl is installed" },
+        { if: "the socket was deleted", note: "a restart of the monitor creates it again" },
+      ),
     ),
   };
 }
@@ -92,13 +101,13 @@ function otherManager({ name: host, asks = {} }: FoundHost): SetupProblem | unde
   if (processes.some((p) => linesOf(asks[`started.${p.pid}`]?.out).includes("rook"))) {
     return problemOnHost(
       "Rook runs this monitor, and starts it again whenever somebody stops it",
-      "leave this cluster's monitors to Rook",
+      advise({ use: "Rook to manage this cluster's monitors" }),
     );
   }
   if (asks.cephadm?.code === 0 && !processes.some((p) => UNIT.test(p.unit))) {
     return problemOnHost(
       "cephadm runs this monitor, and redeploys the monitor whenever it is missing",
-      "change this cluster's monitors with `ceph orch apply mon`",
+      advise({ to: "change this cluster's monitors", shell: "ceph orch apply mon" }),
     );
   }
   return undefined;
@@ -122,7 +131,7 @@ function unreachableMonitor(
       effect: obstacles.find(({ effect }) => effect)?.effect,
       ...problemOnHost(
         obstacles.map(({ evidence }) => evidence).join(". Also, "),
-        obstacles.map(({ unblock }) => unblock).join(". Also, "),
+        advise(...obstacles.map(({ unblock }) => unblock)),
       ),
     };
   }
@@ -142,21 +151,28 @@ function obstacleToRepair(
   if (state === "missing") {
     return problemOnHost(
       `mon_data is ${actualDataDir}, which is missing`,
-      "mount its disk, or correct mon_data",
+      advise({ mount: "its disk" }, "or", { correct: "mon_data" }),
     );
   }
   if (actualDataDir !== undefined) {
     return problemOnHost(
       `the monitor's data is in ${actualDataDir}, but Quorate expects it in ${dataDir}`,
-      `run \`ln -sT ${quote(actualDataDir)} ${dataDir}\` on that host, after you have moved any existing ` +
-        "file out of the way. The monitor needs no restart",
+      advise(
+        {
+          once: `no file is left at ${dataDir}`,
+          shell: `ln -sT ${quote(actualDataDir)} ${dataDir}`,
+          on: "that host",
+        },
+        ".",
+        { note: "the monitor needs no restart" },
+      ),
     );
   }
   const missingPrograms = linesOf(asks.lacks?.out);
   if (missingPrograms.length > 0) {
     return problemOnHost(
       `a repair needs ${missingPrograms.join(", ")}, which the host does not have`,
-      "install ceph-base, ceph-common, tar and gzip there",
+      advise({ install: "ceph-base, ceph-common, tar and gzip there" }),
     );
   }
   if (isLoginRefused(asks.login)) {
@@ -165,11 +181,15 @@ function obstacleToRepair(
       comesFirst: true,
       ...problemOnHost(
         `the key in ${dataDir}/keyring is missing or not valid, and a repair needs that key`,
-        status?.state === "probing"
-          ? `write the current key into that file: ${
-            keyCommand(dataDir)
-          }. Then restart the monitor, which is outside the quorum: \`systemctl restart ${monitor.unit}\``
-          : `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`,
+        advise(
+          { write: ["the current key", "that file"], with: keyCommand(dataDir) },
+          status?.state === "probing"
+            ? {
+              restart: "the monitor, which is outside the quorum,",
+              with: `\`systemctl restart ${monitor.unit}\``,
+            }
+            : { note: "the monitor needs no restart" },
+        ),
       ),
     };
   }
@@ -177,19 +197,26 @@ function obstacleToRepair(
 }
 
 /** Rejects a custom cluster name, because that name is part of every path that the monitor uses. */
-function otherClusterName(started: Asked | undefined): Problem | undefined {
+function otherClusterName(
+  started: Asked | undefined,
+): Problem & { readonly unblock: AdviceText } | undefined {
   const [, name = "ceph"] = /^--cluster[=\n](.+)/m.exec(started?.out ?? "") ?? [];
   return name === "ceph" ? undefined : {
     evidence: `the cluster has the name ${name}, but Quorate supports only the default name, ceph`,
-    unblock: "manage these monitors without Quorate, or rename the cluster; Ceph has deprecated other names",
+    unblock: advise(
+      { use: "another tool for these monitors" },
+      "or",
+      { give: ["the cluster", "the name ceph"] },
+      { note: "all other names are deprecated in Ceph" },
+    ),
   };
 }
 
-function otherSocket(asks: Asks, id: string): Problem | undefined {
+function otherSocket(asks: Asks, id: string): Problem & { readonly unblock: AdviceText } | undefined {
   const [path] = linesOf(asks.socket?.out);
   return asks["other-status"]?.code !== 0 ? undefined : {
     evidence: `the monitor's admin socket is ${path}, but Quorate expects /run/ceph/ceph-mon.${id}.asok`,
-    unblock: "remove the setting admin_socket or run_dir of the monitors, which needs a restart",
+    unblock: advise({ removeSetting: "admin_socket or run_dir of the monitors", which: "needs a restart" }),
     effect: { does: "restarts" },
   };
 }

@@ -3,7 +3,16 @@
  *
  * @module
  */
-import { type Asks, oneAtATime, outputOf, type ServiceView, type Tri } from "quorate";
+import {
+  type AdviceStep,
+  type AdviceText,
+  advise,
+  type Asks,
+  oneAtATime,
+  outputOf,
+  type ServiceView,
+  type Tri,
+} from "quorate";
 import { placeOf } from "../options.ts";
 import { isLoginRefused, keyCommand } from "../settings/cephx.ts";
 import { answersIn, readStatus } from "./mon_status.ts";
@@ -31,23 +40,30 @@ function leaderlessIn(state: string): Tri {
 }
 
 /** What an operator must do so that queries work. Undefined if the monitor answers, is starting, or may hang. */
-function accessAdvice(asks: Asks, id: string): string | undefined {
+function accessAdvice(asks: Asks, id: string): AdviceText | undefined {
   const { status, record } = asks;
   const { dataDir } = placeOf(id);
   if (status?.code === NOT_EXECUTABLE || status?.code === NOT_FOUND) {
-    return "install perl (Debian: perl-base)";
+    return advise({ install: "perl (Debian: perl-base)" });
   }
   const socket = outputOf(asks["other-socket"])?.trim();
   if (socket) {
-    const fix = asks["other-status"]?.code === 0
-      ? `Quorate does not support the admin socket ${socket}: remove the setting admin_socket or run_dir, and restart`
-      : `the admin socket ${socket} was deleted: restart`;
-    return `${fix} the monitor, ${oneAtATime()}`;
+    const restart: AdviceStep = { restart: `the monitor, ${oneAtATime()}` };
+    if (asks["other-status"]?.code !== 0) {
+      return advise({ note: `the admin socket ${socket} was deleted` }, ":", restart);
+    }
+    return advise(
+      { note: `Quorate does not support the admin socket ${socket}` },
+      ":",
+      { unset: ["admin_socket or run_dir", "the monitor's settings"] },
+      "and",
+      restart,
+    );
   }
   if (record?.code === NOT_EXECUTABLE || record?.code === NOT_FOUND) {
-    return "install the `ceph` command (Debian: ceph-common)";
+    return advise({ install: "the `ceph` command (Debian: ceph-common)" });
   }
   const cannotReadKey = record?.code !== 0 && record?.err.includes(`${dataDir}/keyring`);
   if (!isLoginRefused(record) && !cannotReadKey) return undefined;
-  return `store the monitors' current key on the host of mon.${id} with ${keyCommand(dataDir)}`;
+  return advise({ give: [`the host of mon.${id}`, "the monitors' current key"], with: keyCommand(dataDir) });
 }

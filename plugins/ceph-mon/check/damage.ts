@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Asks, FatalLine, Notice } from "quorate";
+import { advise, type Asks, type FatalLine, type Notice } from "quorate";
 import { placeOf } from "../options.ts";
 
 /**
@@ -44,7 +44,7 @@ export const damageIn = ({ disk, whole }: Asks): string | undefined =>
 /** If Ceph 16 cannot read the file kv_backend, it assumes LevelDB and writes that into the file. The store is intact. */
 export function wrongBackendNotices({ leveldb }: Asks, id: string): readonly Notice[] {
   const file = `${placeOf(id).dataDir}/kv_backend`;
-  const cure = `run \`echo rocksdb >${file}\``;
+  const cure = advise({ shell: `echo rocksdb >${file}` });
   const text = `${file} says leveldb, but the store is RocksDB's, so the monitor cannot open it: ${cure}`;
   return leveldb?.out.trim() === "rocksdb" ? [{ code: "disk", certainty: "proven", text, cure }] : [];
 }

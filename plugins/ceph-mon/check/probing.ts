@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, outputOf, type Problem } from "quorate";
+import { type AdviceText, advise, type Asks, outputOf, type Problem } from "quorate";
 import { placeOf } from "../options.ts";
 import { keyCommand } from "../settings/cephx.ts";
 import { ipsOf } from "../settings/public_network.ts";
@@ -16,7 +16,7 @@ const LOOPBACK = /^(127\.|::1$)/;
 /** The log line of a monitor whose login another monitor rejects with errno 13, "Permission denied". */
 const LOGIN_DENIED = /handle_auth_bad_method .*\(13\)/;
 
-type CurableProblem = Problem & { readonly unblock: string };
+type CurableProblem = Problem & { readonly unblock: AdviceText };
 
 export function probingProblems(asks: Asks, status: MonitorStatus | undefined): readonly CurableProblem[] {
   if (status?.state !== "probing") return [];
@@ -37,14 +37,19 @@ export function loopbackProblem(asks: Asks, status: MonitorStatus | undefined): 
   };
 }
 
-function loopbackAdvice({ epoch, hasSeedMap }: MonitorStatus, isInMonmap: boolean): string {
-  const correct = "set public_addr in Ceph's config file to the host's own address";
-  if (!isInMonmap) return `${correct}, and restart the monitor`;
+function loopbackAdvice({ epoch, hasSeedMap }: MonitorStatus, isInMonmap: boolean): AdviceText {
+  const correct = advise({ set: "public_addr in Ceph's config file to the host's own address" });
+  if (!isInMonmap) return advise(correct, "and", { restart: "the monitor" });
   const hasNeverJoined = epoch === 0n && hasSeedMap === true;
-  if (!hasNeverJoined) return "give the monitor the host's own address in the monitor map";
+  if (!hasNeverJoined) return advise({ give: ["the monitor", "the host's own address in the monitor map"] });
   // The first monmap is fixed when the store is created, so a restart does not help.
-  return `${correct}. The monitor also needs a new store, because its store keeps the loopback address. ` +
-    'It has never been in a quorum; see "Manual Deployment" in the documentation of Ceph';
+  return advise(
+    correct,
+    ".",
+    { note: "the monitor also needs a new store, because its store keeps the loopback address" },
+    ".",
+    { note: 'it has never been in a quorum, so "Manual Deployment" in the documentation of Ceph applies' },
+  );
 }
 
 function keyRejected(asks: Asks, { name }: MonitorStatus): CurableProblem | undefined {
@@ -54,6 +59,10 @@ function keyRejected(asks: Asks, { name }: MonitorStatus): CurableProblem | unde
   return {
     evidence:
       `other monitors reject its login, so the mon. key in ${dataDir}/keyring probably differs from theirs`,
-    unblock: `write the cluster's key into that file with ${keyCommand(dataDir)}, and restart the monitor`,
+    unblock: advise(
+      { write: ["the cluster's key", "that file"], with: keyCommand(dataDir) },
+      "and",
+      { restart: "the monitor" },
+    ),
   };
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Asked, outputOf, type ServiceView } from "quorate";
+import { advise, type Asked, outputOf, type ServiceView } from "quorate";
 import type { MonitorStatus } from "./mon_status.ts";
 
 const COMMAND_NOT_FOUND = 127;
@@ -34,7 +34,7 @@ export function proofOf(
   const waitedS = state === "peon" ? Math.min(Number(requestAgeS), quorumAgeS ?? 0) : 0;
   const why = "it is in the quorum, but the requests of its clients hang";
   if (waitedS >= FAULTY_S) {
-    const fix = `find the cause with \`quorate explain ${node}\`; it may also be on the leader's host`;
+    const fix = advise({ findCause: node }, { note: "it may also be on the leader's host" });
     return { durable: "unknown", trouble: why, writeFaults: { [name]: { why, fix } } };
   }
   if (waitedS >= DOUBTFUL_S) return { durable: "unknown", trouble: why };

@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { CHANGING_MEMBERS, followProcedure, type HostNode, type Objection, type Observation } from "quorate";
+import {
+  advise,
+  CHANGING_MEMBERS,
+  followProcedure,
+  type HostNode,
+  NEXT_RUN,
+  type Objection,
+  type Observation,
+} from "quorate";
 import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
 import { detailsOf } from "../details.ts";
 
@@ -16,7 +24,11 @@ export function hasBadConfig({ name }: HostNode, seen: Observation): Objection |
   return error === undefined ? undefined : {
     rule: "S22",
     evidence: `Ceph cannot read its config file on ${name}: ${error}`,
-    unblock: `correct ceph.conf on ${name}, and make sure that the file ends with a line break`,
+    unblock: advise(
+      { correct: "ceph.conf", on: name },
+      "and",
+      { check: "that the file ends with a line break" },
+    ),
     reason: { kind: "unsupported", what: "badConfig", node: name },
     preconditions: [{ kind: "hostSetting", node: name, file: "/etc/ceph/ceph.conf" }],
   };
@@ -34,7 +46,10 @@ export function electsItself(
     rule: "S22",
     evidence:
       `the unit on ${node.name} has the flag --mon-initial-members ${id}, so a new monitor would start a cluster of its own`,
-    unblock: `remove that flag from ${placeOf(id).unit}; a cluster that has had a quorum does not need it`,
+    unblock: advise(
+      { unset: ["that flag", placeOf(id).unit] },
+      { note: "a cluster that has had a quorum does not need it" },
+    ),
     reason: { kind: "unsupported", what: "initialMembers", node: node.name },
     preconditions: [{ kind: "hostSetting", node: node.name, file: placeOf(id).unit }],
   };
@@ -52,7 +67,7 @@ export function holdsStrangers(
     evidence: `${
       placeOf(monitorOn(node, options)).dataDir
     } on ${node.name} holds files that are not Ceph's: ${files}`,
-    unblock: `${followProcedure("move-file-aside", "for each of them")}; the next run continues`,
+    unblock: advise(followProcedure("move-file-aside", "for each of them"), NEXT_RUN),
     reason: { kind: "unsupported", what: "strangeFiles", node: node.name },
     preconditions: [{ kind: "foreignDataRemoved", node: node.name }],
   };
@@ -63,8 +78,11 @@ export const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection 
   Object.values(seen.nodes).every((f) => detailsOf(f).stretched === undefined) ? undefined : {
     rule: "S22",
     evidence: "the storage cluster is in stretch mode, where a new monitor needs a location",
-    unblock:
-      `add the monitor on ${name} by hand, with its location; Quorate manages the monitor from then on. ${CHANGING_MEMBERS}`,
+    unblock: advise(
+      { add: [`the monitor on ${name}`, "the cluster by hand, with its location"] },
+      { note: "Quorate manages the monitor from then on" },
+      CHANGING_MEMBERS,
+    ),
     reason: { kind: "unsupported", what: "stretchMode", node: name },
     preconditions: [{ kind: "changedByHand", what: "stretchMode", node: name }],
   };
@@ -82,8 +100,12 @@ export function noRoom({ name }: HostNode, seen: Observation): Objection | undef
         disk?.path ?? "the data directory"
       } on ${name} has only ${free} % free space, so a monitor cannot start there ` +
       `(mon_data_avail_crit is ${criticalPercent})`,
-    unblock:
-      `free some space on that disk, or lower mon_data_avail_crit in ceph.conf on ${name}; the next run continues`,
+    unblock: advise(
+      { free: "some space", on: "that disk" },
+      "or",
+      { lower: "mon_data_avail_crit", in: "ceph.conf", on: name },
+      NEXT_RUN,
+    ),
     reason: { kind: "diskFull", node: name },
     preconditions: [{
       kind: "freeSpace",

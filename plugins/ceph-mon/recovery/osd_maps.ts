@@ -7,9 +7,10 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   type Asks,
   type Consequences,
-  followProcedure,
   type Objection,
   outputOf,
   type RecoverySource,
@@ -149,17 +150,22 @@ function behindOsd(
  * Advises how to catch up with the OSDs' maps. Unlike a store that is rebuilt from the OSDs, the surviving
  * store keeps its keys, its settings and its file systems.
  */
-function catchUpAdvice({ node, surveyed }: RecoverySource, osd: NewestOsd, options: CephMonOptions): string {
+function catchUpAdvice(
+  { node, surveyed }: RecoverySource,
+  osd: NewestOsd,
+  options: CephMonOptions,
+): AdviceText {
   const current = Object.keys(surveyed).find((name) =>
     typeof surveyed[name]?.log === "object" && surveyed[name].gap === undefined &&
     (epochOf(osdMapsOf(surveyed[name]).stored) ?? 0) >= osd.epoch
   );
   if (current !== undefined) {
-    return `use the store on ${current}, which has that map: add \`--from ${current}\``;
+    return advise({ to: `use the store on ${current}, which has that map`, addFlags: `--from ${current}` });
   }
   const { dataDir } = placeOf(monitorOn(node, options));
   const where = `for ${dataDir} on ${node.name}, with ${osd.dir} on ${osd.host}`;
-  return `bring back a monitor with a newer store. If none is left, ${
-    followProcedure("add-osd-maps", where)
-  }`;
+  return advise(
+    { bringBack: "a monitor", with: "a newer store" },
+    { if: "none is left", procedure: ["add-osd-maps", where] },
+  );
 }

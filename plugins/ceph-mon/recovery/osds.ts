@@ -4,21 +4,40 @@
  *
  * @module
  */
-import { type Need, type Objection, type Observation, sh, type SnapshotSight } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  type Need,
+  type Objection,
+  type Observation,
+  sh,
+  type SnapshotSight,
+} from "quorate";
 import { detailsOf } from "../details.ts";
 import type { CephMonOptions } from "../options.ts";
 
-export const PROCEDURE =
-  'rebuild the stores from the OSDs: follow "Recovery using OSDs" in Ceph\'s documentation';
+export const PROCEDURE: AdviceText = advise({
+  manual: ["ceph-mon.md", "All monitor disks are lost"],
+  which: `rebuilds the stores with Ceph's "Recovery using OSDs"`,
+});
 
-export const REBUILD_FROM_OSDS = `If the cluster has OSDs, ${PROCEDURE}, and then run \`quorate plan\``;
+export const REBUILD_FROM_OSDS: AdviceText = advise(
+  { if: "the cluster has OSDs", do: PROCEDURE },
+  "then",
+  { run: "quorate plan" },
+);
 
 const NEWER_MAPS =
   "whose maps may be newer than a snapshot. Restored monitors would then lack the later pools, and reuse their ids";
 
-const UNBLOCK =
-  `if a monitor still has its store, \`quorate audit\` compares it with the OSDs. If all stores are lost, ${PROCEDURE}. ` +
-  "Only if no OSD has a newer map than your snapshot, set `restoreBesideOsds: true` under `options:` for that one restore";
+const UNBLOCK = advise(
+  { if: "a monitor still has its store", note: "`quorate audit` compares it with the OSDs" },
+  { if: "all stores are lost", do: PROCEDURE },
+  {
+    onlyIf: "no OSD has a newer map than your snapshot",
+    set: "`restoreBesideOsds: true` under `options:` for that one restore",
+  },
+);
 
 /** Any OSD is a reason to refuse, because even an unreadable OSD is probably ahead of the snapshot. */
 const objection = (found: string): Objection => ({

@@ -3,7 +3,14 @@
  *
  * @module
  */
-import { type NodeFacts, type Refusal, type SnapshotBytes, type SnapshotSight, tarEntries } from "quorate";
+import {
+  advise,
+  type NodeFacts,
+  type Refusal,
+  type SnapshotBytes,
+  type SnapshotSight,
+  tarEntries,
+} from "quorate";
 import { membersIn, versionIn } from "../check/mon_status.ts";
 
 const DESCRIPTION_FILE = "quorate-snapshot";
@@ -79,8 +86,11 @@ export function cannotRestore(
   return {
     rule: "S22",
     evidence: `the snapshot is from Ceph ${version}, and ${node} has the older ${installed}`,
-    unblock:
-      `install Ceph ${snapshotRelease} or later on ${node}, or choose an older snapshot (see quorate snapshots)`,
+    unblock: advise(
+      { install: `Ceph ${snapshotRelease} or later`, on: node },
+      "or",
+      { choose: "an older snapshot (see quorate snapshots)" },
+    ),
     reason: { kind: "unsupported", what: "snapshotNewer", node },
     preconditions: [{ kind: "installed", node, version: `${snapshotRelease}` }],
   };

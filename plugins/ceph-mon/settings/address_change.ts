@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, Objection, Observation, Remedy } from "quorate";
+import { advise, type HostNode, type Objection, type Observation, type Remedy } from "quorate";
 import { ipOf } from "./public_network.ts";
 import { type CephMonOptions, hostOf, monitorOn } from "../options.ts";
 
@@ -26,9 +26,13 @@ export function hasMoved(node: HostNode, seen: Observation, options: CephMonOpti
     return {
       rule: "S22",
       evidence: `the monitor map has ${id} at ${mapAddress}, but ${node.name} no longer has that address`,
-      unblock:
-        `give ${node.name} that address again. Or write its new one as \`address:\` under \`nodes:\`, remove ` +
-        `${node.name} from \`members:\`, apply, and add it again`,
+      unblock: advise(
+        { give: [node.name, "that address again"] },
+        "alternatively",
+        { set: "its new one as `address:` under `nodes:`" },
+        ",",
+        { rejoin: node.name },
+      ),
       remedies: [removeMember],
       reason,
     };
@@ -37,9 +41,14 @@ export function hasMoved(node: HostNode, seen: Observation, options: CephMonOpti
     rule: "S22",
     evidence:
       `the monitor map has ${id} at ${mapAddress}, but the config has ${node.name} at ${configAddress}`,
-    unblock:
-      `if ${node.name} still has ${mapAddress}, write \`address: ${mapAddress}\` for it under \`nodes:\`; if it has moved, remove ` +
-      `${node.name} from \`members:\`, apply, and add it again`,
+    unblock: advise(
+      {
+        if: `${node.name} still has ${mapAddress}`,
+        set: `\`address: ${mapAddress}\` for it under \`nodes:\``,
+      },
+      ";",
+      { if: "it has moved", rejoin: node.name },
+    ),
     remedies: isAddressGone ? [removeMember] : [keepAddress, removeMember],
     reason,
   };

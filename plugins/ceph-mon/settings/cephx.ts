@@ -4,7 +4,16 @@
  *
  * @module
  */
-import type { Asked, HostNode, Notice, Objection, Observation } from "quorate";
+import {
+  advise,
+  type Asked,
+  type HostNode,
+  NEXT_RUN,
+  NO_RESTART,
+  type Notice,
+  type Objection,
+  type Observation,
+} from "quorate";
 import { placeOf } from "../options.ts";
 import { AUTH, healthyNodes, itemsOf, LINK_MODE } from "./effective.ts";
 import { detailsOf } from "../details.ts";
@@ -42,7 +51,19 @@ export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
     rule: "S24",
     evidence:
       `the monitor on ${found.node} reports a quorum, but rejects the key that Quorate needs to verify the quorum`,
-    unblock: `on ${found.node}, ${keyNotice(id).text}`,
+    unblock: advise(
+      {
+        note: `the key in ${
+          placeOf(id).dataDir
+        }/keyring on ${found.node} is missing or not valid, for example after \`ceph auth rotate mon.\``,
+      },
+      {
+        write: ["the current key", "that file"],
+        on: "the host of each monitor",
+        with: keyCommand(placeOf(id).dataDir),
+      },
+      NO_RESTART,
+    ),
     reason: { kind: "quorumUnknown", nodes: [found.node] },
     preconditions: [{ kind: "hostSetting", node: found.node, setting: "keyring" }],
   };
@@ -65,8 +86,10 @@ export function otherAuth({ name }: HostNode, seen: Observation): Objection | un
           own.join(", ")
         }, but the monitor on ${other.node} ` +
         `runs with ${other.settings?.[setting]}`,
-      unblock:
-        `in /etc/ceph/ceph.conf on ${name}, use the same ${setting} as on ${other.node}; the next run continues`,
+      unblock: advise(
+        { use: `the same ${setting} as on ${other.node}`, in: "/etc/ceph/ceph.conf", on: name },
+        NEXT_RUN,
+      ),
       reason: { kind: "unsupported", what: "otherAuth", node: name, setting },
       preconditions: [{
         kind: "hostSetting",
@@ -88,8 +111,11 @@ export function lacksKeyring({ name }: HostNode, seen: Observation): Objection |
   return {
     rule: "S22",
     evidence: `ceph.conf on ${name} sets keyring = ${files} for the monitor, but there is no such file`,
-    unblock:
-      `move that setting to the section [client] of /etc/ceph/ceph.conf on ${name}, or copy the file from a member`,
+    unblock: advise(
+      { set: "that keyring only in the section [client] of /etc/ceph/ceph.conf", on: name },
+      "or",
+      { give: [name, "a copy of a member's file"] },
+    ),
     reason: { kind: "unsupported", what: "lostKeyring", node: name },
     preconditions: [{ kind: "hostSetting", node: name, setting: "keyring", file: "/etc/ceph/ceph.conf" }],
   };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, Objection } from "quorate";
+import { advise, type HostNode, type Objection } from "quorate";
 import { type CephMonOptions, monitorOn } from "../options.ts";
 
 /** Refuses one monitor name for two nodes, because each node would be matched with the other's monitor. */
@@ -15,8 +15,11 @@ export function nameTwice(options: CephMonOptions, nodes: readonly HostNode[]): 
   return {
     rule: "S22",
     evidence: `${names.join(" and ")} have monitors with the same name`,
-    unblock:
-      "correct `ids:` under `options:`: for a node that is not listed there, the monitor is named after the node",
+    unblock: advise(
+      { correct: "`ids:` under `options:`" },
+      ":",
+      { note: "the monitor of a node that is not listed there is named after the node" },
+    ),
     reason: { kind: "unsupported", what: "nameTwice", nodes: names },
     preconditions: [{ kind: "configured", key: "options.ids" }],
   };
@@ -28,7 +31,11 @@ export function noSuchNode(options: CephMonOptions, nodes: readonly HostNode[]):
   return name === undefined ? undefined : {
     rule: "S22",
     evidence: `\`ids:\` names ${name}, but the config has no such node`,
-    unblock: `correct ${name} in \`ids:\` under \`options:\`, or delete it there`,
+    unblock: advise(
+      { correct: `${name} in \`ids:\` under \`options:\`` },
+      "or",
+      { unset: ["it", "that list"] },
+    ),
     reason: { kind: "unsupported", what: "noSuchNode", node: name },
     preconditions: [{ kind: "configured", key: "options.ids" }],
   };

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { memberOn, type Objection, type Observation } from "quorate";
+import { advise, memberOn, type Objection, type Observation } from "quorate";
 import { detailsOf } from "../details.ts";
 
 /** The objection to a change that gives the monitor on this node a new name. */
@@ -16,8 +16,15 @@ export function cannotRenameOnProxmox(node: string, seen: Observation): Objectio
     evidence: `the former disk of the monitor on ${node} could return, so the monitor needs a new name. ` +
       "Proxmox cannot manage a monitor with the name that Quorate would give it",
     unblock: isMember
-      ? `if the former disk is gone for good, \`quorate rebuild\` repairs the monitor on ${node} under its present name`
-      : `give the monitor on ${node} a name that no monitor has had, under options.ids. Use only letters, digits and hyphens`,
+      ? advise({
+        if: "the former disk is gone for good",
+        note: `\`quorate rebuild\` repairs the monitor on ${node} under its present name`,
+      })
+      : advise(
+        { give: [`the monitor on ${node}`, "a name that no monitor has had, under options.ids"] },
+        ".",
+        { note: "the name may have only letters, digits and hyphens" },
+      ),
     reason: { kind: "unsupported", what: "proxmoxName", node },
     preconditions: [
       isMember

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode, Objection, Observation, RecordedMember } from "quorate";
+import { advise, type HostNode, type Objection, type Observation, type RecordedMember } from "quorate";
 import { type CephMonOptions, hostOf, monitorOn } from "../options.ts";
 import { healthyNodes, itemsOf } from "./effective.ts";
 import { detailsOf, type MonitorDetails } from "../details.ts";
@@ -105,9 +105,10 @@ function addressIsName(node: HostNode, seen: Observation, options: CephMonOption
   return {
     rule: "S22",
     evidence: `the config has ${node.name} at the name ${node.address}, but a monitor needs an IP address`,
-    unblock: `write the IP address of ${node.name} as \`address:\` under \`nodes:\`; that host has ${
-      own.join(", ") || "only local addresses"
-    }`,
+    unblock: advise(
+      { set: `the IP address of ${node.name} as \`address:\` under \`nodes:\`` },
+      { note: `that host has ${own.join(", ") || "only local addresses"}` },
+    ),
     remedies: own.map((value) => ({ do: "set", key: `nodes.${node.name}.address`, value })),
     reason: { kind: "unsupported", what: "addressIsName", node: node.name },
     preconditions: [{ kind: "configured", key: `nodes.${node.name}.address` }],
@@ -127,15 +128,30 @@ function outsideNetwork(node: HostNode, seen: Observation, options: CephMonOptio
   // If neither a member nor this host is in that network, the setting is outdated: all addresses have changed since.
   const isInUse = seen.state === "held" && recorded.some((other) => isInside(other, networks));
   if (inside === undefined && !isInUse) return undefined;
-  const anyway = `To use ${address} anyway, set \`public_addr = ${address}\` in ceph.conf on ${node.name}`;
+  const anyway = advise({
+    to: `use ${address} anyway`,
+    set: `\`public_addr = ${address}\``,
+    in: "ceph.conf",
+    on: node.name,
+  });
   return {
     rule: "S22",
     evidence:
       `the address ${address} of ${node.name} is outside Ceph's public_network ${networks.join(", ")}, ` +
       "so OSDs and clients might be unable to reach a monitor at that address",
-    unblock: inside === undefined
-      ? `give ${node.name} an address in that network, and write it as \`address:\` under \`nodes:\`. ${anyway}`
-      : `${node.name} has ${inside} in that network: write \`address: ${inside}\` for it under \`nodes:\`. ${anyway}`,
+    unblock: advise(
+      inside === undefined
+        ? advise(
+          { give: [node.name, "an address in that network"] },
+          "and",
+          { set: "it as `address:` under `nodes:`" },
+        )
+        : {
+          set: `\`address: ${inside}\` for ${node.name} under \`nodes:\``,
+          which: "is its address in that network",
+        },
+      anyway,
+    ),
     remedies: inside === undefined
       ? [{ do: "removeMember", node: node.name, replace: true }]
       : [{ do: "set", key: `nodes.${node.name}.address`, value: inside }],
@@ -157,7 +173,7 @@ export function lacksAddress(node: HostNode, seen: Observation): Objection | und
     evidence: `the config has ${node.name} at ${address}, but that host has only ${
       own.join(", ") || "local addresses"
     }`,
-    unblock: `correct \`address:\` of ${node.name} under \`nodes:\`, and run the command again`,
+    unblock: advise({ correct: `\`address:\` of ${node.name} under \`nodes:\`` }, "and", { again: true }),
     remedies: own.map((value) => ({ do: "set", key: `nodes.${node.name}.address`, value })),
     reason: { kind: "unsupported", what: "addressMoved", node: node.name },
     preconditions: [{ kind: "configured", key: `nodes.${node.name}.address` }],

@@ -4,10 +4,13 @@
  * @module
  */
 import {
+  advise,
+  afterFailedUpgrade,
   type Change,
   type HostNode,
   type Objection,
   type Observation,
+  oneAtATime,
   type Service,
   upgradesBy,
 } from "quorate";
@@ -36,12 +39,11 @@ export const upgradesOf = (
     noWayBack: true,
     sources: options,
     ifSilent: ({ name, node }) =>
-      `run \`ceph daemon mon.${name} version\` on ${
-        node ?? "the monitor's host"
-      }. If the monitor needs a restart, use \`quorate maintain ${node ?? "NODE"} -- true\``,
-    ifFailed: (node) =>
-      "see `quorate journal`, then choose another version or package. To retry the same version, " +
-      `run \`rm /var/lib/quorate/${service}/failed\` on ${node}`,
+      advise(
+        { shell: `ceph daemon mon.${name} version`, on: node ?? "the monitor's host" },
+        { if: "the monitor needs a restart", run: `quorate maintain ${node ?? "NODE"} -- true` },
+      ),
+    ifFailed: (node) => afterFailedUpgrade(`/var/lib/quorate/${service}/failed`, node),
   }, nodes);
 
 /** S22: one LevelDB store forbids the upgrade of all monitors to Ceph 17 or later. */
@@ -55,8 +57,12 @@ export function upgradeForbids(
   return old === undefined ? undefined : {
     rule: "S22",
     evidence: `the store of the monitor on ${old.node} uses LevelDB, which Ceph ${change.to} cannot open`,
-    unblock:
-      `run \`quorate rebuild ${service} ${old.node}\`, for one monitor at a time: the new store uses RocksDB`,
+    unblock: advise(
+      { run: `quorate rebuild ${service} ${old.node}` },
+      ":",
+      { note: "the new store uses RocksDB" },
+      { workOn: oneAtATime() },
+    ),
     remedies: [{ do: "quorate", args: ["rebuild", service, old.node] }],
     reason: { kind: "unsupported", what: "leveldb", node: old.node, version: change.to },
   };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, Objection, Observation } from "quorate";
+import { advise, type HostNode, type Objection, type Observation } from "quorate";
 import type { CephMonOptions } from "../options.ts";
 import { healthyNodes, itemsOf } from "../settings/effective.ts";
 import { detailsOf } from "../details.ts";
@@ -29,7 +29,7 @@ export function unverified(
     return {
       rule: "S22",
       evidence: `${name} did not report its version of Ceph`,
-      unblock: `check that \`ceph-mon --version\` works on ${name}, and run the command again`,
+      unblock: advise({ check: "that `ceph-mon --version` works", on: name }, "and", { again: true }),
       reason: { kind: "unsupported", what: "versionUnknown", node: name },
       preconditions: [{ kind: "installed", node: name }],
     };
@@ -41,9 +41,12 @@ export function unverified(
         VERIFIED.join(", ")
       }. ` +
       "The new monmap could lack a setting that OSDs and clients need",
-    unblock:
-      'follow "Removing Monitors from an Unhealthy Cluster" in Ceph\'s documentation, or accept the risk with ' +
-      "`recoverUnverified: true` under `options:`; the present store is set aside, not deleted",
+    unblock: advise(
+      { to: "accept the risk", set: "`recoverUnverified: true` under `options:`" },
+      { note: "the present store is set aside, not deleted" },
+      "alternatively",
+      { manual: ["ceph-mon.md", "A lost quorum"] },
+    ),
     remedies: [{ do: "set", key: "options.recoverUnverified", value: true }],
     reason: { kind: "unsupported", what: "unverifiedRelease", node: name, version: installed },
   };
@@ -59,7 +62,7 @@ export function tooOld({ name }: HostNode, seen: Observation): Objection | undef
     return {
       rule: "S22",
       evidence: `${name} has Ceph ${installed}, but the monitors require at least release ${needed}`,
-      unblock: `install Ceph ${needed} or later on ${name}`,
+      unblock: advise({ install: `Ceph ${needed} or later`, on: name }),
       reason,
       preconditions: [{ kind: "installed", node: name, version: `${needed}` }],
     };
@@ -72,7 +75,10 @@ export function tooOld({ name }: HostNode, seen: Observation): Objection | undef
     return {
       rule: "S22",
       evidence: `Ceph ${installed} on ${name} lacks ${lacks.join(", ")}, which the monitors require`,
-      unblock: `install Ceph ${member.view?.version ?? `as on ${member.node}`} or later on ${name}`,
+      unblock: advise({
+        install: `Ceph ${member.view?.version ?? `as on ${member.node}`} or later`,
+        on: name,
+      }),
       reason,
       preconditions: [{ kind: "installed", node: name, version: member.view?.version }],
     };

@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  advise,
   type Discovered,
   type Discovery,
   findProcess,
@@ -45,13 +46,17 @@ export const adoptEtcd: Discovery = {
     return release === undefined || !BEFORE_LEARNERS.test(release) ? undefined : {
       evidence:
         `etcd ${release} is not supported, because it lets a new member vote before it holds any data`,
-      unblock:
-        "upgrade to etcd 3.4 or later first. If the cluster is down, follow etcd's own guide to disaster recovery",
+      unblock: advise(
+        { upgrade: "to etcd 3.4 or later first" },
+        { if: "the cluster is down", note: "the guide to disaster recovery in etcd's documentation applies" },
+      ),
     };
   },
-  unread:
-    "if etcd needs other credentials, put ETCDCTL_… variables into a file on each host, and pass that file with " +
-    "--option ctlEnv=/PATH",
+  unread: advise(
+    { if: "etcd needs other credentials", add: ["ETCDCTL_… variables", "a file"], on: "each host" },
+    "and",
+    { addFlags: "--option ctlEnv=/PATH" },
+  ),
   keepingSettings: { configureMembers: "false" },
   read,
 };
@@ -112,7 +117,11 @@ const noEtcdctl = (host: string): SetupProblem => ({
   kind: "stop",
   host,
   evidence: "there is no etcdctl on the PATH or beside etcd",
-  unblock: "name its folder with --option toolsDir=/PATH, or install it (Debian: etcd-client)",
+  unblock: advise(
+    { to: "name its folder", addFlags: "--option toolsDir=/PATH" },
+    "otherwise",
+    { install: "it (Debian: etcd-client)" },
+  ),
 });
 
 /**

@@ -5,6 +5,7 @@
  * @module
  */
 import {
+  advise,
   type Asks,
   findProcess,
   isPath,
@@ -70,7 +71,7 @@ export function findEtcd(
   if (started === undefined) {
     return stop(
       `Quorate cannot read how etcd was started: ${lastLine(asks[`started.${pid}`]?.err)}`,
-      "log in as root, or as a user who may become root: --from USER@HOST",
+      advise({ logInAs: "root, or as a user who may become root: --from USER@HOST" }),
     );
   }
   const start = parseMemberStart(linesOf(started).join("\n"));
@@ -83,14 +84,14 @@ export function findEtcd(
   if (configFile !== undefined && !config) {
     return stop(
       `the config file of etcd, ${configFile}, cannot be read`,
-      "check that the file exists and is readable, and try again",
+      advise({ check: "that the file exists and is readable" }, "and", { again: true }),
     );
   }
   const settings = configFile === undefined ? { ...environment, ...flags } : settingsIn(yaml(config ?? ""));
   if (settings === undefined) {
     return stop(
       `the config file of etcd, ${configFile}, is neither YAML nor JSON`,
-      "correct that file, and try again",
+      advise({ correct: "that file" }, "and", { again: true }),
     );
   }
 
@@ -106,7 +107,7 @@ export function findEtcd(
   if (hasUnit && asks[`unit.${pid}`]?.code) {
     return stop(
       `the settings of ${unit} cannot be read: ${lastLine(asks[`unit.${pid}`]?.err)}`,
-      `try again when \`systemctl show ${unit}\` answers`,
+      advise({ once: `\`systemctl show ${unit}\` answers`, again: true }),
     );
   }
   const shown = linesOf(answer("unit"));

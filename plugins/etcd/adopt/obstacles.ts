@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isNowhere, obstacleOn, sameOn, type SetupProblem, type Wishes } from "quorate";
+import { advise, isNowhere, obstacleOn, sameOn, type SetupProblem, type Wishes } from "quorate";
 import { etcdctlIn } from "../restart_advice.ts";
 import { type MemberHost, unsupportedLog } from "./host_options.ts";
 import type { Scheme } from "./tls.ts";
@@ -15,10 +15,13 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wish
   const obstacle = obstacleOn(host.name);
   const problems: SetupProblem[] = [];
   if (etcd !== undefined && (etcd.dataDir ?? givenOptions.dataDir) === undefined) {
-    problems.push(obstacle("its data directory is unknown", "name it: --option dataDir=/PATH"));
+    problems.push(obstacle("its data directory is unknown", advise({ addFlags: "--option dataDir=/PATH" })));
   }
   if (etcd !== undefined && client === undefined) {
-    const fix = "add one to ETCD_LISTEN_CLIENT_URLS (or --listen-client-urls), which needs a restart";
+    const fix = advise({
+      add: ["one", "ETCD_LISTEN_CLIENT_URLS (or --listen-client-urls)"],
+      which: "needs a restart",
+    });
     problems.push({
       ...obstacle("etcd has no http or https client URL with a host and a port", fix),
       effect: { does: "restarts" },
@@ -29,7 +32,10 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wish
       ? "ETCD_INITIAL_ADVERTISE_PEER_URLS"
       : `\`${etcdctlIn(givenOptions)} member list\``;
     problems.push(
-      obstacle("its peer URL could not be read", `see ${where}; an http or https URL with a port is needed`),
+      obstacle(
+        "its peer URL could not be read",
+        advise({ check: where }, { note: "it must be an http or https URL with a port" }),
+      ),
     );
   } else if (isNowhere(peer.host) && member !== undefined) {
     const url = `${peer.scheme}://ADDRESS:${peer.port}`;
@@ -39,11 +45,21 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wish
       kind: isOnlyMember && etcd?.isSilent ? "note" : "stop",
       host: host.name,
       evidence: `its peer URL names ${peer.host}, so no other host could ever join`,
-      unblock:
-        `keep the data. Set ETCD_LISTEN_PEER_URLS (or --listen-peer-urls) to ${url}, where ADDRESS is the host's own IP address, and restart etcd. ` +
-        `Once it serves, run \`${
-          etcdctlIn(givenOptions)
-        } member update ${member.id} --peer-urls=${url}\`, and run init again`,
+      unblock: advise(
+        { note: "the data stays" },
+        {
+          set:
+            `ETCD_LISTEN_PEER_URLS (or --listen-peer-urls) to ${url}, where ADDRESS is the host's own IP address`,
+        },
+        "and",
+        { restart: "etcd" },
+        {
+          once: "it serves",
+          shell: `${etcdctlIn(givenOptions)} member update ${member.id} --peer-urls=${url}`,
+        },
+        "and",
+        { again: "init" },
+      ),
       effect: { does: "restarts" },
     });
   }
@@ -55,7 +71,7 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wish
  */
 export function commonSchemes(hosts: readonly MemberHost[], givenOptions: Wishes) {
   const problems = hosts.flatMap((host) => obstaclesOf(host, hosts.length === 1, givenOptions));
-  const unblock = "finish the change to TLS first, which needs restarts";
+  const unblock = advise("first", { give: ["all members", "the same scheme"], which: "needs restarts" });
   const scheme = (schemeOf: (host: MemberHost) => Scheme | undefined, evidence: string): Scheme =>
     sameOn(
       hosts,

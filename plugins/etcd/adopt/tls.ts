@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { commonOptions, isPath, type SetupProblem, type Wishes, type WrittenOptions } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  commonOptions,
+  isPath,
+  type SetupProblem,
+  type Wishes,
+  type WrittenOptions,
+} from "quorate";
 import { isOn } from "../settings/sources.ts";
 import type { HostWithEtcd } from "./discovery.ts";
 import type { EtcdTls } from "../options.ts";
@@ -78,14 +86,18 @@ export function tlsOf(
   if (cert === undefined || key === undefined) {
     return stop(
       "the members use https, but not all of them specify their certificate and key with absolute paths",
-      "set these paths on all members, which needs restarts",
+      advise({ set: "these paths", on: "all members", which: "needs restarts" }),
       { does: "restarts" },
     );
   }
   if (ca === undefined) {
     return stop(
       "etcd's settings do not specify the CA that signed the certificates",
-      "put the CA certificate at the same path on all hosts, and pass that path: --option tls.ca=/PATH",
+      advise(
+        { install: "the CA certificate at the same path", on: "all hosts" },
+        "and",
+        { addFlags: "--option tls.ca=/PATH" },
+      ),
     );
   }
   const [peerCert, peerKey] = only === "both" ? [path("peerCert"), path("peerKey")] : [];
@@ -155,7 +167,7 @@ function sidesWith(onPeers: boolean, onClients: boolean): "both" | "peers" | "cl
 const differs = (peerPaths: readonly string[] | undefined, clientPaths: readonly string[]): boolean =>
   peerPaths?.some((path, index) => path !== clientPaths[index]) ?? false;
 
-function stop(evidence: string, unblock: string, effect?: SetupProblem["effect"]): Tls {
+function stop(evidence: string, unblock: AdviceText, effect?: SetupProblem["effect"]): Tls {
   return {
     on: () => undefined,
     env: {},

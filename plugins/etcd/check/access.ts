@@ -3,11 +3,13 @@
  *
  * @module
  */
-import type { Asks, Tri } from "quorate";
+import { type AdviceStep, type AdviceText, advise, type Asks, type Tri } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { COMMAND_NOT_EXECUTABLE, COMMAND_NOT_FOUND } from "./exit_codes.ts";
 
-const setAdvice = (option: string): string => `set options.${option} (with --from: --option ${option}=/PATH)`;
+const setOption = (option: string, value: string): AdviceStep => ({
+  set: `options.${option} (with --from: --option ${option}=/PATH) to ${value}`,
+});
 
 export const LOGIN_ERROR = /user name is empty|authentication failed|invalid auth token|permission denied/;
 
@@ -23,37 +25,47 @@ export function toQueryOf(
   { ctlEnv }: EtcdOptions,
   leaderless: Tri,
   hasOtherScheme: boolean,
-): string | undefined {
+): AdviceText | undefined {
   const failed = [status, get, members].find((asked) => asked !== undefined && asked.code !== 0);
   if (failed === undefined) return undefined;
   // A user may lack the right to read the key, and the read still counts.
   if (failed === get && failed.err.includes("permission denied")) return undefined;
   if (failed.code === COMMAND_NOT_EXECUTABLE || failed.code === COMMAND_NOT_FOUND) {
-    return `install etcdctl, or ${setAdvice("toolsDir")} to its folder`;
+    return advise({ install: "etcdctl" }, "or", setOption("toolsDir", "its folder"));
   }
   if (LOGIN_ERROR.test(failed.err) || (ctlEnv !== undefined && failed.err.includes(ctlEnv))) {
-    const login = "put ETCDCTL_USER=NAME:PASSWORD of a user with the role root into";
-    return ctlEnv === undefined
-      ? `${login} a file on each host, and ${setAdvice("ctlEnv")} to that file`
-      : `${login} ${ctlEnv} on each host`;
+    const login = "ETCDCTL_USER=NAME:PASSWORD of a user with the role root";
+    return advise(
+      { add: [login, ctlEnv ?? "a file"], on: "each host" },
+      "and",
+      ctlEnv === undefined && setOption("ctlEnv", "that file"),
+    );
   }
   if (failed !== status) return undefined;
   if (hasOtherScheme) {
-    return "make options.tls match the member's client URLs, as `quorate init --from HOST` does";
+    return advise({
+      correct: "options.tls",
+      soThat: "it matches the member's client URLs, as `quorate init --from HOST` writes it",
+    });
   }
   if (CERTIFICATE_ERROR.test(failed.err)) {
-    return `${setAdvice("tls.ca")} to the CA of etcd's certificate, which must name the member's address. ` +
-      "Set tls.clientCert and tls.clientKey to a certificate that etcd accepts";
+    return advise(
+      setOption("tls.ca", "the CA of etcd's certificate, which must name the member's address"),
+      { set: "tls.clientCert and tls.clientKey to a certificate that etcd accepts" },
+    );
   }
   // The port has a listener, and the kernel accepts connections even for a member that hangs. So a refused
   // connection points to a firewall.
   if (failed.err.includes("connection refused") && !failed.err.includes("learner")) {
-    return "let the host's firewall accept its own connections to the client port";
+    return advise({ open: "the client port in the host's firewall for its own connections" });
   }
   // A member that hangs may still serve its metrics, but then etcdctl runs into its deadline.
   const mayHang = failed.code === "timedOut" || /deadline|timed out|learner/i.test(failed.err);
   return leaderless === "no" && !mayHang
-    ? "make `etcdctl endpoint status` work on the host with the credentials in options.tls and options.ctlEnv"
+    ? advise({
+      correct: "the credentials in options.tls and options.ctlEnv",
+      soThat: "`etcdctl endpoint status` works on the host",
+    })
     : undefined;
 }
 

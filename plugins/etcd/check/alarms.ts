@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { followProcedure, type HostNode, type Notice, renderCommand } from "quorate";
+import { advise, type HostNode, type Notice, renderCommand } from "quorate";
 import { etcdctl } from "../etcdctl.ts";
 import { type JsonObject, textsOf } from "./json.ts";
 import { clientUrl, type EtcdOptions } from "../options.ts";
@@ -90,24 +90,37 @@ function adviceFor(
         onEachMember("ctl defrag --command-timeout=5m || break"),
         "ctl alarm disarm",
       ].join("\n");
-      const procedure = followProcedure("compact-history", `on ${node.name}`);
-      const unblock = `if clients can do without the history of all keys, ${procedure}, with:\n${ctl}`;
+      const unblock = advise({
+        if: "clients can do without the history of all keys",
+        procedure: ["compact-history", `on ${node.name}, with`],
+        lines: [ctl],
+      });
       return { unblock, script };
     }
     case "CORRUPT":
       return {
-        unblock: [
-          `find the member whose data differs, as root on ${node.name}:`,
-          ctl,
-          onEachMember("ctl endpoint hashkv"),
-          `if a majority has the same hash, run \`quorate rebuild ${service} NODE\` for each member with a different hash, one at a time; then:`,
-          "ctl alarm disarm",
-        ].join("\n"),
+        unblock: advise(
+          {
+            findOut: `which member's data differs, as root on ${node.name}`,
+            lines: [ctl, onEachMember("ctl endpoint hashkv")],
+          },
+          {
+            if: "a majority has the same hash",
+            repair:
+              `each member with a different hash, one at a time, with \`quorate rebuild ${service} NODE\`; then`,
+            lines: ["ctl alarm disarm"],
+          },
+        ),
       };
     default:
       return {
-        unblock:
-          `find the cause with \`quorate explain ${node.name}\`, and fix it. Then, on ${node.name}:\n${ctl}\nctl alarm disarm`,
+        unblock: advise(
+          { findCause: node.name },
+          "and",
+          { fix: "it" },
+          "then",
+          { disable: "the alarm", on: node.name, lines: [ctl, "ctl alarm disarm"] },
+        ),
       };
   }
 }

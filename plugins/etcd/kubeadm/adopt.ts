@@ -6,6 +6,7 @@
 import {
   type Adopt,
   adoptWith,
+  advise,
   type Asks,
   commonOptions,
   type Discovered,
@@ -51,7 +52,7 @@ function read(found: readonly FoundHost[]): Discovered {
     stops.push({
       kind: "stop",
       evidence: `--data-dir differs between the manifests: ${values}`,
-      unblock: "use the same value on all nodes",
+      unblock: advise({ use: "the same value", on: "all nodes" }),
     }));
   if (stops.length > 0) return { addresses, options: [], problems: stops };
   // Two sets of credentials to try: kubeadm's certificate for health checks, and then the peer certificate.
@@ -128,7 +129,7 @@ function obstaclesOn(
     return [
       stop(
         "etcd runs directly on this host, but in a static pod on other hosts",
-        "run either all members or no members in static pods",
+        advise({ use: "static pods for either all members or no members" }),
       ),
     ];
   }
@@ -144,7 +145,7 @@ function obstaclesOn(
   const problem: SetupProblem = {
     ...stop(
       `${MANIFEST} differs from what kubeadm writes: ${flaw}`,
-      "correct the manifest, which restarts etcd",
+      advise({ correct: "the manifest", which: "restarts etcd" }),
     ),
     reason: { kind: "unsupported", what: "manifest" },
     effect: { does: "restarts" },

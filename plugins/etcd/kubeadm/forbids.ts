@@ -4,6 +4,9 @@
  * @module
  */
 import {
+  type AdviceStep,
+  type AdviceText,
+  advise,
   allObjections,
   type Binding,
   type Change,
@@ -21,7 +24,12 @@ import { etcdForbids, startOf } from "../versions/rules.ts";
 import { flawOf, forcesNewCluster } from "./manifest.ts";
 import { podOf } from "./reading.ts";
 
-const unsupported = (what: string, node: string | undefined, evidence: string, unblock: string): Refusal => ({
+const unsupported = (
+  what: string,
+  node: string | undefined,
+  evidence: string,
+  unblock: AdviceText,
+): Refusal => ({
   rule: "node",
   evidence,
   unblock,
@@ -33,14 +41,24 @@ export const NO_BOOTSTRAP: Refusal = unsupported(
   "bootstrap",
   undefined,
   "no etcd cluster exists, and only kubeadm can create one in static pods",
-  "run `kubeadm init` on the first node, and `kubeadm join --control-plane` on the others",
+  advise(
+    { shell: "kubeadm init", on: "the first node" },
+    "and",
+    { shell: "kubeadm join --control-plane", on: "the others" },
+  ),
 );
 
 export const NO_UPGRADE: Refusal = unsupported(
   "upgrade",
   undefined,
   "the config sets `version:`, but only kubeadm can change the version of etcd in its static pods",
-  "remove `version:` from the service, and run `kubeadm upgrade apply`, then `kubeadm upgrade node`",
+  advise(
+    { unset: ["`version:`", "the service"] },
+    "and",
+    { shell: "kubeadm upgrade apply" },
+    "then",
+    { shell: "kubeadm upgrade node" },
+  ),
 );
 
 export function podForbids(options: EtcdOptions, change: Change, seen: Observation): Objection | undefined {
@@ -79,7 +97,7 @@ function kubeadmRuns({ nodes }: Observation): Objection | undefined {
       "kubeadmRuns",
       node,
       `kubeadm is running on ${node}`,
-      "nothing to do: the next run continues once kubeadm has exited",
+      advise({ nothing: "the next run continues once kubeadm has exited" }),
     ),
     passes: true,
     actionable: false,
@@ -107,7 +125,7 @@ const dataDirForbids = (node: string, own: EtcdOptions, common: EtcdOptions): Re
     "options",
     node,
     `${node} has its own dataDir or a walDir, which Quorate does not support for static pods`,
-    "use the same dataDir on all nodes, and keep the write-ahead log inside that directory",
+    advise({ use: "the same dataDir on all nodes, with the write-ahead log inside that directory" }),
   );
 
 /** The refusals for static pods that follow from the options alone. */
@@ -126,7 +144,12 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
       "strayManifest",
       name,
       `the kubelet on ${name} also starts etcd from ${strays.join(", ")}, so etcd would not stay stopped`,
-      `move that file out of the kubelet's manifest folder on ${name}`,
+      advise({
+        procedure: [
+          "move-file-aside",
+          `for that file on ${name}, to a place outside the kubelet's manifest folder`,
+        ],
+      }),
     );
   }
   const optionsOf = options[ON_NODE] ?? (() => options);
@@ -137,7 +160,7 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
     "manifest",
     name,
     `Quorate cannot stop or start etcd with ${options.manifest} on ${name}: ${flaw}`,
-    `correct the manifest on ${name}, or correct options.dataDir in the config`,
+    advise({ correct: "the manifest", on: name }, "or", { correct: "options.dataDir in the config" }),
   );
 }
 
@@ -154,9 +177,11 @@ export function cannotStart(node: HostNode, seen: Observation, options: EtcdOpti
   if (pod === undefined || stopRefusal !== undefined) return stopRefusal;
   // `kubeadm join` needs a cluster that serves.
   if (pod.manifest === undefined && seen.state !== "held") {
-    const fix = `on ${name}, move its manifest to ${
-      parkedManifest(path, "disabled")
-    }, where the kubelet does not start it`;
+    const fix = advise({
+      restore: `its manifest on ${name} as ${
+        parkedManifest(path, "disabled")
+      }, where the kubelet does not start it`,
+    });
     return unsupported("noManifest", name, `${name} has no manifest for etcd`, fix);
   }
   if (pod.manifest === undefined) {
@@ -164,9 +189,10 @@ export function cannotStart(node: HostNode, seen: Observation, options: EtcdOpti
       "noManifest",
       name,
       `${name} has no manifest for etcd, and only kubeadm writes one`,
-      `run \`kubeadm join --control-plane\` on ${name}. If you have a manifest for ${name}, move it to ${
-        parkedManifest(path, "disabled")
-      }`,
+      advise(
+        { shell: "kubeadm join --control-plane", on: name },
+        { if: `you have a manifest for ${name}`, restore: `it as ${parkedManifest(path, "disabled")}` },
+      ),
     );
     // `kubeadm join` fails while any member is unhealthy.
     return { ...refusal, needsRemovalFirst: true };
@@ -178,7 +204,7 @@ export function cannotStart(node: HostNode, seen: Observation, options: EtcdOpti
       "noKubelet",
       name,
       evidence,
-      `see \`systemctl status kubelet containerd\` on ${name}, and start them`,
+      advise({ shell: "systemctl status kubelet containerd", on: name }, "and", { start: "them" }),
     );
   }
   if (forcesNewCluster(pod.manifest)) {
@@ -187,19 +213,19 @@ export function cannotStart(node: HostNode, seen: Observation, options: EtcdOpti
       "forceNewCluster",
       name,
       evidence,
-      `remove --force-new-cluster from the manifest on ${name}`,
+      advise({ unset: ["--force-new-cluster", "the manifest"], on: name }),
     );
   }
   const stale = facts?.settings?.[STALE];
   // Only a member that the others can do without may leave, and join again.
-  const otherwise = seen.state === "held"
-    ? "remove it from `members:`"
-    : "write its new address into the manifest and its certificates (docs/kubeadm.md)";
+  const otherwise: AdviceStep = seen.state === "held"
+    ? { removeMember: "it" }
+    : { write: ["its new address", "the manifest and its certificates (docs/kubeadm.md)"] };
   return stale === undefined ? undefined : unsupported(
     "address",
     name,
     `the manifest on ${name} has the address ${stale}, which the host no longer has`,
-    `give ${name} that address again, or ${otherwise}`,
+    advise({ give: [name, "that address again"] }, "or", otherwise),
   );
 }
 
@@ -211,7 +237,7 @@ function cannotJoin(node: HostNode, { nodes }: Observation, options: EtcdOptions
     "peerUrl",
     node.name,
     `the manifest on ${node.name} has the peer URL ${url}, but the config says ${peerUrl(node, options)}`,
-    `correct the address of ${node.name} in the config, or the peer URL in the manifest`,
+    advise({ correct: `the address of ${node.name} in the config, or the peer URL in the manifest` }),
   );
   const uncertified = noCertificate === undefined || options.tls?.issue !== undefined
     ? undefined
@@ -219,7 +245,11 @@ function cannotJoin(node: HostNode, { nodes }: Observation, options: EtcdOptions
       "certificate",
       node.name,
       `${node.name} has no certificate at ${noCertificate}`,
-      `run \`kubeadm init phase certs\` for etcd-server, etcd-peer and etcd-healthcheck-client on ${node.name}`,
+      advise({
+        to: "create the certificates etcd-server, etcd-peer and etcd-healthcheck-client",
+        shell: "kubeadm init phase certs",
+        on: node.name,
+      }),
     );
   return allObjections([otherUrl, uncertified]);
 }

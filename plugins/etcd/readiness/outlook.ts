@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { memberOn, type NodeFacts, type Observation, type Outlook } from "quorate";
+import { advise, memberOn, type NodeFacts, type Observation, type Outlook } from "quorate";
 import { startFaults } from "../check/warnings.ts";
 import { forcesNewCluster } from "../kubeadm/manifest.ts";
 import { podOf } from "../kubeadm/reading.ts";
@@ -23,7 +23,7 @@ export function etcdOutlook(options: EtcdOptions, facts: NodeFacts, seen: Observ
   if (settings === undefined) return { usesTls };
   const { space } = spaceDetails(facts);
   const noFsync = inEffect(settings, NO_FSYNC);
-  const alarm = { name: "NOSPACE", unblock: "" };
+  const alarm = { name: "NOSPACE", unblock: advise({ see: "quorate status" }) };
   return {
     usesTls,
     emptyStart: emptyStart(settings, seen.members.length),

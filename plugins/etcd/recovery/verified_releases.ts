@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Change, minorOf, type Observation, parseVersion, type Refusal } from "quorate";
+import { advise, type Change, minorOf, type Observation, parseVersion, type Refusal } from "quorate";
 
 // etcd 3.4 and 3.7, as `minorOf` encodes them.
 const FIRST_MINOR = 304;
@@ -24,9 +24,11 @@ export function unverifiedRecovery(change: Change, seen: Observation): Refusal |
   return hasKnownFormat(installed) ? undefined : {
     rule: "S22",
     evidence: `${name} has etcd ${installed}, and \`quorate recover\` is verified only for etcd 3.4 to 3.7`,
-    unblock:
-      `use a release of Quorate that supports etcd ${installed}. Alternatively, start from a snapshot with ` +
-      `\`quorate restore ${seen.service}\`; or recover by hand (docs/recovery.md)`,
+    unblock: advise(
+      { install: `a release of Quorate that supports etcd ${installed}` },
+      "alternatively",
+      { to: "start from a snapshot", run: `quorate restore ${seen.service}` },
+    ),
     reason: { kind: "unsupported", what: "recoverUnverified", node: name },
     remedies: [{ do: "quorate", args: ["restore", seen.service] }],
   };

@@ -9,6 +9,10 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
+  adviseAll,
+  adviseOn,
   type Asks,
   canonicalIp,
   type Change,
@@ -200,18 +204,25 @@ export function staleSettings(options: EtcdOptions, change: Change, seen: Observ
   // once.
   const edits = nodes.flatMap(({ node, settings, corrections }) => {
     const byPlace = Map.groupBy(corrections, (correction) => placeOf(correction, settings, options));
-    return [...byPlace].map(([place, group]) => `on ${node.name}, in ${place}: ${editText(node, group)}`);
+    return [...byPlace].map(([place, group]) =>
+      adviseOn(`${node.name}, in ${place}`, editText(node, group), ":")
+    );
   });
   const editsUnit = nodes.some(({ corrections }) =>
     corrections.some(({ by }) => by === "flag" || by === "unit")
   );
-  const reload = editsUnit ? "run `systemctl daemon-reload` after you edit a unit, " : "";
+
+  const rerun = advise(
+    editsUnit && { once: "you have edited a unit", shell: "systemctl daemon-reload" },
+    "then",
+    { again: "this command" },
+  );
   const { name } = first.node;
   const addresses = first.settings[STALE]?.replaceAll(",", " and ");
   return {
     rule: "node",
     evidence: `etcd on ${name} is configured with ${addresses}, but the host has no such address`,
-    unblock: [...edits, `${reload}then run this command again`].join("\n"),
+    unblock: adviseAll([...edits, rerun], "\n"),
     reason: { kind: "unsupported", what: "staleAddress", node: name },
     preconditions: [{ kind: "hostSetting", node: name, setting: "listen-peer-urls" }],
   };
@@ -223,10 +234,16 @@ function nodesToStart(change: Change): readonly HostNode[] {
   return start?.how === "join" ? [start.node] : [];
 }
 
-function editText(node: HostNode, corrections: readonly Correction[]): string {
+function editText(node: HostNode, corrections: readonly Correction[]): AdviceText {
   if (corrections.every(({ wanted }) => wanted !== undefined)) {
-    return `set ${corrections.map(({ name, wanted }) => `${name} to ${wanted}`).join(", ")}`;
+    return advise({ set: corrections.map(({ name, wanted }) => `${name} to ${wanted}`).join(", ") });
   }
-  return `put an address of the host into ${corrections.map(({ name }) => name).join(", ")}; ` +
-    `if ${node.address} is no longer the host's address, correct nodes.${node.name} in the config instead`;
+  return advise(
+    { set: "an address of the host", in: corrections.map(({ name }) => name).join(", ") },
+    ";",
+    {
+      if: `${node.address} is no longer the host's address`,
+      correct: `nodes.${node.name} in the config instead`,
+    },
+  );
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change, Observation, Refusal } from "quorate";
+import { advise, type Change, type Observation, type Refusal } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { configFileOf, type EtcdSettings, MOVES } from "./sources.ts";
@@ -28,7 +28,7 @@ export function wouldMove(options: EtcdOptions, change: Change, seen: Observatio
   return evidence === undefined ? undefined : {
     rule: "node",
     evidence: `after a restart, etcd on ${name} would not find its data: ${evidence}`,
-    unblock: `change that line back on ${name}`,
+    unblock: advise({ restore: "the former value of that line", on: name }),
     reason: { kind: "unsupported", what: "dataMoves", node: name },
     preconditions: [{ kind: "hostSetting", node: name, setting: "data-dir" }],
   };

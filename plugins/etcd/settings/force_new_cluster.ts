@@ -5,6 +5,7 @@
  * @module
  */
 import {
+  advise,
   type Change,
   configures,
   given,
@@ -65,7 +66,11 @@ export function wouldLeave(options: EtcdOptions, change: Change, seen: Observati
       rule: "node",
       evidence:
         `at its next start etcd on ${name} would remove all other members and serve alone (${source.setting})`,
-      unblock: `remove ${source.setting} from ${source.file} on ${name}; until then do not start etcd there`,
+      unblock: advise(
+        { unset: [source.setting, source.file], on: name },
+        ";",
+        { doNot: ["start", "etcd there until then"] },
+      ),
       reason: { kind: "unsupported", what: "forceNewCluster", node: name },
       preconditions: [{
         kind: "hostSetting",

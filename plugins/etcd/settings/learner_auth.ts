@@ -5,7 +5,17 @@
  *
  * @module
  */
-import { type Change, minorOf, type Observation, parseVersion, type Refusal, voters } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  adviseAll,
+  type Change,
+  minorOf,
+  type Observation,
+  parseVersion,
+  type Refusal,
+  voters,
+} from "quorate";
 import { type EtcdOptions, tlsFor } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { inEffect, placeOf } from "./effective.ts";
@@ -32,19 +42,23 @@ export function unreadableLearner(
     others.every((member) => detailsOf(seen.nodes[member.node ?? ""]).noGateway !== undefined);
   // One voter with a gateway is enough to issue tokens. It needs a restart for that, so a follower is preferred.
   const issuer = hasNoToken ? (others.find(({ leader }) => !leader) ?? others[0])?.node : undefined;
-  const edits: string[] = [];
+  const edits: AdviceText[] = [];
   if (gateway !== undefined && !isOn(gateway.value)) {
     const place = placeOf(gateway, settings, options);
-    edits.push(`remove ${gateway.name} from ${place} on ${name}, and from options.env`);
+    edits.push(advise({ unset: [gateway.name, `${place} on ${name}, and from options.env`] }));
   }
-  if (issuer !== undefined) edits.push(`remove enable-grpc-gateway on ${issuer}, which needs a restart`);
+  if (issuer !== undefined) {
+    edits.push(
+      advise({ removeSetting: "enable-grpc-gateway", on: issuer, which: "needs a restart" }),
+    );
+  }
   if (edits.length === 0) return undefined;
   return {
     rule: "S22",
     evidence:
       `${name} could not be promoted, because etcd's HTTP gateway is off. With password authentication ` +
       "on etcd 3.6 or later, Quorate needs that gateway to check a learner",
-    unblock: edits.join("; "),
+    unblock: adviseAll(edits),
     ...issuer !== undefined && { effect: { does: "restarts", nodes: [issuer] } },
     reason: { kind: "unsupported", what: "setting", node: name },
     preconditions: [{ kind: "hostSetting", setting: "enable-grpc-gateway", value: "true" }],

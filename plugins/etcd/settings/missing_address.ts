@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalIp, type Change, isLoopbackAddress, type Observation, type Refusal } from "quorate";
+import { advise, canonicalIp, type Change, isLoopbackAddress, type Observation, type Refusal } from "quorate";
 import { hostIn } from "../options.ts";
 
 export function movesToMissingAddress(
@@ -23,7 +23,11 @@ export function movesToMissingAddress(
   return {
     rule: "S12",
     evidence: `the config gives ${node} the address ${address}, but its host has only ${own.join(", ")}`,
-    unblock: `correct the address of ${node} under \`nodes:\`, or add ${address} to that host`,
+    unblock: advise(
+      { correct: `the address of ${node} under \`nodes:\`` },
+      "or",
+      { add: [address, "that host"] },
+    ),
     reason: { kind: "unsupported", what: "address", node },
     preconditions: [{ kind: "hasAddress", node, address }],
   };

@@ -10,6 +10,9 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
+  adviseOn,
   type Change,
   followProcedure,
   type HostNode,
@@ -28,14 +31,18 @@ export const isSeparateLog = (log: string, dataDir: string): boolean =>
   isPath(log) && !`${log}/`.startsWith(`${dataDir}/`) && !`${dataDir}/`.startsWith(`${log}/`);
 
 /** The procedure for a log that `options.walDir` cannot name. test/lab/separate_log_test.ts follows it. */
-export const movingLogBack = (log: string, dataDir: string): string =>
-  `${followProcedure("move-data", `from ${log} to ${dataDir}/member/wal`)}, and remove the wal-dir setting`;
+export const movingLogBack = (log: string, dataDir: string): AdviceText =>
+  advise(
+    { procedure: ["move-data", `from ${log} to ${dataDir}/member/wal`] },
+    "and",
+    { unset: ["wal-dir", "the settings"] },
+  );
 
 /** What an operator must correct before the data directory can be renamed. */
 export function layoutProblem(
   settings: EtcdSettings,
   { dataDir, walDir }: EtcdOptions,
-): Problem & { readonly kind: "nestedData" | "logElsewhere" } | undefined {
+): Problem & { readonly unblock: AdviceText; readonly kind: "nestedData" | "logElsewhere" } | undefined {
   const inner = settings[NESTED];
   if (inner !== undefined) {
     return {
@@ -53,15 +60,25 @@ export function layoutProblem(
   if (log === own) return undefined;
   const kind = "logElsewhere";
   const evidence = `${setting?.name} puts the write-ahead log in ${log}, but Quorate expects it in ${own}`;
-  const ifUnused = "correct that setting if the log is not there";
+  const ifUnused = advise({ correct: "that setting if the log is not there" });
   if (isSeparateLog(log, dataDir)) {
-    return { kind, evidence, unblock: `set options.walDir: ${log} in the config, or ${ifUnused}` };
+    return {
+      kind,
+      evidence,
+      unblock: advise({ set: `options.walDir: ${log} in the config` }, "or", ifUnused),
+    };
   }
-  const inConfig = walDir === undefined ? "" : ". Remove options.walDir once no member has a separate log";
+
   return {
     kind,
     evidence,
-    unblock: `${ifUnused}. Otherwise ${movingLogBack(log, dataDir)}. Do this ${ONE_AT_A_TIME}${inConfig}`,
+    unblock: advise(
+      ifUnused,
+      "otherwise",
+      movingLogBack(log, dataDir),
+      { workOn: ONE_AT_A_TIME },
+      walDir !== undefined && { once: "no member has a separate log", removeKey: "options.walDir" },
+    ),
     effect: { does: "stops", otherwise: ifUnused },
   };
 }
@@ -81,7 +98,7 @@ export function unmovableData(options: EtcdOptions, change: Change, seen: Observ
     return {
       rule: "node",
       evidence: `Quorate would not be able to rename etcd's data directory on ${name}: ${problem.evidence}`,
-      unblock: `on ${name}: ${problem.unblock}`,
+      unblock: adviseOn(name, problem.unblock),
       ...problem.effect && { effect: { ...problem.effect, nodes: [name] } },
       reason: { kind: "unsupported", what: problem.kind, node: name },
       preconditions: [{ kind: "changedByHand", what: problem.kind, node: name }],

@@ -12,6 +12,8 @@
  * @module
  */
 import {
+  type AdviceStep,
+  advise,
   type Change,
   type Changes,
   given,
@@ -141,15 +143,22 @@ export function besideSelfSigned(
     !allPlain(member.peerUrls) && isOn(valueOn(member, seen, "ETCD_PEER_AUTO_TLS")) &&
     !valueOn(member, seen, "ETCD_PEER_CERT_FILE")
   );
-  const autoTlsEdit = isSelfSigned(options, "clients")
-    ? "set options.autoTls: clients"
-    : "remove options.autoTls";
+  const autoTlsEdit: AdviceStep = isSelfSigned(options, "clients")
+    ? { set: "options.autoTls: clients" }
+    : { removeKey: "options.autoTls" };
   return found?.node === undefined ? undefined : {
     rule: "node",
     evidence:
       `${found.node} signs its own peer certificate, and a member with a peer CA would reject that certificate`,
-    unblock:
-      `first move the peers to http: set options.tls.only: clients, ${autoTlsEdit}, and run \`quorate apply\`. Then remove options.tls.only`,
+    unblock: advise(
+      { to: "move the peers to http first", set: "options.tls.only: clients" },
+      ",",
+      autoTlsEdit,
+      "and",
+      { run: "quorate apply" },
+      "then",
+      { removeKey: "options.tls.only" },
+    ),
     reason: { kind: "unsupported", what: "certificate", node: found.node },
     remedies: [{ do: "set", key: "options.tls.only", value: "clients" }],
   };

@@ -9,6 +9,8 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   allObjections,
   type Change,
   type HostNode,
@@ -64,7 +66,7 @@ export function unwritableSettings(
 interface StartProblem extends Problem {
   /** What keeps the settings from taking effect. */
   readonly what: "certificate" | "configFile" | "flag" | "setting";
-  readonly unblock: string;
+  readonly unblock: AdviceText;
   readonly preconditions: readonly [Precondition];
 }
 
@@ -79,7 +81,11 @@ function sharedName(
   return other === undefined ? undefined : {
     what: "setting",
     evidence: `the members on ${name} and ${other} would both be called ${own}`,
-    unblock: "put {node} into options.memberName, or give each node its own name under nodeOptions",
+    unblock: advise(
+      { add: ["{node}", "options.memberName"] },
+      "or",
+      { give: ["each node", "its own name under nodeOptions"] },
+    ),
     preconditions: [{ kind: "configured", key: "options.memberName" }],
   };
 }
@@ -97,7 +103,7 @@ function startsAsProxy(
   return {
     what: "setting",
     evidence: `on an empty disk, etcd on ${name} would start as a proxy and not as a member (${proxy.name})`,
-    unblock: `remove ${proxy.name} from ${placeOf(proxy, settings, options)} on ${name}`,
+    unblock: advise({ unset: [proxy.name, placeOf(proxy, settings, options)], on: name }),
     preconditions: [{ kind: "hostSetting", node: name, setting: proxy.name, value: null }],
   };
 }
@@ -107,10 +113,14 @@ function withoutCertificate({ name }: HostNode, seen: Observation): StartProblem
   return certificate === undefined ? undefined : {
     what: "certificate",
     evidence: `${name} has no certificate ${certificate} (options.tls)`,
-    unblock:
-      `copy the certificate, its key and the CA's certificate to the paths set in options.tls, on ${name}. ` +
-      (sharedAdvice(seen) ??
-        "To let Quorate issue them with the CA's key, set options.tls.issue (docs/certificates.md)"),
+    unblock: advise(
+      {
+        install: "the certificate, its key and the CA's certificate at the paths set in options.tls",
+        on: name,
+      },
+      sharedAdvice(seen) ??
+        { to: "let Quorate issue them with the CA's key", set: "options.tls.issue (docs/certificates.md)" },
+    ),
     preconditions: [{ kind: "certificateValid", node: name, paths: [certificate] }],
   };
 }
@@ -134,8 +144,11 @@ function usesConfigFile(
     what: "configFile",
     evidence: `${unit} on ${node.name} starts etcd with the config file ${file}, so etcd ignores ` +
       `the variables in ${envFile}. Those variables tell etcd which cluster to start`,
-    unblock:
-      `move the settings of ${file} into ${envFile} on ${node.name}, and remove the config file setting from ${unit}`,
+    unblock: advise(
+      { add: [`the settings of ${file}`, envFile], on: node.name },
+      "and",
+      { unset: ["the config file setting", unit] },
+    ),
     preconditions: [{ kind: "hostSetting", node: node.name, setting: "--config-file", value: null }],
   };
 }
@@ -153,7 +166,7 @@ function usesDiscovery(
     evidence:
       `etcd on ${node.name} finds its cluster by discovery (${discovery.name}), and would exit beside the list of ` +
       "members that Quorate gives it",
-    unblock: `remove ${discovery.name} from ${place}: with that list, no discovery is needed`,
+    unblock: advise({ unset: [discovery.name, place] }, ":", { note: "that list needs no discovery" }),
     preconditions: [{ kind: "hostSetting", node: node.name, setting: discovery.name, value: null }],
   };
 }
@@ -188,7 +201,7 @@ function conflictingFlag(
     evidence: `${unit} on ${node.name} passes ${passed} to etcd, but ${node.name} needs ` +
       `${key}=${value ?? "…"} to start. ` +
       "Quorate cannot set that variable, because etcd exits when a setting is both a flag and a variable",
-    unblock: `remove ${flags} from ${unit} on ${node.name}, and from the files that the unit reads`,
+    unblock: advise({ unset: [flags, `${unit} on ${node.name}, and from the files that the unit reads`] }),
     preconditions: [{ kind: "hostSetting", node: node.name, setting: flagOf(key), value: null }],
   };
 }

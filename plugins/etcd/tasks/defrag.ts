@@ -7,6 +7,7 @@
  * @module
  */
 import {
+  advise,
   below,
   type Command,
   type DefragPolicy,
@@ -110,7 +111,7 @@ function defragObstacle(
       rule: "S24",
       evidence:
         `${name} is not defragmented, because its etcd version, its database size or its free disk space is unknown`,
-      unblock: "see `quorate status`",
+      unblock: advise({ see: "quorate status" }),
       reason: { kind: "stepUnknown", step: "defrag" },
       preconditions: [{ kind: "serviceWorks", node: name }],
     };
@@ -123,7 +124,7 @@ function defragObstacle(
     return {
       rule: "S22",
       evidence: `${name} runs etcd ${member.version}, whose defragmentation can corrupt data`,
-      unblock: `upgrade to ${fixed.join(".")} or later, or remove policy.defrag`,
+      unblock: advise({ upgrade: `to ${fixed.join(".")} or later` }, "or", { removeKey: "policy.defrag" }),
       reason: { kind: "unsupported", what: "defrag", version: member.version },
       preconditions: [{ kind: "installed", version: fixed.join(".") }],
     };
@@ -136,7 +137,7 @@ function defragObstacle(
     evidence: `defragmenting ${name} needs ${mib(needed)} on its data disk, but only ${
       mib(disk.freeBytes)
     } are free`,
-    unblock: `free disk space on ${name}`,
+    unblock: advise({ free: "some space", on: name }),
     reason: { kind: "diskFull", node: name },
     preconditions: [{ kind: "freeSpace", node: name, bytes: needed }],
   };
@@ -157,8 +158,11 @@ function probeObstacle({ node: { name }, host }: Facts, { inUse }: Space): Refus
     evidence:
       `${name} is not defragmented, because the kubelet restarts etcd after ${seconds} s without an answer, and ` +
       `rewriting ${mib(inUse)} may take longer`,
-    unblock:
-      `raise livenessProbe.failureThreshold in etcd's manifest on ${name}, or run \`quorate defrag\` if the disk is fast`,
+    unblock: advise(
+      { raise: "livenessProbe.failureThreshold", in: "etcd's manifest", on: name },
+      "or",
+      { if: "the disk is fast", run: "quorate defrag" },
+    ),
     reason: { kind: "unsupported", what: "defrag", node: name },
     preconditions: [{ kind: "hostSetting", node: name, setting: "livenessProbe.failureThreshold" }],
   };
@@ -175,7 +179,11 @@ function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
       rule: "S6",
       evidence:
         "the history is not compacted, because a cluster of fewer than 3 voters is unavailable during the defragmentation that must follow",
-      unblock: "raise ETCD_QUOTA_BACKEND_BYTES, or follow the advice for the alarm when clients can wait",
+      unblock: advise(
+        { raise: "ETCD_QUOTA_BACKEND_BYTES" },
+        "or",
+        { once: "clients can wait", fix: "the alarm as its own advice says" },
+      ),
       reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: count },
       preconditions: [{ kind: "configured", key: "options.env.ETCD_QUOTA_BACKEND_BYTES" }],
     };
@@ -293,8 +301,12 @@ const disarm: Task<Bound> = {
       evidence: `live data fills the quota: after compaction, ${stuck.node} uses ${mib(stuck.inUse)} of ${
         mib(stuck.quota)
       }`,
-      unblock:
-        "raise ETCD_QUOTA_BACKEND_BYTES under options.env, or let the clients store less; `quorate apply` then clears the alarm",
+      unblock: advise(
+        { raise: "ETCD_QUOTA_BACKEND_BYTES under options.env" },
+        "or",
+        { wait: "until the clients store less" },
+        { note: "`quorate apply` then clears the alarm" },
+      ),
       reason: { kind: "unsupported", what: "liveData" },
       preconditions: [{ kind: "configured", key: "options.env.ETCD_QUOTA_BACKEND_BYTES" }],
     };

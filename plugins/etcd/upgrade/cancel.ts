@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  advise,
   all,
   type Change,
   given,
@@ -125,11 +126,15 @@ export function cancelForbids(
       memberText(endangered)
     } could not start if the downgrade were cancelled, because ${installed} is installed there`;
   const reinstall = endangered &&
-    `install etcd ${endangered.version} again on ${endangered.node} without a restart, then `;
+    advise({ install: `etcd ${endangered.version} again on ${endangered.node} without a restart` });
   return {
     rule: "S22",
     evidence: `the cluster is being downgraded to etcd ${to}, and no member can join meanwhile${danger}`,
-    unblock: `finish the downgrade, or ${reinstall ?? ""}run \`${cancel.command}\` on ${cancel.node}`,
+    unblock: advise(
+      { wait: "until the downgrade has finished" },
+      "or",
+      { to: "cancel it", do: advise(reinstall, "and", { shell: cancel.command, on: cancel.node }) },
+    ),
     reason: { kind: "unsupported", what: "downgradeUnderWay", version: to },
     ...(endangered === undefined
       ? { remedies: [cancel] }

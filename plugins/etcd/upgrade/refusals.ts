@@ -4,6 +4,9 @@
  * @module
  */
 import {
+  type AdviceStep,
+  advise,
+  afterFailedUpgrade,
   type HostNode,
   type Member,
   memberText,
@@ -37,7 +40,7 @@ export interface RunningMember {
 export const noSuchVersion = (version: string): Refusal => ({
   rule: "S22",
   evidence: `the config asks for etcd ${version}, which does not exist`,
-  unblock: "set `version:` to a version such as 3.6.17",
+  unblock: advise({ set: "`version:` to a version such as 3.6.17" }),
   reason: { kind: "unsupported", what: "version", version },
   preconditions: [{ kind: "configured", key: "version" }],
 });
@@ -52,15 +55,15 @@ export function downgradeForbids(
   if (isPermitted && isPossible) return undefined;
   const running = versionText(version);
   const runningMinor = minorText(minorOf(version));
-  const alternative = isPossible
-    ? ", or allow the downgrade with `downgrade: true` under policy.upgrade"
-    : " or remove `version:`, because etcd cannot be downgraded to 3.4";
+  const alternative: AdviceStep = isPossible
+    ? { to: "allow the downgrade", set: "`downgrade: true` under policy.upgrade" }
+    : { unset: ["`version:`", "the config, because etcd cannot be downgraded to 3.4"] };
   const keepVersion: Remedy = { do: "set", key: "version", value: runningMinor };
   const permit: Remedy = { do: "set", key: "policy.upgrade.downgrade", value: true };
   return {
     rule: "S22",
     evidence: `${memberText(member)} runs etcd ${running}, but the config asks for the older version ${text}`,
-    unblock: `set \`version:\` to "${runningMinor}"${alternative}`,
+    unblock: advise({ set: `\`version:\` to "${runningMinor}"` }, "or", alternative),
     reason: { kind: "unsupported", what: "downgrade", node: member.node, version: text },
     remedies: isPossible ? [keepVersion, permit] : [keepVersion],
   };
@@ -73,7 +76,7 @@ export const downgradeUnfinished = (
 ): Refusal => ({
   rule: "S22",
   evidence: `the downgrade of the cluster to etcd ${to} has begun, but the config asks for ${text}`,
-  unblock: `run \`${cancel.command}\` on ${cancel.node}`,
+  unblock: advise({ shell: cancel.command, on: cancel.node }),
   reason: { kind: "unsupported", what: "downgradeUnderWay", version: text },
   remedies: [cancel],
 });
@@ -81,7 +84,7 @@ export const downgradeUnfinished = (
 export const versionUnknown = (member: Member): Refusal => ({
   rule: "S22",
   evidence: `${memberText(member)} does not report its version of etcd`,
-  unblock: "repair this member first: `quorate status` shows what is wrong",
+  unblock: advise({ repair: "this member first" }, ":", { note: "`quorate status` shows what is wrong" }),
   reason: { kind: "unsupported", what: "versionUnknown", node: member.node },
   preconditions: [{ kind: "serviceWorks", node: member.node, member: member.id }],
 });
@@ -89,7 +92,7 @@ export const versionUnknown = (member: Member): Refusal => ({
 export const notInConfig = (member: Member, { text }: WantedVersion): Refusal => ({
   rule: "S22",
   evidence: `${memberText(member)} is not on any node in the config, so it cannot be upgraded to ${text}`,
-  unblock: "add its host under `nodes:`",
+  unblock: advise({ listHost: "its host" }),
   reason: { kind: "unsupported", what: "memberElsewhere", member: member.id },
   preconditions: [{ kind: "configured", key: "nodes" }],
 });
@@ -103,9 +106,11 @@ export const nextVersionMissing = (
   evidence: `${name} has etcd ${installed ?? "of an unknown version"} installed, but needs ${
     rangeText(stage)
   } next`,
-  unblock: `list an archive of ${
-    rangeText(stage)
-  } in options.archives, or install that version on ${name} without a restart of etcd`,
+  unblock: advise(
+    { add: [`an archive of ${rangeText(stage)}`, "options.archives"] },
+    "or",
+    { install: `that version on ${name} without a restart of etcd` },
+  ),
   reason: { kind: "unsupported", what: "noProgram", node: name, version: rangeText(stage) },
   preconditions: [{ kind: "installed", node: name, version: rangeText(stage) }],
 });
@@ -114,9 +119,7 @@ export const failedBefore = (node: string, version: string, { binary }: EtcdOpti
   rule: "S22",
   evidence:
     `etcd ${version} did not work on ${node}: the member became healthy only after a rollback to the previous binary`,
-  unblock:
-    `find the error with \`quorate journal\`, then choose another version or archive. To retry the same version, ` +
-    `run \`rm ${binary}.quorate-failed\` on ${node}`,
+  unblock: afterFailedUpgrade(`${binary}.quorate-failed`, node),
   reason: { kind: "unsupported", what: "failedBefore", node, version },
   remedies: [{ do: "run", node, command: `rm ${quote(`${binary}.quorate-failed`)}` }],
 });
@@ -125,7 +128,7 @@ export const formerVersionMissing = ({ name }: HostNode, from: string, to: strin
   rule: "S22",
   evidence:
     `${name} runs etcd ${from}, but the config does not say how to reinstall that version. Quorate needs it for a rollback if ${to} does not start`,
-  unblock: `add ${from} beside ${to} in options.archives or options.installCommands`,
+  unblock: advise({ add: [from, `options.archives or options.installCommands, beside ${to}`] }),
   reason: { kind: "unsupported", what: "noFormer", node: name, version: from },
   preconditions: [{ kind: "configured", key: "options.archives" }],
 });
@@ -140,9 +143,11 @@ export const laterVersionMissing = (
   evidence: `${down ? "a downgrade" : "an upgrade"} to etcd ${text} also needs ${
     rangeText(missing)
   }, which is missing from options.archives`,
-  unblock: `add an archive of that version to options.archives, or set \`version:\` to ${
-    down ? "a later" : "an earlier"
-  } version first`,
+  unblock: advise(
+    { add: ["an archive of that version", "options.archives"] },
+    "or",
+    { set: `\`version:\` to ${down ? "a later" : "an earlier"} version first` },
+  ),
   reason: { kind: "unsupported", what: "noProgram", node: name, version: rangeText(missing) },
   preconditions: [{ kind: "configured", key: "options.archives" }],
 });

@@ -7,8 +7,12 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
+  adviseOn,
   type Change,
   minorOf,
+  NO_RESTART,
   type NodeFacts,
   type Observation,
   parseVersion,
@@ -28,7 +32,7 @@ const isStrict = (version: string | undefined): boolean => minorOf(parseVersion(
 function crlProblem(
   settings: EtcdSettings | undefined,
   node?: string,
-): Problem & { readonly file: string } | undefined {
+): Problem & { readonly unblock: AdviceText; readonly file: string } | undefined {
   const [, kind, file] = /^(pem|v1) (.*)$/.exec(settings?.[OLD_CRL] ?? "") ?? [];
   if (file === undefined) return undefined;
   const subject = node === undefined ? file : `${file} on ${node}`;
@@ -36,8 +40,9 @@ function crlProblem(
     return {
       file,
       evidence: `${subject} is of version 1`,
-      unblock:
-        "make the CA reissue the revocation list as version 2 (for `openssl ca`, set crlnumber), in DER format",
+      unblock: advise({
+        renew: "the revocation list as version 2 (for `openssl ca`, set crlnumber), in DER format",
+      }),
     };
   }
   // Replaces the file in one step, with its owner and mode. All versions read DER.
@@ -47,7 +52,7 @@ function crlProblem(
   return {
     file,
     evidence: `${subject} is in PEM format`,
-    unblock: `convert ${file} to DER with this command, and repeat that after each renewal: ${command}`,
+    unblock: advise({ to: `convert ${file} to DER, now and after each renewal`, shell: command }),
     ...node !== undefined && { remedies: [{ do: "run", node, command }] },
   };
 }
@@ -70,7 +75,7 @@ export function unreadableCrl(change: Change, seen: Observation): Refusal | unde
     evidence:
       `etcd ${version} would reject every TLS connection, because it reads only revocation lists of version 2 in DER ` +
       `format: ${found.map(({ evidence }) => evidence).join(", ")}`,
-    unblock: `correct each revocation list; no restart is needed. On ${first.node}, ${first.unblock}`,
+    unblock: advise({ correct: "each revocation list" }, NO_RESTART, adviseOn(first.node, first.unblock)),
     reason: { kind: "unsupported", what: "revocationList", node: first.node },
     ...first.remedies && { remedies: first.remedies },
     preconditions: [{ kind: "certificateValid", node: first.node, paths: [first.file] }],

@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  advise,
   type Change,
   type Observation,
   parseVersion,
@@ -46,9 +47,10 @@ export function rejectedSettingsForbid(
   return {
     rule: "S22",
     evidence: `etcd would not start on ${node.name} with ${first.setting}: ${first.evidence}`,
-    unblock: `${first.unblock} on ${node.name}, in ${
-      placeOf(first, settings, options)
-    }, and under options.env`,
+    unblock: advise({
+      do: first.unblock,
+      on: `${node.name}, in ${placeOf(first, settings, options)}, and under options.env`,
+    }),
     reason: { kind: "unsupported", what: "setting", node: node.name },
     preconditions: [{ kind: "hostSetting", node: node.name, setting: first.setting }],
   };
@@ -71,7 +73,14 @@ function ignoredSettingsForbid(
     evidence: `etcd ${versionText(version)} would ignore these settings on ${name}: ${
       ignored.map((problem) => problem.setting).join(", ")
     }`,
-    unblock: `remove or rename them in ${[...places].join(" and ")} on ${name}, and under options.env`,
+    unblock: advise(
+      {
+        correct: "their names",
+        in: `${[...places].join(" and ")} on ${name}, and under options.env`,
+      },
+      "or",
+      { unset: ["them", "those places"] },
+    ),
     reason: { kind: "unsupported", what: "setting", node: name },
     preconditions: [{ kind: "hostSetting", node: name, setting: ignored[0]?.setting }],
   };

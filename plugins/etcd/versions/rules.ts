@@ -9,6 +9,8 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   below,
   type Change,
   type HostNode,
@@ -50,7 +52,7 @@ interface VersionRule {
   readonly when: (start: Start) => boolean;
   readonly rule: string;
   readonly why: string;
-  readonly unblock: string;
+  readonly unblock: (node: string) => AdviceText;
   readonly source: string;
 }
 
@@ -70,7 +72,7 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ how, next, running }) => how === "join" && [...running, next].some((v) => below(v, [3, 4, 0])),
     rule: "learners need etcd 3.4 on every member",
     why: "without learners, a new member raises the quorum size before it has any data",
-    unblock: "upgrade the members to 3.4 or later first, one at a time",
+    unblock: () => advise({ upgrade: "the members to 3.4 or later first, one at a time" }),
     source: "https://etcd.io/docs/v3.4/learning/design-learner/",
   },
   {
@@ -78,7 +80,7 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ next, running }) => running.some((v) => Math.abs(minorOf(v) - minorOf(next)) > 1),
     rule: "minor versions in a cluster must not differ by more than one",
     why: "etcd upgrades and downgrades one minor version at a time",
-    unblock: "install the members' version of etcd on NODE",
+    unblock: (on) => advise({ install: "the members' version of etcd", on }),
     source: "https://etcd.io/docs/v3.6/upgrades/upgrading-etcd/",
   },
   {
@@ -90,7 +92,7 @@ export const versionRules: readonly VersionRule[] = [
       (downgrade === undefined || minorOf(next) < minorOf(downgrade)),
     rule: "a member's version must not be older than the cluster version",
     why: "etcd refuses to start if its version is older than the version that the cluster has agreed on",
-    unblock: "install the members' version of etcd on NODE",
+    unblock: (on) => advise({ install: "the members' version of etcd", on }),
     source: "https://etcd.io/docs/v3.6/upgrades/upgrading-etcd/",
   },
   {
@@ -99,8 +101,12 @@ export const versionRules: readonly VersionRule[] = [
       passwords && minorOf(next) === 305 && running.some((v) => minorOf(v) === 304),
     rule: "etcd 3.4 and 3.5 must not be mixed while authentication is on",
     why: "these versions store changes to user accounts differently, so the members' data would diverge",
-    unblock:
-      "install etcd 3.4 on NODE. To upgrade, either stop all members, or turn authentication off until the upgrade is done",
+    unblock: (on) =>
+      advise(
+        { install: "etcd 3.4", on },
+        ".",
+        { note: "the upgrade needs a stop of all members, or authentication turned off until it is done" },
+      ),
     source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_5/",
   },
   {
@@ -109,7 +115,12 @@ export const versionRules: readonly VersionRule[] = [
     rule: "etcd 3.6 requires 3.5.26 first",
     why:
       "etcd 3.6 reads the member list from the v3 store, but older versions leave removed members in that store",
-    unblock: "upgrade the members to 3.5.32 or later first, one at a time, or install 3.5 on NODE",
+    unblock: (on) =>
+      advise(
+        { upgrade: "the members to 3.5.32 or later first, one at a time" },
+        "or",
+        { install: "3.5", on },
+      ),
     source: "https://etcd.io/blog/2025/zombie_members_upgrade/",
   },
   {
@@ -121,8 +132,12 @@ export const versionRules: readonly VersionRule[] = [
       ),
     rule: "etcd 3.6 requires 3.5.32 first, and 3.7 requires 3.6.11 first",
     why: "older patch releases do not prepare the data for the next minor version",
-    unblock:
-      "upgrade the members to the newest patch release of their minor version first, one at a time. Alternatively, install that patch release on NODE",
+    unblock: (on) =>
+      advise(
+        { upgrade: "the members to the newest patch release of their minor version first, one at a time" },
+        "alternatively",
+        { install: "that patch release", on },
+      ),
     source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/",
   },
   {
@@ -130,7 +145,7 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ how, next }) => how === "restart" && minorOf(next) === 306 && below(next, [3, 6, 4]),
     rule: "members on etcd 3.6.0 through 3.6.3 must not be restarted",
     why: "these versions fail to restart after the removal of a member that joined as a learner",
-    unblock: "install etcd 3.6.4 or later on NODE",
+    unblock: (on) => advise({ install: "etcd 3.6.4 or later", on }),
     source: "https://github.com/etcd-io/etcd/issues/20340",
   },
   {
@@ -140,7 +155,7 @@ export const versionRules: readonly VersionRule[] = [
       running.some((v) => minorOf(v) < 307),
     rule: "etcd 3.7.0 through 3.7.3 must not be the target of an upgrade",
     why: "these versions may fail to start if the write-ahead log still holds entries from etcd 3.5",
-    unblock: "install etcd 3.7.4 or later on NODE",
+    unblock: (on) => advise({ install: "etcd 3.7.4 or later", on }),
     source: "https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.7.md",
   },
 ];
@@ -194,7 +209,7 @@ function learnerForbidsUpdate(change: Change, seen: Observation): Refusal | unde
     rule: "S22",
     evidence: `${learner.id} is a learner, and a member update makes etcd forget that ` +
       "(https://github.com/etcd-io/etcd/issues/21694)",
-    unblock: "nothing to do: the peer URL is updated once the learner is promoted or removed",
+    unblock: advise({ nothing: "the peer URL is updated once the learner is promoted or removed" }),
     reason: { kind: "unsupported", what: "peerUrlOfLearner", member: learner.id },
     actionable: false,
   };
@@ -216,9 +231,11 @@ function knownFaultForbids(change: Change, seen: Observation): Refusal | undefin
     return {
       rule: "S22",
       evidence: `etcd ${versionText(version)} ${fault.what} (${fault.source})`,
-      unblock: `upgrade etcd to ${
-        fixed === undefined ? "a later version" : `${versionText(fixed)} or later`
-      } before members change: on nodes that join, and on one member at a time (\`version:\` in the config does that)`,
+      unblock: advise({
+        upgrade: `etcd to ${
+          fixed === undefined ? "a later version" : `${versionText(fixed)} or later`
+        } before members change: on nodes that join, and on one member at a time (\`version:\` in the config does that)`,
+      }),
       reason: { kind: "unsupported", what: fault.code, ...(joining && { node: joining.name }) },
       preconditions: [{ kind: "installed", node: joining?.name, version: fixed && versionText(fixed) }],
     };
@@ -252,7 +269,7 @@ function versionMixForbids(change: Change, seen: Observation): Refusal | undefin
     rule: "S22",
     evidence: `${broken.rule}. The members run ${versions || "an unknown version"}, and ` +
       `${subject} has version ${facts?.installed}. The reason for this rule: ${broken.why} (${broken.source})`,
-    unblock: broken.unblock.replace("NODE", node.name),
+    unblock: broken.unblock(node.name),
     reason: { kind: "unsupported", what: broken.code, node: node.name },
     preconditions: [{ kind: "installed", node: node.name }],
   };
@@ -271,9 +288,11 @@ export function cannotRestore(
   return {
     rule: "S22",
     evidence: `the snapshot is from etcd ${version}, and ${node} has the older ${installed}`,
-    unblock: `install etcd ${ofSnapshot[0]}.${
-      ofSnapshot[1]
-    } on the nodes, or choose an older snapshot (see quorate snapshots)`,
+    unblock: advise(
+      { install: `etcd ${ofSnapshot[0]}.${ofSnapshot[1]}`, on: "the nodes" },
+      "or",
+      { choose: "an older snapshot (see quorate snapshots)" },
+    ),
     reason: { kind: "unsupported", what: "snapshotNewer", node },
     preconditions: [{ kind: "installed", version: `${ofSnapshot[0]}.${ofSnapshot[1]}` }],
   };

@@ -4,7 +4,16 @@
  *
  * @module
  */
-import { below, minorOf, parseVersion, type Problem, type Version, versionText } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  below,
+  minorOf,
+  parseVersion,
+  type Problem,
+  type Version,
+  versionText,
+} from "quorate";
 import { inEffect, type Setting } from "../settings/effective.ts";
 import { type EtcdSettings, flagged, flagOf, isOn } from "../settings/sources.ts";
 
@@ -127,9 +136,19 @@ const LATER_GATES = ["FastLeaseKeepAlive", "PriorityRequest"];
 
 /** Values with which etcd exits. */
 const FATAL_VALUES = [
-  { key: "ETCD_LOGGER", value: "capnslog", since: "3.5.0", now: "set ETCD_LOGGER=zap" },
-  { key: "ETCD_V2_DEPRECATION", value: "not-yet", since: "3.6.0", now: "remove ETCD_V2_DEPRECATION" },
-  { key: "ETCD_DISCOVERY_FALLBACK", value: "proxy", since: "3.6.0", now: "remove ETCD_DISCOVERY_FALLBACK" },
+  { key: "ETCD_LOGGER", value: "capnslog", since: "3.5.0", now: advise({ set: "ETCD_LOGGER=zap" }) },
+  {
+    key: "ETCD_V2_DEPRECATION",
+    value: "not-yet",
+    since: "3.6.0",
+    now: advise({ removeSetting: "ETCD_V2_DEPRECATION" }),
+  },
+  {
+    key: "ETCD_DISCOVERY_FALLBACK",
+    value: "proxy",
+    since: "3.6.0",
+    now: advise({ removeSetting: "ETCD_DISCOVERY_FALLBACK" }),
+  },
 ];
 
 const versioned = new Set([...REMOVED, ...ADDED, ...FATAL_VALUES].map(({ key }) => key));
@@ -140,6 +159,7 @@ export const isVersioned = (key: string): boolean => versioned.has(key);
 interface SettingProblem extends Problem, Pick<Setting, "by"> {
   /** The variable, flag or key, as it is written on the node. */
   readonly setting: string;
+  readonly unblock: AdviceText;
 }
 
 const isAtLeast = (version: Version, since: string): boolean => {
@@ -162,7 +182,7 @@ export function rejectedBy(version: Version, settings: EtcdSettings): readonly S
     setting: flagOf(key),
     by: "flag",
     evidence: `${name} does not know this flag, and exits`,
-    unblock: `remove ${flagOf(key)}${instead === undefined ? "" : `, and set ${instead}`}`,
+    unblock: advise({ removeSetting: flagOf(key) }, "and", instead !== undefined && { set: instead }),
   }));
   const values = FATAL_VALUES.flatMap(({ key, value, since, now }): readonly SettingProblem[] => {
     const effective = inEffect(settings, key);
@@ -199,7 +219,7 @@ function rejectedBy36(name: string, settings: EtcdSettings): readonly SettingPro
       setting: effective.name,
       by: effective.by,
       evidence: `${name} exits when ${also}`,
-      unblock: `remove ${effective.name}`,
+      unblock: advise({ removeSetting: effective.name }),
     }];
   });
   const unknown = LATER_GATES.flatMap((gate): readonly SettingProblem[] =>
@@ -207,7 +227,7 @@ function rejectedBy36(name: string, settings: EtcdSettings): readonly SettingPro
       setting: `${gate} in ${gates.name}`,
       by: gates.by,
       evidence: `${name} does not know this feature gate, and exits`,
-      unblock: `remove ${gate} from ${gates.name}`,
+      unblock: advise({ unset: [gate, gates.name] }),
     }]
   );
   return [...twice, ...unknown];

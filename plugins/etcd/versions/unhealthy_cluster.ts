@@ -5,6 +5,7 @@
  * @module
  */
 import {
+  advise,
   below,
   type Change,
   type Member,
@@ -34,7 +35,11 @@ export function silentVoterForbids(change: Change, seen: Observation): Refusal |
   return {
     rule: "S22",
     evidence: `etcd adds no member while ${name} does not answer`,
-    unblock: `bring ${name} back; if it is gone for good, remove it from \`members:\` first`,
+    unblock: advise(
+      { bringBack: name },
+      ";",
+      { if: "it is gone for good", do: advise("first", { removeMember: "it" }) },
+    ),
     reason: { kind: "unsupported", what: "silentVoter", member: silent.id },
     ...(silent.node === undefined ? {} : { remedies: [{ do: "removeMember", node: silent.node }] }),
     preconditions: [{ kind: "serviceWorks", node: silent.node, member: silent.id }],

@@ -28,10 +28,14 @@ export const adoptControllers: Adopt = q.adoptWith({
     const old = /kafka-clients-(3\.[0-8]\.\d+|7\.[0-8]\.\d+(?=-c))/.exec(jar ?? "")?.[1];
     return old === undefined ? undefined : {
       evidence: `release ${old} cannot answer Quorate's requests`,
-      unblock: "upgrade to Kafka 3.9 or Confluent Platform 7.9 first",
+      unblock: q.advise({ upgrade: "to Kafka 3.9 or Confluent Platform 7.9 first" }),
     };
   },
-  unread: "fix the reported error. Quorate asks each controller on its controller listener",
+  unread: q.advise(
+    { fix: "the reported error" },
+    ".",
+    { note: "Quorate asks each controller on its controller listener" },
+  ),
   read,
 });
 
@@ -77,12 +81,11 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
 }
 
 function differingOption(key: string, values: string): SetupProblem {
-  const orLink = key === "config" || key === "home"
-    ? `, or a link at one path, and pass --option ${key}=PATH`
-    : "";
+  const orLink = (key === "config" || key === "home") &&
+    q.advise({ give: ["them", "a link at one path"] }, "and", { addFlags: `--option ${key}=PATH` });
   return {
     kind: "stop",
     evidence: `the hosts differ in \`${key}\`: ${values}`,
-    unblock: `give all hosts the same value${orLink}`,
+    unblock: q.advise({ give: ["all hosts", "the same value"] }, "or", orLink),
   };
 }

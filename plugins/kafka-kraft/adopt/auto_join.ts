@@ -5,6 +5,8 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   type Change,
   type HostNode,
   type Member,
@@ -17,7 +19,7 @@ import { isBroker } from "../broker/broker.ts";
 import { nodeIdIn } from "../options.ts";
 
 const KEY = "controller.quorum.auto.join.enable";
-export const DISABLE_AUTO_JOIN = `set ${KEY}=false there, which needs a restart`;
+export const DISABLE_AUTO_JOIN: AdviceText = advise({ set: `${KEY}=false there`, which: "needs a restart" });
 const AUTO_JOIN_FIX = `set ${KEY}=false there, and restart that controller: ${oneAtATime()}`;
 
 export const hasAutoJoin = (settings: Readonly<Record<string, string>> | undefined): boolean =>

@@ -38,25 +38,35 @@ export function controllerOn(name: string, hostAsks: Asks, givenOptions: Wishes)
   if (!q.isPath(config) || settings === undefined) {
     return obstacle(
       `${config ?? "its properties file"} cannot be read`,
-      "save it as text with Unix line endings",
+      q.advise({ correct: "it", soThat: "it is text with Unix line endings" }),
     );
   }
   const obstacles: SetupProblem[] = [];
   if (!q.isPath(home)) {
-    obstacles.push(obstacle("Kafka's tools were not found beside its jars", "pass --option home=FOLDER"));
+    obstacles.push(
+      obstacle(
+        "Kafka's tools were not found beside its jars",
+        q.advise({ addFlags: "--option home=FOLDER" }),
+      ),
+    );
   }
   const dataDir = metadataDirIn(settings)?.replace(/\/$/, "");
   if (!q.isPath(dataDir)) {
     obstacles.push(obstacle(
       `${config} has no absolute path in log.dirs`,
-      "write the full path there; Kafka needs no restart",
+      q.advise({ set: "the full path there" }, q.NO_RESTART),
     ));
   }
   const hasOtherKafka = parseInt(q.outputOf(asks.servers) ?? "") > 1;
   if (asks["stops-all"] !== undefined && hasOtherKafka) {
     obstacles.push(obstacle(
       `${running.unit} runs kafka-server-stop, which also stops the other Kafka process on that host`,
-      "delete ExecStop= from that unit, and run `systemctl daemon-reload`; systemd sends the same signal",
+      q.advise(
+        { unset: ["ExecStop=", "that unit"] },
+        "and",
+        { shell: "systemctl daemon-reload" },
+        { note: "the signal from systemd is the same" },
+      ),
     ));
   }
   const [listener = "CONTROLLER"] = listIn(settings["controller.listener.names"]?.toUpperCase());
@@ -76,7 +86,12 @@ export function controllerOn(name: string, hostAsks: Asks, givenOptions: Wishes)
     ownEndpoints.flatMap((url) => /:(\d+)$/.exec(url ?? "")?.[1] ?? []).at(-1) ?? givenOptions.port,
   );
   if (Number.isNaN(port)) {
-    obstacles.push(obstacle(`${config} has no port for the listener ${listener}`, "pass --option port=PORT"));
+    obstacles.push(
+      obstacle(
+        `${config} has no port for the listener ${listener}`,
+        q.advise({ addFlags: "--option port=PORT" }),
+      ),
+    );
   }
   const user = valueOf("user")?.match(spec.user.pattern)?.[0];
   const hasUnit = running.unit !== NO_UNIT;

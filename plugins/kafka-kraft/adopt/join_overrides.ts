@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Asks, HostNode, Objection, Observation } from "quorate";
+import { advise, type Asks, type HostNode, type Objection, type Observation } from "quorate";
 import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { namesAllVoters } from "../static/differing_lists.ts";
@@ -44,7 +44,11 @@ export function overridingJoin(
   return key === undefined ? undefined : {
     rule: "S22",
     evidence: `${unit} on ${name} starts Kafka with --override ${key}, ${harm}`,
-    unblock: `delete that override on ${name}, and run \`systemctl daemon-reload\``,
+    unblock: advise(
+      { unset: ["that override", unit], on: name },
+      "and",
+      { shell: "systemctl daemon-reload" },
+    ),
     reason: { kind: "unsupported", what: "commandLine", node: name },
     preconditions: [{ kind: "hostSetting", node: name }],
   };

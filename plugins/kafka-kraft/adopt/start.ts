@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, type HostNode, outputOf } from "quorate";
+import { advise, type Asks, type HostNode, NO_RESTART, outputOf } from "quorate";
 import type { Format, Unsupported } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 
@@ -57,7 +57,7 @@ export function otherCommand(
   const unit = `${options.unit} on ${node.name}`;
   if (running === undefined && command === undefined) {
     const evidence = `the command line of ${unit} could not be read, or is not Kafka's`;
-    return { what: "unreadable", evidence, unblock: "check `unit` under `options:`" };
+    return { what: "unreadable", evidence, unblock: advise({ check: "`unit` under `options:`" }) };
   }
   // A script may compute the path. A node has a latch only after a check has seen the path in its process.
   const usesFile = running !== undefined
@@ -69,7 +69,7 @@ export function otherCommand(
     return {
       what: "commandLine",
       evidence,
-      unblock: `set \`config\` under \`options:\` to ${running ?? "its file"}`,
+      unblock: advise({ set: `\`config\` under \`options:\` to ${running ?? "its file"}` }),
     };
   }
   // Stale bootstrap servers do no harm to a voter, and Quorate rewrites that line.
@@ -82,7 +82,7 @@ export function otherCommand(
     what: "commandLine",
     evidence: `${unit} starts Kafka with --override ${key}, but Quorate uses the value in ${options.config}`,
     unblock: value === undefined
-      ? `delete ${key} from the command line, or from \`settings\``
-      : `write ${key}=${value} into that file too; Kafka needs no restart`,
+      ? advise({ unset: [key, "the command line, or from `settings`"] })
+      : advise({ write: [`${key}=${value}`, "that file too"] }, NO_RESTART),
   };
 }

@@ -4,8 +4,9 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   type Change,
-  followProcedure,
   type HostNode,
   memberOn,
   type Objection,
@@ -15,7 +16,7 @@ import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { combinedOn, isBroker, isCombined } from "./broker.ts";
 
-const objection = ({ name }: Pick<HostNode, "name">, evidence: string, unblock: string): Objection => ({
+const objection = ({ name }: Pick<HostNode, "name">, evidence: string, unblock: AdviceText): Objection => ({
   rule: "S22",
   evidence,
   unblock,
@@ -39,7 +40,10 @@ export function forbidsWithBrokers(
     return objection(
       { name: voterWithoutRole },
       `${voterWithoutRole} is a voter, but ${options.config} there has process.roles=broker`,
-      "set process.roles=broker,controller again; change it only after the node has lost its vote",
+      advise(
+        { set: "process.roles=broker,controller again" },
+        { note: "it may change only after the node has lost its vote" },
+      ),
     );
   }
   if (change.case !== "rebuild" || !combinedOn(change.node, seen)) return undefined;
@@ -50,11 +54,14 @@ export function forbidsWithBrokers(
     change.node,
     `${name} is also a broker, so Quorate neither fences it nor sets its data aside`,
     isMissing
-      ? `mount the right disk on ${name}; if the data is gone for good, remove ${name} from \`members:\`, apply, and add it again`
-      : `run \`quorate maintain ${name}\`, ${
-        followProcedure("move-file-aside", `for ${options.dataDir}/__cluster_metadata-0 there`)
-      }, ` +
-        "and end the maintenance with `--done`",
+      ? advise({ mount: "the right disk", on: name }, ";", { if: "the data is gone for good", rejoin: name })
+      : advise(
+        { run: `quorate maintain ${name}` },
+        ",",
+        { procedure: ["move-file-aside", `for ${options.dataDir}/__cluster_metadata-0 there`] },
+        "and",
+        { run: `quorate maintain ${name} --done` },
+      ),
   );
 }
 
@@ -72,7 +79,11 @@ export function forbidsJoin(
     return objection(
       node,
       `${name} has process.roles=broker, and no data of this cluster`,
-      `set process.roles=broker,controller in ${options.config} there, and add the controller's listener`,
+      advise(
+        { set: "process.roles=broker,controller", in: `${options.config} there` },
+        "and",
+        { add: ["the controller's listener", "it"] },
+      ),
     );
   }
   const ownId = settings?.["node.id"];
@@ -80,7 +91,7 @@ export function forbidsJoin(
     return objection(
       node,
       `the broker on ${name} has node.id ${ownId}, but needs ${wantedId}`,
-      `correct node.id in ${options.config} there, or \`ids\` under \`options:\``,
+      advise({ correct: `node.id in ${options.config} there, or \`ids\` under \`options:\`` }),
     );
   }
   const isStopped = data?.state === "present" && process !== "yes";
@@ -90,7 +101,7 @@ export function forbidsJoin(
   return objection(
     node,
     `the broker on ${name} is stopped`,
-    `start ${options.unit} on ${name}; it then gets its vote`,
+    advise({ start: options.unit, on: name }, { note: "it then gets its vote" }),
   );
 }
 
@@ -103,7 +114,10 @@ function unknownRole(node: HostNode, seen: Observation, options: KafkaKraftOptio
   if (facts?.settings?.["process.roles"] !== undefined) return undefined;
   const { sample } = detailsOf(facts);
   const file = `${options.config} on ${node.name}`;
-  const unblock = "write that file first, with the settings of a broker or with process.roles=controller";
+  const unblock = advise(
+    "first",
+    { give: ["that file", "the settings of a broker, or process.roles=controller"] },
+  );
   const combined = seen.members.find((member) => isBroker(seen.nodes[member.node ?? ""]?.settings));
   if (combined !== undefined) {
     const finding = sample === undefined ? "has no process.roles" : "is still Kafka's sample";

@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { type Asks, oneAtATime, outputOf, type ServiceView, type Tri } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  type Asks,
+  oneAtATime,
+  outputOf,
+  type ServiceView,
+  type Tri,
+} from "quorate";
 import type { Unsupported } from "../details.ts";
 import { ERRORS } from "../wire/errors.ts";
 import type { Answers } from "./answers.ts";
@@ -40,15 +48,15 @@ function accessAdvice(
   { quorum }: Asks,
   { own }: Answers,
   unsupported: Unsupported | undefined,
-): string | undefined {
+): AdviceText | undefined {
   if (quorum === undefined) return undefined;
-  if (quorum.code === NOT_EXECUTABLE || quorum.code === NOT_FOUND) return "install bash";
-  if (quorum.err.includes("python3")) return "install python3";
+  if (quorum.code === NOT_EXECUTABLE || quorum.code === NOT_FOUND) return advise({ install: "bash" });
+  if (quorum.err.includes("python3")) return advise({ install: "python3" });
   if (unsupported?.what === "listenerSecurity" || unsupported?.what === "idleInterval") {
     return unsupported.unblock;
   }
   const hidesListener = unsupported?.what === "listener" || unsupported?.what === "unreadable";
   if (own !== undefined || !hidesListener) return undefined;
   // The rules cannot count the votes of controllers that Quorate cannot query.
-  return unsupported.effect ? `${unsupported.unblock}: ${oneAtATime()}` : unsupported.unblock;
+  return advise(unsupported.unblock, unsupported.effect && { workOn: oneAtATime() });
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  advise,
   type Asked,
   type Asks,
   type HostNode,
@@ -138,8 +139,13 @@ function otherNodeId(
     code: "identity",
     certainty: "proven",
     text: `${config} has node.id=${configured}, but the data belongs to node ${stored}`,
-    cure: `if that is the node's own data, set node.id in ${config}, and in any list of voters, ` +
-      "to the id of the data. Do not format anything",
+    cure: advise(
+      {
+        if: "that is the node's own data",
+        set: `node.id in ${config}, and in any list of voters, to the id of the data`,
+      },
+      { doNot: ["format", "anything"] },
+    ),
   }];
 }
 

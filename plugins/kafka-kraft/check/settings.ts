@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, type HostNode, lastErrorOf, oneAtATime, outputOf } from "quorate";
+import { advise, type Asks, type HostNode, lastErrorOf, oneAtATime, outputOf } from "quorate";
 import { otherCommand, overridesIn } from "../adopt/start.ts";
 import { isBroker, isCombined, listIn, metadataDirIn } from "../broker/broker.ts";
 import type { Unsupported } from "../details.ts";
@@ -51,7 +51,6 @@ function parseProperties(text: string): Settings {
 }
 
 const NOT_YET = "Quorate does not support that yet, and changes nothing";
-const BY_HAND = "use Kafka's own tools for this cluster";
 
 /**
  * The first reason why Quorate must not change this node. There is no such reason if the node has neither a
@@ -66,12 +65,16 @@ export function unsupportedOn(
   const file = `${options.config} on ${node.name}`;
   if (settings === undefined) {
     const evidence = `${file} cannot be read: ${lastErrorOf(asks.settings) ?? "no answer"}`;
-    return { what: "unreadable", evidence, unblock: "make the file readable" };
+    return { what: "unreadable", evidence, unblock: advise({ make: ["the file", "readable"] }) };
   }
   const escaped = Object.keys(settings).find((key) => settings[key]?.includes("\\"));
   if (escaped !== undefined) {
     const evidence = `Quorate cannot read ${escaped} in ${file}, because its value has a backslash`;
-    return { what: "unreadable", evidence, unblock: "write the value on one line, without escapes" };
+    return {
+      what: "unreadable",
+      evidence,
+      unblock: advise({ set: "the value on one line, without escapes" }),
+    };
   }
   return hiddenBroker(node, asks, settings) ?? otherCommand(node, asks, settings, options) ??
     longIdleInterval(file, settings) ??
@@ -87,8 +90,14 @@ function hiddenBroker(node: HostNode, asks: Asks, settings: Settings): Unsupport
   return {
     what: "broker",
     evidence: `${node.name} is not a dedicated controller (${sign}). ${NOT_YET}`,
-    unblock:
-      `${BY_HAND}; or, if the controller on ${node.name} is a separate process, correct \`unit\`, \`config\` and \`dataDir\``,
+    unblock: advise(
+      { use: "Kafka's own tools for this cluster" },
+      "or",
+      {
+        if: `the controller on ${node.name} is a separate process`,
+        correct: "`unit`, `config` and `dataDir`",
+      },
+    ),
   };
 }
 
@@ -110,7 +119,11 @@ function longIdleInterval(file: string, settings: Settings): Unsupported | undef
     what: "idleInterval",
     evidence:
       `${file} sets metadata.max.idle.interval.ms=${idle}, but Quorate needs a record each second to prove the quorum`,
-    unblock: `delete that line, and restart that controller: ${oneAtATime()}`,
+    unblock: advise(
+      { unset: ["that line", "the file"] },
+      "and",
+      { restart: `that controller: ${oneAtATime()}` },
+    ),
     effect: { does: "restarts" },
   };
 }
@@ -149,10 +162,14 @@ function otherListener(
   return {
     what: "listener",
     evidence: `${file} sets ${key}=${settings[key]}, but the config expects ${expected}`,
-    unblock: "correct `listener` and `port` under `options:`; or correct that line, which needs a restart",
+    unblock: advise(
+      { correct: "`listener` and `port` under `options:`" },
+      "or",
+      { correct: "that line", which: "needs a restart" },
+    ),
     effect: {
       does: "restarts",
-      otherwise: "if that line is right, correct `listener` and `port` under `options:`",
+      otherwise: advise({ if: "that line is right", correct: "`listener` and `port` under `options:`" }),
     },
   };
 }
@@ -172,7 +189,10 @@ function otherDirectories(
   return {
     what: "directories",
     evidence: `${file} sets ${wrongKey}=${settings[wrongKey]}, but Quorate expects ${dataDir}`,
-    unblock:
-      "correct `dataDir` under `options:`. It names the directory of the metadata log, and a dedicated controller may have no other",
+    unblock: advise(
+      { correct: "`dataDir` under `options:`" },
+      ".",
+      { note: "it names the directory of the metadata log, and a dedicated controller may have no other" },
+    ),
   };
 }

@@ -7,6 +7,8 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   type Asks,
   type Consequences,
   followProcedure,
@@ -178,19 +180,22 @@ function toGetNewerLog(
   { node, surveyed }: RecoverySource,
   broker: KnownLog,
   options: KafkaKraftOptions,
-): string {
+): AdviceText {
   const { cluster } = brokersOf(surveyed[node.name]);
   const isUpToDate = (survey: Surveyed | undefined): boolean =>
     typeof survey?.log === "object" && brokersOf(survey).cluster === cluster &&
     !isAhead(broker.end, survey.log);
   const better = Object.keys(surveyed).find((name) => isUpToDate(surveyed[name]));
-  if (better !== undefined) return `use the log on ${better}, which is not behind: add \`--from ${better}\``;
+  if (better !== undefined) {
+    return advise({ to: `use the log on ${better}, which is not behind`, addFlags: `--from ${better}` });
+  }
 
   const brokerLog = broker.place === undefined
     ? "that broker's __cluster_metadata-0"
     : `${broker.place}/__cluster_metadata-0`;
   const where = `for ${options.dataDir}/__cluster_metadata-0 on ${node.name}, with ${brokerLog}`;
-  return `bring back a controller with a newer log. If none is left, ${
-    followProcedure("use-broker-log", where)
-  }`;
+  return advise(
+    { bringBack: "a controller", with: "a newer log" },
+    { if: "none is left", procedure: ["use-broker-log", where] },
+  );
 }

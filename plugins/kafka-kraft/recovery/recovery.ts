@@ -11,7 +11,7 @@
  * @module
  */
 import * as q from "quorate";
-import { type Change, type Changes, type Objection, type Observation, sh } from "quorate";
+import { advise, type Change, type Changes, type Objection, type Observation, sh } from "quorate";
 import { hasAutoJoin } from "../adopt/auto_join.ts";
 import { isBroker } from "../broker/broker.ts";
 import { type Context, layout } from "../context.ts";
@@ -26,8 +26,11 @@ const VERIFIED: readonly string[] = ["3.9.2", "4.4.0"];
 
 const NOT_OFFICIAL = "Apache Kafka has no official recovery from a lost majority";
 /** The advice for a lost quorum. `init` and `status` also print it for a healthy cluster. */
-const BRING_BACK =
-  "after a loss of the quorum, bring back a majority of the controllers with their disks, and do not format any of them";
+const BRING_BACK = advise(
+  { if: "the quorum is lost", bringBack: "a majority of the controllers", with: "their disks" },
+  "and",
+  { doNot: ["format", "any of them"] },
+);
 
 function prepare({ node, former }: Changes["recover"], context: Context) {
   const { unit, dataDir, home, listener, port } = context.options;
@@ -133,8 +136,12 @@ export function forbidsRecovery(
   return {
     ...refusal(
       `${NOT_OFFICIAL}, and the config does not allow Quorate's own`,
-      `${BRING_BACK}. If that is impossible, read "A lost majority" in docs/kafka-kraft.md, and set ` +
-        "`unofficialRecovery: true` under `options:`",
+      advise(
+        BRING_BACK,
+        { if: "that is impossible", manual: ["kafka-kraft.md", "A lost majority"] },
+        "and",
+        { set: "`unofficialRecovery: true` under `options:`" },
+      ),
     ),
     preconditions: [{ kind: "configured", key: "options.unofficialRecovery" }],
     remedies: [{ do: "set", key: "options.unofficialRecovery", value: true }],
@@ -175,7 +182,7 @@ export function forbidsBrokerAfterRecovery(node: string, seen: Observation): Obj
   return {
     rule: "S22",
     evidence: `${node} is a broker, which cannot become a voter of a quorum that \`recover\` has started`,
-    unblock: "use a dedicated controller",
+    unblock: advise({ use: "a dedicated controller" }),
     reason: { kind: "unsupported", what: "broker", node },
     preconditions: [{ kind: "configured", key: "members" }],
   };

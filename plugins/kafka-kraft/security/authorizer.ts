@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Asks, type HostNode, type Objection, type Observation, voters } from "quorate";
+import { advise, type Asks, type HostNode, type Objection, type Observation, voters } from "quorate";
 import { settingsIn } from "../check/settings.ts";
 import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
@@ -31,7 +31,10 @@ export function missingAuthorizer(
     evidence: `${config} sets ${KEY} on ${
       peers.join(", ")
     }, but not on ${name}, which would ignore the ACLs as the leader`,
-    unblock: `copy ${KEY}, super.users and allow.everyone.if.no.acl.found into that file on ${name}`,
+    unblock: advise({
+      add: [`the others' ${KEY}, super.users and allow.everyone.if.no.acl.found`, "that file"],
+      on: name,
+    }),
     reason: { kind: "unsupported", what: "listenerSecurity", node: name },
     preconditions: [{ kind: "hostSetting", node: name, setting: KEY, file: config }],
   };

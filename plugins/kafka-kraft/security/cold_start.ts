@@ -4,7 +4,15 @@
  *
  * @module
  */
-import { type Asks, lastErrorOf, type Notice, outputOf, type Problem } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  type Asks,
+  lastErrorOf,
+  type Notice,
+  outputOf,
+  type Problem,
+} from "quorate";
 import { overridesIn } from "../adopt/start.ts";
 import { listIn } from "../broker/broker.ts";
 import { answersIn } from "../check/answers.ts";
@@ -18,6 +26,7 @@ type Settings = Readonly<Record<string, string>>;
 interface ColdStartProblem extends Problem {
   /** Whether the controller has just rejected the node check with the error that this problem causes. */
   readonly isActive: boolean;
+  readonly unblock: AdviceText;
 }
 
 /** `voters`: how many the quorum has, if that is known. A single voter elects itself, and needs no login for that. */
@@ -37,7 +46,12 @@ export function coldStartNotices(
 function noticeOf({ evidence, unblock, isActive }: ColdStartProblem): Notice {
   const common = { certainty: "probable", effect: { does: "restarts" } } as const;
   if (isActive) {
-    return { code: "unit", ...common, text: evidence, cure: `${unblock}, and restart the controller` };
+    return {
+      code: "unit",
+      ...common,
+      text: evidence,
+      cure: advise(unblock, "and", { restart: "the controller" }),
+    };
   }
   const text =
     `after a stop of all controllers, the quorum cannot form again: ${evidence}. To fix it: ${unblock}`;
@@ -55,9 +69,14 @@ function scramProblems(
     evidence:
       `the controllers log in to each other with ${mechanism}, but Kafka loads SCRAM credentials only ` +
       "once a quorum exists, so until then it rejects even the right password (KAFKA-15513)",
-    unblock:
-      `use client certificates or PLAIN between the controllers. For PLAIN, add it to sasl.enabled.mechanisms in ${options.config}, ` +
-      `write listener.name.${options.listener.toLowerCase()}.plain.sasl.jaas.config, set sasl.mechanism.controller.protocol=PLAIN`,
+    unblock: advise(
+      { use: "client certificates or PLAIN between the controllers" },
+      { to: "use PLAIN", add: ["it", "sasl.enabled.mechanisms"], in: options.config },
+      ",",
+      { set: `listener.name.${options.listener.toLowerCase()}.plain.sasl.jaas.config` },
+      ",",
+      { set: "sasl.mechanism.controller.protocol=PLAIN" },
+    ),
     isActive: lastErrorOf(asks.quorum)?.includes("(SASL_AUTHENTICATION_FAILED)") === true,
   }];
 }
@@ -89,13 +108,19 @@ function authorizerProblems(
   const finding = principal === undefined
     ? `the controller refuses its own principal, which may be missing from ${list}`
     : `the controllers reach each other as ${principal}, which is not in ${list}`;
-  const add = `add ${principal ?? "the principals of all controllers"} to super.users in ${options.config}`;
+  const add = advise({
+    add: [principal ?? "the principals of all controllers", "super.users"],
+    in: `${options.config} (separated by ";")`,
+  });
   return [{
     evidence: `${finding}. Until a quorum exists, the authorizer admits only super users`,
     unblock: principal === ANONYMOUS
-      ? `give the listener ${options.listener} a login whose user is in super.users, or ${add} (separated by ";"; ` +
-        "that gives all rights to every client without a login)"
-      : `${add} (separated by ";")`,
+      ? advise(
+        { give: [`the listener ${options.listener}`, "a login whose user is in super.users"] },
+        "or",
+        { do: add, which: "gives all rights to every client without a login" },
+      )
+      : add,
     isActive,
   }];
 }

@@ -5,6 +5,7 @@
  */
 import * as q from "quorate";
 import {
+  advise,
   type Asks,
   type HostNode,
   lastErrorOf,
@@ -39,8 +40,11 @@ export function withoutLogin(
   const { own, first } = answersIn(asks.quorum);
   if ([own?.error, first].includes(ERRORS.CLUSTER_AUTHORIZATION_FAILED)) {
     const evidence = `the ACLs do not allow the principal of ${node.name} to read the quorum`;
-    const unblock =
-      "add it to super.users, or allow it ClusterAction, Describe, DescribeConfigs and Alter on the cluster";
+    const unblock = advise(
+      { add: ["it", "super.users"] },
+      "or",
+      { give: ["it", "the ACLs ClusterAction, Describe, DescribeConfigs and Alter on the cluster"] },
+    );
     return { what: "listenerSecurity", evidence, unblock };
   }
   const error = [asks.credentials, asks.quorum].map((asked) => asked && lastErrorOf(asked))
@@ -48,7 +52,11 @@ export function withoutLogin(
   return error === undefined ? undefined : {
     what: "listenerSecurity",
     evidence: `${node.name} ${error}`,
-    unblock: `correct the security settings in ${options.config} on ${node.name}, or use Kafka's own tools`,
+    unblock: advise(
+      { correct: "the security settings", in: options.config, on: node.name },
+      "or",
+      { use: "Kafka's own tools" },
+    ),
   };
 }
 
@@ -87,7 +95,7 @@ function foundedWithScram(
   return node === undefined || seen.members.length > 0 ? undefined : {
     rule: "S22",
     evidence: `${node} logs in to controllers with SCRAM, but a new cluster has no SCRAM users`,
-    unblock: "use PLAIN or client certificates between controllers",
+    unblock: advise({ use: "PLAIN or client certificates between controllers" }),
     reason: { kind: "unsupported", what: "listenerSecurity", node },
     preconditions: [{ kind: "hostSetting", node, setting: "sasl.mechanism.controller.protocol" }],
   };
@@ -110,7 +118,9 @@ export function cannotJoin(
       evidence: `the listener ${options.listener} uses ${protocol} on ${securedNode}, but ${
         protocolOn(node, seen, options)
       } on ${node}`,
-      unblock: `put the security settings and the credentials of ${node} into ${options.config} there`,
+      unblock: advise({
+        add: [`the security settings and the credentials of ${node}`, `${options.config} there`],
+      }),
       reason: { kind: "unsupported", what: "listenerSecurity", node },
       preconditions: [{
         kind: "hostSetting",

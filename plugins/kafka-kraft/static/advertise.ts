@@ -49,7 +49,7 @@ export function unadvertised(
   seen: q.Observation,
   options: KafkaKraftOptions,
   isPlanned: (task: string) => boolean,
-): q.Problem & { readonly unblock: string } | undefined {
+): q.Problem & { readonly unblock: q.AdviceText } | undefined {
   for (const { node = "", peerUrls: [recorded] } of q.voters(seen)) {
     const facts = seen.nodes[node];
     const { overridesAdvertised } = detailsOf(facts);
@@ -60,8 +60,12 @@ export function unadvertised(
     return {
       evidence: `${node} does not advertise ${recorded}, so Kafka would replace that endpoint`,
       unblock: overridesAdvertised
-        ? `use \`--override advertised.listeners=${value}\` in ${options.unit} on ${node}, and restart that controller: ${oneAtATime()}`
-        : `set advertised.listeners=${value} in ${options.config} on ${node}`,
+        ? q.advise(
+          { set: `\`--override advertised.listeners=${value}\``, in: options.unit, on: node },
+          "and",
+          { restart: `that controller: ${oneAtATime()}` },
+        )
+        : q.advise({ set: `advertised.listeners=${value}`, in: options.config, on: node }),
       ...overridesAdvertised && { effect: { does: "restarts", nodes: [node] } },
     };
   }

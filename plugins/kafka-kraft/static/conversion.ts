@@ -17,10 +17,12 @@ export const conversion: q.Task<Bound> = {
   once: true,
   due({ options, seen, member, isPlanned }) {
     if (!options.kafka.convertStaticQuorum || !member.leader || !isStatic(seen)) return undefined;
-    const cannot = (why: string, unblock: string) =>
+    const cannot = (why: string, unblock: q.AdviceText) =>
       staticRefusal(`the static quorum cannot be made dynamic: ${why}`, unblock);
     const unhealthy = q.voters(seen).find((member) => member.health !== "healthy");
-    if (unhealthy) return cannot(`${q.memberText(unhealthy)} is not healthy`, "repair that voter first");
+    if (unhealthy) {
+      return cannot(`${q.memberText(unhealthy)} is not healthy`, q.advise({ repair: "that voter first" }));
+    }
     const obstacle = tooOldToConvert(seen, options.kafka) ?? unadvertised(seen, options.kafka, isPlanned);
     if (obstacle === undefined) {
       return "the quorum is static, and the config asks for a dynamic one; this cannot be undone";

@@ -6,7 +6,15 @@
  *
  * @module
  */
-import { type Change, type NodeFacts, type Notice, type Objection, type Observation, voters } from "quorate";
+import {
+  advise,
+  type Change,
+  type NodeFacts,
+  type Notice,
+  type Objection,
+  type Observation,
+  voters,
+} from "quorate";
 import { listIn } from "../broker/broker.ts";
 import type { DescribedQuorum } from "../check/answers.ts";
 import { detailsOf } from "../details.ts";
@@ -31,7 +39,7 @@ export function listedVotersIn(settings: NodeFacts["settings"]): Ids | undefined
 export const namesAllVoters = (list: string, seen: Observation): boolean =>
   areEqual(idsIn(list), sorted(voters(seen).map(({ id }) => nodeIdIn(id))));
 
-const FIX = `give all controllers the same voters in ${VOTERS}`;
+const FIX = advise({ give: ["all controllers", `the same voters in ${VOTERS}`] });
 
 export function otherListThanLeader(
   listed: Ids | undefined,
@@ -118,7 +126,7 @@ export function differingLists(
     evidence: `${VOTERS} has the voters ${unusual.ids.join(", ")} on ${node}, but ${
       usual.ids.join(", ")
     } elsewhere, so an election ${harm}`,
-    unblock: isRunning ? `${FIX}, and run \`quorate restart ${seen.service}\`` : FIX,
+    unblock: advise(FIX, "and", isRunning && { run: `quorate restart ${seen.service}` }),
     reason: { kind: "unsupported", what: "staticQuorum", node },
     preconditions: [{ kind: "hostSetting", node, setting: VOTERS, file: config }],
   };

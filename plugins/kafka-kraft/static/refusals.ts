@@ -4,6 +4,9 @@
  * @module
  */
 import {
+  type AdviceStep,
+  type AdviceText,
+  advise,
   allObjections,
   type Change,
   type ChangeOf,
@@ -25,7 +28,7 @@ import { voterList } from "./voter_list.ts";
 /** Versions such as `3.9.1` and `4.0.0`, which cannot convert a quorum. */
 const RELEASE_BEFORE_4_1 = /^(3\.|4\.0\.)/;
 
-export const staticRefusal = (evidence: string, unblock: string): Objection => ({
+export const staticRefusal = (evidence: string, unblock: AdviceText): Objection => ({
   rule: "S22",
   evidence,
   unblock,
@@ -35,7 +38,7 @@ export const staticRefusal = (evidence: string, unblock: string): Objection => (
 });
 
 /** An objection about one node, with the remedy that resolves it. */
-const withRemedy = (node: string, evidence: string, unblock: string, remedy: Remedy): Objection => ({
+const withRemedy = (node: string, evidence: string, unblock: AdviceText, remedy: Remedy): Objection => ({
   rule: "S22",
   evidence: `the quorum is static, ${evidence}`,
   unblock,
@@ -50,12 +53,12 @@ const MIN_METADATA_LEVEL = 21;
 export function tooOldToConvert(
   seen: Observation,
   options: KafkaKraftOptions,
-): Problem & { readonly unblock: string } | undefined {
+): Problem & { readonly unblock: AdviceText } | undefined {
   const old = voters(seen).find((member) => RELEASE_BEFORE_4_1.test(member.version ?? ""));
   if (old !== undefined) {
     return {
       evidence: `${memberText(old)} runs Kafka ${old.version}`,
-      unblock: "upgrade to 4.1 or later with `version:`",
+      unblock: advise({ upgrade: "to 4.1 or later", with: "`version:`" }),
     };
   }
   const leader = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""];
@@ -63,20 +66,22 @@ export function tooOldToConvert(
   const tool = toolIn({ home: options.home, confluent }, "features");
   return metadataLevel >= MIN_METADATA_LEVEL ? undefined : {
     evidence: "metadata.version is below 3.9",
-    unblock:
-      `run \`${tool} ${featuresVia} upgrade --feature metadata.version=${MIN_METADATA_LEVEL}\` on ${leader?.node}, ` +
-      "when all brokers run Kafka 3.9 or later",
+    unblock: advise({
+      once: "all brokers run Kafka 3.9 or later",
+      shell: `${tool} ${featuresVia} upgrade --feature metadata.version=${MIN_METADATA_LEVEL}`,
+      on: leader?.node,
+    }),
   };
 }
 
-function conversionAdvice(seen: Observation, options: KafkaKraftOptions): string {
+function conversionAdvice(seen: Observation, options: KafkaKraftOptions): AdviceText {
   const old = tooOldToConvert(seen, options);
-  const convert = options.convertStaticQuorum
-    ? "`quorate apply` makes the quorum dynamic"
-    : "set `convertStaticQuorum: true` under `options:`, which cannot be undone";
+  const convert: AdviceStep = options.convertStaticQuorum
+    ? { note: "`quorate apply` makes the quorum dynamic" }
+    : { set: "`convertStaticQuorum: true` under `options:`", which: "cannot be undone" };
   return old === undefined
-    ? `${convert}. That needs every voter healthy`
-    : `${old.evidence}, so first ${old.unblock}. Then ${convert}`;
+    ? advise(convert, ".", { note: "that needs every voter healthy" })
+    : advise({ note: `the cluster is too old: ${old.evidence}` }, "first", old.unblock, "then", convert);
 }
 
 type Repair = ChangeOf<"repairWiped" | "rebuild"> | ChangeOf<"replace"> & { readonly dead: true };
@@ -97,11 +102,16 @@ export function staticForbids(
     return ambiguousVoterDisk(change, seen) ?? duplicateBroker(change, seen, options);
   }
   if (change.case !== "add" && change.case !== "remove" && change.case !== "replace") return undefined;
-  const forCapacity = ". A broker that only adds capacity needs no vote, so leave it out of `members:`";
+  const forCapacity = advise(
+    { note: "a broker that only adds capacity needs no vote" },
+    ":",
+    { removeMember: "it" },
+  );
   const refusal = staticRefusal(
     "the quorum is static, so Kafka cannot change its voters",
-    conversionAdvice(seen, options) +
-      (change.case === "add" ? forCapacity : asLostHost(change, seen, options)),
+    change.case === "add"
+      ? advise(conversionAdvice(seen, options), forCapacity)
+      : advise(conversionAdvice(seen, options), "alternatively", asLostHost(change, seen, options)),
   );
   const onlyLacksOption = !options.convertStaticQuorum && tooOldToConvert(seen, options) === undefined;
   if (!onlyLacksOption) return refusal;
@@ -120,20 +130,22 @@ function asLostHost(
   change: ChangeOf<"remove" | "replace">,
   seen: Observation,
   options: KafkaKraftOptions,
-): string {
-  if (change.case !== "replace" || change.oldNode === undefined || seen.quorum.margin < 1) return "";
+): AdviceText | undefined {
+  if (change.case !== "replace" || change.oldNode === undefined || seen.quorum.margin < 1) return undefined;
   const { node, oldNode } = change;
   // A broker may have the only replica of a partition.
-  if (combinedOn(oldNode, seen)) return "";
+  if (combinedOn(oldNode, seen)) return undefined;
   // The voter must not be given up for a repair that would then be refused.
   const repair = { ...change, dead: true } as const;
   const isRepairable = unhealthyOthers(repair, seen).length === 0 && voterList(seen) !== undefined;
-  if (!isRepairable || !seen.nodes[node.name]?.reached) return "";
-  const freeId = otherIdInConfig(repair, options) === undefined
-    ? ""
-    : `delete ${node.name} from \`options.ids\`, and `;
-  return `. Or ${freeId}power off ${oldNode.name} for good, while all other voters are healthy. ` +
-    `\`quorate apply\` then checks ${node.name}, and says how it takes over that node.id`;
+  if (!isRepairable || !seen.nodes[node.name]?.reached) return undefined;
+  return advise(
+    otherIdInConfig(repair, options) && { unset: [node.name, "`options.ids`"] },
+    "and",
+    { powerOff: `${oldNode.name} for good, while all other voters are healthy` },
+    ".",
+    { note: `\`quorate apply\` then checks ${node.name}, and says how it takes over that node.id` },
+  );
 }
 
 const unhealthyOthers = ({ member }: Repair, seen: Observation): readonly Member[] =>
@@ -145,7 +157,7 @@ const possibleCandidates = (change: Repair, seen: Observation): readonly Objecti
     !seen.nodes[node]?.reached || seen.nodes[node].process === "no" ? [] : withRemedy(
       node,
       `and ${node} runs without following the leader, so ${change.node.name} could vote twice in one election`,
-      `repair or stop the controller on ${node} first`,
+      advise("first", { repair: "the controller", on: node }, "or", { stop: "it" }),
       { do: "unit", node, verb: "stop" },
     )
   );
@@ -174,7 +186,7 @@ function otherIdInConfig(
   return withRemedy(
     name,
     `so ${name} needs the node.id of ${memberText(member)}, but the config says ${ids[name]}`,
-    `delete ${name} from \`ids\` under \`options:\`; it then gets the id ${id}`,
+    advise({ unset: [name, "`ids` under `options:`"] }, { note: `it then gets the id ${id}` }),
     { do: "set", key: `options.ids.${name}`, value: id },
   );
 }
@@ -183,7 +195,7 @@ function unreadableList(seen: Observation, { config }: KafkaKraftOptions): Objec
   if (voterList(seen) !== undefined) return undefined;
   return staticRefusal(
     `the quorum is static, and the leader's controller.quorum.voters cannot be read from ${config}`,
-    "make the leader's host reachable, or put that key into its file",
+    advise({ reach: "the leader's host" }, "or", { add: ["that key", "its file"] }),
   );
 }
 
@@ -204,7 +216,10 @@ function ambiguousVoterDisk(
   return withRemedy(
     name,
     `and both ${name} and another node have the data of voter ${nodeIdIn(disk.memberId)}`,
-    `find out which host has the older data. If it is ${name}, stop the controller there`,
+    advise(
+      { findOut: "which host has the older data" },
+      { if: `it is ${name}`, stop: "the controller there" },
+    ),
     { do: "unit", node: name, verb: "stop" },
   );
 }
@@ -225,7 +240,7 @@ function duplicateBroker(
   return withRemedy(
     node.name,
     `and the broker on ${node.name} could vote under the same node.id as its successor`,
-    `run \`${command}\` on ${node.name}`,
+    advise({ shell: command, on: node.name }),
     { do: "run", node: node.name, command },
   );
 }
@@ -252,7 +267,7 @@ export function unconfirmedRepair(
   return {
     ...staticRefusal(
       `the quorum is static, so a repair lets ${node.name} vote as ${id} with an empty log. That needs an operator's confirmation`,
-      `if ${loss}, run \`quorate ${args.join(" ")}\`. Before that, ${conditions}`,
+      advise({ if: loss, run: args }, ".", { note: `that is safe only on these conditions: ${conditions}` }),
     ),
     preconditions: [],
     remedies: [{ do: "quorate", args }],

@@ -7,6 +7,7 @@
  * @module
  */
 import {
+  advise,
   type Asked,
   type Asks,
   type NodeFacts,
@@ -98,9 +99,14 @@ export function missingList(
     certainty: "proven",
     text:
       `the controller knows no voters: its data is that of a static quorum (kraft.version=0), and ${VOTERS} is not set`,
-    cure:
-      `put the former ${VOTERS}=ID@HOST:PORT,… back into ${options.config}, and restart the controller. ` +
-      "Bootstrap servers do not replace that list. Do not format anything",
+    cure: advise(
+      { restore: `the former ${VOTERS}=ID@HOST:PORT,…`, in: options.config },
+      "and",
+      { restart: "the controller" },
+      ".",
+      { note: "the bootstrap servers do not replace that list" },
+      { doNot: ["format", "anything"] },
+    ),
     effect: { does: "restarts" },
   }];
 }

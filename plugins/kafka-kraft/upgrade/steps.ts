@@ -5,7 +5,7 @@
  * @module
  */
 import * as q from "quorate";
-import { type HostNode, run, sh, step } from "quorate";
+import { advise, afterFailedUpgrade, type HostNode, run, sh, step } from "quorate";
 import { waitBroker } from "../broker/steps.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -22,9 +22,11 @@ export const upgradeOf = (service: string, options: KafkaKraftOptions, nodes: re
     // Kafka does not raise metadata.version beyond a registered controller's release.
     mayGiveUp: true,
     sources: options,
-    ifSilent: "start it with a class path that names each jar, as kafka-server-start.sh does",
-    ifFailed: (name) =>
-      `find the error with \`quorate journal\`. To retry the same version, run \`rm /var/lib/quorate/${service}/failed\` on ${name}`,
+    ifSilent: advise({
+      start: "it",
+      with: "a class path that names each jar, as kafka-server-start.sh does",
+    }),
+    ifFailed: (node) => afterFailedUpgrade(`/var/lib/quorate/${service}/failed`, node),
   }, nodes),
 });
 

@@ -6,6 +6,7 @@
 import {
   type Adopt,
   adoptWith,
+  advise,
   commonOptions,
   type Discovered,
   type FoundHost,
@@ -38,13 +39,27 @@ export const adoptZooKeeper: Adopt = adoptWith({
     `${launch.directories}\n${checkShell}\n${damage}\n${loginShell}\n${classPath}\n${stopped}\n${probe}`,
   unsupportedRelease,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
-  unread:
-    "fix the reported error. Quorate needs the four-letter word `srvr`, and permission to read /zookeeper/config",
+  unread: advise(
+    { fix: "the reported error" },
+    ".",
+    { note: "Quorate needs the four-letter word `srvr`, and permission to read /zookeeper/config" },
+  ),
   // Quorate changes nothing until the ensemble has a name, and for that all voters must serve (ensemble_name.ts).
-  rejoin:
-    "If the list of the others lacks such a server, run init without its host, and then add it to `members:`. " +
-    "Otherwise, once its data is aside, create `myid` and an empty version-2 in its data directory. " +
-    "Write the list of the others and db.autocreate=false into its zoo.cfg, and start it while the others serve. Then run init again",
+  rejoin: advise(
+    { if: "the list of the others lacks such a server", omitFlags: "--from for its host" },
+    "and",
+    { addMember: "that node" },
+    { note: "that edit comes after `init`" },
+    {
+      if: "the list has it, and its data is aside",
+      add: ["`myid` and an empty version-2", "its data directory"],
+    },
+    { write: ["the list of the others and db.autocreate=false", "its zoo.cfg"] },
+    "and",
+    { start: "it while the others serve" },
+    "then",
+    { again: "init" },
+  ),
   keepingSettings: { configureMembers: "false" },
   read,
 });

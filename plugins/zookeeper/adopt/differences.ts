@@ -3,7 +3,16 @@
  *
  * @module
  */
-import { followProcedure, isNowhere, obstacleOn, sameOn, type SetupProblem, type Wishes } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  followProcedure,
+  isNowhere,
+  obstacleOn,
+  sameOn,
+  type SetupProblem,
+  type Wishes,
+} from "quorate";
 import { isWildcard } from "../address.ts";
 import { sessionsAreLocal } from "../check/read.ts";
 import { PORTS } from "../forbids.ts";
@@ -12,9 +21,7 @@ import type { ServerHost } from "./server_hosts.ts";
 import { withRestart } from "./unsupported.ts";
 
 /** A value that must be the same on all hosts that report it, and the problem if it is not. */
-interface SharedValue extends SetupProblem {
-  valueOn(host: ServerHost): string | number | undefined;
-}
+type SharedValue = SetupProblem & { valueOn(host: ServerHost): string | number | undefined };
 
 export function differencesOf(
   hosts: readonly ServerHost[],
@@ -49,7 +56,11 @@ function unusableValues(
     problems.push(
       obstacle(
         "this server's peer address cannot be read",
-        "in zoo.cfg, check the server.N line for this server's id. The format is HOST:QUORUMPORT:ELECTIONPORT",
+        advise(
+          { check: "the server.N line for this server's id", in: "zoo.cfg" },
+          ".",
+          { note: "the format is HOST:QUORUMPORT:ELECTIONPORT" },
+        ),
       ),
     );
   } else if (isNowhere(peer.host) && !isWildcard(peer.host)) {
@@ -58,15 +69,17 @@ function unusableValues(
       host: name,
       comesFirst: true,
       evidence: `its own server.N line has the address ${peer.host}, which no other host can reach`,
-      ...withRestart("write the IP address of the host in that line"),
+      ...withRestart(advise({ set: "the IP address of the host", in: "that line" })),
     });
   }
   if (zk === undefined) return problems;
   if (peer !== undefined && (clientPort ?? givenOptions.clientPort) === undefined) {
-    problems.push(obstacle("its client port is unknown", "name it: --option clientPort=PORT"));
+    problems.push(obstacle("its client port is unknown", advise({ addFlags: "--option clientPort=PORT" })));
   }
   if ((zk.classPath ?? givenOptions.classPath) === undefined) {
-    problems.push(obstacle("its Java class path is unknown", "name it: --option classPath=/PATH/lib/*"));
+    problems.push(
+      obstacle("its Java class path is unknown", advise({ addFlags: "--option classPath=/PATH/lib/*" })),
+    );
   }
   return problems;
 }
@@ -85,7 +98,7 @@ const sharedValues = (first: FoundServer, givenOptions: Wishes): readonly Shared
     ...PORTS_DIFFER,
     valueOn: ({ zk }) => zk && (boundTo(zk) === undefined ? "all addresses" : "one address"),
     evidence: "only some servers have a bound client port, and a repair would bind it on the others, too",
-    ...withRestart("bind it on all servers or on none"),
+    ...withRestart(advise({ set: "that address on all servers or on none" })),
   },
   {
     kind: "stop",
@@ -105,7 +118,7 @@ const sharedValues = (first: FoundServer, givenOptions: Wishes): readonly Shared
   onAllOrNone(
     onlyByTls,
     "some servers accept clients without TLS, others do not",
-    "give all of them a clientPort, or none",
+    advise({ give: ["all of them", "a clientPort, or none"] }),
   ),
   onAllOrNone(hasDynamicList, "reconfigEnabled differs"),
   {
@@ -119,11 +132,16 @@ const sharedValues = (first: FoundServer, givenOptions: Wishes): readonly Shared
 function onAllOrNone(
   isSet: (zk: FoundServer) => boolean,
   evidence: string,
-  change = "set it on all of them or on none",
+  change = advise({ set: "it on all of them or on none" }),
 ): SharedValue {
   return { kind: "stop", valueOn: ({ zk }) => zk && String(isSet(zk)), evidence, ...withRestart(change) };
 }
 
-const linkAdvice = (option: string, path = "/PATH"): string =>
-  `options.${option} must be the same path on all servers: on each other host, make ${path} a symbolic link to the path ` +
-  `that the host uses, then add --option ${option}=${path}`;
+const linkAdvice = (option: string, path = "/PATH"): AdviceText =>
+  advise(
+    { note: `the path in options.${option} must be the same on all servers` },
+    ":",
+    { give: ["each other host", `a symbolic link ${path} to the path that it uses`] },
+    "then",
+    { addFlags: `--option ${option}=${path}` },
+  );

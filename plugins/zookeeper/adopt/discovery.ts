@@ -5,6 +5,7 @@
  * @module
  */
 import {
+  advise,
   type Asks,
   type Discovery,
   findProcess,
@@ -40,7 +41,7 @@ export const unsupportedRelease: NonNullable<Discovery["unsupportedRelease"]> = 
     : /^3\.[0-4]\.\d+/.exec(outputOf(asks[`release.${one.pid}`]) ?? "");
   return !release ? undefined : {
     evidence: `ZooKeeper ${release[0]} is not supported, because it does not report its list of servers`,
-    unblock: "upgrade to ZooKeeper 3.8 or 3.9 first",
+    unblock: advise({ upgrade: "to ZooKeeper 3.8 or 3.9 first" }),
   };
 };
 
@@ -61,7 +62,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundSe
   if (started === undefined) {
     return stop(
       `Quorate cannot read how ZooKeeper was started: ${lastLine(asks[`started.${pid}`]?.err)}`,
-      "log in as root, or as a user who may become root: --from USER@HOST",
+      advise({ logInAs: "root, or as a user who may become root: --from USER@HOST" }),
     );
   }
   const [config] = linesOf(answer("file"));
@@ -69,19 +70,27 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundSe
   if (answer("unmounted") !== undefined) {
     return stop(
       `${config} exists only inside the container, so a change to the list of servers would be lost with the container`,
-      "copy the folder of zoo.cfg to the host, and mount it with --volume in the unit. Do this on one server at a time",
+      advise(
+        { give: ["the host", "a copy of the folder of zoo.cfg"] },
+        "and",
+        { mount: "it with --volume in the unit, on one server at a time" },
+      ),
     );
   }
   if (!isPath(config) || !configText) {
     return stop(
       `zoo.cfg (${config ?? "not named on ZooKeeper's command line"}) cannot be read`,
-      "start ZooKeeper with the path of its config file as QuorumPeerMain's argument, and try again",
+      advise(
+        { start: "ZooKeeper", with: "the path of its config file as QuorumPeerMain's argument" },
+        "and",
+        { again: true },
+      ),
     );
   }
   if (hasUnit && asks[`unit.${pid}`]?.code) {
     return stop(
       `the settings of ${unit} cannot be read: ${lastLine(asks[`unit.${pid}`]?.err)}`,
-      `try again when \`systemctl show ${unit}\` answers`,
+      advise({ once: `\`systemctl show ${unit}\` answers`, again: true }),
     );
   }
   const { variables, words } = parseMemberStart(linesOf(started).join("\n"));

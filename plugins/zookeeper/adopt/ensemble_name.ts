@@ -4,6 +4,9 @@
  * @module
  */
 import {
+  advise,
+  adviseAll,
+  adviseOn,
   type Change,
   given,
   type HostNode,
@@ -56,18 +59,28 @@ export function beforeItsName(
     m.role !== "observer" && !serves(m) && !isAccounted(m) && !isGone(m)
   );
   const ifGone = unaccounted.every(isSilent)
-    ? `If the host is gone for good, and the serving ones have your data, keep it powered off, and set options.goneServers: { ${
-      [...seen.members.filter(isGone), ...unaccounted].map((m) => `${m.node}: "${m.id}"`).join(", ")
-    } }`
-    : "If a server is gone for good, keep it stopped, and remove it from the ensemble by hand, one server at a time";
+    ? advise(
+      { if: "the host is gone for good, and the serving ones have your data", keep: ["it", "powered off"] },
+      "and",
+      {
+        set: `options.goneServers: { ${
+          [...seen.members.filter(isGone), ...unaccounted].map((m) => `${m.node}: "${m.id}"`).join(", ")
+        } }`,
+      },
+    )
+    : advise(
+      { if: "a server is gone for good", keep: ["it", "stopped"] },
+      "and",
+      { unset: ["it", "the ensemble by hand, one server at a time"] },
+    );
   const cures = unaccounted.flatMap(({ node = "" }) =>
-    seen.nodes[node]?.notices.flatMap(({ cure }) => cure === undefined ? [] : `on ${node}: ${cure}. Then `) ??
+    seen.nodes[node]?.notices.flatMap(({ cure }) => cure === undefined ? [] : adviseOn(node, cure, ":")) ??
       []
   );
   const running = unaccounted.find(({ node = "" }) => seen.nodes[node]?.process === "yes")?.node;
   const toServe = running === undefined
-    ? `start ZooKeeper on each server that is not serving. ${ONLY_ON_OWN_DATA}`
-    : `ZooKeeper runs on ${running}: find out with \`quorate explain ${running}\` why it does not serve`;
+    ? advise({ start: "ZooKeeper", on: "each server that is not serving" }, ONLY_ON_OWN_DATA)
+    : advise({ note: `the server on ${running} runs, but does not serve` }, ":", { findCause: running });
   const latches = change.case === "repairConfig" && change.latchOnly;
   if (latches && unaccounted.length === 0) return undefined;
   return {
@@ -78,8 +91,13 @@ export function beforeItsName(
         ? ""
         : `; not known to be serving: ${unaccounted.map((m) => m.node ?? m.name).join(", ")}`),
     unblock: unaccounted.length === 0
-      ? "set the members list to the ensemble's current servers, and apply; after that, change the list"
-      : `${cures.join("")}${toServe}. ${ifGone}. Then apply`,
+      ? advise(
+        { set: "the members list to the ensemble's current servers" },
+        "and",
+        { run: "quorate apply" },
+        { note: "the list can change after that" },
+      )
+      : advise(adviseAll(cures), "then", toServe, ifGone, "then", { run: "quorate apply" }),
     reason: { kind: "unsupported", what: "unnamed", nodes: unaccounted.map((m) => m.node ?? m.name) },
     ...(unaccounted.length === 0
       ? { remedies: [{ do: "set", key: "members", value: voters(seen).flatMap((m) => m.node ?? []) }] }

@@ -36,7 +36,11 @@ class Notes {
     return this.servers.filter(({ zk }) => matches(zk)).map(({ name }) => name).join(", ");
   }
 
-  add(evidence: string, unblock: string, more?: Partial<SetupProblem>): void {
+  add(
+    evidence: string,
+    unblock: string,
+    more?: Partial<Omit<SetupProblem, "kind">> & { readonly kind?: "readOnly" },
+  ): void {
     this.all.push({ kind: "note", evidence, unblock, ...more });
   }
 
@@ -45,7 +49,7 @@ class Notes {
     matches: (zk: FoundServer) => boolean,
     evidence: (names: string) => string,
     unblock: string,
-    more?: Partial<SetupProblem>,
+    more?: Partial<Omit<SetupProblem, "kind">> & { readonly kind?: "readOnly" },
   ): void {
     const names = this.namesWhere(matches);
     if (names !== "") this.add(evidence(names), unblock, more);

@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { followProcedure, isPath, type SetupProblem, type Wishes } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  followProcedure,
+  isPath,
+  type SetupObstacle,
+  type SetupProblem,
+  type Wishes,
+} from "quorate";
 import {
   boundTo,
   type FoundServer,
@@ -22,21 +30,25 @@ import { rejoinSafely, standaloneRisk } from "../check/standalone.ts";
 import { hostIn, plainHost } from "../address.ts";
 
 /** Advice for a change that takes effect with a restart. */
-export const withRestart = (change: string): Pick<SetupProblem, "unblock" | "effect"> => ({
-  unblock: `${change}. That needs a restart`,
+export const withRestart = (change: AdviceText): Pick<SetupObstacle, "unblock" | "effect"> => ({
+  unblock: advise(change, ".", { note: "that needs a restart" }),
   effect: { does: "restarts" },
 });
 
-const stop = (evidence: string, change: string): SetupProblem => ({
+const stop = (evidence: string, change: AdviceText): SetupProblem => ({
   kind: "stop",
   evidence,
   ...withRestart(change),
 });
-const readOnly = (evidence: string, change: string): SetupProblem => ({
+const readOnly = (evidence: string, change: AdviceText): SetupProblem => ({
   ...stop(evidence, change),
   kind: "readOnly",
 });
-const noRestart = (evidence: string, unblock: string): SetupProblem => ({ kind: "stop", evidence, unblock });
+const noRestart = (evidence: string, unblock: AdviceText): SetupProblem => ({
+  kind: "stop",
+  evidence,
+  unblock,
+});
 
 /** Whether any of these servers is configured as the member of an ensemble. */
 export const isEnsemble = (all: readonly FoundServer[]): boolean =>
@@ -76,19 +88,23 @@ function directoryLimit(zk: FoundServer): SetupProblem | undefined {
   if (!isPath(dataDir)) {
     return noRestart(
       `dataDir in zoo.cfg is ${dataDir || "not set"}, and has to be an absolute path below /`,
-      "set dataDir to the full path of the data directory",
+      advise({ set: "dataDir to the full path of the data directory" }),
     );
   }
   if (!isPath(logs)) {
     return noRestart(
       `dataLogDir in zoo.cfg is ${logs}, and has to be an absolute path below /`,
-      "set dataLogDir to the full path of the transaction log directory",
+      advise({ set: "dataLogDir to the full path of the transaction log directory" }),
     );
   }
   if (logOpen !== undefined && logOpen !== logs && logOpen !== zk.configuredLogDir) {
     return stop(
       `its transaction logs are in ${logOpen}, but zoo.cfg says ${logs}. Quorate would miss the logs when it renames the data directories`,
-      `set dataLogDir=${logOpen} in zoo.cfg, and replace any symbolic link named version-2 with a real directory in ${logs}`,
+      advise(
+        { set: `dataLogDir=${logOpen}`, in: "zoo.cfg" },
+        "and",
+        { give: [logs, "a real directory named version-2 instead of any symbolic link"] },
+      ),
     );
   }
   if (isNested) {
@@ -105,9 +121,13 @@ function unusedDynamicFile(zk: FoundServer): SetupProblem | undefined {
   if (!isTrue(settings.reconfigEnabled) && settings.dynamicConfigFile !== undefined) {
     return stop(
       `its list of servers is in ${settings.dynamicConfigFile}, but ZooKeeper updates that file only with reconfigEnabled=true`,
-      `write the servers and clientPort into zoo.cfg itself and remove dynamicConfigFile${
-        hasOwnWildcard(zk) ? "" : ", or set reconfigEnabled=true"
-      }`,
+      advise(
+        { write: ["the servers and clientPort", "zoo.cfg itself"] },
+        "and",
+        { removeSetting: "dynamicConfigFile" },
+        "alternatively",
+        !hasOwnWildcard(zk) && { set: "reconfigEnabled=true" },
+      ),
     );
   }
   return undefined;
@@ -121,12 +141,19 @@ function ownLineLimit(zk: FoundServer): SetupProblem | undefined {
       list.length === 0
         ? "it is a standalone server: zoo.cfg lists no servers"
         : `its own id (${myid ?? "there is no myid"}) is not in its list of servers`,
-      "list all servers of the ensemble in this server's zoo.cfg, including this server itself, and write its id into myid",
+      advise(
+        { add: ["all servers of the ensemble", "this server's zoo.cfg, including this server itself"] },
+        "and",
+        { write: ["its id", "myid"] },
+      ),
     );
   }
   if (/:observer(;|$)/.test(own)) {
     // If peerType says otherwise, ZooKeeper uses the list (QuorumPeerConfig.setupPeerType).
-    return noRestart("it is an observer, which has no vote", "use the host of a voter: --from HOST");
+    return noRestart(
+      "it is an observer, which has no vote",
+      advise({ use: "the host of a voter: --from HOST" }),
+    );
   }
   return undefined;
 }
@@ -137,18 +164,24 @@ function clientPortLimit(zk: FoundServer): SetupProblem | undefined {
   if (clientPortOf(undefined, zk) === undefined) {
     const mayBeInMissingLine = own === undefined && zk.list.some((line) => line.includes(";"));
     if (mayBeInMissingLine) return undefined;
-    return stop("it has no port for clients", "set clientPort or secureClientPort in its zoo.cfg");
+    return stop(
+      "it has no port for clients",
+      advise({ set: "clientPort or secureClientPort", in: "its zoo.cfg" }),
+    );
   }
   if (listens !== undefined && own !== undefined && listens !== plainHost(hostIn(own))) {
     return readOnly(
       `it serves clients only at ${listens}. That is not the address in its server.N line, so Quorate cannot reach this server from the other servers`,
-      "make the server listen on the address of its server.N line, or on all addresses. To do so, change clientPortAddress, or the client address at the end of the server.N line",
+      advise({
+        correct: "clientPortAddress, or the client address at the end of the server.N line",
+        soThat: "the server listens on the address of its server.N line, or on all addresses",
+      }),
     );
   }
   if (listens !== undefined && onlyByTls(zk)) {
     return readOnly(
       `its TLS port is bound to ${listens}, and Quorate has not been tested with a TLS port that is bound to one address`,
-      "remove secureClientPortAddress",
+      advise({ removeSetting: "secureClientPortAddress" }),
     );
   }
   return undefined;
@@ -161,14 +194,19 @@ function clientTlsLimit(zk: FoundServer): SetupProblem | undefined {
       `clients need TLS with a certificate, and ssl.keyStore.location in zoo.cfg names no file that openssl can read without a password: ${
         settings["ssl.keyStore.location"] ?? "it is not set there"
       }`,
-      "write the key and its certificate into a PEM file, and set its path in zoo.cfg. Alternatively, also set a clientPort, and restrict access to that port " +
-        "with a firewall",
+      advise(
+        { write: ["the key and its certificate", "a PEM file"] },
+        "and",
+        { set: "its path", in: "zoo.cfg" },
+        "alternatively",
+        { set: "a clientPort too, behind a firewall that restricts access to that port" },
+      ),
     );
   }
   if (onlyByTls(zk) && settings["ssl.trustStore.location"] === undefined) {
     return noRestart(
       "clients need TLS, and zoo.cfg has no ssl.trustStore.location, so Quorate cannot verify the servers",
-      "set ssl.trustStore.location in zoo.cfg to a file with the servers' CA",
+      advise({ set: "ssl.trustStore.location in zoo.cfg to a file with the servers' CA" }),
     );
   }
   return undefined;
@@ -197,7 +235,13 @@ function outsideOfList(zk: FoundServer, all: readonly FoundServer[]): SetupProbl
   if (zk.runsStandalone) {
     return noRestart(
       `it runs as a standalone server: ${standaloneRisk(config, lines)}`,
-      `${rejoinSafely(zk.unit)}. Both need a config: run init again once the lists are right`,
+      advise(
+        rejoinSafely(zk.unit),
+        ".",
+        { note: "each of these commands needs a config" },
+        ":",
+        { once: "the lists are right", again: "init" },
+      ),
     );
   }
   // If two lines have the same `server.N` key, that key does not identify this host.
@@ -213,21 +257,30 @@ function outsideOfList(zk: FoundServer, all: readonly FoundServer[]): SetupProbl
   const problem = noRestart(
     text,
     mayOutvote
-      ? `${cure}. It has no data of the ensemble, and could outvote the others: start it only while they have a quorum`
-      : `${cure}, and ${zk.isStopped ? "start" : "restart"} ZooKeeper there`,
+      ? advise(
+        cure,
+        ".",
+        { note: "it has no data of the ensemble, and could outvote the others" },
+        ":",
+        { start: "it only while they have a quorum" },
+      )
+      : advise(cure, "and", zk.isStopped ? { start: "ZooKeeper there" } : { restart: "ZooKeeper there" }),
   );
   return zk.isStopped ? problem : { ...problem, effect: { does: "restarts" } };
 }
 
 /** Why Quorate could not log in as clients have to, and what to do. */
 function lockedOut(zk: FoundServer, { clientSasl }: Wishes): SetupProblem | undefined {
-  const byHand =
-    "protect znodes by their ACLs instead, and remove sessionRequireClientSASLAuth and enforce.auth.enabled";
+  const byHand = advise(
+    { use: "ACLs to protect the znodes instead" },
+    "and",
+    { unset: ["sessionRequireClientSASLAuth and enforce.auth.enabled", "zoo.cfg"] },
+  );
   if (zk.logins.length === 0) return undefined;
   if (!needsLogin(zk)) {
     return stop(
       `clients must authenticate with ${zk.logins.join(" or ")}, but Quorate can only log in with SASL`,
-      `add sasl to enforce.auth.schemes; or ${byHand}`,
+      advise({ add: ["sasl", "enforce.auth.schemes"] }, "or", byHand),
     );
   }
   if (zk.jaas?.server?.endsWith("Krb5LoginModule")) {
@@ -242,8 +295,18 @@ function lockedOut(zk: FoundServer, { clientSasl }: Wishes): SetupProblem | unde
         ? "java.security.auth.login.config names no file"
         : `${zk.jaas.path} has no section Client`
     } with a user for Quorate`,
-    "on each host, create a JAAS file with the credentials of a user from the Server section: `Client { org.apache.zookeeper.server.auth.DigestLoginModule " +
-      'required username="NAME" password="PASSWORD"; };`. Pass the file with --option clientSasl=/PATH. No server has to be restarted',
+    advise(
+      {
+        give: [
+          "each host",
+          "a JAAS file with the credentials of a user from the Server section: `Client { org.apache.zookeeper.server.auth.DigestLoginModule " +
+          'required username="NAME" password="PASSWORD"; };`',
+        ],
+      },
+      { addFlags: "--option clientSasl=/PATH" },
+      ".",
+      { note: "no server has to be restarted" },
+    ),
   );
 }
 
@@ -265,15 +328,28 @@ const hasPlainKey = ({ settings }: FoundServer): boolean =>
 const standalone = ({ settings, config, list }: FoundServer): SetupProblem => ({
   kind: "stop",
   evidence: `it is a standalone server: zoo.cfg lists no ${list.length > 0 ? "other " : ""}servers`,
-  unblock:
-    `make it an ensemble of one server; Quorate can then add others. Write 1 into ${
-      trimmed(settings.dataDir ?? "DATADIR")
-    }/myid. Add the lines server.1=ADDRESS:2888:3888 (with this host's address), standaloneEnabled=false and reconfigEnabled=true ` +
-    `to ${config}${
-      settings.initLimit && settings.syncLimit ? "" : ", with initLimit=10 and syncLimit=5"
-    }. List no other server, because servers without data could outvote this one. Let the server's user write to that ` +
-    'file and its folder, and make a super user, also in the units of future members (docs/zookeeper.md, "A super user"). Restart ZooKeeper once; clients wait a few ' +
-    "seconds. Then run init again with --option auth=/etc/zookeeper/super",
+  unblock: advise(
+    { note: "it has to become an ensemble of one server; Quorate can then add others" },
+    { write: ["1", `${trimmed(settings.dataDir ?? "DATADIR")}/myid`] },
+    {
+      add: [
+        "the lines server.1=ADDRESS:2888:3888 (with this host's address), standaloneEnabled=false and reconfigEnabled=true",
+        config,
+      ],
+      with: settings.initLimit && settings.syncLimit ? undefined : "initLimit=10 and syncLimit=5",
+    },
+    ".",
+    { note: "no other server may be listed, because servers without data could outvote this one" },
+    { make: ["that file and its folder", "writable"], soThat: "the server's user can change them" },
+    {
+      to: "make a super user, also in the units of future members",
+      manual: ["zookeeper.md", "A super user"],
+    },
+    { restart: "ZooKeeper once" },
+    { note: "the clients wait a few seconds" },
+    "then",
+    { again: "init", with: "--option auth=/etc/zookeeper/super" },
+  ),
 });
 
 const isInside = (inner: string, outer: string): boolean => inner.startsWith(`${trimmed(outer)}/`);

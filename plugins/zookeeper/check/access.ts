@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { type Asks, oneAtATime, outputOf, type ServiceView, type Tri } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  type Asks,
+  oneAtATime,
+  outputOf,
+  type ServiceView,
+  type Tri,
+} from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
 
@@ -31,41 +39,51 @@ function leaderlessOf(asks: Asks): Tri {
 export const otherPortIn = (asks: Asks): string | undefined =>
   asks["other-srvr"] && /:(\d+) /.exec(outputOf(asks["other-endpoint"]) ?? "")?.[1];
 
-const setAdvice = (option: string, value: string): string =>
-  `set options.${option} to ${value} (with --from: --option ${option}=${value})`;
+const setAdvice = (option: string, value: string): AdviceText =>
+  advise({ set: `options.${option} to ${value} (with --from: --option ${option}=${value})` });
 
 /** What the operator must do so that Quorate can query the server. Undefined if the server answers, or may hang. */
-function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptions): string | undefined {
+function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptions): AdviceText | undefined {
   const { srvr, read } = asks;
   const port = otherPortIn(asks);
   if (port !== undefined) return setAdvice("clientPort", port);
   if (srvr === undefined || srvr.code === "timedOut") return undefined;
   if (srvr.code === NOT_EXECUTABLE || srvr.code === COMMAND_NOT_FOUND) {
-    return `install ${clientTls ? "openssl" : "bash"}`;
+    return advise({ install: clientTls ? "openssl" : "bash" });
   }
   if (srvr.out.includes("not in the whitelist")) {
-    return `add srvr to 4lw.commands.whitelist in ${config}, and restart ${oneAtATime()}`;
+    return advise({ add: ["srvr", "4lw.commands.whitelist"], in: config }, "and", { restart: oneAtATime() });
   }
   if (read?.code === NO_LOGIN) {
-    return `put a login that the servers accept into the Client section of ${clientSasl}`;
+    return advise({ add: ["a login that the servers accept", `the Client section of ${clientSasl}`] });
   }
   const settings = outputOf(asks.config) ?? "";
   const hasAnswered = read !== undefined && read.code !== "timedOut";
   if (hasAnswered && clientSasl === undefined && NEEDS_LOGIN.test(settings)) {
-    return `write a JAAS file with a Client section on each host, and ${setAdvice("clientSasl", "/PATH")}`;
+    return advise(
+      { give: ["each host", "a JAAS file with a Client section"] },
+      "and",
+      setAdvice("clientSasl", "/PATH"),
+    );
   }
   if (leaderlessOf(asks) !== "unknown") return undefined;
   // The port has a listener, and the kernel accepts connections even for a server that hangs. So a refused
   // connection points to a firewall.
   if (srvr.err.includes("Connection refused")) {
-    return "let the host's firewall accept its own connections to the client port";
+    return advise({ open: "the client port in the host's firewall for its own connections" });
   }
   if (clientTls) {
-    return `check options.clientTls, and that ssl.trustStore.location and ssl.keyStore.location in ${config} name ` +
-      "the server's CA, and a certificate that the server accepts";
+    return advise({
+      check:
+        `options.clientTls, and that ssl.trustStore.location and ssl.keyStore.location in ${config} name ` +
+        "the server's CA, and a certificate that the server accepts",
+    });
   }
   return /^\s*secureClientPort\b/m.test(settings)
-    ? `if options.clientPort is the server's secureClientPort, ${setAdvice("clientTls", "true")}`
+    ? advise({
+      if: "options.clientPort is the server's secureClientPort",
+      do: setAdvice("clientTls", "true"),
+    })
     : undefined;
 }
 

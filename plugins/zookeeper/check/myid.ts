@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Asks, type HostNode, linesOf, type Notice, outputOf } from "quorate";
+import { type AdviceText, advise, type Asks, type HostNode, linesOf, type Notice, outputOf } from "quorate";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { hasWildcard, listedIn, ownId } from "../settings/wildcard_address.ts";
 
@@ -23,14 +23,18 @@ interface Ids {
 }
 
 /** The mismatch, and the change that removes it. Without a latch, nothing proves that the list is right. */
-export function idMismatch({ dataDir, found, listed }: Ids): Record<"text" | "cure", string> {
+export function idMismatch(
+  { dataDir, found, listed }: Ids,
+): { readonly text: string; readonly cure: AdviceText } {
   const content = found === undefined ? "is missing or holds no id" : `has the id ${found}`;
-  const alternative = found === undefined
-    ? ""
-    : ` (or, if ${found} is right, correct the list on all servers)`;
+
   return {
     text: `${dataDir}/myid ${content}, but the list of servers has this host as server.${listed}`,
-    cure: `write ${listed} into ${dataDir}/myid${alternative}`,
+    cure: advise(
+      { write: [listed, `${dataDir}/myid`] },
+      "or",
+      found !== undefined && { if: `${found} is right`, correct: "the list on all servers" },
+    ),
   };
 }
 
@@ -40,8 +44,11 @@ export function idMismatch({ dataDir, found, listed }: Ids): Record<"text" | "cu
  */
 export const hasSynchronized = (epochs = ""): boolean => / [1-9]\d*$/m.test(epochs);
 
-const MAY_OUTVOTE = ". Its data has never been in a quorum, and could outvote the others: " +
-  "unless the ensemble is new, do that only while they have a quorum";
+const MAY_OUTVOTE = advise(
+  { note: "its data has never been in a quorum, and could outvote the others" },
+  ":",
+  { unless: "the ensemble is new", note: "that is safe only while they have a quorum" },
+);
 
 /** `serves`: the server is part of a working ensemble, so only its next start is at risk. */
 export function idNotices(
@@ -58,14 +65,14 @@ export function idNotices(
   const needsCorrection = isListedUnderOtherId && !serves && hasMemberData(asks);
   const mismatch = needsCorrection ? explainMismatch({ dataDir, found, listed }, latched) : undefined;
   if (mismatch !== undefined) {
-    const restart = asks.port === undefined ? "" : ", and restart ZooKeeper";
-    const risk = hasSynchronized(outputOf(asks.epochs)) ? "" : MAY_OUTVOTE;
+    const restart = asks.port !== undefined && advise({ restart: "ZooKeeper" });
+    const risk = !hasSynchronized(outputOf(asks.epochs)) && MAY_OUTVOTE;
     return [{
       code: "identity",
       certainty: "probable",
       text: mismatch.text,
-      cure: mismatch.cure + restart + risk,
-      ...restart !== "" && { effect: { does: "restarts" } },
+      cure: advise(mismatch.cure, "and", restart, risk),
+      ...restart !== false && { effect: { does: "restarts" } },
     }];
   }
   if (latched === undefined || found === undefined || found === latched) return [];
@@ -86,13 +93,17 @@ function explainMismatch(ids: Ids, latched: string | undefined): ReturnType<type
   if (latched === listed) {
     return {
       text,
-      cure: `write ${listed} into ${dataDir}/myid, unless the data is a copy of another server's`,
+      cure: advise({ unless: "the data is a copy of another server's", write: [listed, `${dataDir}/myid`] }),
     };
   }
   if (latched !== found) return undefined;
   return {
     text: `${text}: change that key back to server.${found} on all servers`,
-    cure: `keep myid, and rename server.${listed} to server.${found} in the list of every server`,
+    cure: advise(
+      { note: "the id in myid is right" },
+      ":",
+      { set: `server.${found} instead of server.${listed}`, in: "the list of every server" },
+    ),
   };
 }
 

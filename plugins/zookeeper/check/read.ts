@@ -5,6 +5,7 @@
  * @module
  */
 import {
+  advise,
   type Asked,
   type Asks,
   followProcedure,
@@ -285,8 +286,10 @@ function localOf(asks: Asks): Tri {
 export const LOCAL = {
   evidence:
     "with local sessions, a server opens sessions without the leader, so a session does not prove that there is a quorum",
-  change:
-    'add localSessionsEnabled: "true" to options.settings, so that Quorate proves the quorum by a write',
+  change: advise({
+    add: ['localSessionsEnabled: "true"', "options.settings"],
+    soThat: "Quorate proves the quorum by a write",
+  }),
 } as const;
 export const sessionsAreLocal = (settings: Settings): boolean => isTrue(settings?.localSessionsEnabled);
 
@@ -350,7 +353,7 @@ function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly No
     text:
       `ZooKeeper has its log in ${used}, but options.dataLogDir is ${dataLogDir}: correct the option, or ` +
       followProcedure("move-data", `from ${used}/version-2 to ${dataLogDir}/version-2`),
-    effect: { does: "restarts", otherwise: "correct options.dataLogDir" },
+    effect: { does: "restarts", otherwise: advise({ correct: "options.dataLogDir" }) },
   }];
 }
 

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Asks, type NodeReading, type Notice, outputOf } from "quorate";
+import { advise, type Asks, type NodeReading, type Notice, outputOf } from "quorate";
 
 /** Since 3.6, a follower logs this when it loses its leader: `Was connected for 20013ms. Sync state: false`. */
 const DISCONNECTED = /Was connected for (\d+)ms\. Sync state: (true|false)/g;
@@ -56,8 +56,12 @@ function slowSyncNotice(ticks: number, limitMs: number): Notice {
     certainty: "probable",
     text:
       `a leader is elected, but this server does not finish synchronizing with it within initLimit (${ticks} ticks, ${seconds} s), and then starts over`,
-    cure:
-      `the synchronization needs more time. Set initLimit=${advisedTicks} in the zoo.cfg of every server, and restart those that ` +
-      `do not serve. Set initLimit: "${advisedTicks}" under options.settings too, or apply reverts it`,
+    cure: advise(
+      { note: "the synchronization needs more time" },
+      { set: `initLimit=${advisedTicks}`, in: "the zoo.cfg of every server" },
+      "and",
+      { restart: "those that do not serve" },
+      { set: `initLimit: "${advisedTicks}" under options.settings too, or apply reverts it` },
+    ),
   };
 }

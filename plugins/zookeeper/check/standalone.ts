@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Asks, decide, followProcedure, linesOf, type Notice, outputOf } from "quorate";
+import { type AdviceText, advise, type Asks, decide, linesOf, type Notice, outputOf } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 
 /** The exit code of `zk_read_member` at a standalone server. */
@@ -37,22 +37,42 @@ function standaloneCause(config: string, lines: readonly string[]): string {
  * The disk of a stopped server does not always show that it ran standalone. So the other histories are moved aside before the lists are
  * corrected: otherwise the next check could take them for copies of one history, and advise starting them.
  */
-export const rejoinSafely = (unit: string): string =>
+export const rejoinSafely = (unit: string): AdviceText =>
   decide(
-    `stop the clients, note the zxids that \`srvr\` reports, and run \`systemctl disable --now ${unit}\`. ` +
-      "Quorate cannot always see this fault on a stopped server, so decide now",
+    advise(
+      { stop: "the clients" },
+      ",",
+      { check: "the zxids that `srvr` reports" },
+      "and",
+      { shell: `systemctl disable --now ${unit}` },
+      ".",
+      { note: "Quorate cannot always see this fault on a stopped server, so the decision is due now" },
+    ),
     OTHER_HISTORIES,
-    ["the others have a quorum", "correct the list, and run `quorate rebuild SERVICE NODE`"],
+    [
+      "the others have a quorum",
+      advise({ correct: "the list" }, "and", { run: "quorate rebuild SERVICE NODE" }),
+    ],
     [
       "they have had none, and no client has opened a session on any server meanwhile",
-      "list each server under its own id in zoo.cfg, and enable and start the unit",
+      advise(
+        { give: ["each server", "its own id in zoo.cfg"] },
+        ",",
+        { enable: "the unit" },
+        "and",
+        { start: "it" },
+      ),
     ],
     [
       "a client has",
-      `choose one NODE, and ${
-        followProcedure("move-data-aside", "for the dataDir and dataLogDir of all other servers")
-      }. ` +
-      "Only then correct the lists, and run `quorate recover SERVICE --from NODE`",
+      advise(
+        { choose: "one NODE" },
+        "and",
+        { procedure: ["move-data-aside", "for the dataDir and dataLogDir of all other servers"] },
+        { onlyIf: "that is done", correct: "the lists" },
+        "and",
+        { run: "quorate recover SERVICE --from NODE" },
+      ),
     ],
   ).unblock;
 

@@ -5,6 +5,7 @@
  */
 import {
   type Adopt,
+  advise,
   alsoInContainers,
   type Binding,
   type Change,
@@ -61,8 +62,13 @@ function unverified(change: Change): Refusal | undefined {
   return {
     rule: "S22",
     evidence: `this kind of change (${change.case}) is not verified for ZooKeeper in containers: ${LIMIT}`,
-    unblock:
-      `make this change by hand, then update the config to match. Restart ${oneAtATime()}. ${CHANGING_MEMBERS}`,
+    unblock: advise(
+      { note: "this change has to be made by hand" },
+      "then",
+      { correct: "the config to match" },
+      { restart: oneAtATime() },
+      CHANGING_MEMBERS,
+    ),
     effect: { does: "restarts" },
     reason: { kind: "unsupported", what: "container" },
     preconditions: [{ kind: "changedByHand", what: "container" }],

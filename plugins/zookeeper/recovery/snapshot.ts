@@ -5,6 +5,7 @@
  * @module
  */
 import {
+  advise,
   type NodeFacts,
   type Refusal,
   type SnapshotBytes,
@@ -151,7 +152,11 @@ export function cannotRestore(
   return {
     rule: "S22",
     evidence: `the snapshot is from ZooKeeper ${version}, and ${node} has the older ${installed}`,
-    unblock: `install ZooKeeper ${version} on the nodes, or choose an older snapshot (see quorate snapshots)`,
+    unblock: advise(
+      { install: `ZooKeeper ${version}`, on: "the nodes" },
+      "or",
+      { choose: "an older snapshot (see quorate snapshots)" },
+    ),
     reason: { kind: "unsupported", what: "snapshotNewer", node },
     preconditions: [{ kind: "installed", version }],
   };

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change, Observation, Refusal } from "quorate";
+import { advise, type Change, type Observation, type Refusal } from "quorate";
 
 const VERIFIED: readonly string[] = ["3.8", "3.9", "3.10"];
 
@@ -22,8 +22,12 @@ export function unverifiedForbids(change: Change, seen: Observation): Refusal | 
     evidence: `${node} has ZooKeeper ${version}, but the recover command is verified only for ${
       verifiedText("and")
     }`,
-    unblock: `install ZooKeeper ${verifiedText("or")} on the members and run the command again. To stay on ` +
-      `${version}, see "Other releases" in docs/zookeeper.md`,
+    unblock: advise(
+      { install: `ZooKeeper ${verifiedText("or")}`, on: "the members" },
+      "and",
+      { again: true },
+      { to: `stay on ${version}`, manual: ["zookeeper.md", "Other releases"] },
+    ),
     reason: { kind: "unsupported", what: "unproven", node, version },
     preconditions: [{ kind: "installed", version: VERIFIED.at(-1) }],
   };

@@ -4,8 +4,9 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   type Change,
-  CHANGING_MEMBERS,
   type HostNode,
   memberOn,
   type Observation,
@@ -15,6 +16,7 @@ import {
 import { isTrue } from "../check/member_list.ts";
 import { detailsOf } from "../details.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
+import { CHANGE_BY_HAND } from "../manual_advice.ts";
 import { restartsByHand } from "../restart_advice.ts";
 import { bySasl, cutOff } from "./quorum_tls.ts";
 import { zookeeperWrites } from "./steps.ts";
@@ -41,13 +43,18 @@ export function joinSettingsForbid(
   if (isStatic(options) && present.dynamicConfigFile !== undefined) {
     const evidence =
       `zoo.cfg on ${name} has dynamicConfigFile, but a static ensemble lists its servers in zoo.cfg`;
-    return refusal(name, "dynamicConfigFile", evidence, `delete that line in ${options.config} on ${name}`);
+    return refusal(
+      name,
+      "dynamicConfigFile",
+      evidence,
+      advise({ unset: ["that line", options.config], on: name }),
+    );
   }
   const next = { ...present, ...zookeeperWrites(change, change.node, { seen, nodes, options }) };
   return mismatchForbids(name, next, seen);
 }
 
-const refusal = (node: string, setting: string, evidence: string, unblock: string): Refusal => ({
+const refusal = (node: string, setting: string, evidence: string, unblock: AdviceText): Refusal => ({
   rule: "S22",
   evidence,
   unblock,
@@ -65,8 +72,14 @@ function ownListForbids(name: string, seen: Observation): Refusal | undefined {
     name,
     "server.N",
     `the list of servers on ${name} has only one line server.N, so ${name} would accept writes on its own`,
-    `if ZooKeeper has never been started with that list, give ${name} the list of the other servers. Otherwise ` +
-      `run \`quorate rebuild ${seen.service} ${name}\``,
+    advise(
+      {
+        if: "ZooKeeper has never been started with that list",
+        give: [name, "the list of the other servers"],
+      },
+      "otherwise",
+      { run: `quorate rebuild ${seen.service} ${name}` },
+    ),
   );
 }
 
@@ -87,7 +100,10 @@ function mismatchForbids(
     name,
     setting,
     `${name} could not talk to ${other}, because their settings ${setting} would differ`,
-    `copy the settings for TLS and SASL between servers from ${other}, into options.settings or into zoo.cfg on ${name}`,
+    advise({
+      add: [`the settings for TLS and SASL between servers from ${other}`, "options.settings, or to zoo.cfg"],
+      on: name,
+    }),
   );
 }
 
@@ -107,7 +123,7 @@ function oracleForbids(
   if (node === undefined) return undefined;
   const evidence =
     `${node} has oraclePath, with which one of two servers could become a second leader during this change`;
-  const unblock = "delete oraclePath in every zoo.cfg, which needs a restart";
+  const unblock = advise({ unset: ["oraclePath", "every zoo.cfg"], which: "needs a restart" });
   return { ...refusal(node, "oraclePath", evidence, unblock), effect: restartsByHand() };
 }
 
@@ -126,6 +142,6 @@ function kerberosForbids(name: string, seen: Observation): Refusal | undefined {
     PRINCIPAL,
     `${node} has a Kerberos principal for each host (${PRINCIPAL}), so it would reject ${name} until it is ` +
       `restarted with a list that has ${name}`,
-    `change the members of this ensemble by hand. ${CHANGING_MEMBERS}`,
+    CHANGE_BY_HAND,
   );
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change, Observation, Refusal } from "quorate";
+import { advise, type Change, type Observation, type Refusal } from "quorate";
 import { detailsOf } from "../details.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 
@@ -12,8 +12,13 @@ export const hasTlsPort = (serverLine: string): boolean => /;[^;]*;\s*\S/.test(s
 
 export const LISTED_TLS_PORT = {
   evidence: "its server.N line has a TLS port, which Quorate would omit when it writes the list of servers",
-  unblock: "remove the TLS port from each server.N line (with `reconfig` in a dynamic ensemble), then set " +
-    "secureClientPort in that server's zoo.cfg, and restart it. Do this on one server at a time, while all others serve",
+  unblock: advise(
+    { unset: ["the TLS port", "each server.N line (with `reconfig` in a dynamic ensemble)"] },
+    "then",
+    { set: "secureClientPort", in: "that server's zoo.cfg" },
+    "and",
+    { restart: "it, one server at a time, while all others serve" },
+  ),
 } as const;
 
 /** Refuses a change that would write a list without the TLS ports (S22). */
@@ -50,7 +55,7 @@ function recoveryForbids(options: ZooKeeperOptions, seen: Observation): Refusal 
   return {
     rule: "S22",
     evidence: `${node}: ${LISTED_TLS_PORT.evidence}`,
-    unblock: "set secureClientPort to that port under options.settings, and run the command again",
+    unblock: advise({ set: "secureClientPort to that port under options.settings" }, "and", { again: true }),
     reason: { kind: "unsupported", what: "tlsPortInList", node },
     preconditions: [{ kind: "configured", key: "options.settings.secureClientPort" }],
   };

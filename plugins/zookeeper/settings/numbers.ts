@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Refusal } from "quorate";
+import { advise, type Refusal } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 
 /** Each key with its unit (QuorumPeerConfig). */
@@ -50,7 +50,9 @@ export function numbersForbid(
   return {
     rule: "S22",
     evidence: `ZooKeeper does not start with ${key}=${value}`,
-    unblock: `set options.settings.${key} to a whole number of ${UNITS.get(key)}, without a unit`,
+    unblock: advise({
+      set: `options.settings.${key} to a whole number of ${UNITS.get(key)}, without a unit`,
+    }),
     reason: { kind: "unsupported", what: "settingNotPlain", setting: key },
     preconditions: [{ kind: "configured", key: `options.settings.${key}` }],
   };

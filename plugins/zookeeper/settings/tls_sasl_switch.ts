@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Change, Observation, Refusal } from "quorate";
+import { advise, type Change, type Observation, type Refusal } from "quorate";
 import { bySasl, cutOff, unseenVoter } from "./quorum_tls.ts";
 import { detailsOf } from "../details.ts";
 
@@ -25,9 +25,14 @@ export function switchedAtOnce(
       rule: "S22",
       evidence:
         `with these settings ${node.name} could not talk to ${cutOffBySasl}: only one of them would use SASL`,
-      unblock:
-        "turn SASL on in three applies. In each apply, set one more of these settings to true, in this order: quorum.auth.enableSasl, " +
-        "quorum.auth.learnerRequireSasl, quorum.auth.serverRequireSasl. To turn SASL off, use the opposite order",
+      unblock: advise(
+        {
+          to: "turn SASL on",
+          set: "one more of these settings to true in each of three applies, in this order: " +
+            "quorum.auth.enableSasl, quorum.auth.learnerRequireSasl, quorum.auth.serverRequireSasl",
+        },
+        { to: "turn SASL off", use: "the opposite order" },
+      ),
       reason: { kind: "unsupported", what: "saslAtOnce", node: node.name },
       preconditions: [{ kind: "configured", key: "options.settings" }],
     };
@@ -41,7 +46,11 @@ export function switchedAtOnce(
         rule: "S22",
         evidence:
           `zoo.cfg on ${name} is missing or has no dataDir, so it is unknown whether ${name} uses TLS`,
-        unblock: `write zoo.cfg on ${name} by hand, with the settings of the running server, and apply again`,
+        unblock: advise(
+          { give: [name, "a zoo.cfg"], with: "the settings of the running server" },
+          "and",
+          { again: "apply" },
+        ),
         reason: { kind: "unsupported", what: "configLost", node: name },
         preconditions: [{ kind: "hostSetting", node: name, setting: "dataDir" }],
       };
@@ -49,7 +58,7 @@ export function switchedAtOnce(
     return {
       rule: "S24",
       evidence: `${name} cannot be asked whether it uses TLS, and all servers must switch together`,
-      unblock: `bring ${name} back, or put its host under nodes:`,
+      unblock: advise({ bringBack: name }, "or", { listHost: "its host" }),
       reason: { kind: "memberSilent", member: silent.id, node: silent.node },
     };
   }
@@ -58,9 +67,14 @@ export function switchedAtOnce(
     rule: "S22",
     evidence:
       `with these settings ${node.name} could not talk to ${cutOffByTls}: one of them would use TLS, and the other would not`,
-    unblock:
-      'under options.settings, set both sslQuorum: "true" and portUnification: "false" (or both to "false" ' +
-      "to turn TLS off). Quorate then switches all servers over in rounds",
+    unblock: advise(
+      {
+        set:
+          'both sslQuorum: "true" and portUnification: "false" under options.settings (or both to "false" to turn TLS off)',
+      },
+      ".",
+      { note: "Quorate then switches all servers over in rounds" },
+    ),
     reason: { kind: "unsupported", what: "tlsAtOnce", node: node.name },
     ...(settings.sslQuorum !== undefined && settings.portUnification === undefined
       ? { remedies: [{ do: "set", key: "options.settings.portUnification", value: "false" }] }

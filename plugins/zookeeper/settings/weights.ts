@@ -6,8 +6,8 @@
  * @module
  */
 import {
+  advise,
   type Change,
-  CHANGING_MEMBERS,
   type HostNode,
   type Member,
   type Observation,
@@ -15,7 +15,10 @@ import {
   takesPart,
   voters,
 } from "quorate";
+import { CHANGE_BY_HAND } from "../manual_advice.ts";
 import { detailsOf } from "../details.ts";
+
+const WEIGHT_LINES = "the lines group.N and weight.N";
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -71,9 +74,7 @@ export function weighedAs(seen: Observation): readonly string[] | undefined {
 export function weighedForbids(change: Change, seen: Observation): Refusal | undefined {
   if (change.case === "recover" || change.case === "restore") {
     // The loss of the quorum was determined by plain majorities, so it may be wrong for weighted votes.
-    const firstAdvice =
-      "start ZooKeeper on all hosts that have their data: with their vote weights, those servers may form a quorum. If they do not, ";
-    return leftoverGroupsForbid(Object.keys(seen.nodes), seen, change.case === "recover" ? firstAdvice : "");
+    return leftoverGroupsForbid(Object.keys(seen.nodes), seen, change.case === "recover");
   }
   const mismatch = differsFromRunning(change, seen);
   if (mismatch !== undefined) return mismatch;
@@ -95,7 +96,7 @@ export function weighedForbids(change: Change, seen: Observation): Refusal | und
     return {
       rule: "S22",
       evidence: `${node} counts votes by ${key}, and Quorate supports only plain majorities`,
-      unblock: `change the members of this ensemble by hand. ${CHANGING_MEMBERS}`,
+      unblock: CHANGE_BY_HAND,
       reason,
       preconditions: [{ kind: "changedByHand", what: "weights" }],
     };
@@ -106,8 +107,13 @@ export function weighedForbids(change: Change, seen: Observation): Refusal | und
   return isQuorum(settings, new Set(others.map((m) => m.id))) ? undefined : {
     rule: "S6",
     evidence: `stopping ${stop.node.name} would leave no quorum: votes count by groups and weights (${key})`,
-    unblock:
-      "first bring the other members back, or change the weights; a stop by hand interrupts the service until this server is back",
+    unblock: advise(
+      "first",
+      { bringBack: "the other members" },
+      "or",
+      { correct: "the weights" },
+      { note: "a stop by hand interrupts the service until this server is back" },
+    ),
     reason,
     preconditions: [{ kind: "changedByHand", what: "weights", node: stop.node.name }],
   };
@@ -162,11 +168,14 @@ function differsFromRunning(change: Change, seen: Observation): Refusal | undefi
     rule: "S22",
     evidence: `zoo.cfg on ${node} has different vote groups or weights than the running servers. ` +
       "With those settings, this server could become a second leader",
-    unblock: `${
+    unblock: advise(
       running.length === 0
-        ? `delete the lines group.N and weight.N in zoo.cfg on ${node}`
-        : `in zoo.cfg on ${node}, set the lines group.N and weight.N to ${running.join(", ")}`
-    }. To change how votes count, stop all servers, and start them with the same lines`,
+        ? { unset: [WEIGHT_LINES, "zoo.cfg"], on: node }
+        : { set: `${WEIGHT_LINES} to ${running.join(", ")}`, in: "zoo.cfg", on: node },
+      { to: "change how votes count", stop: "all servers" },
+      "and",
+      { start: "them", with: "the same lines" },
+    ),
     reason: { kind: "unsupported", what: "weights", node },
     preconditions: [{ kind: "hostSetting", node, setting: "weight.N" }],
   };
@@ -185,7 +194,7 @@ function filesDiffer(change: Change, seen: Observation): Refusal | undefined {
     rule: "S22",
     evidence: `zoo.cfg on ${other.node} has different vote groups or weights than on ${first.node}. ` +
       "With those settings, there could be two leaders",
-    unblock: "make the lines group.N and weight.N in zoo.cfg the same on all servers",
+    unblock: advise({ set: "the same lines group.N and weight.N", in: "zoo.cfg", on: "all servers" }),
     reason: { kind: "unsupported", what: "weights", node: other.node },
     preconditions: [{ kind: "hostSetting", node: other.node, setting: "weight.N" }],
   };
@@ -198,15 +207,26 @@ function filesDiffer(change: Change, seen: Observation): Refusal | undefined {
 function leftoverGroupsForbid(
   names: readonly string[],
   { nodes }: Observation,
-  firstAdvice = "",
+  mayFormQuorum = false,
 ): Refusal | undefined {
   const withGroups = names.filter((name) => weighingKey(nodes[name]?.settings) !== undefined);
   const nodeList = withGroups.join(", ");
   return withGroups[0] === undefined ? undefined : {
     rule: "S22",
     evidence: `zoo.cfg on ${nodeList} has vote groups or weights that do not include the new server`,
-    unblock:
-      `${firstAdvice}delete the lines group.N and weight.N in zoo.cfg on ${nodeList}, and run the command again`,
+    unblock: advise(
+      mayFormQuorum &&
+        advise(
+          { start: "ZooKeeper", on: "all hosts that have their data" },
+          ":",
+          { note: "they may form a quorum with their vote weights" },
+        ),
+      { if: mayFormQuorum ? "they do not" : undefined, unset: [WEIGHT_LINES, "zoo.cfg"], on: nodeList },
+      "and",
+      {
+        again: true,
+      },
+    ),
     reason: { kind: "unsupported", what: "weights", node: withGroups[0] },
     preconditions: [{ kind: "hostSetting", node: withGroups[0], setting: "weight.N", value: null }],
   };

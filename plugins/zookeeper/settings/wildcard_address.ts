@@ -11,6 +11,7 @@
  * @module
  */
 import {
+  advise,
   type Asks,
   type Change,
   type HostNode,
@@ -171,9 +172,17 @@ export function ownAddressForbids(
       evidence: `${why}, but these host names resolve to a loopback address or do not resolve: ${
         addressList(unresolvable)
       }`,
-      unblock: `set the IP address of each host in the config (${
-        unresolvable.map((n) => `nodes.${n.name}.address`).join(", ")
-      }), or correct /etc/hosts there. No server needs a restart`,
+      unblock: advise(
+        {
+          set: `the IP address of each host in the config (${
+            unresolvable.map((n) => `nodes.${n.name}.address`).join(", ")
+          })`,
+        },
+        "or",
+        { correct: "/etc/hosts there" },
+        ".",
+        { note: "no server needs a restart" },
+      ),
       reason: { kind: "unsupported", what: "otherAddress", node: unresolvable[0].name },
       preconditions: [{ kind: "configured", key: `nodes.${unresolvable[0].name}.address` }],
     };
@@ -182,13 +191,25 @@ export function ownAddressForbids(
   // Quorate restarts no server that the quorum needs, and none at all without configureMembers.
   const isByHand = seen.state === "held" && (seen.quorum.margin < 1 || !options.configureMembers);
   const how = isByHand
-    ? `. Also write quorumListenOnAllIPs=true into ${options.config}, which needs a restart of each server`
-    : ", and apply with the current members: Quorate restarts the servers one at a time";
+    ? advise({
+      write: ["quorumListenOnAllIPs=true", options.config],
+      which: "needs a restart of each server",
+    })
+    : advise(
+      { run: "quorate apply", with: "the current members" },
+      ":",
+      { note: "Quorate restarts the servers one at a time" },
+    );
   return foreign[0] === undefined ? undefined : {
     rule: "S22",
     evidence: `${why}, but no network interface has these addresses: ${addressList(foreign)}`,
-    unblock:
-      `set quorumListenOnAllIPs: "true" under options.settings${how}. After those restarts, change the members`,
+    unblock: advise(
+      { set: 'quorumListenOnAllIPs: "true" under options.settings' },
+      "and",
+      how,
+      ".",
+      { note: "the members can change after those restarts" },
+    ),
     ...isByHand && { effect: restartsByHand() },
     reason: { kind: "unsupported", what: "otherAddress", node: foreign[0].name },
     remedies: [{ do: "set", key: "options.settings.quorumListenOnAllIPs", value: "true" }],

@@ -5,6 +5,9 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
+  adviseOn,
   type Member,
   type Observation,
   type Precondition,
@@ -26,19 +29,24 @@ type Advice =
   & Instruction
   & ({ readonly remedies: readonly [Remedy] } | { readonly preconditions: readonly [Precondition] });
 
-const CONF_WHILE_DIVERGED = "A server reports its list only if it allows `conf`, but a restart " +
-  "for that setting causes an election, which the diverged server could win";
+const CONF_WHILE_DIVERGED = advise({
+  note:
+    "a server reports its list only if it allows `conf`, but a restart for that setting causes an election, which the diverged server could win",
+});
 
 export const nameOf = (member: Member): string => member.node ?? `the host of server ${member.id}`;
 
-const ALLOW_PAUSE = "set options.allowPause: true. Quorate then restarts the servers anyway, and clients " +
-  "wait a few seconds during each restart";
+const ALLOW_PAUSE = advise(
+  { set: "options.allowPause: true" },
+  ".",
+  { note: "Quorate then restarts the servers anyway, and clients wait a few seconds during each restart" },
+);
 
 /** Extends a refusal with the hint that `options.allowPause` would lift it. */
 export const orPause = (refusal: Refusal): Refusal => ({
   ...refusal,
   evidence: `${refusal.evidence}, and options.allowPause is not set`,
-  unblock: `${ALLOW_PAUSE}. Alternatively, ${refusal.unblock}`,
+  unblock: advise(ALLOW_PAUSE, "alternatively", refusal.unblock),
   firstStep: ALLOW_PAUSE,
   remedies: [{ do: "set", key: "options.allowPause", value: true }],
 });
@@ -47,20 +55,35 @@ export const orPause = (refusal: Refusal): Refusal => ({
  * The manual procedure for lost hosts that no single list change can exclude. It is safe because the serving
  * servers have every acknowledged write, and all of them stop before the first one starts with the new list.
  */
-export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): string {
+export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): AdviceText {
   const healthy = voters(seen).filter((m) => m.health === "healthy");
   const ids = [
     ...Object.values(seen.nodes).map((f) => detailsOf(f).highest ?? 0),
     ...seen.members.map((m) => m.id),
   ];
   const lacksConf = healthy.some((member) => detailsOf(seen.nodes[member.node ?? ""]).running === undefined);
-  const conf = lacksConf ? `, write ${WORDS}=${wordsWithConf(options, seen)} there` : "";
+  const conf = lacksConf && advise({ write: [`${WORDS}=${wordsWithConf(options, seen)}`, "it"] });
   const record = [seen.clusterId, Math.max(...ids.map(Number)), ...healthy.map((m) => serverLine(m, options))]
     .join(" ");
   const hosts = healthy.map(nameOf).join(", ");
-  const setRecord = inShell(`enter \`set /quorate "${record}"\``);
-  return "keep the lost hosts powered off, and change the list by hand during a short outage. Set policy.paused: true, and stop ZooKeeper on " +
-    `all of ${hosts}. Leave only these servers as voters in each zoo.cfg${conf}, and start them. Next, ${setRecord}. Finally, remove the lost nodes from \`members:\`, and remove policy.paused`;
+  return advise(
+    { keep: ["the lost hosts", "powered off"] },
+    { note: "the list has to be changed by hand during a short outage" },
+    { set: "policy.paused: true" },
+    "and",
+    { stop: "ZooKeeper", on: `all of ${hosts}` },
+    { set: "only these servers as voters", in: "each zoo.cfg" },
+    ",",
+    conf,
+    "and",
+    { start: "them" },
+    "then",
+    inShell(`set /quorate "${record}"`),
+    "then",
+    { removeMember: "the lost nodes" },
+    "and",
+    { removeKey: "policy.paused" },
+  );
 }
 
 /**
@@ -72,7 +95,7 @@ export function finishByHand(
   options: ZooKeeperOptions,
   seen: Observation,
   member: Member,
-): string | undefined {
+): AdviceText | undefined {
   const allVoters = voters(seen);
   const healthy = allVoters.filter((m) => m.health === "healthy");
   // An unknown list may share no quorum with the recorded one.
@@ -90,36 +113,53 @@ export function finishByHand(
   if (!hasQuorumWithoutIt || !listsOverlap) return undefined;
   const unknown = allVoters.filter((m) => !isAccountedFor(m)).map(nameOf).join(", ");
   if (unknown !== "") {
-    return `the list of servers on ${unknown} must be known first. Make each of these hosts reachable, ` +
-      `and repeat this command. ${CONF_WHILE_DIVERGED}`;
+    return advise(
+      { note: `the list of servers on ${unknown} must be known first` },
+      { reach: "each of these hosts" },
+      "and",
+      { again: true },
+      CONF_WHILE_DIVERGED,
+    );
   }
   const diverged = allVoters.filter((m) => m.diverged).map(nameOf).join(", ");
   const hosts = outdated.map(nameOf).join(", ");
   const lines = allVoters.map((m) => `\`${serverLine(m, options)}\``).join(", ");
-  return "if another server is down and still has its data, bring it back. Otherwise finish the interrupted change of the list by hand, " +
-    `during a short outage. Set policy.paused: true. Stop and disable ZooKeeper on ${diverged}. On ${hosts}, leave exactly these ` +
-    `voters in zoo.cfg, each on a line of its own: ${lines}. If a server has 0.0.0.0 as its own address, keep that address. ` +
-    `Restart ZooKeeper on ${hosts}, in any order, and keep it stopped on ${diverged}. Once the ensemble serves again, ` +
-    "remove policy.paused, and repeat this command";
+  return advise(
+    { if: "another server is down and still has its data", bringBack: "it" },
+    "otherwise",
+    { note: "the interrupted change of the list has to be finished by hand, during a short outage" },
+    { set: "policy.paused: true" },
+    { stopAndDisable: "ZooKeeper", on: diverged },
+    adviseOn(hosts, advise({ set: `exactly these voters in zoo.cfg, each on a line of its own: ${lines}` })),
+    { if: "a server has 0.0.0.0 as its own address", note: "that address stays" },
+    { restart: `ZooKeeper on ${hosts}, in any order` },
+    "and",
+    { keep: ["it", "stopped"], on: diverged },
+    { once: "the ensemble serves again", removeKey: "policy.paused" },
+    "and",
+    { again: true },
+  );
 }
 
 /**
  * The advice for finding out which list a lost server had. The latches prove that, but they identify the
  * server by its node (`hasTheList`).
  */
-export function toLearnItsList(options: ZooKeeperOptions, member: Member, seen: Observation): string {
+export function toLearnItsList(options: ZooKeeperOptions, member: Member, seen: Observation): AdviceText {
   const latched = Object.values(seen.nodes).flatMap(({ latch }) =>
     typeof latch === "string" ? [] : latch.voters
   );
   const dropped = [...new Set(latched)].filter((name) => !(name in seen.nodes));
   if (member.node === undefined && dropped.length > 0) {
-    return `put ${
-      dropped.join(", ")
-    } under \`nodes:\` again (not under \`members:\`), with the old address. The host need not exist`;
+    return advise(
+      { listNonMember: `${dropped.join(", ")} again`, with: "the old address" },
+      ".",
+      { note: "the host need not exist" },
+    );
   }
-  const makeReachable = `make ${nameOf(member)} reachable`;
+  const makeReachable = advise({ reach: nameOf(member) });
   if (!isLost(seen, member)) return makeReachable;
-  return `${makeReachable}. If it is gone for good, ${shrinkByHand(options, seen)}`;
+  return advise(makeReachable, { if: "it is gone for good", do: shrinkByHand(options, seen) });
 }
 
 /** The advice for a server that cannot be fenced because the list of `silent` is unknown. */
@@ -128,11 +168,18 @@ export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Me
     return { unblock: toLearnItsList(options, silent, seen) };
   }
   if (!withholdsList(seen, silent)) {
-    return { unblock: `try again once \`quorate status\` shows no problem on ${nameOf(silent)}` };
+    return {
+      unblock: advise({ once: `\`quorate status\` shows no problem on ${nameOf(silent)}`, again: true }),
+    };
   }
   if (!voters(seen).some((m) => m.diverged)) return confByHand(options, seen);
   // A manual list change is not safe either, because an unknown list may share no quorum with the new list.
-  return { unblock: `the list of servers on ${nameOf(silent)} must be known first. ${CONF_WHILE_DIVERGED}` };
+  return {
+    unblock: advise(
+      { note: `the list of servers on ${nameOf(silent)} must be known first` },
+      CONF_WHILE_DIVERGED,
+    ),
+  };
 }
 
 /** The whitelist of ZooKeeper's four-letter commands that the voters have now, plus `conf`. */
@@ -146,9 +193,11 @@ const wordsWithConf = (options: ZooKeeperOptions, seen: Observation): string =>
  * report an old list that blocks Quorate's own restarts.
  */
 export const confByHand = (options: ZooKeeperOptions, seen: Observation): Instruction => ({
-  unblock: `write ${WORDS}=${
-    wordsWithConf(options, seen)
-  } into ${options.config} on each server, which needs a restart`,
+  unblock: advise({
+    write: [`${WORDS}=${wordsWithConf(options, seen)}`, options.config],
+    on: "each server",
+    which: "needs a restart",
+  }),
   effect: restartsByHand(),
 });
 
@@ -161,21 +210,32 @@ export function allowConf(options: ZooKeeperOptions, seen: Observation, silent: 
     value: wordsWithConf(options, seen),
   }] as const;
   if (!detailsOf(facts).rejectsConf) {
-    const unblock = `the word is not rejected, so check the load on ${
-      nameOf(silent)
-    }; the next run asks again`;
+    const unblock = advise(
+      { note: "the word is not rejected" },
+      ":",
+      { check: "the load", on: nameOf(silent) },
+      { note: "the next run asks again" },
+    );
     return { unblock, preconditions: [{ kind: "serviceWorks", node: silent.node }] };
   }
   if (voters(seen).some(({ node = "" }) => ignoresItsWords(seen.nodes[node]))) {
-    const unblock = `${options.config} allows the word, but takes effect only with a restart`;
+    const unblock = advise({
+      note: `the file ${options.config} allows the word, but takes effect only with a restart`,
+    });
     return { unblock, effect: restartsByHand(), preconditions };
   }
   if (options.configureMembers || voters(seen).length === 1) {
     return { ...confByHand(options, seen), preconditions };
   }
   return {
-    unblock: "set options.configureMembers: true, and apply. Quorate then allows the word, and restarts " +
-      `the servers one at a time. If another tool writes zoo.cfg, add conf to ${WORDS} there instead`,
+    unblock: advise(
+      { set: "options.configureMembers: true" },
+      "and",
+      { run: "quorate apply" },
+      ".",
+      { note: "Quorate then allows the word, and restarts the servers one at a time" },
+      { if: "another tool writes zoo.cfg", add: ["conf", `${WORDS} there instead`] },
+    ),
     remedies: [{ do: "set", key: "options.configureMembers", value: true }],
   };
 }

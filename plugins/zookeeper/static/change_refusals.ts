@@ -6,6 +6,8 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   allObjections,
   type Change,
   type HostNode,
@@ -197,7 +199,7 @@ function restartsForbid(
       const mayKeepId = change.member.health !== "healthy" && !change.diskMayReturn;
       return !mayKeepId || refusal?.reason?.kind !== "serverNeeded"
         ? refusal
-        : { ...refusal, unblock: `${withoutDisk(change.member)}. Else ${refusal.unblock}` };
+        : { ...refusal, unblock: advise(withoutDisk(change.member), "otherwise", refusal.unblock) };
     }
     case "replace": {
       const { member, dead, oldNode } = change;
@@ -215,13 +217,17 @@ function restartsForbid(
       const hosts = [nameOf(member), ...uncheckedNodes(seen, nodes)];
       return refusal && {
         ...refusal,
-        unblock:
-          `bring ${
-            hosts.join(", ")
-          } back, with the data of server ${member.id}. Quorate then moves that data away, and ` +
-          `gives the id to the new server. Or keep the old node in the members list until it is repaired; ${
-            withoutDisk(member)
-          }`,
+        unblock: advise(
+          { bringBack: hosts.join(", "), with: `the data of server ${member.id}` },
+          ".",
+          { note: "Quorate then sets that data aside, and gives the id to the new server" },
+          "alternatively",
+          { addMember: "the old node" },
+          "and",
+          { wait: "until it is repaired" },
+          ";",
+          withoutDisk(member),
+        ),
       };
     }
   }
@@ -247,18 +253,25 @@ function cannotYield(
     rule: "S24",
     evidence:
       `${host} cannot be reached, but its server is the leader, and must be stopped before its removal`,
-    unblock: `make ${host} reachable, or restart ZooKeeper there so that another server becomes the leader`,
+    unblock: advise(
+      { reach: host },
+      "or",
+      { restart: "ZooKeeper there", soThat: "another server becomes the leader" },
+    ),
     effect: {
       does: "restarts",
       nodes: [host],
       byHand: true,
-      otherwise: `make ${host} reachable`,
+      otherwise: advise({ reach: host }),
     },
     reason: { kind: "memberSilent", member: member.id, node: member.node },
   };
 }
 
 /** Advice for a server that has lost only its disk. It keeps its id and address, so no list has to change. */
-const withoutDisk = ({ id }: Member): string =>
-  `if only the disk of server ${id} is gone, start that server again on an empty disk, at the same address: ` +
-  'docs/zookeeper.md has the steps under "A server without its disk"';
+const withoutDisk = ({ id }: Member): AdviceText =>
+  advise({
+    if: `only the disk of server ${id} is gone`,
+    manual: ["zookeeper.md", "A server without its disk"],
+    which: "starts that server again on an empty disk, at the same address",
+  });

@@ -9,6 +9,7 @@
  * @module
  */
 import {
+  advise,
   type Change,
   type Member,
   type NeededSettings,
@@ -96,7 +97,7 @@ export function confRestartsForbid(
     rule: "S6",
     evidence: `${names} must be restarted to allow the four-letter word conf, but the quorum needs every ` +
       "running server",
-    unblock: "repair the server that is down, if there is one",
+    unblock: advise({ repair: "the server that is down, if there is one" }),
     reason: { kind: "unsupported", what: "confNotAllowed", node: first.node },
     preconditions: [{ kind: "configured", key: "options.allowPause" }],
   };

@@ -5,12 +5,15 @@
  * @module
  */
 import {
+  type AdviceText,
+  advise,
   allObjections,
   type Change,
   CHANGING_MEMBERS,
   type HostNode,
   type Member,
   memberOn,
+  NO_RESTART,
   type Objection,
   type Observation,
   type Refusal,
@@ -22,6 +25,8 @@ import type { ZooKeeperOptions } from "../options.ts";
 import { restartsByHand } from "../restart_advice.ts";
 import { allowConf, confByHand, shrinkByHand, toLearnItsList } from "./advice.ts";
 import { hasRecordedList, hasTheList, needsRecordedList, vacated, withholdsList } from "./server_list.ts";
+
+const USE_DYNAMIC = advise({ set: "membership: dynamic" });
 
 export type Membership = Extract<Change, { readonly case: "add" | "remove" | "replace" }>;
 const leavingMember = (change: Membership): Member | undefined =>
@@ -48,7 +53,7 @@ export function earlyLatchForbids(options: ZooKeeperOptions, seen: Observation):
         late.node ?? `server ${late.id}`
       } uses the list of servers recorded in /quorate, ` +
       "so Quorate cannot record its identity yet",
-    unblock: "the next run continues once that server uses the recorded list",
+    unblock: advise({ note: "the next run continues once that server uses the recorded list" }),
     ...withholdsList(seen, late) && confByHand(options, seen),
     reason: { kind: "listNotSeen", member: late.id },
   };
@@ -64,9 +69,12 @@ export function reconfigEnabledForbids(seen: Observation): Refusal | undefined {
         rule: "S22",
         evidence:
           `${member.node} runs with reconfigEnabled=true, but the options say that the ensemble is static`,
-        unblock:
-          "set membership: dynamic. Or remove reconfigEnabled from each zoo.cfg, which needs a restart",
-        effect: restartsByHand("set membership: dynamic"),
+        unblock: advise(
+          USE_DYNAMIC,
+          "alternatively",
+          { unset: ["reconfigEnabled", "each zoo.cfg"], which: "needs a restart" },
+        ),
+        effect: restartsByHand(USE_DYNAMIC),
         remedies: [{ do: "set", key: "options.membership", value: "dynamic" }],
         reason: { kind: "unsupported", what: "reconfigEnabled", node: member.node },
       };
@@ -97,6 +105,9 @@ export function unreadyServers(
 }
 
 /** Each remaining server must be reachable for the new list, and must report the list that it uses. */
+const restoreList = ({ node }: Member): AdviceText =>
+  advise({ restore: "the list", in: "zoo.cfg", on: node }, NO_RESTART);
+
 function listUnread(
   options: ZooKeeperOptions,
   change: Membership,
@@ -113,13 +124,16 @@ function listUnread(
     const name = unreachable.node ?? `server ${unreachable.id}`;
     // If two servers are dead, each would keep an old list while the other is removed, so only a manual
     // change helps.
-    const ifGone = leaving?.health === "unhealthy" ? shrinkByHand(options, seen) : "replace it first";
+    const ifGone = leaving?.health === "unhealthy"
+      ? shrinkByHand(options, seen)
+      : advise({ replaceMember: [name, "another node"] }, { note: "that has to come first" });
     return {
       rule: "S24",
       evidence: `${name} cannot be reached, but it must get the new list of servers`,
-      unblock: `${
-        unreachable.node === undefined ? `put the host of ${name} under \`nodes:\`` : `bring ${name} back`
-      }. If it is gone for good, ${ifGone}`,
+      unblock: advise(
+        unreachable.node === undefined ? { listHost: `the host of ${name}` } : { bringBack: name },
+        { if: "it is gone for good", do: ifGone },
+      ),
       reason: { kind: "memberSilent", member: unreachable.id, node: unreachable.node },
     };
   }
@@ -133,7 +147,10 @@ function listUnread(
       return {
         rule: "S24",
         evidence: `${member.node} was not serving yet when Quorate asked which list of servers it uses`,
-        unblock: "nothing to do: the next run asks again; `quorate status` shows the server's state",
+        unblock: advise(
+          { nothing: "the next run asks again" },
+          { note: "`quorate status` shows the server's state" },
+        ),
         reason: { kind: "listNotSeen", member: member.id },
         passes: true,
       };
@@ -144,7 +161,7 @@ function listUnread(
         rule: "S24",
         evidence:
           `it is unknown which list of servers ${member.node} uses, because the processes on that node cannot be listed`,
-        unblock: "find out why its processes cannot be listed: `quorate status`",
+        unblock: advise({ findOut: "why its processes cannot be listed" }, ":", { see: "quorate status" }),
         reason: { kind: "unreadable", node: facts.node, what: "processes" },
       };
     }
@@ -179,8 +196,11 @@ function isDown(
     rule: "S7",
     evidence: `${member.node} is down, but it must receive the new list of servers`,
     unblock: waits
-      ? `remove ${change.node.name} from \`members:\` until Quorate has repaired ${member.node}, then add it again`
-      : `first repair ${member.node}`,
+      ? advise(
+        { removeMember: change.node.name },
+        { once: `Quorate has repaired ${member.node}`, addMember: "it" },
+      )
+      : advise("first", { repair: `${member.node}` }),
     ...(waits ? { remedies: [{ do: "removeMember", node: change.node.name }] } : {}),
     reason: {
       kind: "marginAtRisk",
@@ -215,7 +235,7 @@ function unfinished(
           late.node ?? `server ${late.id}`
         } has the list of servers recorded in /quorate. ` +
         "The next change starts only when all servers have that list",
-      unblock: `bring ${late.node ?? `server ${late.id}`} back`,
+      unblock: advise({ bringBack: late.node ?? `server ${late.id}` }),
       reason: { kind: "listNotSeen", member: late.id },
     };
   }
@@ -244,10 +264,14 @@ function unfinished(
     rule: "S2",
     evidence:
       `the list of servers in zoo.cfg on ${edited.node} differs from the list that the running server uses`,
-    unblock:
-      `all servers need the same list: restore the list in zoo.cfg on ${edited.node}; no restart is needed. To change ` +
-      `the list by hand, write the same list into every zoo.cfg, which needs a restart. ${CHANGING_MEMBERS}`,
-    effect: restartsByHand(`restore the list in zoo.cfg on ${edited.node}; no restart is needed`),
+    unblock: advise(
+      { note: "all servers need the same list" },
+      ":",
+      restoreList(edited),
+      { to: "change the list by hand", write: ["the same list", "every zoo.cfg"], which: "needs a restart" },
+      CHANGING_MEMBERS,
+    ),
+    effect: restartsByHand(restoreList(edited)),
     reason: { kind: "listEdited", member: edited.id, node: edited.node },
     preconditions: [{ kind: "hostSetting", node: edited.node, setting: "server.N" }],
   };

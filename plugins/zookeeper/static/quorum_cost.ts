@@ -4,8 +4,16 @@
  *
  * @module
  */
-import { type Member, type Observation, quorumOf, type Refusal, voters } from "quorate";
-import { inShell } from "../manual_advice.ts";
+import {
+  type AdviceText,
+  advise,
+  type Member,
+  NEXT_RUN,
+  type Observation,
+  quorumOf,
+  type Refusal,
+  voters,
+} from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 import { nameOf, toSpare } from "./advice.ts";
 import {
@@ -108,20 +116,21 @@ export function idReuseForbids(seen: Observation): Refusal | undefined {
     : undefined;
   return other && {
     ...listsApart(other, recorded),
-    unblock:
-      "first repair other servers; the next run then gives all servers the list that is recorded in /quorate",
+    unblock: advise(
+      "first",
+      { repair: "other servers" },
+      { note: "the next run then gives all servers the list that is recorded in /quorate" },
+    ),
   };
 }
 
 const countServing = (list: Ids, up: Ids): number => [...list].filter((id) => up.has(id)).length;
 const isMajority = (list: Ids, up: Ids): boolean => quorumOf(list.size, countServing(list, up)).margin >= 0;
 
-/**
- * The advice for deleting the list from `/quorate`. `NAME HIGHEST server.1=…` becomes `NAME HIGHEST`, so that
- * the used ids stay recorded.
- */
-const forgetList = inShell(
-  'set /quorate "NAME HIGHEST": the first two words of `get /quorate`, with HIGHEST raised to the highest id in the new list',
+const REPAIR_OTHERS = advise(
+  "first",
+  { repair: "other servers" },
+  { note: "`quorate status` names the unhealthy ones" },
 );
 
 const listsApart = (list: Ids, next: Ids): Refusal => ({
@@ -129,10 +138,10 @@ const listsApart = (list: Ids, next: Ids): Refusal => ({
   evidence: `some servers would use the list ${idsText(list)} and others ${
     idsText(next)
   }: each group could elect its own leader`,
-  unblock:
-    "restarts in turn could split the ensemble, so change the list by hand during a short outage. Set policy.paused: true, and stop ZooKeeper on all " +
-    "servers of both lists. Write the same list into each zoo.cfg. It may name only servers that served until the stop, and must include the last leader. " +
-    `Start the leader and then the other servers of that list, and keep the rest stopped. Remove the list from /quorate: ${forgetList}. Finally, remove policy.paused`,
+  unblock: advise(
+    { note: "the restarts could split the ensemble" },
+    { once: "a short outage is acceptable", manual: ["zookeeper.md", "Lists that share no majority"] },
+  ),
   reason: { kind: "listsApart", lists: [[...list].sort(), [...next].sort()] },
   preconditions: [{ kind: "changedByHand", what: "listsApart" }],
 });
@@ -151,26 +160,35 @@ const everyServerNeeded = (list: Ids, servingIds: Ids, free: readonly string[]):
   if (list.size < 3) {
     return {
       ...refusal,
-      unblock:
-        'if a short outage is acceptable, change the list by hand: docs/zookeeper.md has the steps under "One or two servers". Or let ' +
-        "ZooKeeper manage the member list (membership: dynamic)",
+      unblock: advise(
+        { if: "a short outage is acceptable", manual: ["zookeeper.md", "One or two servers"] },
+        "or",
+        { to: "let ZooKeeper manage the member list", set: "membership: dynamic" },
+      ),
       preconditions: [{ kind: "changedByHand", what: "twoServers" }],
     };
   }
   if (former.length > 0) {
     return {
       ...refusal,
-      unblock:
-        `server ${
-          idsText(former)
-        } is no longer a member, but its vote is still counted. Add another node, which can take over that server id. Alternatively, during a planned outage, keep that ` +
-        "server stopped, stop all others, remove it from each zoo.cfg, and start them",
+      unblock: advise(
+        { note: `the vote of server ${idsText(former)} is still counted, although it is no longer a member` },
+        { addMember: "another node", which: "can take over that server id" },
+        "alternatively",
+        { once: "an outage is acceptable", keep: ["that server", "stopped"] },
+        ",",
+        { stop: "all others" },
+        ",",
+        { unset: ["it", "each zoo.cfg"] },
+        "and",
+        { start: "them" },
+      ),
       preconditions: [{ kind: "freeNode" }],
     };
   }
   return {
     ...refusal,
-    unblock: "first repair other servers; `quorate status` names the unhealthy ones",
+    unblock: REPAIR_OTHERS,
     preconditions: [{ kind: "serviceWorks", member: [...list].find((id) => !servingIds.has(id)) }],
   };
 };
@@ -185,8 +203,12 @@ function unknownLeaderForbids(seen: Observation): Refusal | undefined {
     rule: "S24",
     evidence:
       "it is unknown which server is the leader. If the leader is a former member, servers with the new list could not follow that leader",
-    unblock:
-      "make the hosts of former members reachable, or stop ZooKeeper on those hosts; the next run continues",
+    unblock: advise(
+      { reach: "the hosts of former members" },
+      "or",
+      { stop: "ZooKeeper", on: "those hosts" },
+      NEXT_RUN,
+    ),
     reason: { kind: "leaderNotSeen" },
   };
 }
@@ -203,8 +225,7 @@ export function stopForbids(seen: Observation, id: string): Refusal | undefined 
     evidence: `server ${id} would have to stop. Then ${countServing(withoutMajority, up)} of the servers ${
       idsText(withoutMajority)
     } would serve, and ${quorumOf(withoutMajority.size, 0).needed} are needed`,
-    unblock: strayLeaderAdvice(seen, id, withoutMajority, up) ??
-      "first repair other servers; `quorate status` names the unhealthy ones",
+    unblock: strayLeaderAdvice(seen, id, withoutMajority, up) ?? REPAIR_OTHERS,
     reason: {
       kind: "serverNeeded",
       members: [...withoutMajority].sort(),
@@ -245,7 +266,7 @@ export function unknownListForbidsFence(
  * Advice for servers that have the recorded list, and so cannot follow a leader that is no longer a member.
  * Quorate cannot prove that this is their only fault, so it does not stop that leader itself.
  */
-function strayLeaderAdvice(seen: Observation, stray: string, counted: Ids, up: Ids): string | undefined {
+function strayLeaderAdvice(seen: Observation, stray: string, counted: Ids, up: Ids): AdviceText | undefined {
   const others = voters(seen).filter((member) => {
     const facts = member.node === undefined ? undefined : seen.nodes[member.node];
     return member.health === "unhealthy" && facts?.process === "yes" && counted.has(member.id) &&
@@ -255,6 +276,14 @@ function strayLeaderAdvice(seen: Observation, stray: string, counted: Ids, up: I
   if (!former || !isMajority(counted, new Set([...up, ...others.map((m) => m.id)]))) return undefined;
   const names = others.map((m) => m.node).join(", ");
   const node = strayLeader(seen);
-  return `the leader, server ${stray} on ${node}, is no longer a member, so ${names} cannot follow it. Check that \`quorate status\` shows no other problem on them. ` +
-    `Then stop ZooKeeper on ${node}, and keep it stopped until another server is the leader. If none becomes the leader, start ZooKeeper on ${node} again`;
+  return advise(
+    { note: `the leader, server ${stray} on ${node}, is no longer a member, so ${names} cannot follow it` },
+    { check: "that `quorate status` shows no other problem on them" },
+    "then",
+    { stop: "ZooKeeper", on: node },
+    "and",
+    { keep: ["it", "stopped"] },
+    { wait: "until another server is the leader" },
+    { if: "none becomes the leader", start: `ZooKeeper on ${node} again` },
+  );
 }

@@ -3,7 +3,16 @@
  *
  * @module
  */
-import { type HostNode, type Member, type Observation, quorumOf, type Refusal, voters } from "quorate";
+import {
+  advise,
+  type HostNode,
+  type Member,
+  NEXT_RUN,
+  type Observation,
+  quorumOf,
+  type Refusal,
+  voters,
+} from "quorate";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import type { Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -68,7 +77,12 @@ export function lacksLeadersList(node: HostNode, seen: Observation): Refusal | u
     evidence:
       `${node.name} has lost its zoo.cfg during a join, and the leader's list of servers is unknown. ` +
       "With another list, it could help to elect a second leader",
-    unblock: "make the leader's host reachable; its server must answer `conf`. The next run then continues",
+    unblock: advise(
+      { reach: "the leader's host" },
+      { note: "its server must answer `conf`" },
+      ".",
+      { note: "the next run then continues" },
+    ),
     reason: { kind: "leaderNotSeen" },
   };
 }
@@ -84,8 +98,11 @@ export function unfencedIdForbids(member: Member, seen: Observation): Refusal | 
     rule: "S24",
     evidence:
       `${name} cannot be reached, so it may still run as server ${member.id}, and other servers count that vote`,
-    unblock:
-      `bring ${name} back, so that Quorate can fence it. Alternatively, add the node to the members list again, so that it rejoins when it is back`,
+    unblock: advise(
+      { bringBack: name, soThat: "Quorate can fence it" },
+      "alternatively",
+      { addMember: "the node", soThat: "it rejoins when it is back" },
+    ),
     reason: { kind: "memberSilent", member: member.id, node: member.node },
   };
 }
@@ -109,15 +126,16 @@ export function stillCounted(
     return {
       rule: "S7",
       evidence: `${node.name} is no longer a member, but ${name} may still count its vote`,
-      unblock: `make ${name} reachable; the next run continues`,
+      unblock: advise({ reach: name }, NEXT_RUN),
       reason: { kind: "listNotSeen", member: silent.id },
     };
   }
   return countingList === undefined ? undefined : {
     rule: "S7",
     evidence: `${node.name} is no longer a member, but some servers still count its vote (${countingList})`,
-    unblock:
-      `nothing to do on ${node.name}: Quorate fences it once these servers run with the new list of servers`,
+    unblock: advise({
+      nothing: `Quorate fences ${node.name} once these servers run with the new list of servers`,
+    }),
     reason: { kind: "stillCounted", node: node.name },
     actionable: false,
   };

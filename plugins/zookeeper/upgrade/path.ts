@@ -4,9 +4,12 @@
  * @module
  */
 import {
+  advise,
+  afterFailedUpgrade,
   type Change,
   type HostNode,
   memberText,
+  NEXT_RUN,
   type Observation,
   type Refusal,
   type Service,
@@ -27,10 +30,8 @@ export const upgradesOf = (
     // server.
     mayGiveUp: true,
     sources: options,
-    ifSilent: "add srvr to 4lw.commands.whitelist in that server's zoo.cfg",
-    ifFailed: (node) =>
-      `find the error with \`quorate journal\`, then choose another version or package. To retry the same version, ` +
-      `run \`rm /var/lib/quorate/${service}/failed\` on ${node}`,
+    ifSilent: advise({ add: ["srvr", "4lw.commands.whitelist"], in: "that server's zoo.cfg" }),
+    ifFailed: (node) => afterFailedUpgrade(`/var/lib/quorate/${service}/failed`, node),
   }, nodes);
 
 /**
@@ -52,7 +53,7 @@ export function unprovenForbids(change: Change, { members, nodes }: Observation)
     evidence:
       `${memberText(member)} runs ZooKeeper ${version}, but an interrupted upgrade left ${installed} ` +
       "installed there: its next start may fail",
-    unblock: `install ${version} again on ${node}, without a restart of ZooKeeper; the next run continues`,
+    unblock: advise({ install: `${version} again on ${node}, without a restart of ZooKeeper` }, NEXT_RUN),
     reason: { kind: "unsupported", what: "unproven", node, version: installed },
     preconditions: [{ kind: "installed", node, version }],
   };

@@ -5,6 +5,8 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
+import { asAdvice } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Change } from "../../model/change.ts";
 import { isPromise } from "../../playbook/dsl/malformed.ts";
@@ -28,8 +30,10 @@ const placeText = ({ path, line, column }: ConfigProblem): string =>
 const refusalOf = (rule: Refusal["rule"], what: string, problem: ConfigProblem): Refusal => ({
   rule,
   evidence: `${placeText(problem)}: ${what}: ${problem.message}`,
-  unblock: problem.hint ??
-    `correct the file; \`quorate check ${problem.path}\` runs every case without touching a host`,
+  unblock: problem.hint !== undefined ? asAdvice(problem.hint) : advise(
+    { correct: "the file" },
+    { note: `\`quorate check ${problem.path}\` runs every case without touching a host` },
+  ),
   reason: { kind: "fileFault", place: placeText(problem) },
 });
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
 import type { Change } from "../../model/change.ts";
 import type { Trouble } from "../../model/fleet.ts";
 import type { Aside, DataPlace, NodeFacts } from "../../model/node.ts";
@@ -21,7 +22,7 @@ import type { ReplacedMembers } from "../outdated_config.ts";
  */
 export type Actions = Commands & Cures & Returns & Processes & Decisions & Fallbacks & OfRefusals;
 
-/** The advice of a refusal. Its type demands a remedy, a precondition or a decision (`src/model/refusal.ts`). */
+/** The advice of a refusal. Its steps are of the same five kinds (`src/model/advice_steps.ts`). */
 interface OfRefusals {
   readonly follow: { readonly refusal: Refusal };
   readonly liftObjections: { readonly objections: readonly Refusal[] };
@@ -166,7 +167,7 @@ export interface CandidateWay extends Omit<Way, "text" | "instruction" | "effect
 }
 
 /** The part of a refusal's advice that is recommended. */
-export const firstStepOf = ({ firstStep, unblock }: Refusal): string => firstStep ?? unblock;
+export const firstStepOf = ({ firstStep, unblock }: Refusal): AdviceText => firstStep ?? unblock;
 
 /** Two refusals with the same advice are one action. */
 export const actionKey = ({ action }: CandidateWay): string =>

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
 import { reportsDamage, reportsLeader } from "../../model/member_process.ts";
 import { type FailedTest, isSplit, nodesOf, type Problem } from "../../model/problem.ts";
@@ -61,7 +62,7 @@ function withCaution(input: Input, cause: FailedTest): FailedTest {
   return {
     ...cause,
     effect: { ...cause.effect, isPermitted: false },
-    unblock: `${cause.unblock}. If clients still get service, work on ${oneAtATime()}`,
+    unblock: advise(cause.unblock, { if: "clients still get service", workOn: oneAtATime() }),
   };
 }
 

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
 import { causesIn } from "../../model/causes.ts";
 import { type Change, changeTitle, namedChange, stoppedIn } from "../../model/change.ts";
 import { commandText } from "../../model/command_line.ts";
@@ -15,14 +16,14 @@ import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { FailedTest } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { systemctl } from "../../model/unit_command.ts";
 import type { ClosedWay, Way } from "../../model/way.ts";
 import { testByStartText } from "../../rules/recovery/s19_suspected_damage.ts";
 import { stopText } from "../../rules/recovery/s19_unqueried.ts";
 import type { Input } from "../input.ts";
 import { configUpdateText } from "../outdated_config.ts";
-import { type Actions, type CandidateWay, firstStepOf, type Obstacle } from "./candidate.ts";
+import { type Actions, type CandidateWay, firstStepOf } from "./candidate.ts";
 import { mayCarryQuorum } from "./manual_advice.ts";
+import { obstacleStep, obstacleSteps, stepsWithCures } from "./obstacle_wording.ts";
 import { failedAmong, ownErrorOf } from "./own_errors.ts";
 import { copyBackText } from "./set_aside_wording.ts";
 import { bringClusterBackText, listClusterText, listVotersText } from "./unlisted_wording.ts";
@@ -352,69 +353,6 @@ function rebuildWords(service: string, { node, isEmpty, toConfirm, toLift }: Act
   return byHand(`${text}. Before that, ${toLift.map(({ unblock }) => unblock).join("; and ")}`);
 }
 
-/**
- * The steps that remove these obstacles. If the plugin knows the cause on a node, its fix replaces the general advice
- * for that node.
- */
-function stepsWithCures(seen: Observation, obstacles: readonly Obstacle[]): readonly string[] {
-  const hasCure = ({ kind, node }: Obstacle): boolean =>
-    (kind === "failed" || kind === "wrongData") &&
-    seen.nodes[node]?.notices.some(({ cure }) => cure !== undefined) === true;
-  const steps = obstacleSteps(seen, obstacles.filter((obstacle) => !hasCure(obstacle)));
-  const cure = causesIn(seen)?.cure;
-  return cure === undefined ? steps : [cure, ...steps];
-}
-
-/** One step of advice for each obstacle. Nodes with the same obstacle share a step. */
-function obstacleSteps(seen: Observation, obstacles: readonly Obstacle[]): readonly string[] {
-  const groups = Map.groupBy(
-    obstacles,
-    ({ node, preconditions: _preconditions, remedies: _remedies, ...obstacle }) =>
-      JSON.stringify([obstacle, seen.nodes[node]?.unit.name]),
-  );
-  const steps = [...groups.values()].flatMap((group) =>
-    group[0] === undefined ? [] : obstacleStep(seen, group[0], [...new Set(group.map(({ node }) => node))])
-  );
-  return [...new Set(steps)];
-}
-
-function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: readonly string[]): string {
-  const names = listed(nodes);
-  const units = nodes.flatMap((node) => seen.nodes[node]?.unit ?? []);
-  switch (obstacle.kind) {
-    case "hostDown":
-      return `bring ${names} back`;
-    case "notInConfig":
-      return `put ${names} under \`nodes:\` again`;
-    case "maintenance":
-      return `end the maintenance with ${
-        nodes.map((node) => commandText(["maintain", node, "--done"])).join(" and ")
-      }`;
-    case "unit":
-      return `${obstacle.verb} the unit on ${names} with ${systemctl(obstacle.verb, ...units)}`;
-    case "wrongData":
-      return `give ${names} the data of member ${obstacle.member} again`;
-    case "unreadable":
-      return `make the data on ${names} readable`;
-    case "unmounted":
-      return `mount the data disk of ${names}`;
-    case "moved":
-      return `give ${names} its former address ${obstacle.address}`;
-    case "expired":
-      return `renew the certificates that have expired on ${names}: ${listed(obstacle.paths)}`;
-    case "frozen":
-      return `restart the frozen process on ${names} with ${systemctl("restart", ...units)}`;
-    case "mute":
-      return `find out why the service on ${names} does not answer (\`quorate explain ${obstacle.node}\`), and restart it`;
-    case "failed":
-      return `${findCause(obstacle.node)}, and fix it${nodes.length === 1 ? "" : ` on ${names}`}`;
-    case "noAccess":
-      return obstacle.trouble.unblock;
-    case "refused":
-      return obstacle.refusal.unblock;
-  }
-}
-
 /** What the `unblock` of a refusal says. */
 export interface Advice {
   /** The recommended option, followed by its alternatives. */
@@ -427,15 +365,17 @@ export interface Advice {
 export function adviceText(
   input: Input,
   { ways: [first, ...alternatives], hasNoUsableData, limit }: Advice,
-): string {
+): AdviceText {
   let text = recommendation(input, first, hasNoUsableData);
   for (const way of alternatives) text = withAlternative(input, text, first, way);
-  if (limit === undefined) return text;
-  const { rung, objection: { evidence, unblock } } = limit;
-  if (rung === "rebuild") {
-    return `${text}. If the data is unusable, Quorate cannot rebuild it: ${evidence}. What helps: ${unblock}`;
-  }
-  return `${text}. Quorate cannot ${rung} it: ${evidence}. What helps: ${unblock}`;
+  return asAdvice(limit === undefined ? text : `${text}. ${limitText(limit)}`);
+}
+
+function limitText({ rung, objection: { evidence, unblock } }: NonNullable<Advice["limit"]>): string {
+  const cannot = rung === "rebuild"
+    ? "If the data is unusable, Quorate cannot rebuild it"
+    : `Quorate cannot ${rung} it`;
+  return `${cannot}: ${evidence}. What helps: ${unblock}`;
 }
 
 function textWithCost(input: Input, way: CandidateWay): string {

@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { type Change, provisionedBy, type Verdict } from "../../model/change.ts";
 import { namedBy } from "../../model/change_key.ts";
 import type { HostNode, Notice } from "../../model/node.ts";
@@ -148,14 +149,18 @@ function explained(
     const isSpare = spares.includes(decision.node) &&
       refusal.remedies?.some((one) => one.do === "removeMember");
     const unblock = isSpare
-      ? `${refusal.unblock}. ${about} is a spare, so make that edit under \`spares:\``
+      ? advise(
+        refusal.unblock,
+        ".",
+        { note: `that edit belongs under \`spares:\`, because ${about} is a spare` },
+      )
       : refusal.unblock;
     return { ...refusal, evidence: `${refusal.evidence}; ${decision.text}`, unblock };
   }
   const { remedies: _remedies, firstStep: _firstStep, ...rest } = refusal;
   return {
     ...rest,
-    unblock: `nothing to do: ${decision.text}, unless the node recovers first`,
+    unblock: advise({ nothing: `the node may recover; otherwise ${decision.text}` }),
     actionable: false,
   };
 }

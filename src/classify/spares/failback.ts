@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Verdict } from "../../model/change.ts";
 import { memberOn, type Memory } from "../../model/observation.ts";
 import { eachOf, type Refusal } from "../../model/refusal.ts";
@@ -37,8 +38,13 @@ function advised(refusal: Refusal, current: readonly Substitution[]): Refusal {
   );
   if (substitution === undefined || reason?.kind !== "unreachable") return refusal;
   const [member, spare] = [substitution.member.name, substitution.spare.name];
-  const unblock = `run the command again when ${member} is back; until then ${spare} stays a member. ` +
-    `If ${member} is gone for good, move ${spare} from \`spares:\` to its place in \`members:\``;
+  const unblock = advise(
+    { once: `${member} is back`, again: true },
+    { note: `the spare ${spare} stays a member until then` },
+    { if: `${member} is gone for good`, replaceMember: [member, spare] },
+    "and",
+    { unset: ["it", "`spares:`"] },
+  );
   return { ...rest, reason, unblock };
 }
 

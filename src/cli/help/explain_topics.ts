@@ -10,7 +10,7 @@ import refusals from "../../../docs/refusals.md" with { type: "text" };
 import { nearest } from "../../model/did_you_mean.ts";
 import { type Part, reference } from "../../config/reference.ts";
 import { caseNames } from "../../model/change.ts";
-import { PROCEDURES } from "../../model/procedures.ts";
+import { PROCEDURES } from "../../model/advice_steps.ts";
 import { ruleNames } from "../../model/refusal.ts";
 import { blank, type Line } from "../../report/lines.ts";
 import { COLUMNS, definitions, wrap } from "../../report/wrap.ts";

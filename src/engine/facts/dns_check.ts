@@ -5,6 +5,7 @@
  * @module
  */
 import { isIP } from "node:net";
+import { advise } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
 import type { Reply } from "../../model/fleet.ts";
 import type { HostNode } from "../../model/node.ts";
@@ -58,8 +59,14 @@ export async function unresolvableAddress(
   return cannotStart(
     first.name,
     `the members would have to reach ${places}, but the other hosts cannot resolve that host name`,
-    `if the host name is an alias from ssh_config, set \`address\` of ${names} in the config to the ` +
-      "address in the members' network. Otherwise fix name resolution on the hosts",
+    advise(
+      {
+        if: "the host name is an alias from ssh_config",
+        set: `\`address\` of ${names} in the config to the address in the members' network`,
+      },
+      "otherwise",
+      { fix: "name resolution", on: "the hosts" },
+    ),
   );
 }
 

@@ -6,6 +6,7 @@
  * @module
  */
 import { concerns, preparedBy, withMore } from "../../classify/missing_needs.ts";
+import { adviseAll } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation, stepContext } from "../../model/observation.ts";
@@ -60,14 +61,16 @@ async function lackingOn(
     one.result === "fails" ? [{ ...one, refusal }] : []
   );
   const distinct = [...new Map(failed.map((one) => [one.evidence, one])).values()];
-  const listed = (part: "evidence" | "unblock"): string =>
-    distinct.map((one, at) => `${distinct.length > 1 ? `(${at + 1}) ` : ""}${one[part]}`).join("; ");
+  const numbered = (text: string, at: number): string =>
+    `${distinct.length > 1 ? `(${at + 1}) ` : ""}${text}`;
   const specific = distinct.flatMap(({ refusal }) => refusal?.preconditions ?? [])
     .filter(({ kind }) => kind !== "serviceWorks");
   return distinct.length === 0 ? undefined : {
     rule: "S12",
-    evidence: `${node.name} is not ready to join: ${listed("evidence")}`,
-    unblock: listed("unblock"),
+    evidence: `${node.name} is not ready to join: ${
+      distinct.map(({ evidence }, at) => numbered(evidence, at)).join("; ")
+    }`,
+    unblock: adviseAll(distinct.map(({ unblock }) => unblock)),
     reason: { kind: "unsupported", what: "needs", node: node.name },
     preconditions: [{ kind: "serviceWorks", node: node.name }, ...specific],
   };

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Reply } from "../../model/fleet.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -67,7 +68,7 @@ function resultOf(
       ...about,
       result: "unknown",
       evidence: "the test gave no answer",
-      unblock: "check the load and the disks of the host, and run `quorate status` again",
+      unblock: advise({ check: "the load and the disks of the host" }, "and", { run: "quorate status" }),
     };
   }
   if (reply.code === 0) return { ...about, result: "ok" };
@@ -76,6 +77,6 @@ function resultOf(
     ...about,
     ...byDesign && refusal !== undefined ? { result: "unsupported", byDesign } : { result: "fails" },
     evidence: (refusal?.evidence ?? (said || `the test ${id} exited with ${reply.code}`)).slice(0, 600),
-    unblock: refusal?.unblock.slice(0, 1200) ?? "correct that on the host",
+    unblock: refusal?.unblock ?? advise({ correct: "that", on: "the host" }),
   };
 }

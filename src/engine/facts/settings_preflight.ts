@@ -5,6 +5,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { nearest } from "../../model/did_you_mean.ts";
 import type { Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
@@ -95,14 +97,17 @@ async function ask(
   const renames = ignored.flatMap((key) => {
     const meant = nearest(key, known) ??
       known.find((one) => one.endsWith(`.${key}`) || key.endsWith(`.${one}`));
-    return meant === undefined ? [] : `did you mean ${meant}${ignored.length > 1 ? ` for ${key}` : ""}? `;
+    return meant === undefined ? [] : `. Did you mean ${meant}${ignored.length > 1 ? ` for ${key}` : ""}?`;
   });
   return {
     ...rejected !== undefined && {
       rejected: inConfig(
         keys,
         `${service.plugin} rejects a value in ${test.option}: ${withoutSecrets(rejected, settings)}`,
-        `correct that value under ${test.option} in the config; no member was touched`,
+        advise(
+          { correct: `that value under ${test.option} in the config` },
+          { note: "no member was touched" },
+        ),
       ),
     },
     ...first !== undefined && {
@@ -110,11 +115,13 @@ async function ask(
         ignored,
         `${service.plugin} has no setting ${ignored.join(", ")}, and would ignore ${
           ignored.length > 1 ? "them" : "it"
-        }`,
-        `${renames.join("")}${
-          renames.length > 0 ? "Correct" : "correct"
-        } or delete that name under ${test.option} in the config. ` +
-          "If an extension of the service reads it, apply once with policy.startCheck: false",
+        }${renames.join("").replaceAll("?.", "?")}`,
+        advise(
+          { correct: `that name under ${test.option}` },
+          "or",
+          { removeKey: "it" },
+          { if: "an extension of the service reads it", set: "policy.startCheck: false for one apply" },
+        ),
       ),
     },
   };
@@ -138,7 +145,7 @@ const withoutSecrets = (text: string, settings: Settings): string =>
   );
 
 /** A refusal that blames these keys of the config. It names no node, so it is reported once for all members. */
-const inConfig = (keys: readonly string[], evidence: string, unblock: string): Refusal => ({
+const inConfig = (keys: readonly string[], evidence: string, unblock: AdviceText): Refusal => ({
   rule: "S12",
   evidence,
   unblock,
@@ -188,10 +195,13 @@ async function causeAmong(
   return reply.kind !== "exited" || reply.code !== 0 ? undefined : inConfig(
     keys,
     withoutSecrets(evidence, settings),
-    `correct ${keys.join(", ")} under ${written.test.option} in the config${
-      Object.values(settings).some((value) => value.includes("/"))
-        ? `, or the file that it names on ${node.name}`
-        : ""
-    }. The member passes the same test with its present settings; no member was touched`,
+    advise(
+      { correct: `${keys.join(", ")} under ${written.test.option} in the config` },
+      "or",
+      Object.values(settings).some((value) => value.includes("/")) &&
+        { correct: "the file that it names", on: node.name },
+      ".",
+      { note: "the member passes the same test with its present settings; no member was touched" },
+    ),
   );
 }

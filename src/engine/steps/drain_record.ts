@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { isBackInService } from "../../model/failed_hook.ts";
 import type { HookCall } from "../../model/hook_call.ts";
 import { stepContext } from "../../model/observation.ts";
@@ -77,7 +78,10 @@ export class DrainRecord {
     return other && {
       rule: "playbook",
       evidence: `Quorate does not drain ${node}, because ${other.node} may still be drained`,
-      unblock: `fix the hook afterStart for ${other.node}, which each run repeats: ${other.why}`,
+      unblock: advise({
+        fix: `the hook afterStart for ${other.node}`,
+        which: `each run repeats: ${other.why}`,
+      }),
       reason: { kind: "stepForbids", step: id },
     };
   }
@@ -95,7 +99,7 @@ export class DrainRecord {
     return {
       rule: "playbook",
       evidence: `Quorate does not drain ${node}, because it cannot record that in its state directory`,
-      unblock: "make the state directory writable",
+      unblock: advise({ make: ["the state directory", "writable"] }),
       reason: { kind: "stepForbids", step: id },
     };
   }

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Judge } from "../../classify/input.ts";
+import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
 import type { Change } from "../../model/change.ts";
 import { caseKey, tryKey } from "../../model/change_key.ts";
 import type { Reply } from "../../model/fleet.ts";
@@ -16,6 +17,8 @@ export const REFUSES = "quorate-refuses";
 /** Matches the optional line before the marker `quorate-refuses`, which names a setting that has to be removed. */
 const REMOVE = /^quorate-remove (\S+)$/;
 
+const MAX_CURE_LENGTH = 1200;
+
 /** The refusal in the reply of a preflight, if it has one. A refusal does not count as a failed try of the change. */
 export function preflightRefusal({ effect }: Step, reply: Reply): Refusal | undefined {
   const node = preflightNodeOf(effect);
@@ -23,7 +26,7 @@ export function preflightRefusal({ effect }: Step, reply: Reply): Refusal | unde
   const lines = new TextDecoder().decode(reply.stderr).trimEnd().split("\n");
   const [mark, evidence, unblock] = lines.slice(-3);
   if (mark !== REFUSES || evidence === undefined || unblock === undefined) return undefined;
-  const refusal = cannotStart(node, evidence, unblock);
+  const refusal = cannotStart(node, evidence, asAdvice(unblock.slice(0, MAX_CURE_LENGTH)));
   const [, setting] = REMOVE.exec(lines.at(-4) ?? "") ?? [];
   return setting === undefined
     ? refusal
@@ -35,7 +38,7 @@ export const warningsOf = ({ effect }: Step, output = ""): readonly string[] =>
   preflightNodeOf(effect) === undefined ? [] : output.match(/(?<=^warning: ).+/gm) ?? [];
 
 /** S12: a service would not start on this node. */
-export const cannotStart = (node: string, evidence: string, unblock: string): Refusal => ({
+export const cannotStart = (node: string, evidence: string, unblock: AdviceText): Refusal => ({
   rule: "S12",
   evidence,
   unblock,

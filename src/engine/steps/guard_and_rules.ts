@@ -3,10 +3,12 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
 import { allPlain, type Objection, type Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
 import type { Tri } from "../../model/tri.ts";
+import { SEE_STATUS } from "../../model/usual_advice.ts";
 import { REBUILD_ELECTION_MS, STEP_ELECTION_MS } from "../../observe/election_limits.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import {
@@ -71,8 +73,11 @@ async function confirmProcess({ view }: Execution, probe: Probe, node: string): 
 export const notKnown = (id: string, probe: Probe): Refusal => ({
   rule: "S24",
   evidence: `step ${id} depends on whether ${probeText(probe)}, but Quorate could not check that`,
-  unblock:
-    "see `quorate status`: first repair the node that cannot be checked, or the service that does not answer",
+  unblock: advise(
+    SEE_STATUS,
+    "and",
+    { repair: "the node that cannot be checked, or the service that does not answer" },
+  ),
   reason: { kind: "stepUnknown", step: id },
 });
 
@@ -200,7 +205,7 @@ function cannotResolve({ id }: Step, on: string | undefined): Refusal {
   return {
     rule: "S24",
     evidence: `step ${id}: ${what}`,
-    unblock: "see `quorate status`",
+    unblock: SEE_STATUS,
     reason: { kind: "stepUnknown", step: id },
   };
 }

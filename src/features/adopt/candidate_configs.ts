@@ -5,14 +5,14 @@
  * @module
  */
 import type { Search } from "./peers.ts";
-import type { Discovered, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
+import type { Discovered, SetupObstacle, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Adopter, From } from "./types.ts";
 import type { ProbedHost, SshLogin } from "./probe.ts";
 import { namesFor, serviceName, shortName } from "./names.ts";
 import { type AdoptedNode, adoptedText } from "./render.ts";
 import { forCluster, isNowhere } from "../../playbook/checks/discovery.ts";
 import { separateClusters } from "./separate_clusters.ts";
-import { guessedHosts } from "./stopped_member.ts";
+import { guessedHosts, stopsAmong } from "./stopped_member.ts";
 import { withoutOverridden, withOverrides } from "./overrides.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -26,7 +26,7 @@ interface CandidateConfigs {
   readonly names: readonly string[];
   readonly remarks: readonly SetupProblem[];
   /** The stopped hosts whose options are copied from the other hosts, each with the problems of its own set-up. */
-  readonly guessed: ReadonlyMap<ProbedHost, readonly SetupProblem[]>;
+  readonly guessed: ReadonlyMap<ProbedHost, readonly SetupObstacle[]>;
 }
 
 /**
@@ -47,9 +47,7 @@ export function candidateConfigs(
   // If every host is a standalone server, report that once. Following the advice for one standalone server on each of
   // them would create several clusters.
   const isSplit = hosts.length > 1 && hosts.every(({ name }) => standalone.includes(name));
-  const stops = isSplit
-    ? [separateClusters(standalone)]
-    : forCluster(before.filter(({ kind }) => kind === "stop"));
+  const stops = isSplit ? [separateClusters(standalone)] : forCluster(stopsAmong(before));
   if (stops.length > 0) return { texts: [], names: [], remarks: stops, guessed };
   const names = nodeNames(from, hosts, addresses);
   // Read again, so that options and remarks use the node names of the config.

@@ -8,10 +8,12 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { findCause } from "../../model/diagnosis.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
-import type { SetupProblem } from "../../playbook/contract/adopt.ts";
+import type { SetupObstacle, SetupProblem } from "../../playbook/contract/adopt.ts";
+import { stopsAmong } from "./stopped_member.ts";
 import type { Adopting, Refused } from "./types.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
 import { latchedPeers } from "./latched_peers.ts";
@@ -75,7 +77,9 @@ export async function findMembers(
     if (configs.texts.length === 0) {
       // No config fits these hosts. Probe their peers too, because the advice has to name every host that needs a fix.
       const widened = await withPeers(search, hosts);
-      if (widened.length === hosts.length) return { kind: "unkeepable", remarks: configs.remarks, hosts };
+      if (widened.length === hosts.length) {
+        return { kind: "unkeepable", remarks: stopsAmong(configs.remarks), hosts };
+      }
       hosts = widened;
       continue;
     }
@@ -155,10 +159,14 @@ async function withoutQuorum(
 }
 
 /** Adds a hint that the host's address may be outdated. No login helps if that address now belongs to another machine. */
-const withOutdatedAddress = (remark: SetupProblem): SetupProblem => ({
+const withOutdatedAddress = (remark: SetupObstacle): SetupObstacle => ({
   ...remark,
-  unblock: `${remark.unblock}. The address comes from settings or an identity record, and may be outdated. ` +
-    "If no member has it now, write the config yourself, with `existing: true`",
+  unblock: advise(
+    remark.unblock,
+    ".",
+    { note: "the address comes from settings or an identity record, and may be outdated" },
+    { if: "no member has it now", set: "`existing: true`", in: "a config that you write yourself" },
+  ),
 });
 
 /**
@@ -222,7 +230,7 @@ const outNote = (seen: Observation): SetupProblem => ({
  * The problem that a cluster serves without the named hosts. Either side may be wrong: the serving member may have
  * started alone, or the named host may have been removed.
  */
-function servesWithout(named: readonly ProbedHost[], members: readonly Member[]): SetupProblem {
+function servesWithout(named: readonly ProbedHost[], members: readonly Member[]): SetupObstacle {
   const given = named.map(({ name }) => name).join(", ");
   const serving = members.map((m) => m.node ?? (m.name || `member ${m.id}`)).join(", ");
   return {
@@ -230,22 +238,32 @@ function servesWithout(named: readonly ProbedHost[], members: readonly Member[])
     comesFirst: true,
     evidence:
       `the member list, settings or identity records on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`,
-    unblock:
-      `check with the service's own client whether the cluster on ${serving} has your data. If so, give one of its hosts as --from. ` +
-      `If it was started by mistake and no client needs it, stop the service on ${serving}, and repeat this command`,
+    unblock: advise(
+      { check: `with the service's own client whether the cluster on ${serving} has your data` },
+      { if: "so", choose: "one of its hosts as --from" },
+      { if: "it was started by mistake and no client needs it", stop: "the service", on: serving },
+      "and",
+      { again: true },
+    ),
   };
 }
 
-const noMember = ({ name, isStopped }: ProbedHost, members: readonly RecordedMember[]): SetupProblem => ({
+const noMember = ({ name, isStopped }: ProbedHost, members: readonly RecordedMember[]): SetupObstacle => ({
   kind: "stop",
   ...!isStopped && { comesFirst: true },
   host: name,
   evidence: `it does not run a member of the first host's cluster, which has ${
     members.map(({ name, id }) => name === "" ? `member ${id}` : `${name} (${id})`).join(", ")
   }`,
-  unblock:
-    (isStopped
-      ? "if it has a stopped member, run init without it, and then correct that node's `host:`. Otherwise "
-      : "") +
-    "take over one cluster at a time; a config can have one service for each cluster",
+  unblock: advise(
+    isStopped &&
+      advise(
+        { if: "it has a stopped member", omitFlags: "--from for it" },
+        "and",
+        { correct: "that node's `host:` afterwards" },
+      ),
+    "otherwise",
+    { choose: "one cluster at a time" },
+    { note: "a config can have one service for each cluster" },
+  ),
 });

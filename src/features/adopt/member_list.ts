@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise, adviseAll } from "../../model/advise.ts";
 import { causesIn } from "../../model/causes.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { type Member, memberOn, type Observation } from "../../model/observation.ts";
@@ -47,7 +49,7 @@ export async function planWithRetries(
     const split = planned.seen.conflicts.find(({ reason }) =>
       reason?.kind === "twoLeaders" && reason.nodes.some((node) => memberOn(planned.seen, node))
     );
-    if (split !== undefined) return stop(split.evidence, `${split.unblock}. ${adopt.rejoin ?? REJOIN}`);
+    if (split !== undefined) return stop(split.evidence, advise(split.unblock, adopt.rejoin ?? REJOIN));
     const lists = differentLists(planned.seen);
     if (checks === CHECKS) {
       return lists !== undefined && lists === before
@@ -90,11 +92,15 @@ function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Di
   );
   return stop(
     `the members have different member lists, and the lists did not change between checks: ${lists}`,
-    strangers.length === 0 ? advice : `${advice}. ${rejoin ?? REJOIN}`,
+    strangers.length === 0 ? advice : advise(advice, rejoin ?? REJOIN),
   );
 }
 
-const REJOIN = "Then run init again: its plan shows how such a node joins with empty data";
+const REJOIN = advise(
+  { once: "that is done", again: "init" },
+  ":",
+  { note: "its plan shows how such a node joins with empty data" },
+);
 
 /** The member list of the members that hold the quorum, or why it cannot be read. */
 export async function readRecord(
@@ -116,7 +122,7 @@ export async function readRecord(
     return stop(
       `${first.node} runs only the package's default setup: one member on localhost that has never been ` +
         "written to",
-      "there is nothing to take over: `quorate init` writes a config for a new cluster",
+      advise({ note: "Quorate has nothing to take over: `quorate init` writes a config for a new cluster" }),
     );
   }
   const isUnread = isLockedOut(seen) || (adopt.needsAnswer && leavesMembersUnknown(nodes));
@@ -171,8 +177,8 @@ export function unreadList(seen: Observation, adopt: Discovery): Refused {
 }
 
 /** What an operator has to do so that Quorate can read the member list. */
-export const toRead = ({ nodes }: Observation, { unread }: Discovery): string =>
-  [...new Set(Object.values(nodes).flatMap(({ view }) => view?.toQuery ?? []))].join("; ") || unread;
+export const toRead = ({ nodes }: Observation, { unread }: Discovery): AdviceText =>
+  adviseAll(Object.values(nodes).flatMap(({ view }) => view?.toQuery ?? [])) || unread;
 
 /**
  * Whether a member has a leader, but answers none of Quorate's other queries. Expired certificates are an exception,
@@ -226,7 +232,11 @@ const answerOf = ({ view, data, trouble, process }: NodeFacts): string =>
   view?.trouble ?? data.why ?? trouble?.detail ??
     (process === "no" ? "it does not run" : "it serves no reads");
 
-export const stop = (evidence: string, unblock: string, kind: Refused["kind"] = "unkeepable"): Refused => ({
+export const stop = (
+  evidence: string,
+  unblock: AdviceText,
+  kind: Refused["kind"] = "unkeepable",
+): Refused => ({
   kind,
   remarks: [{ kind: "stop", comesFirst: true, evidence, unblock }],
 });

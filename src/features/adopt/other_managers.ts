@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { ProbeOf } from "../../node/check.ts";
 import {
   forCluster,
@@ -18,22 +20,33 @@ import type { Probed } from "./probe.ts";
 export const managerProbe: ProbeOf = { name: "other-managers", probe };
 
 /** The evidence and the advice for one kind of manager. `where` is the data directory, or the pod. */
-type Advice = (where: string, plugin: string) => readonly [evidence: string, unblock: string];
+type Advice = (where: string, plugin: string) => readonly [evidence: string, unblock: AdviceText];
 
 const rancher = (name: string): Advice => (where, plugin) => [
   `${name} manages the ${plugin} in ${where}, so Quorate cannot`,
-  `use ${name}'s own procedures. With a quorum, \`kubectl delete node NAME\` removes a dead server, and a new server joins when it starts. ` +
-  "If a majority is lost for good, follow its manual on backups and restores",
+  advise(
+    { use: `${name}'s own procedures` },
+    {
+      if: "there is a quorum",
+      note: "`kubectl delete node NAME` removes a dead server, and a new server joins when it starts",
+    },
+    { if: "a majority is lost for good", note: "its manual on backups and restores applies" },
+  ),
 ];
 
 function kubernetes(where: string, plugin: string): ReturnType<Advice> {
   const [, namespace, name] = /^([a-z0-9-]+)\/([a-z0-9.-]+)$/.exec(where) ?? [];
   return [
     `Kubernetes manages ${plugin} in ${name === undefined ? "a pod" : `the pod ${where}`}, so Quorate cannot`,
-    "change the cluster through the operator or Helm chart that created the pod. " +
-    `\`kubectl describe pod -n ${namespace ?? "NAMESPACE"} ${
-      name ?? "NAME"
-    }\` shows its owner under "Controlled By"`,
+    advise(
+      { to: "change the cluster", use: "the operator or Helm chart that created the pod" },
+      ".",
+      {
+        note: `\`kubectl describe pod -n ${namespace ?? "NAMESPACE"} ${
+          name ?? "NAME"
+        }\` shows its owner under "Controlled By"`,
+      },
+    ),
   ];
 }
 
@@ -43,7 +56,11 @@ const MANAGERS: ReadonlyMap<string, Advice> = new Map<string, Advice>([
   ["kubernetes", kubernetes],
   ["cephadm", (where) => [
     `cephadm manages the monitor in ${where}, so Quorate cannot`,
-    "change the monitors with `ceph orch apply mon`. That needs a quorum; without one, `cephadm ls` shows each monitor's unit and state",
+    advise(
+      { to: "change the monitors", shell: "ceph orch apply mon" },
+      ".",
+      { note: "that needs a quorum; without one, `cephadm ls` shows each monitor's unit and state" },
+    ),
   ]],
 ]);
 

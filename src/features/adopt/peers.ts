@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import type { Wishes } from "../../playbook/contract/adopt.ts";
 import { isNowhere, processesOf } from "../../playbook/checks/discovery.ts";
@@ -21,8 +23,11 @@ export interface Search {
 }
 
 /** The members' addresses may be on a separate service network, on which SSH is not reachable. */
-export const OTHER_ADDRESS_ADVICE =
-  "if SSH reaches that host at another address, run init again with that address as an additional --from HOST";
+export const OTHER_ADDRESS_ADVICE: AdviceText = advise({
+  if: "SSH reaches that host at another address",
+  again: "init",
+  with: "that address as an additional --from HOST",
+});
 
 /** A probed host, with the answers for the service. */
 export function hostOf({ plugin: { name, adopt }, wishes }: Search, probed: Probed): ProbedHost {
@@ -119,7 +124,7 @@ export async function hostsOfMembers(
         evidence: `the host of ${nameOf(member)} cannot be found from its peer URL ${
           member.peerUrls.join(",")
         }`,
-        unblock: "name its host as well: --from HOST",
+        unblock: advise({ to: "name its host as well", addFlags: "--from HOST" }),
       })),
     };
   }
@@ -146,7 +151,7 @@ export function refusedLogins(hosts: readonly ProbedHost[]): Refused | undefined
     hosts,
     remarks: refusing.flatMap(notSeen).map((remark) => ({
       ...remark,
-      unblock: `${remark.unblock}; or, ${OTHER_ADDRESS_ADVICE}`,
+      unblock: advise(remark.unblock, "alternatively", OTHER_ADDRESS_ADVICE),
     })),
   };
 }

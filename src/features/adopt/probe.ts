@@ -3,12 +3,13 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Fleet, Reply, Trouble } from "../../model/fleet.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import { timeoutText } from "../../node/parse.ts";
 import { checkTimeoutMs, type ProbeOf, probeScript } from "../../node/check.ts";
 import { readDocument } from "../../node/document.ts";
-import type { SetupProblem } from "../../playbook/contract/adopt.ts";
+import type { SetupObstacle } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
 import { ASK_LATCHES } from "./latched_peers.ts";
@@ -112,10 +113,10 @@ function troubleOf(reply: Reply): Trouble {
   };
 }
 
-export const notSeen = ({ name, trouble }: Pick<ProbedHost, "name" | "trouble">): readonly SetupProblem[] =>
+export const notSeen = ({ name, trouble }: Pick<ProbedHost, "name" | "trouble">): readonly SetupObstacle[] =>
   trouble === undefined ? [] : [{
     kind: "stop",
     comesFirst: true,
     evidence: `${name} cannot be checked: ${trouble.detail}`,
-    unblock: trouble.unblock,
+    unblock: advise({ restoreAccess: trouble }),
   }];

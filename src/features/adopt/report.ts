@@ -62,7 +62,7 @@ const LABELS = { stop: "  error   ", readOnly: "  limit   ", note: "  note    " 
 
 /** One problem below the first screen. Without `columns`, no line is wrapped. */
 function wrappedRemark(
-  { kind, evidence, unblock, actionable }: SetupProblem,
+  { kind, evidence, unblock, actionable }: Omit<SetupProblem, "unblock"> & { readonly unblock: string },
   columns?: number,
 ): readonly Line[] {
   const wrapped = (text: string): string =>

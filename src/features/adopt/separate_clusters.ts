@@ -3,22 +3,28 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Observation } from "../../model/observation.ts";
-import type { SetupProblem } from "../../playbook/contract/adopt.ts";
+import type { SetupObstacle } from "../../playbook/contract/adopt.ts";
 
 /**
  * The problem of several separate clusters. No service can merge their data, and only the operator knows which cluster
  * the clients need.
  */
-export const separateClusters = (nodes: readonly string[]): SetupProblem => ({
+export const separateClusters = (nodes: readonly string[]): SetupObstacle => ({
   kind: "stop",
   comesFirst: true,
   nodes,
   evidence: `${
     nodes.join(", ")
   } are not one cluster. Each is set up to serve clients alone, with separate data that cannot be merged`,
-  unblock: "choose the host whose data you keep, and point all clients at it. " +
-    "`quorate audit --from HOST` with only that host then shows its state",
+  unblock: advise(
+    { choose: "the host whose data you keep" },
+    "and",
+    { give: ["all clients", "its address"] },
+    ".",
+    { note: "`quorate audit --from HOST` with only that host then shows its state" },
+  ),
   loses: "all data of the other hosts, unless you first copy it with the service's own client",
 });
 

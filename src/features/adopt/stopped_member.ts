@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
 import type { Observation } from "../../model/observation.ts";
 import { isNowhere, stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
@@ -11,6 +12,7 @@ import type {
   Discovered,
   Discovery,
   FoundHost,
+  SetupObstacle,
   SetupProblem,
   Wishes,
 } from "../../playbook/contract/adopt.ts";
@@ -25,12 +27,12 @@ export function guessedHosts(
   adopt: Discovery,
   hosts: readonly ProbedHost[],
   wishes: Wishes,
-): ReadonlyMap<ProbedHost, readonly SetupProblem[]> {
+): ReadonlyMap<ProbedHost, readonly SetupObstacle[]> {
   const stopped = hosts.filter(({ isStopped }) => isStopped);
   if (stopped.length === 0) return new Map();
   const read = (found: readonly FoundHost[]): Discovered => adopt.read(found, wishes, readYaml);
-  const stopsOn = ({ name, asks, member }: ProbedHost): readonly SetupProblem[] =>
-    stopsIn(read([{ name, asks, member }]));
+  const stopsOn = ({ name, asks, member }: ProbedHost): readonly SetupObstacle[] =>
+    stopsAmong(read([{ name, asks, member }]).problems);
   const hasPackageDefaults = ({ name, asks }: ProbedHost): boolean =>
     isNowhere(read([{ name, asks, member: undefined }]).addresses[0] ?? "");
   const hasConfigWithout = (ignored: readonly ProbedHost[]): boolean => {
@@ -41,7 +43,7 @@ export function guessedHosts(
         member: host.member,
       })),
     );
-    return discovered.options.length > 0 && stopsIn(discovered).length === 0;
+    return discovered.options.length > 0 && stopsAmong(discovered.problems).length === 0;
   };
 
   const withDefaults = stopped.filter(hasPackageDefaults);
@@ -51,8 +53,8 @@ export function guessedHosts(
   return new Map(guessed.map((host) => [host, stopsOn(host)]));
 }
 
-const stopsIn = ({ problems }: Discovered): readonly SetupProblem[] =>
-  problems.filter(({ kind }) => kind === "stop");
+export const stopsAmong = (problems: readonly SetupProblem[]): readonly SetupObstacle[] =>
+  problems.filter((problem): problem is SetupObstacle => problem.kind === "stop");
 
 export const stoppedNote = (node: string): SetupProblem => ({
   kind: "note",
@@ -69,9 +71,9 @@ export const stoppedNote = (node: string): SetupProblem => ({
 export function otherUnit(
   node: string,
   { asks = {} }: ProbedHost,
-  reasons: readonly SetupProblem[],
+  reasons: readonly SetupObstacle[],
   seen: Observation,
-): readonly SetupProblem[] {
+): readonly SetupObstacle[] {
   const facts = seen.nodes[node];
   const units = stoppedUnitsOf(asks);
   if (!facts?.reached || (facts.unit.load === "loaded" && facts.unit.enabled !== "disabled")) return [];
@@ -83,7 +85,13 @@ export function otherUnit(
     evidence:
       `the member on ${node} is not running, and the unit that the other members use is not enabled there. ` +
       `Its data may belong to ${units.map(({ unit }) => unit).join(" or ")}`,
-    unblock:
-      `start the member on ${node} with its own unit, or enable that unit if it is the same. Then run init again. ${ONLY_ON_OWN_DATA}`,
+    unblock: advise(
+      { start: "the member", on: node, with: "its own unit" },
+      "or",
+      { enable: "that unit if it is the same" },
+      "then",
+      { again: "init" },
+      ONLY_ON_OWN_DATA,
+    ),
   }];
 }

@@ -8,7 +8,7 @@ import type { Observation } from "../../model/observation.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import type { Readiness } from "../../model/readiness.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import type { Discovery, SetupProblem } from "../../playbook/contract/adopt.ts";
+import type { Discovery, SetupObstacle, SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
 import type { ProbedHost, SshDestination } from "./probe.ts";
@@ -48,7 +48,7 @@ export interface Refused {
   readonly kind: "unkeepable" | "unreached";
   /** The name of the service, once the probes have shown it. */
   readonly service?: string;
-  readonly remarks: readonly SetupProblem[];
+  readonly remarks: readonly SetupObstacle[];
   /** The hosts that the search had found. If omitted, only the hosts that the operator has named are known. */
   readonly hosts?: readonly ProbedHost[];
   readonly provisional?: ProvisionalCheck | undefined;

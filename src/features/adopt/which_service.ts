@@ -3,15 +3,16 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
-import type { SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
+import type { SetupObstacle, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Adopter, Refused } from "./types.ts";
 import type { Search } from "./peers.ts";
 import type { Probed, ProbedHost } from "./probe.ts";
 
 /** The one plugin whose service runs on these hosts. If none runs, an enabled or failed unit counts, and then any unit. */
-export function whichService(plugins: readonly Adopter[], hosts: readonly Probed[]): Adopter | SetupProblem {
+export function whichService(plugins: readonly Adopter[], hosts: readonly Probed[]): Adopter | SetupObstacle {
   const having = (has: (asks: Asks, plugin: Adopter) => boolean) =>
     plugins.filter((plugin) => hosts.some(({ answers }) => has(answers.get(plugin.name) ?? {}, plugin)));
   const running = having((asks, { adopt }) => adopt.runs(asks));
@@ -27,16 +28,21 @@ export function whichService(plugins: readonly Adopter[], hosts: readonly Probed
     return {
       kind: "stop",
       evidence: `${where}: no ${names(plugins, "and no")} runs there`,
-      unblock:
-        "no unit starts one either, so name the host of another member with --from. For a custom plugin, add --service FILE",
+      unblock: advise(
+        { note: "no unit starts one either" },
+        ":",
+        { choose: "the host of another member", with: "--from" },
+        { if: "it has a custom plugin", addFlags: "--service FILE" },
+      ),
     };
   }
   return others.length === 0 ? one : {
     kind: "stop",
     evidence: `${where}: ${names(found, "and")} ${found === running ? "run" : "are installed"} there`,
-    unblock: `choose one with --service ${
-      names(found, "or --service")
-    }; each service can have its own config`,
+    unblock: advise(
+      { choose: "one", with: `--service ${names(found, "or --service")}` },
+      { note: "each service can have its own config" },
+    ),
   };
 }
 
@@ -69,7 +75,7 @@ export function unsupportedReleases(
   { plugin, wishes }: Search,
   hosts: readonly ProbedHost[],
 ): Refused | undefined {
-  const remarks = hosts.flatMap(({ name, asks }): readonly SetupProblem[] => {
+  const remarks = hosts.flatMap(({ name, asks }): readonly SetupObstacle[] => {
     const problem = asks && plugin.adopt.unsupportedRelease?.(asks, wishes);
     return problem === undefined ? [] : [{ kind: "stop", host: name, ...problem }];
   });

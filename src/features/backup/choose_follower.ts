@@ -12,6 +12,7 @@ import { inputOf } from "../../engine/read_only_check.ts";
 import type { Changes } from "../../model/change.ts";
 import { type Member, type Observation, type Target, voters } from "../../model/observation.ts";
 import { plain, type Refusal } from "../../model/refusal.ts";
+import { SEE_STATUS } from "../../model/usual_advice.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
@@ -84,6 +85,6 @@ export async function chooseSource(run: ServiceRun, backups: Backups, view: View
 const noSource = (why: string): Refusal => ({
   rule: "S24",
   evidence: `a backup cannot be taken from any member: ${why}`,
-  unblock: "see `quorate status`",
+  unblock: SEE_STATUS,
   reason: { kind: "backupMissing" },
 });

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { backoffMs } from "../../model/backoff.ts";
 import type { BackupStatus, CopyTarget } from "../../model/backup_policy.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -61,7 +62,7 @@ export function scheduleOf(backups: Backups, nowMs: number): Schedule {
       evidence: failure === undefined
         ? `${what} is overdue; ${last}`
         : `${what} failed: ${failure.why}; ${last}`,
-      unblock: `\`quorate backup ${service}\` tries now, and shows each step`,
+      unblock: advise({ note: `\`quorate backup ${service}\` tries now, and shows each step` }),
       reason: { kind: "backupMissing", target },
     }];
   };

@@ -3,10 +3,11 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
 import { CertificateError, messageOf } from "./error.ts";
 
 /** Reads a file. If that fails, it throws a CertificateError with `unblock` as its advice. */
-export function readText(path: string, unblock: string): string {
+export function readText(path: string, unblock: AdviceText): string {
   try {
     return Deno.readTextFileSync(path);
   } catch (error) {

@@ -4,6 +4,7 @@
  * @module
  */
 import { createPrivateKey, type KeyObject } from "node:crypto";
+import { advise } from "../../model/advise.ts";
 import type { Certificate } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { readText } from "./ca_file.ts";
@@ -21,10 +22,13 @@ export function readCaKey(
   path: string,
   ca?: Certificate,
 ): { readonly key: KeyObject; readonly namedCurve: string | undefined; readonly hash: string } {
-  const restore = "put the CA's key at that path, unencrypted and with mode 600";
+  const restore = advise({ install: "the CA's key at that path, unencrypted and with mode 600" });
   const text = readText(path, restore);
   if (((Deno.statSync(path).mode ?? 0) & 0o077) !== 0) {
-    throw new CertificateError(`other users have access to the CA key ${path}`, `run \`chmod 600 ${path}\``);
+    throw new CertificateError(
+      `other users have access to the CA key ${path}`,
+      advise({ shell: `chmod 600 ${path}` }),
+    );
   }
   const key = parsed(text);
   if (key === undefined) throw new CertificateError(`${path} is not an unencrypted PEM key`, restore);
@@ -32,7 +36,7 @@ export function readCaKey(
   if (namedCurve === undefined && key.asymmetricKeyType !== "rsa") {
     throw new CertificateError(
       `${path} is not an RSA, P-256 or P-384 key`,
-      "sign with this CA through options.tls.issue.command",
+      advise({ to: "sign with this CA", set: "options.tls.issue.command" }),
     );
   }
   if (!ca?.x509.checkPrivateKey(key)) {

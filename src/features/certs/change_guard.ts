@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -14,8 +15,12 @@ import { type ManagedRun, situationOf } from "./situation.ts";
 import { isUrgent } from "./work.ts";
 import { workOf } from "./due_files.ts";
 
-const AGAIN =
-  "run `quorate certs` to see why Quorate cannot issue certificates, and fix the cause; the next run tries again";
+const AGAIN = advise(
+  { run: "quorate certs", which: "shows why Quorate cannot issue certificates" },
+  "and",
+  { fix: "the cause" },
+  { note: "the next run tries again" },
+);
 
 /** Wraps the service so that the certificate rules are checked before its own rules. */
 export const guarded = (run: ManagedRun): Service => ({

@@ -1,8 +1,16 @@
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { Refusal } from "../../model/refusal.ts";
+
+export const NEW_CA: AdviceText = advise(
+  { to: "create a new CA", run: "quorate ca init DIR" },
+  "and",
+  { set: "that CA in options.tls.issue" },
+);
 
 /** A problem with a signer, a certificate or a node. The message is the evidence. */
 export class CertificateError extends Error {
-  constructor(message: string, readonly unblock: string) {
+  constructor(message: string, readonly unblock: AdviceText) {
     super(message);
   }
 }

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Execution } from "../../engine/steps/step_context.ts";
+import { advise } from "../../model/advise.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { certificateStep, endpointOf, inTurn, proofOf } from "../../playbook/certificates.ts";
@@ -25,7 +26,7 @@ const CLOCK_TOLERANCE_MS = 1_500;
 
 const NO_CA = new CertificateError(
   "no node has a valid CA file, and the signer has printed no CA certificate",
-  "set the path of the signer's CA certificate in options.tls.issue.caFile",
+  advise({ set: "the path of the signer's CA certificate in options.tls.issue.caFile" }),
 );
 
 interface Clocks {
@@ -71,7 +72,7 @@ export async function installation(
     try {
       const leaf = renewals.find((one) => one.leaf.cert === file)?.leaf;
       if (leaf === undefined) {
-        throw new CertificateError(`no certificate is due for ${file}`, "correct the playbook");
+        throw new CertificateError(`no certificate is due for ${file}`, advise({ correct: "the playbook" }));
       }
       const wall = () => run.outside.clock.wall();
       const chain = await issueFor(situation, work, leaf, request, seen, wall, peerAddresses);
@@ -126,7 +127,11 @@ export async function issueFor(
     if (counts && cas.length > 0 && rootsOf(chain, cas).length === 0) {
       throw new CertificateError(
         `the CA file ${leaf.ca} on ${node.name} does not trust the certificate from ${signer.name}`,
-        "make the signing command also print its intermediate CA certificates, or use the cluster's CA",
+        advise(
+          { correct: "the signing command", soThat: "it also prints its intermediate CA certificates" },
+          "or",
+          { use: "the cluster's CA" },
+        ),
       );
     }
     const clockMs = nowMs + (seen.nodes[node.name]?.clockOffsetMs ?? 0);
@@ -136,7 +141,7 @@ export async function issueFor(
         `the clock of ${node.name} says ${timeText(clockMs)}, but the new certificate is valid only from ${
           timeText(from)
         } to ${timeText(endOf(chain))}`,
-        `correct the clock of ${node.name}, or the clock of the signer`,
+        advise({ correct: `the clock of ${node.name}, or the clock of the signer` }),
       );
     }
   }
@@ -144,7 +149,7 @@ export async function issueFor(
   if (cert !== undefined && renewalTime(cert, situation.issue) <= nowMs && cert.until !== endOf(signer.cas)) {
     throw new CertificateError(
       `the new certificate expires on ${timeText(cert.until)}, so it would be due for renewal at once`,
-      "shorten options.tls.issue.renewBefore, or let the signer grant a longer lifetime",
+      advise({ set: "a shorter options.tls.issue.renewBefore, or a longer lifetime in the signer" }),
     );
   }
   return chain;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { type Certificate, certificatesIn, pathOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
@@ -44,7 +45,7 @@ export async function issue(
   if (flaw === undefined) return chain;
   throw new CertificateError(
     `${signer.name} returned ${flaw}`,
-    "correct the signer's command or profile; see docs/certificates.md",
+    advise({ correct: "the signer's command or profile (docs/certificates.md)" }),
   );
 }
 
@@ -96,7 +97,7 @@ async function checkedRequest(
   }
   throw new CertificateError(
     "the node did not return the certificate request that Quorate asked for",
-    "check openssl on the node, and `req_extensions` in its openssl.cnf",
+    advise({ check: "openssl on the node, and `req_extensions` in its openssl.cnf" }),
   );
 }
 
@@ -117,7 +118,9 @@ async function signByCommand(
   const failure = (what: string): CertificateError =>
     new CertificateError(
       `${name} ${what}`,
-      "run options.tls.issue.command by hand, with a certificate signing request on its standard input",
+      advise({
+        check: "options.tls.issue.command by hand, with a certificate signing request on its standard input",
+      }),
     );
   if (reply.kind === "timedOut") throw failure(`did not finish within ${timeoutMs / 1000} s`);
   if (reply.kind !== "exited") throw failure("could not be started");

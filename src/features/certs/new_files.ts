@@ -1,11 +1,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { advise } from "../../model/advise.ts";
 import { CertificateError, messageOf } from "./error.ts";
 
 /** Throws CertificateError if the folder has one of these files. */
 export function mustBeNew(dir: string, names: readonly string[]): void {
   const path = names.map((name) => join(dir, name)).find((one) => existsSync(one));
-  if (path !== undefined) throw new CertificateError(`${path} exists already`, "name another folder");
+  if (path !== undefined) {
+    throw new CertificateError(`${path} exists already`, advise({ choose: "another folder" }));
+  }
 }
 
 /** Writes PEM files on this machine, all or none, and overwrites nothing. Only the owner can read a `.key` file. */
@@ -24,6 +27,9 @@ export function writeNew(dir: string, files: Readonly<Record<string, string>>): 
     }
   } catch (error) {
     created.forEach((path) => Deno.removeSync(path));
-    throw new CertificateError(`cannot write to ${dir}: ${messageOf(error)}`, "name another folder");
+    throw new CertificateError(
+      `cannot write to ${dir}: ${messageOf(error)}`,
+      advise({ choose: "another folder" }),
+    );
   }
 }

@@ -17,6 +17,7 @@ import { stabilize } from "../../engine/stabilize.ts";
 import { runChange } from "../../engine/steps/change.ts";
 import { failureText } from "../../engine/steps/runner.ts";
 import { type Execution, whyInterrupted } from "../../engine/steps/step_context.ts";
+import { advise } from "../../model/advise.ts";
 import type { Happening } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberText, type Observation } from "../../model/observation.ts";
@@ -228,7 +229,7 @@ function notRenewed({ target }: ManagedRun, { seen, inventories }: Checked): rea
   return missed.length === 0 ? [] : [{
     rule: "node",
     evidence: `the certificates of ${missed.join(", ")} could not be read, and were not renewed`,
-    unblock: "see `quorate hosts`, and run this command again",
+    unblock: advise({ see: "quorate hosts" }, "and", { again: true }),
     preconditions: [{ kind: "membersConnected", nodes: [] }],
   }];
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { trackedClients } from "./tracked_clients.ts";
 import { EXPIRY_WARNING_MS } from "../../model/node.ts";
 import { quote } from "../../playbook/dsl/render.ts";
@@ -35,7 +36,7 @@ export async function caState({ service, configPath, outside }: ProtectedRun): P
     if (cas.length > 0 && untilMs <= outside.clock.wall()) {
       throw new CertificateError(
         `${name} expired at ${timeText(untilMs)}`,
-        "set a new CA in options.tls.issue, and run `quorate apply`",
+        advise({ set: "a new CA in options.tls.issue" }, "and", { run: "quorate apply" }),
       );
     }
     if ("keyFile" in by) {
@@ -50,7 +51,7 @@ export async function caState({ service, configPath, outside }: ProtectedRun): P
     if (found.code !== 0) {
       throw new CertificateError(
         `${name} does not exist`,
-        "install it, or correct options.tls.issue.command",
+        advise({ install: "it" }, "or", { correct: "options.tls.issue.command" }),
       );
     }
     return working(`${name} exists; only \`quorate drill\` tests that it signs`);
@@ -66,8 +67,12 @@ export function clientCertificatesState(
   const clients = trackedClients(dir, service.name);
   const nowMs = outside.clock.wall();
   const problems = clients.flatMap(({ name, issued }): readonly ProtectionProblem[] => {
-    const unblock = `issue a new one with \`quorate certs client ${service.name} ${name} --out DIR\`, and ` +
-      `install it on the client. If the client is gone, run \`quorate certs untrack ${service.name} ${name}\``;
+    const unblock = advise(
+      { to: "issue a new one", run: `quorate certs client ${service.name} ${name} --out DIR` },
+      "and",
+      { install: "it", on: "the client" },
+      { if: "the client is gone", run: `quorate certs untrack ${service.name} ${name}` },
+    );
     const about = (subject: string, what: string): readonly ProtectionProblem[] => [
       {
         subject: `${name} ${subject}`,

@@ -4,11 +4,12 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Observation } from "../../model/observation.ts";
 import { memberText } from "../../model/observation.ts";
 import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
 import { type Certificate, has, pathOf, rootsOf } from "./certificate.ts";
-import { CertificateError } from "./error.ts";
+import { CertificateError, NEW_CA } from "./error.ts";
 import { type Inventory, issuersOf, PHASES, type Rotation, type RotationPhase } from "./inventory.ts";
 import { type CertificateSituation, rotationOf } from "./work.ts";
 
@@ -41,7 +42,7 @@ export function allow(situation: CertificateSituation, phase: RotationPhase, see
   if (anchor === undefined) {
     throw new CertificateError(
       `the CA of ${signer.name} is unknown`,
-      "set options.tls.issue.caFile to the path of that CA's certificate",
+      advise({ set: "options.tls.issue.caFile to the path of that CA's certificate" }),
     );
   }
   const reached = current ? PHASES.indexOf(current.phase) : -1;
@@ -54,7 +55,7 @@ export function allow(situation: CertificateSituation, phase: RotationPhase, see
       `the ${first} phase of the CA rotation is not complete${
         late.length > 0 ? ` on ${late.join(", ")}` : ""
       }`,
-      `run ${commandOf(service, first)}`,
+      advise({ run: commandOf(service, first) }),
     );
   }
   const absent = seen.members.filter((member) =>
@@ -65,7 +66,7 @@ export function allow(situation: CertificateSituation, phase: RotationPhase, see
       `a CA rotation restarts each member, but ${
         absent.map(memberText).join(", ") || "the service"
       } is not healthy`,
-      `see \`quorate status ${service}\`, and first repair what it reports`,
+      advise({ see: `quorate status ${service}` }, "and", { repair: "what it reports" }),
     );
   }
   if (current !== undefined) return { ...current, phase };
@@ -87,20 +88,28 @@ function casToReplace(situation: CertificateSituation): readonly string[] {
   if (from.length === 0) {
     throw new CertificateError(
       `${signer.name} has already signed all certificates`,
-      "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue",
+      NEW_CA,
     );
   }
   if (bundlesOf(certificates).length > 1 && issuers.some((ids) => ids.length < from.length)) {
     throw new CertificateError(
       "peers and clients have different CAs, but a rotation would replace both with one CA. Any client could then act as a peer",
-      "remove options.tls.issue, and renew these certificates with another tool",
+      advise(
+        { removeKey: "options.tls.issue" },
+        "and",
+        { renew: "these certificates", with: "another tool" },
+      ),
     );
   }
   const twin = certificates.oneCaPerSubject && twinOf(situation);
   if (twin) {
     throw new CertificateError(
       `the new CA has the same subject as a CA that the members trust (${twin.subject}), and ${service} loads only one CA for each subject`,
-      "create a CA with another name, such as with `quorate ca init DIR --name NAME`, and set that CA in options.tls.issue",
+      advise(
+        { to: "create a CA with another name", run: "quorate ca init DIR --name NAME" },
+        "and",
+        { set: "that CA in options.tls.issue" },
+      ),
     );
   }
   // Also replace the CAs of an abandoned earlier rotation, which would otherwise stay trusted forever.
@@ -130,8 +139,8 @@ const twinOf = (
     )
   );
 
-const commandOf = (service: string, phase: RotationPhase | undefined): string =>
-  `\`quorate certs rotate ${service} ${phase}${phase === "trust" ? "" : " --clients-ready"}\``;
+const commandOf = (service: string, phase: RotationPhase | undefined): `quorate ${string}` =>
+  `quorate certs rotate ${service} ${phase}${phase === "trust" ? "" : " --clients-ready"}`;
 
 /** What clients need before a phase. */
 export const CLIENTS_NEED = {

@@ -6,6 +6,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Outside } from "../../engine/outside.ts";
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { Issue } from "../../playbook/contract/capabilities/certificates.ts";
 import { type Certificate, certificatesIn, isIssuedBy, pathOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
@@ -22,7 +24,9 @@ export const authorityOf = (signer: Signer): Authority => ({
 export function signerOf({ ca, command, caFile }: Issue, configPath: string, here: Outside["here"]): Signer {
   const cwd = dirname(resolve(configPath));
   if (command !== undefined) {
-    const cas = caFile === undefined ? [] : readCas(resolve(cwd, caFile), "correct options.tls.issue.caFile");
+    const cas = caFile === undefined
+      ? []
+      : readCas(resolve(cwd, caFile), advise({ correct: "options.tls.issue.caFile" }));
     const anchors = cas.filter((one) => !cas.some((other) => other.id !== one.id && isIssuedBy(one, other)));
     return { by: { command, cwd, here }, name: `the command ${command[0]}`, cas, anchors };
   }
@@ -32,12 +36,19 @@ export function signerOf({ ca, command, caFile }: Issue, configPath: string, her
     ? ["ca.pem", "ca-key.pem"]
     : ["ca.crt", "ca.key"];
   const cas = pathOf(
-    readCas(join(dir, cert), `copy the cluster's CA to ${dir}, or create one: \`quorate ca init ${dir}\``),
+    readCas(
+      join(dir, cert),
+      advise(
+        { install: "the cluster's CA", in: dir },
+        "or",
+        { to: "create one", run: `quorate ca init ${dir}` },
+      ),
+    ),
   );
   return { by: { keyFile: join(dir, key) }, name: `the CA in ${dir}`, cas, anchors: cas.slice(-1) };
 }
 
-function readCas(path: string, unblock: string): readonly Certificate[] {
+function readCas(path: string, unblock: AdviceText): readonly Certificate[] {
   const cas = certificatesIn(readText(path, unblock));
   if (cas.length > 0 && cas.every(({ x509 }) => x509.ca)) return cas;
   throw new CertificateError(`${path} is not the PEM certificate of a CA`, unblock);

@@ -3,12 +3,16 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { EXPIRY_WARNING_MS } from "../../model/node.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { NEXT_RUN } from "../../model/usual_advice.ts";
 import { bundlesOf } from "../../playbook/certificates.ts";
 import type { Certificates, Issue, Leaf } from "../../playbook/contract/capabilities/certificates.ts";
 import { type Certificate, endOf, pathOf, rootsOf, timeText } from "./certificate.ts";
 import { type Inventory, loadedUntil, pathOn, type Rotation } from "./inventory.ts";
+import { NEW_CA } from "./error.ts";
 import { sharesAlike } from "./node_paths.ts";
 import {
   type BundleWork,
@@ -24,14 +28,13 @@ import {
 /** After new files were rolled back, they are not tried again for this long, unless the old certificates have expired. */
 const HOLD_MS = 3_600_000;
 
-const configRefusal = (evidence: string, unblock: string): Refusal => ({
+const configRefusal = (evidence: string, unblock: AdviceText): Refusal => ({
   rule: "config",
   evidence,
   unblock,
   preconditions: [{ kind: "configured", key: "options.tls.issue" }],
 });
-const NEW_CA = "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue";
-const rotate = (service: string): string => `\`quorate certs rotate ${service} trust\``;
+const rotate = (service: string): AdviceText => advise({ run: `quorate certs rotate ${service} trust` });
 
 /** The refusal if these options can never produce a valid certificate. */
 export function wrongOptions(certificates: Certificates, issue: Issue): Refusal | undefined {
@@ -41,19 +44,22 @@ export function wrongOptions(certificates: Certificates, issue: Issue): Refusal 
   if (certificates.leaves.length === 0) {
     return configRefusal(
       "options.tls.issue is set, but the options name no certificate files",
-      "add the absolute paths of the key and of the CA to the options; see docs/certificates.md",
+      advise(
+        { add: ["the absolute paths of the key and of the CA", "the options"] },
+        { note: "the page docs/certificates.md has examples" },
+      ),
     );
   }
   if (shared !== undefined) {
     return configRefusal(
       `${shared.cert} holds both a certificate and the trusted CAs`,
-      "put the trusted CAs into a separate file",
+      advise({ give: ["the trusted CAs", "a separate file"] }),
     );
   }
   if ((issue.renewBefore ?? 0) >= issue.lifetime) {
     return configRefusal(
       "options.tls.issue.renewBefore must be shorter than options.tls.issue.lifetime",
-      "shorten renewBefore",
+      advise({ set: "a shorter renewBefore" }),
     );
   }
   return undefined;
@@ -100,7 +106,10 @@ export function differentSharing(
   if (own === undefined || sharesAlike(certificates, own.certificates)) return undefined;
   return configRefusal(
     "two TLS options share one file on some nodes, but name separate files on other nodes",
-    "make those options share a file either on all nodes or on none; the file names may differ between nodes",
+    advise(
+      { correct: "those options", soThat: "they share a file either on all nodes or on none" },
+      { note: "the file names may differ between nodes" },
+    ),
   );
 }
 
@@ -111,7 +120,7 @@ export function unknownTrust(
   if (unseen === undefined || unreadNodes.length === 0) return undefined;
   return configRefusal(
     `it is unknown which CAs the cluster trusts: ${unseen} cannot be read on ${unreadNodes.join(", ")}`,
-    "see `quorate hosts`; the next run continues",
+    advise({ see: "quorate hosts" }, NEXT_RUN),
   );
 }
 
@@ -122,7 +131,11 @@ export function untrustedSigner(situation: CertificateSituation, work: BundleWor
   if (file === undefined) return undefined;
   return configRefusal(
     `the CA file ${file} does not trust ${signer.name}`,
-    `set the cluster's current CA in options.tls.issue, or start a CA rotation: ${rotate(service)}`,
+    advise(
+      { set: "the cluster's current CA in options.tls.issue" },
+      "or",
+      { to: "start a CA rotation", do: rotate(service) },
+    ),
   );
 }
 
@@ -134,7 +147,15 @@ export function newCaNotLoaded(situation: CertificateSituation, work: NodeWork):
   if (late.length === 0) return undefined;
   const refusal = configRefusal(
     `${late.join(", ")} may not have loaded the new CA yet`,
-    "run `quorate apply` again after the members have restarted. Quorate restarts them only while all members are healthy. If a member is unhealthy, set options.tls.issue back to the old CA until that member is repaired",
+    advise(
+      { once: "the members have restarted", run: "quorate apply" },
+      ".",
+      { note: "Quorate restarts them only while all members are healthy" },
+      {
+        if: "a member is unhealthy",
+        set: "options.tls.issue back to the old CA until that member is repaired",
+      },
+    ),
   );
   return { ...refusal, reason: { kind: "newCaNotLoaded" }, preconditions: [{ kind: "serviceWorks" }] };
 }
@@ -150,7 +171,13 @@ export function revertedByOtherTool(
   const path = pathOn(on, reverted.leaf.cert);
   return configRefusal(
     `Quorate has replaced ${path} twice, and another tool has put the former certificate back each time: ${reverted.why}`,
-    `let that tool issue the certificates, and remove options.tls.issue; or stop it from copying that file, and run \`quorate certs renew ${service}\``,
+    advise(
+      { to: "let that tool issue the certificates", removeKey: "options.tls.issue" },
+      "otherwise",
+      { stop: "it from copying that file" },
+      "and",
+      { run: `quorate certs renew ${service}` },
+    ),
   );
 }
 
@@ -162,7 +189,12 @@ export function recentFailure(
   if (failed === undefined || bundles.length + renewals.length === 0) return undefined;
   return configRefusal(
     `the new TLS files failed their test on ${failed.node.name}, and the old ones were put back`,
-    `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again now. Otherwise, \`quorate apply\` tries again after an hour`,
+    advise(
+      { see: "quorate journal", which: "shows the cause" },
+      { note: `\`quorate certs renew ${service}\` tries again now` },
+      "otherwise",
+      { note: "`quorate apply` tries again after an hour" },
+    ),
   );
 }
 
@@ -181,15 +213,18 @@ export function limitedBySigner(situation: CertificateSituation, work: NodeWork)
       const evidence =
         `${leaf.cert} was not signed by ${signer.name}, and clients might not trust that CA yet`;
       const unblock = rotationOf(situation) === undefined
-        ? `begin to replace the CA: ${rotate(service)}`
-        : `once all clients trust that CA, run \`quorate certs rotate ${service} reissue --clients-ready\``;
+        ? advise({ to: "begin to replace the CA", do: rotate(service) })
+        : advise({
+          once: "all clients trust that CA",
+          run: `quorate certs rotate ${service} reissue --clients-ready`,
+        });
       return refusedWork(on, configRefusal(evidence, unblock));
     }
     const signerEnd = endOf(signer.cas);
     const expiresWithSigner = rootsOf(chain, signer.anchors).length > 0 && endOf(chain) === signerEnd;
     if (expiresWithSigner && request === undefined) {
       const evidence = `${signer.name} expires on ${timeText(signerEnd)}, so ${leaf.cert} cannot be extended`;
-      return refusedWork(on, configRefusal(evidence, `${NEW_CA}; then run ${rotate(service)}`));
+      return refusedWork(on, configRefusal(evidence, advise(NEW_CA, "then", rotate(service))));
     }
   }
   return work;
@@ -201,7 +236,7 @@ export const warningsOf = ({ signer, nowMs, service }: CertificateSituation): re
     ? [
       configRefusal(
         `${signer.name} expires on ${timeText(endOf(signer.cas))}`,
-        `${NEW_CA}; then run ${rotate(service)}`,
+        advise(NEW_CA, "then", rotate(service)),
       ),
     ]
     : [];

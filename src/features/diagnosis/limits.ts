@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { LoggedError, StartObstacle } from "../../model/diagnosis.ts";
 
 /** The first match counts, because Java reports other limits as an `OutOfMemoryError` too. */
@@ -25,6 +26,6 @@ export function reachedLimit(errors: readonly LoggedError[]): StartObstacle | un
   return limit === undefined ? undefined : {
     certainty: "proven",
     evidence: `the service has reached its limit of ${limit}`,
-    fix: `raise the limit of ${limit}, as "Raise a limit" in docs/diagnosis.md describes`,
+    fix: advise({ raise: `the limit of ${limit}` }, ":", { manual: ["diagnosis.md", "Raise a limit"] }),
   };
 }

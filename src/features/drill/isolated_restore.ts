@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { backupChange } from "../backup/choose_follower.ts";
 import type { Backups } from "../backup/records.ts";
 import { backupLocks } from "../backup/take.ts";
@@ -89,7 +90,7 @@ export async function restoreInIsolation(
       onFollower("upload", put(path, file, sha256), "upload the snapshot and verify its hash"),
       step(
         "follower",
-        must(not(leader(member(source.member.id))), `${name} has become the leader`, "run the drill again"),
+        must(not(leader(member(source.member.id))), `${name} has become the leader`, advise({ again: true })),
         {
           title: `check that ${name} is still a follower`,
         },

@@ -5,6 +5,8 @@
  * @module
  */
 import * as v from "valibot";
+import { asAdvice } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { type Drill, drillParts, type DrillPolicy, drillResults, verdictOf } from "../../model/drill.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { servicePaths } from "../../state/paths.ts";
@@ -74,17 +76,24 @@ export function drillProblems(
 ): readonly Pick<Refusal, "evidence" | "unblock">[] {
   if (everyMs === undefined) return [];
   const { last, dueMs = nowMs } = readDrillRecord(dir, service);
-  const command = `\`quorate drill ${service}\``;
+  const command = `quorate drill ${service}` as const;
   const lateMs = nowMs - (last === undefined ? dueMs : Date.parse(last.endedAt) + everyMs);
   const graceMs = last === undefined ? GRACE_MS : Math.max(everyMs / 4, GRACE_MS);
   const failures = (last?.checks ?? []).filter(({ result }) => result === "failed").map((check) => {
     const name = `${check.part} ${check.subject}`.trim();
     return {
       evidence: `the drill of ${last?.endedAt} failed: ${name}: ${check.evidence}`,
-      unblock: `${check.unblock ?? "correct that"}; then run ${command}`,
+      unblock: advise(
+        check.unblock === undefined ? { correct: "that" } : asAdvice(check.unblock),
+        "then",
+        { run: command },
+      ),
     };
   });
   if (lateMs <= graceMs) return failures;
   const history = last ? `the last one was at ${last.endedAt}` : "there was none yet";
-  return [...failures, { evidence: `the drill is overdue; ${history}`, unblock: `${command} runs it now` }];
+  return [...failures, {
+    evidence: `the drill is overdue; ${history}`,
+    unblock: advise({ note: `\`${command}\` runs it now` }),
+  }];
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import {
   type FailedHook,
   hookText,
@@ -48,9 +49,11 @@ export function hooksState(
 
 function adviceFor(hook: FailedHook, service: string): Pick<ProtectionProblem, "unblock" | "firstStep"> {
   const firstStep = isRepeated(hook)
-    ? "fix the error; later runs repeat the hook"
-    : `fix the error, and run \`quorate apply ${service} --retry\``;
-  const dismiss =
-    `If you have done the hook's work by hand, run \`quorate apply ${service} --dismiss-hooks\``;
-  return { firstStep, unblock: `${firstStep}. ${dismiss}` };
+    ? advise({ fix: "the error" }, { note: "each later run repeats the hook" })
+    : advise({ fix: "the error" }, "and", { run: `quorate apply ${service} --retry` });
+  const dismiss = advise({
+    if: "you have done the hook's work by hand",
+    run: `quorate apply ${service} --dismiss-hooks`,
+  });
+  return { firstStep, unblock: advise(firstStep, dismiss) };
 }

@@ -183,7 +183,7 @@ async function begin(
     for (const [kind, names] of unprotected) {
       requester.warn(
         `nothing was rebooted: there are ${kind.name} on ${names.join(", ")}, ` +
-          `and Quorate only protects ${kind.protects}. ${rebootAdvice(kind)}`,
+          `and Quorate only protects ${kind.protects}; ${rebootAdvice(kind)}`,
       );
     }
     return exitCodeOf.refused;

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { backoffMs } from "../../model/backoff.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -46,8 +47,12 @@ const needsOperator = (kind: Unprotected): RebootFailure => ({
 const MISSED: RebootFailure & { readonly isMissed: true } = {
   isMissed: true,
   evidence: "the window ended, or changes were paused, before its turn",
-  unblock:
-    "run `quorate reboot` for that host, or wait for the next window. If this recurs, widen policy.reboot.window",
+  unblock: advise(
+    { run: "quorate reboot HOST" },
+    "or",
+    { wait: "for the next window" },
+    { if: "this recurs", set: "a wider policy.reboot.window" },
+  ),
 };
 
 /**
@@ -122,11 +127,11 @@ export async function rebootUnattended(
       if (code === 0) progress = withoutHost(progress, name);
       else {
         const { evidence, unblock } = policy.takeFailure() ??
-          { evidence: "a step has failed", unblock: "see `quorate journal`" };
+          { evidence: "a step has failed", unblock: advise({ see: "quorate journal" }) };
         policy.warn(`${name} was not rebooted: ${evidence}`);
         progress = delay(progress, host, nowMs, {
           evidence,
-          unblock: `${unblock}. Quorate tries again within the reboot window`,
+          unblock: advise(unblock, ".", { note: "Quorate tries again within the reboot window" }),
         });
         if (code === exitCodeOf.failed) exitCode = code;
       }

@@ -6,6 +6,7 @@
  */
 import { checkReadOnly } from "../../engine/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
+import { advise } from "../../model/advise.ts";
 import type { Event } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import { inTimeWindow } from "../../model/time_window.ts";
@@ -22,7 +23,7 @@ export async function rebootByPolicy(pass: HostPass): Promise<number> {
   let failure: RebootFailure | undefined;
   const asOperator = pass.requester(
     (event) => failure ??= failureIn(event),
-    (text) => failure ??= { evidence: text, unblock: "check that host" },
+    (text) => failure ??= { evidence: text, unblock: advise({ check: "that host" }) },
   );
   const requester: typeof asOperator = {
     ...asOperator,
@@ -58,7 +59,7 @@ function failureIn(event: Event): RebootFailure | undefined {
   if (event.event === "refused") return event.refusals[0];
   if (event.event !== "stepFailed") return undefined;
   const { what, output, on } = event.failure;
-  return { evidence: output?.split("\n").at(-1) ?? what, unblock: `fix that error on ${on}` };
+  return { evidence: output?.split("\n").at(-1) ?? what, unblock: advise({ fix: "that error", on }) };
 }
 
 const membersAndSpares = (

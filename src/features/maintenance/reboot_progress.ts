@@ -4,6 +4,7 @@
  * @module
  */
 import * as v from "valibot";
+import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
 import { messageOf, reasonOf, StateError } from "../../state/state_error.ts";
 import { takeLock } from "../../state/store.ts";
 import { statePaths } from "../../state/paths.ts";
@@ -30,7 +31,7 @@ const schema = v.object({
       problem: v.optional(
         v.object({
           evidence: v.string(),
-          unblock: v.string(),
+          unblock: v.pipe(v.string(), v.transform(asAdvice)),
           service: v.string(),
           isMissed: v.optional(v.boolean()),
         }),
@@ -78,7 +79,7 @@ export const progressLock = (dir: string): Promise<AsyncDisposable | undefined> 
 export const delayedReboots = (
   dir: string,
   service: string,
-): readonly { readonly node: string; readonly evidence: string; readonly unblock: string }[] =>
+): readonly { readonly node: string; readonly evidence: string; readonly unblock: AdviceText }[] =>
   Object.entries(progressAt(dir)?.delayed ?? {}).flatMap(([node, { problem }]) =>
     problem?.service === service ? [{ node, ...problem }] : []
   );

@@ -4,14 +4,16 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 
 const KINDS = {
-  osds: { name: "Ceph OSDs", protects: "the monitors", check: "check `ceph osd ok-to-stop`" },
+  osds: { name: "Ceph OSDs", protects: "the monitors", check: "`ceph osd ok-to-stop`" },
   brokers: {
     name: "Kafka brokers in a unit of their own",
     protects: "the quorum",
-    check: "check that `kafka-topics.sh --describe --under-replicated-partitions` lists nothing",
+    check: "that `kafka-topics.sh --describe --under-replicated-partitions` lists nothing",
   },
 } as const;
 
@@ -28,5 +30,8 @@ export const askUnprotected = (units: readonly string[]): string =>
 export const unprotectedIn = (line: string | undefined): Unprotected | undefined =>
   Object.entries(KINDS).find(([kind]) => kind === line?.trim())?.[1];
 
-export const rebootAdvice = ({ check }: Unprotected): string =>
-  `Reboot these hosts one at a time, by naming one host in each \`quorate reboot\`. Before each reboot, ${check}`;
+export const rebootAdvice = ({ check }: Unprotected): AdviceText =>
+  advise(
+    { reboot: "these hosts one at a time, by naming one host in each `quorate reboot`" },
+    { check: `${check} before each reboot` },
+  );

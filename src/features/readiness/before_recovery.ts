@@ -5,6 +5,7 @@
  */
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { Begins } from "../../engine/recovery_proposal.ts";
+import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -31,7 +32,7 @@ export async function recoveryObstacles(
       one.result !== "fails" ? [] : [{
         rule: "node",
         evidence: `${command} would fail on ${node.name}: ${one.evidence}`,
-        unblock: `${one.unblock}${node === first ? "; or start on another node, with --from" : ""}`,
+        unblock: advise(one.unblock, "or", node === first && { choose: "another node", with: "--from" }),
         reason: { kind: "unsupported", what: one.check, node: node.name },
         preconditions: [{ kind: "serviceWorks", node: node.name }],
       }]

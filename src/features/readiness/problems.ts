@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
 import {
   emergencies,
   type Emergency,
@@ -15,7 +16,7 @@ import type { Problem } from "../../model/problem.ts";
 interface GroupedProblem extends Problem, Pick<ReadinessProblem, "result"> {
   /** Identifies the problem. It stays the same while the problem lasts, even if a number in its text changes. */
   readonly key: string;
-  readonly unblock: string;
+  readonly unblock: AdviceText;
 }
 
 const NAMES: Readonly<Record<Emergency, string>> = {

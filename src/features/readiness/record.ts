@@ -4,6 +4,7 @@
  * @module
  */
 import * as v from "valibot";
+import { asAdvice } from "../../model/advice_text.ts";
 import { emergencies, problemsIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
@@ -38,7 +39,7 @@ const schema = v.object({
       ...about,
       result: v.picklist(["fails", "unsupported", "unknown"]),
       evidence: v.string(),
-      unblock: v.string(),
+      unblock: v.pipe(v.string(), v.transform(asAdvice)),
       byDesign: v.exactOptional(v.literal(true)),
     }),
   ])),

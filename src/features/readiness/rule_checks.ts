@@ -5,6 +5,7 @@
  * @module
  */
 import type { Input } from "../../classify/input.ts";
+import { advise } from "../../model/advise.ts";
 import { approving } from "../../model/allowed_work.ts";
 import type { Change } from "../../model/change.ts";
 import { quorumOver } from "../../model/network.ts";
@@ -42,7 +43,7 @@ export function ruled(
   // Do not show the refusal's command. It is meant for the day of the failure, and today it would discard a healthy
   // member's data.
   const advice = refusal.untilConfirmed
-    ? "nothing to do now: after such a failure, `quorate status` names the command"
+    ? advise({ nothing: "`quorate status` names the command after such a failure" })
     : unblock;
   const isLimit = refusal.isLimit ||
     (limit !== undefined && (emergency === "recover" || emergency === "restore"));
@@ -90,7 +91,7 @@ export function writeResult({ seen }: Input, { node }: Voter): readonly Readines
     neededFor: ["repair"],
     result: "fails",
     evidence: `the member cannot write to ${dir}`,
-    unblock: "correct the owner and the permissions of that directory and its files",
+    unblock: advise({ correct: "the owner and the permissions of that directory and its files" }),
   }];
 }
 
@@ -125,13 +126,13 @@ export function replaceResult(
   const refusal = clusterObjections(input)[0] ?? spareObstacle(after, node, spare) ??
     heldBack(after, { case: "replace", member: dead, oldNode: node, node: spare, dead: true });
   const setting = refusal?.remedies?.find((remedy) => remedy.do === "set");
-  const otherwise = `add voters, or remove ${spare.name} from \`spares:\``;
+  const otherwise = advise({ addMember: "voters" }, "or", { unset: [spare.name, "`spares:`"] });
   // The advice of the quorum rules is meant for the time after the failure, but a setting can be made now.
   const advised = refusal?.rule !== "S6" && refusal?.rule !== "S7" ? refusal : {
     ...refusal,
     unblock: setting === undefined
-      ? `${otherwise}. After a loss of ${node.name}, an operator has to act: ${refusal.unblock}`
-      : `set ${setting.key}: ${setting.value}, ${otherwise}`,
+      ? advise(otherwise, ".", { note: `a loss of ${node.name} needs an operator` }, ":", refusal.unblock)
+      : advise({ set: `${setting.key}: ${setting.value}` }, ",", otherwise),
   };
   return ruled(spare, "replace", advised).map((one) => ({ ...one, replaces: node.name }));
 }

@@ -7,6 +7,7 @@ import type { Input } from "../../classify/input.ts";
 import { cannotJoin } from "../../classify/join_objection.ts";
 import { provisionReason } from "../../classify/provision.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
+import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
 import { failuresIn, problemsIn, type ReadinessProblem } from "../../model/readiness.ts";
@@ -107,7 +108,7 @@ function faultsOf(
     evidence: `the spare ${name} could not replace a member: ${obstacle.evidence}`,
     unblock: isReached
       ? obstacle.unblock
-      : `bring ${name} back, or name another host under \`spares:\` with \`quorate edit\``,
+      : advise({ bringBack: name }, "or", { add: ["another host", "`spares:`"], with: "`quorate edit`" }),
     mayPass: true,
   }];
 }
@@ -122,9 +123,13 @@ function usedUp(service: string, { inUse }: SpareUse): ProtectionProblem {
     evidence: inUse.map(({ spare, member, isDown }) =>
       `the spare ${spare} stands in for ${member}, which ${isDown ? "is down" : "cannot join"}`
     ).join("; "),
-    unblock:
-      `bring ${members.join(" or ")} back (it then serves as a spare; \`quorate failback ${service}\` ` +
-      "switches back), or add a host to `spares:` with `quorate edit`",
+    unblock: advise(
+      { bringBack: members.join(" or ") },
+      "or",
+      { add: ["a host", "`spares:`"], with: "`quorate edit`" },
+      ".",
+      { note: `a host that returns serves as a spare; \`quorate failback ${service}\` switches back` },
+    ),
     mayPass: true,
   };
 }

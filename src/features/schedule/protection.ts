@@ -5,6 +5,8 @@
  */
 import { dirname, resolve } from "node:path";
 import type { Outside } from "../../engine/outside.ts";
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { find, kindOf } from "./machine.ts";
 import type { ManagementNode, ProtectedRun, Sources } from "../protection_sources.ts";
 import { lastLogged, runsOf } from "./runs.ts";
@@ -104,7 +106,7 @@ export const ownScheduleOf = (
 ): ObservedSchedule | undefined =>
   observedScheduleOf(dir, { config: resolve(configPath), service: target.service }, outside.clock.wall());
 
-const stopped = (evidence: string, unblock: string): ProtectionState =>
+const stopped = (evidence: string, unblock: AdviceText): ProtectionState =>
   broken("nothing is checked or repaired", [{
     subject: "stopped",
     rule: "state",
@@ -138,7 +140,7 @@ async function workingUnlessOverdue(
   if (!isOverdue) return working(`${text}, ${age}`);
   return stopped(
     `${text}, but no run checks ${service}: ${age}${await lastLog?.() ?? ""}`,
-    "run `quorate validate` and `quorate apply`, which show the error",
+    advise({ run: "quorate validate" }, "and", { run: "quorate apply" }, { note: "they show the error" }),
   );
 }
 
@@ -171,7 +173,7 @@ async function installedState(
   if ((await runsOf(machine, kind, settings, new Date(nowMs))).stopped) {
     return stopped(
       `${name} is not running${await lastLogged(machine, log)}`,
-      `run \`systemctl start ${unit}\``,
+      advise({ shell: `systemctl start ${unit}` }),
     );
   }
   // Read the uptime through a shell, because the executable's Deno permissions do not cover /proc.

@@ -4,6 +4,7 @@
  * @module
  */
 import { resolve } from "node:path";
+import { advise } from "../../model/advise.ts";
 import { inTimeWindow, windowLengthMs, zoneOffset } from "../../model/time_window.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { cronStarts } from "./cron.ts";
@@ -58,9 +59,13 @@ function missed(
     evidence: `${key} is open for ${spanText(lengthMs)}, but a run starts only every ${
       spanText(everyMs)
     }, so the runs can miss it`,
-    unblock: `widen the window, or shorten the interval${
-      watch === undefined ? " with `quorate schedule install --every`" : " of `watch`"
-    }`,
+    unblock: advise(
+      { set: "a wider window" },
+      "or",
+      watch === undefined
+        ? { set: "a shorter interval", with: "`quorate schedule install --every`" }
+        : { set: "a shorter interval for `watch`" },
+    ),
   }];
 }
 
@@ -86,6 +91,12 @@ async function otherOffset(
     rule: "state",
     evidence:
       `${key} may open at the wrong time: Quorate has the offset ${own.offset} for ${own.zone}, but this machine's tzdata has ${system}`,
-    unblock: "update tzdata; if the offsets still differ, update Quorate, or write the window in UTC",
+    unblock: advise(
+      { upgrade: "tzdata" },
+      ";",
+      { if: "the offsets still differ", upgrade: "Quorate" },
+      "or",
+      { set: "the window in UTC" },
+    ),
   }];
 }

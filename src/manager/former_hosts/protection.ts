@@ -4,6 +4,7 @@
  * @module
  */
 import type { Sources } from "../../features/protection_sources.ts";
+import { advise } from "../../model/advise.ts";
 import { formerClusters, originalClusters } from "../../model/observation.ts";
 import {
   broken,
@@ -47,8 +48,13 @@ function pendingFences(run: Run, seen: Sources["seen"]): readonly ProtectionProb
     evidence:
       `a recovery has replaced cluster ${clusterId}, but this management node has no permission to fence its hosts ` +
       hosts.map(({ name, host }) => `${name} (${host})`).join(", "),
-    unblock: "to stop the service there and set its data aside, list those hosts under `nodes:`. " +
-      `If they are in use, or gone for good, run \`quorate forget ${run.service.name} --cluster-id ${clusterId}\``,
+    unblock: advise(
+      { to: "stop the service there and set its data aside", listHost: "those hosts" },
+      {
+        if: "they are in use, or gone for good",
+        run: `quorate forget ${run.service.name} --cluster-id ${clusterId}`,
+      },
+    ),
     remedies: [{ do: "quorate", args: ["forget", run.service.name, "--cluster-id", clusterId] }],
   }));
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { decide } from "../../model/decision.ts";
 import { type Observation, voters } from "../../model/observation.ts";
 import { type OldHost, oldHostText } from "../../model/old_cluster.ts";
@@ -89,8 +90,11 @@ function unconfirmedCopy(
     answerText(hosts),
     backupText(facts, ageOf),
   ].join(". ");
-  const confirm = "check that the config is meant for this cluster. " +
-    `Then add \`confirmedCopy: ${name}\` to the service ${target.service} in the config`;
+  const confirm = advise(
+    { check: "that the config is meant for this cluster" },
+    "then",
+    { add: [`\`confirmedCopy: ${name}\``, `the service ${target.service} in the config`] },
+  );
   const problem = { rule: "S33", evidence } as const;
   const mayBeStale = newest !== undefined && newest.takenMs > (dataMs ?? -Infinity);
   if (!mayBeStale || hosts.some(({ state }) => state !== "silent")) {
@@ -110,19 +114,18 @@ function unconfirmedCopy(
     ? voters(seen).flatMap(({ node }) => node ?? [])
     : Object.values(seen.nodes).flatMap(({ node, process }) => process === "no" ? [] : node);
   const [first] = nodes;
-  const stop = first === undefined
-    ? ""
-    : `set \`policy.paused: true\`, stop the service on ${nodes.join(", ")}, and `;
+  const stop = first !== undefined &&
+    advise({ set: "`policy.paused: true`" }, ",", { stop: "the service", on: nodes.join(", ") });
   return broken("this copy is not confirmed, and may lack writes that a backup of its original has", [{
     ...problem,
     // A subject of its own sends an alert, even if the copy was reported while its original served.
     subject: STALE_COPY,
     ...decide(
-      "decide which data to keep",
+      advise({ decide: "which data to keep" }),
       "with that backup, the writes to this copy; otherwise the later writes in that backup",
       [
         "the original's hosts are gone for good, and you want its backup",
-        `${stop}run \`quorate restore ${target.service} --foreign ${source}\``,
+        advise(stop, "and", { run: `quorate restore ${target.service} --foreign ${source}` }),
       ],
       ["you want this copy's data", confirm],
     ),
@@ -172,11 +175,24 @@ function returnedOriginal(hosts: readonly OldHost[]): ProtectionState | undefine
       `this cluster is a copy that has taken its original's place, and the original serves again on ` +
       `${hostsIn(hosts, "serves")}. Both accept writes, and neither gets those of the other`,
     ...decide(
-      "first find out which side the clients use",
+      advise("first", { findOut: "which side the clients use" }),
       "the writes of the side that you stop",
-      ["they use this cluster", `stop and disable the service on ${hosts.map(oldHostText).join(", ")}`],
-      ["they use the original", "put its hosts back into the config, and stop the service on this copy"],
-      ["they use both", "first point them all at one side, and repeat the other side's writes there"],
+      [
+        "they use this cluster",
+        advise({ stopAndDisable: "the service", on: hosts.map(oldHostText).join(", ") }),
+      ],
+      [
+        "they use the original",
+        advise({ restore: "its hosts", in: "the config" }, "and", { stop: "the service", on: "this copy" }),
+      ],
+      [
+        "they use both",
+        advise(
+          "first",
+          { give: ["them all", "the addresses of one side"] },
+          { note: "the other side's writes have to be repeated there" },
+        ),
+      ],
     ),
     preconditions: [{ kind: "serviceStopped", node: first.addresses[0] ?? first.name }],
   }]);

@@ -4,8 +4,10 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
-import type { SetupProblem, Wishes } from "../contract/adopt.ts";
+import type { SetupObstacle, SetupProblem, Wishes } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
 import { withoutOwnUnit } from "./without_unit.ts";
 
@@ -27,7 +29,7 @@ export interface Running {
 }
 
 /** Creates the reasons why the service on this host cannot be adopted. */
-export const obstacleOn = (host: string) => (evidence: string, unblock: string): SetupProblem => ({
+export const obstacleOn = (host: string) => (evidence: string, unblock: AdviceText): SetupObstacle => ({
   kind: "stop",
   host,
   evidence,
@@ -35,17 +37,17 @@ export const obstacleOn = (host: string) => (evidence: string, unblock: string):
 });
 
 /** Merges problems that differ only in their host, and names the hosts in the evidence. */
-export function forCluster(problems: readonly SetupProblem[]): readonly SetupProblem[] {
+export function forCluster<Found extends SetupProblem>(problems: readonly Found[]): readonly Found[] {
   const groups = Map.groupBy(
     problems,
     ({ kind, evidence, unblock }) => JSON.stringify([kind, evidence, unblock]),
   );
   return [...groups.values()].flatMap((same) => {
     const nodes = [...new Set(same.flatMap(({ host }) => host ?? []))];
-    return same.slice(0, 1).map(({ host: _, ...problem }) =>
+    return same.slice(0, 1).map((problem) =>
       nodes.length === 0
         ? problem
-        : { ...problem, nodes, evidence: `${nodes.join(", ")}: ${problem.evidence}` }
+        : { ...problem, host: undefined, nodes, evidence: `${nodes.join(", ")}: ${problem.evidence}` }
     );
   });
 }
@@ -114,13 +116,19 @@ export function findProcess(
       `${called} is stopped, and several units could run it: ${
         [stopped, ...rivals].map((p) => p.unit).join(", ")
       }`,
-      "choose one with --option unit=…",
+      advise({ choose: "one", with: "--option unit=…" }),
     );
   }
   if (stopped?.where === "container") {
     return stop(
       `the container of ${stopped.unit} is stopped, so its paths on the host cannot be read`,
-      `run \`systemctl start --no-block ${stopped.unit}\` on a host that has its data, and name that host. It needs no quorum`,
+      advise(
+        { shell: `systemctl start --no-block ${stopped.unit}`, on: "a host that has its data" },
+        "and",
+        { choose: "that host" },
+        ".",
+        { note: "it needs no quorum" },
+      ),
     );
   }
   if (stopped !== undefined && isUnit(stopped.unit)) return stopped;
@@ -130,13 +138,23 @@ export function findProcess(
     return stop(
       `${called} runs in a container that was not created by a systemd unit. The container runtime may start the container at any time, so ` +
         "Quorate cannot keep it stopped (S16, S17)",
-      `run ${called} from a systemd unit, as docs/containers.md says. Convert ${oneAtATime()}. Then adopt the cluster`,
+      advise(
+        { to: `run ${called} from a systemd unit`, manual: ["containers.md", "Give a container a unit"] },
+        { workOn: oneAtATime() },
+        "then",
+        { again: true },
+      ),
     );
   }
   if (own.length === 0 && processes.length > 0) {
     return stop(
       `${called} runs under a per-user systemd instance`,
-      `run the service from a system-wide unit. Convert ${oneAtATime()}. Then adopt the cluster`,
+      advise(
+        { give: ["the service", "a system-wide unit"] },
+        { workOn: oneAtATime() },
+        "then",
+        { again: true },
+      ),
     );
   }
   // The operator's `unit` only chooses among the service's processes. It does not prove that this unit runs the service.
@@ -147,17 +165,20 @@ export function findProcess(
     return own.length === 0
       ? stop(
         `no ${called} runs there, and no unit starts one`,
-        "name the host of another member with --from",
+        advise({ choose: "the host of another member", with: "--from" }),
       )
       : stop(
         `${wishes.unit} runs no ${called}; ${own.map((p) => p.unit).join(", ")} does`,
-        "name that unit: --option unit=…",
+        advise({ choose: "that unit", with: "--option unit=…" }),
       );
   }
   if (others.length > 0) {
     return stop(
       `more than one ${called} runs there: ${named.map((p) => p.unit).join(", ")}`,
-      "choose one with --option unit=…; a config can have one service for each unit",
+      advise(
+        { choose: "one", with: "--option unit=…" },
+        { note: "a config can have one service for each unit" },
+      ),
     );
   }
   if (one.unit === "-") {
@@ -168,7 +189,7 @@ export function findProcess(
   if (!isUnit(one.unit)) {
     return stop(
       `its unit is called ${one.unit}, which is not a valid value for options.unit`,
-      "give it another name",
+      advise({ give: ["it", "another name"] }),
     );
   }
   return one;

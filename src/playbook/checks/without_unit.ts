@@ -4,8 +4,10 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise, adviseAll, adviseInOrder } from "../../model/advise.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
-import type { SetupProblem } from "../contract/adopt.ts";
+import type { SetupObstacle, SetupProblem } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 import { unitCommand } from "../formats/unit_text.ts";
@@ -101,19 +103,22 @@ function instructionsFor(serviceName: string, member: Unitless): readonly string
  * Reports a unit that could not be proven to be the member's. It may well be, so neither a read-only config nor a new unit
  * is the right advice.
  */
-function unprovenUnit(serviceName: string, { host, asks, pid }: Unitless): SetupProblem | undefined {
+function unprovenUnit(serviceName: string, { host, asks, pid }: Unitless): SetupObstacle | undefined {
   const unit = outputOf(asks[`unproven-unit.${pid}`]);
   if (unit === undefined) return undefined;
   return {
     kind: "stop",
     evidence:
       `systemd on ${host} does not answer, so it is unknown whether ${unit} exists only to run ${serviceName}`,
-    unblock: `try again when \`systemctl show ${unit}\` answers on ${host}`,
+    unblock: advise({ once: `\`systemctl show ${unit}\` answers on ${host}`, again: true }),
   };
 }
 
 /** Makes the service read-only, unless `members` is empty. Quorate can observe such a member, but neither start it nor keep it stopped. */
-export function withoutOwnUnit(serviceName: string, members: readonly Unitless[]): readonly SetupProblem[] {
+export function withoutOwnUnit(
+  serviceName: string,
+  members: readonly Unitless[],
+): readonly (SetupProblem & { readonly unblock: AdviceText })[] {
   if (members.length === 0) return [];
   const unproven = members.flatMap((member) => unprovenUnit(serviceName, member) ?? []);
   if (unproven.length > 0) return unproven;
@@ -123,15 +128,33 @@ export function withoutOwnUnit(serviceName: string, members: readonly Unitless[]
   return [{
     kind: "readOnly",
     evidence: [`no systemd unit runs ${serviceName} on ${hosts}`, ...new Set(foreign)].join("; "),
-    unblock: [
-      `to let Quorate make changes, switch to the units below: ${oneAtATime("quorate audit --from HOST")}.`,
-      "Switch the leader last. With fewer than three voters, each switch interrupts the service.",
-      "1. Save the unit, and copy the variables of the running member.",
-      "2. Remove the member from whatever starts it now, such as a crontab, rc.local or supervisord.",
-      "3. Stop the process if it still runs, and start the unit.",
-      "4. Wait until the member is healthy again.",
-      "After the last member, write a new config with `quorate init --from HOST`.",
-      ...members.flatMap((member) => instructionsFor(serviceName, member)),
-    ].join("\n"),
+    unblock: adviseAll([
+      advise(
+        {
+          to: "let Quorate make changes",
+          use: `the units below: ${oneAtATime("quorate audit --from HOST")}`,
+        },
+        ".",
+        { note: "the leader comes last" },
+        { if: "there are fewer than three voters", note: "each switch interrupts the service" },
+      ),
+      adviseInOrder(
+        advise({ install: "the unit, with the variables of the running member" }),
+        advise({
+          unset: ["the member", "whatever starts it now, such as a crontab, rc.local or supervisord"],
+        }),
+        advise({ stop: "the process if it still runs" }, "and", { start: "the unit" }),
+        advise({ wait: "until the member is healthy again" }),
+        advise({
+          once: "the last member has its unit",
+          run: "quorate init --from HOST",
+          which: "writes a new config",
+        }),
+      ),
+      advise({
+        note: "these are the units",
+        lines: members.flatMap((member) => instructionsFor(serviceName, member)),
+      }),
+    ], "\n"),
   }];
 }

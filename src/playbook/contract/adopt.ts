@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { AdviceText, IsStrict } from "../../model/advice_text.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import type { Problem } from "../../model/problem.ts";
 import type { Asks } from "./plugin.ts";
@@ -26,16 +27,27 @@ export interface FoundHost {
   readonly member: RecordedMember | undefined;
 }
 
-/** A problem with the way in which an existing cluster is set up. */
-export interface SetupProblem extends Problem {
-  /**
-   * `stop`: no config can describe the cluster. `readOnly`: Quorate can observe it, but cannot change it safely, so the config gets
-   * `policy.readOnly`. `note`: a limit of the config.
-   */
+/**
+ * A problem with the way in which an existing cluster is set up. Its `kind` is `stop` if no config can describe the cluster, and
+ * `note` for a limit of the config. With `readOnly`, Quorate can observe the cluster, but cannot change it safely, so the config
+ * gets `policy.readOnly`.
+ */
+export type SetupProblem =
+  & SetupFinding
+  & (IsStrict extends true ? SetupObstacle | { readonly kind: "readOnly" | "note" } : unknown);
+
+/** Only this kind has its advice under `Next`. */
+export interface SetupObstacle extends SetupFinding {
+  readonly kind: "stop";
+  readonly unblock: AdviceText;
+}
+
+/** The fields of a {@linkcode SetupProblem}. */
+export interface SetupFinding extends Problem {
   readonly kind: "stop" | "readOnly" | "note";
   readonly unblock: string;
   /** The host that `evidence` describes without naming it. Hosts with the same problem are reported together. */
-  readonly host?: string;
+  readonly host?: string | undefined;
   /**
    * This problem may be why members are down, or seem to be. So it is shown before those members, and other problems after
    * them.
@@ -69,18 +81,18 @@ export interface Discovery {
   /** Shell text: functions, and lines of `ask NAME SECONDS COMMAND…`. With `quorate_find_stopped`, it also finds stopped members. */
   readonly probe: string;
   /** Why the release on this host is not supported; it is asked before anything else. It must be pure, and accept any answers. */
-  unsupportedRelease?(asks: Asks, wishes: Wishes): Pick<SetupProblem, "evidence" | "unblock"> | undefined;
+  unsupportedRelease?(asks: Asks, wishes: Wishes): Pick<SetupObstacle, "evidence" | "unblock"> | undefined;
   /** Whether the service runs on the host, in any form. It must be pure, and accept any answers. */
   runs(asks: Asks): boolean;
   /** Advice for the operator if the service runs, but its member list cannot be read. */
-  readonly unread: string;
+  readonly unread: AdviceText;
   /** Only a running member can name the other members, because the plugin reads them neither from settings nor from a disk. */
   readonly needsAnswer?: true;
   /**
    * Advice, in whole sentences, on how a node joins after it has been stopped and the data of another cluster has been moved aside.
    * If omitted, the first `apply` lets it join.
    */
-  readonly rejoin?: string;
+  readonly rejoin?: AdviceText;
   /** The options that leave the settings of existing members alone. `init` sets them if another tool generates the settings file. */
   readonly keepingSettings?: Wishes;
   /** It must be pure, and accept any answers. `yaml` parses a YAML or JSON file, and returns undefined for any other text. */

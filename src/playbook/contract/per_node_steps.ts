@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
 import type { Observation } from "../../model/observation.ts";
 import { refuse, type Step, step as makeStep } from "../dsl/step.ts";
@@ -99,7 +100,11 @@ function refusalFor({ id }: Step): Step {
   const action = refuse({
     rule: "playbook",
     evidence: `the step ${id} cannot be planned, because the options differ between the nodes`,
-    unblock: "change the playbook to run that step on a specific node, or use the same options on all nodes",
+    unblock: advise(
+      { correct: "the playbook", soThat: "it runs that step on a specific node" },
+      "or",
+      { set: "the same options", on: "all nodes" },
+    ),
     reason: { kind: "wrongStep", step: id },
   });
   return makeStep("refuse", action);

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
 import type { Launch } from "./launch.ts";
 import type { Change } from "../../model/change.ts";
 import type { Provision } from "../../model/inventory.ts";
@@ -71,7 +72,7 @@ export interface NodeReading {
   /** The check could not use the service's tools, because they are still being unpacked. */
   readonly toolsPending?: true;
   /** The data is in a place that each stop erases, such as a container. `what` describes that, and `now` is the advice. */
-  readonly volatile?: { readonly what: string; readonly now: string };
+  readonly volatile?: { readonly what: string; readonly now: AdviceText };
   /**
    * An error that points to damaged data on the disk. Only for errors that the check itself
    * provoked or read from a file; {@linkcode Service.fatalLine} covers the unit's journal. It counts only while no process runs.

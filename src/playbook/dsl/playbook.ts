@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
 import { followProcedure } from "../../model/procedures.ts";
 import {
@@ -188,12 +189,12 @@ function refuseMissingCase(kind: Case): Step {
   const isRebuild = kind === "rebuild";
   const need = isRebuild ? "a member needs it" : "the config asks for another version";
   const alternative = isRebuild
-    ? `${followProcedure("move-data-aside", "for the data of that member")}: ${oneAtATime()}`
-    : "remove version: from the service";
+    ? followProcedure("move-data-aside", `for the data of that member: ${oneAtATime()}`)
+    : advise({ unset: ["version:", "the service"] });
   const action = refuse({
     rule: "playbook",
     evidence: `the playbook has no case ${kind}, and ${need}`,
-    unblock: `add the case ${kind} to the playbook, or ${alternative}`,
+    unblock: advise({ add: [`the case ${kind}`, "the playbook"] }, "or", alternative),
     reason: { kind: "stepForbids", step: kind },
   });
   return step("refuse", action);

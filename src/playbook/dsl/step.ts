@@ -3,8 +3,10 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
 import type { HookCall } from "../../model/hook_call.ts";
 import type { Refusal, RuleName } from "../../model/refusal.ts";
+import { SEE_STATUS } from "../../model/usual_advice.ts";
 import type { Command } from "./command.ts";
 import { type Effect, nothing } from "./effect.ts";
 import { lacks, made, Malformed } from "./malformed.ts";
@@ -45,7 +47,7 @@ export type Asking =
     readonly do: "must";
     readonly hold: Probe;
     readonly why: string;
-    readonly unblock: string;
+    readonly unblock: AdviceText;
     readonly actionable?: false;
   }
   | { readonly do: "refuse"; readonly why: string } & Omit<Refusal, "evidence">;
@@ -63,13 +65,13 @@ export const wait = (until: Probe): Asking => ({ do: "wait", until });
 export const must = (
   hold: Probe,
   why: string,
-  unblock: string,
+  unblock: AdviceText,
   options: { readonly actionable?: false } = {},
 ): Asking => ({ do: "must", hold, why, unblock, ...options });
 /** Refuses the change, with an existing refusal or with the parts of a new one. */
 export function refuse(refusal: Refusal): Asking;
-export function refuse(rule: RuleName, why: string, unblock: string): Asking;
-export function refuse(first: Refusal | RuleName, why = "", unblock = ""): Asking {
+export function refuse(rule: RuleName, why: string, unblock: AdviceText): Asking;
+export function refuse(first: Refusal | RuleName, why = "", unblock = SEE_STATUS): Asking {
   if (typeof first === "string") return { do: "refuse", rule: first, why, unblock };
   const { evidence, ...rest } = first;
   return { do: "refuse", ...rest, why: evidence };

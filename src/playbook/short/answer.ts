@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { ServiceView } from "../../model/node.ts";
 import { lastErrorOf } from "../checks/answers.ts";
 import type { Asked } from "../contract/plugin.ts";
@@ -45,12 +46,16 @@ export function failureOf(spec: Spec, name: string, asked: Asked | undefined, on
 function loginAdvice(spec: Spec, output: string, { options }: On): Omit<QuestionFailure, "trouble"> {
   const { refused = REFUSED_LOGIN, option } = spec.login ?? {};
   if (output.search(refused) === -1) return {};
-  if (option === undefined) return { toQuery: "give the plugin's commands a login that the service accepts" };
+  if (option === undefined) {
+    return { toQuery: advise({ give: ["the plugin's commands", "a login that the service accepts"] }) };
+  }
   if (option in options && Reflect.get(options, option) !== "") {
-    return { toQuery: `correct the login in options.${option}, which the service has refused` };
+    return {
+      toQuery: advise({ correct: "the login", in: `options.${option}`, which: "the service has refused" }),
+    };
   }
   return {
-    toQuery: `set options.${option}, because the service requires a login`,
+    toQuery: advise({ set: `options.${option}, because the service requires a login` }),
     ...spec.options?.[option]?.kind === "path" && { missingPathOption: option },
   };
 }

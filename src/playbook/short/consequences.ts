@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Objection } from "../../model/refusal.ts";
 import type { Consequences } from "../contract/plugin.ts";
@@ -28,7 +29,11 @@ function unfencedNonVoters({ members }: Observation): Objection | undefined {
     rule: "S19",
     evidence: "a non-voter that is not fenced can draw emptied hosts back into the old cluster, " +
       `and the config has no node for ${urls.join(", ")}`,
-    unblock: "add each such host under `nodes:`, but not under `members:`, and repeat this command",
+    unblock: advise(
+      { listNonMember: "each such host" },
+      "and",
+      { again: true },
+    ),
     reason: { kind: "unsupported", what: "observer" },
     preconditions: [{ kind: "configured", key: "nodes" }],
   };

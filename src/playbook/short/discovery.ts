@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { outputOf } from "../checks/answers.ts";
 import { findProcess, isNowhere, linesOf, obstacleOn, processesOf, sameOn } from "../checks/discovery.ts";
 import type { Discovered, Discovery, FoundHost, SetupProblem, Wishes } from "../contract/adopt.ts";
@@ -43,7 +44,9 @@ function setupOn(spec: Spec, host: string, asks: Asks, given: Wishes): Setup {
     if (given.unit !== undefined || outputOf(asks["default-unit"])?.trim() === "loaded") return {};
     const evidence =
       `no ${spec.process} runs on a directory with ${spec.data.file}, and there is no ${spec.unit}`;
-    const unblock = "name its unit with --option unit=…, or the host of another member with --from";
+    const unblock = advise({
+      choose: "its unit with --option unit=…, or the host of another member with --from",
+    });
     return { problem: obstacleOn(host)(evidence, unblock) };
   }
   // A unit may have several processes of one name, such as a monitor and its child.
@@ -77,7 +80,11 @@ function listeningAddress(asks: Asks, pid: string, port: string): string | undef
 const differingOption = (name: string, values: string): SetupProblem => ({
   kind: "stop",
   evidence: `the members differ in options.${name}: ${values}`,
-  unblock: `make it the same on all members, or name one that works on all with --option ${name}=…`,
+  unblock: advise(
+    { set: "the same value", on: "all members" },
+    "or",
+    { choose: "one that works on all", with: `--option ${name}=…` },
+  ),
 });
 
 function read(spec: Spec, found: readonly FoundHost[], given: Wishes): Discovered {
@@ -112,7 +119,11 @@ export const discoveryOf = (spec: Spec): Discovery => ({
     launchVariables({ plugin: spec.name, process: spec.process }) +
     `raft_probe ${[spec.process, spec.unit, spec.data.file, spec.data.dir].map(quote).join(" ")}`,
   runs: (asks) => ownProcesses(spec, asks, {}).length > 0,
-  unread: "correct `status` or `parse` in the plugin, or pass the option that they need with --option",
+  unread: advise(
+    { correct: "`status` or `parse` in the plugin" },
+    "or",
+    { set: "the option that they need", with: "--option" },
+  ),
   needsAnswer: true,
   read: (found, given) => read(spec, found, given),
 });

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import { outputOf } from "../checks/answers.ts";
 import { askHosts, hostsProbed, noLogEnd } from "../checks/survey.ts";
@@ -93,7 +94,7 @@ export const snapshotOperation = (spec: Spec): AllOperations<Context>["snapshot"
   if (spec.backup === undefined) {
     const evidence =
       `the plugin ${spec.name} has no \`backup\`, so no snapshot can be taken before the change`;
-    const unblock = "add `backup` to the plugin, or set policy.backup: false";
+    const unblock = advise({ add: ["`backup`", "the plugin"] }, "or", { set: "policy.backup: false" });
     const reason = { kind: "wrongStep", step: "snapshot" } as const;
     return given(
       context.backup,

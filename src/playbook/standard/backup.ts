@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Member, type Observation, voters } from "../../model/observation.ts";
 import { sh } from "../dsl/command.ts";
@@ -85,7 +86,11 @@ function standardSteps<O>(
   // A test restore needs room for a second copy of the data.
   const copies = isVerified ? 2 : 1;
   const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(facts)} ${copies}`;
-  const isFollower = must(not(leader(member(facts.member.id))), `${name} has become the leader`, "try again");
+  const isFollower = must(
+    not(leader(member(facts.member.id))),
+    `${name} has become the leader`,
+    advise({ again: true }),
+  );
   const testRestoreSteps = (): readonly Step<BackupStepId>[] => [
     step("follower", isFollower, { title: `check that ${name} is still a follower` }),
     onSource(

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Member, memberText, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -36,9 +38,9 @@ export interface Upgrades {
   /** For a plugin without upgrade marks in its `details`: the key of a node's settings that has the mark `failed`. */
   readonly failed?: string;
   /** The advice if a member does not report its version. */
-  readonly ifSilent: string | ((member: Member) => string);
+  readonly ifSilent: AdviceText | ((member: Member) => AdviceText);
   /** The advice for a node on which a version did not start. */
-  readonly ifFailed: (node: string) => string;
+  readonly ifFailed: (node: string) => AdviceText;
 }
 
 /** The version in the config. `3.9` means any 3.9.x. */
@@ -84,7 +86,12 @@ export function upgradesBy(upgrades: Upgrades, nodes: readonly HostNode[]) {
     if (wanted === undefined) {
       const example = upgrades.paths.at(-1)?.[1] ?? "1.2";
       const evidence = `the config asks for ${upgrades.called} ${text}, which is not a valid version`;
-      return unsupported("version", evidence, `set \`version:\` to a version such as "${example}"`, text);
+      return unsupported(
+        "version",
+        evidence,
+        advise({ set: `\`version:\` to a version such as "${example}"` }),
+        text,
+      );
     }
     const due: Upgrade[] = [];
     // Quorate does not manage observers, and cannot read their versions.
@@ -142,7 +149,13 @@ function upgradeOf(member: Member, context: UpgradeContext): Upgrade | Refusal |
   if (node === undefined) {
     const name = memberText(member);
     const evidence = `${name} is not on any node in the config, so it cannot be upgraded to ${wanted.text}`;
-    return unsupported("memberElsewhere", evidence, "add its host under `nodes:`", wanted.text, member.node);
+    return unsupported(
+      "memberElsewhere",
+      evidence,
+      advise({ listHost: "its host" }),
+      wanted.text,
+      member.node,
+    );
   }
   if (wanted.to === undefined) return noSource(node, context);
   const to = versionText(wanted.to);
@@ -177,10 +190,14 @@ function forbiddenDowngrade(member: Member, version: Version, context: UpgradeCo
   const evidence = `${
     memberText(member)
   } ${present}, but the config asks for the older version ${wanted.text}`;
-  const alternative = canAbandon
-    ? "; to abandon this upgrade, set `downgrade: true` under policy.upgrade"
-    : `: Quorate does not downgrade ${upgrades.called}`;
-  const unblock = `set \`version:\` to "${version[0]}.${version[1]}" or remove it${alternative}`;
+  const unblock = advise(
+    { set: `\`version:\` to "${version[0]}.${version[1]}"` },
+    "or",
+    { removeKey: "it" },
+    canAbandon
+      ? { to: "abandon this upgrade", set: "`downgrade: true` under policy.upgrade" }
+      : { note: `Quorate does not downgrade ${upgrades.called}` },
+  );
   return unsupported("downgrade", evidence, unblock, wanted.text, member.node);
 }
 
@@ -194,16 +211,25 @@ function noPath(member: Member, from: string, { upgrades, wanted }: UpgradeConte
   const evidence = `Quorate cannot upgrade ${called} from ${from} to ${wanted.text}. ` +
     `Quorate can upgrade only ${known}, or to a later patch release`;
   const unblock = intermediate === undefined
-    ? "set `version:` to another version, or remove it and upgrade each member with `quorate maintain NODE -- COMMAND`"
-    : `set \`version:\` to "${intermediate}" first`;
+    ? advise(
+      { set: "`version:` to another version" },
+      "alternatively",
+      { removeKey: "it" },
+      "and",
+      { upgrade: "each member", with: "`quorate maintain NODE -- COMMAND`" },
+    )
+    : advise({ set: `\`version:\` to "${intermediate}" first` });
   return unsupported("path", evidence, unblock, wanted.text, member.node);
 }
 
 function noSource({ name }: HostNode, { upgrades, wanted }: UpgradeContext): Refusal {
   const evidence =
     `${name} needs ${upgrades.called} ${wanted.text}, but the config does not say how to install that version`;
-  const unblock =
-    "list the packages of that version in options.archives, or set an install command in options.installCommands";
+  const unblock = advise(
+    { add: ["the packages of that version", "options.archives"] },
+    "or",
+    { set: "an install command in options.installCommands" },
+  );
   return unsupported("noProgram", evidence, unblock, wanted.text, name);
 }
 
@@ -212,7 +238,7 @@ function noSourceForRollback({ member, node, from, to }: Upgrade, upgrades: Upgr
   const present = versionPhrase(member, from, upgrades);
   const evidence = `${node.name} ${present}, but the config does not say how to reinstall that version. ` +
     `Quorate needs it for a rollback if ${to} does not start`;
-  const unblock = `add ${from} beside ${to} in options.archives or options.installCommands`;
+  const unblock = advise({ add: [from, `options.archives or options.installCommands, beside ${to}`] });
   return unsupported("noFormer", evidence, unblock, from, node.name);
 }
 
@@ -235,7 +261,7 @@ const leadsTo = (paths: Upgrades["paths"], minor: string, to: string): boolean =
 const unsupported = (
   what: string,
   evidence: string,
-  unblock: string,
+  unblock: AdviceText,
   version: string,
   node?: string,
 ): Refusal => ({

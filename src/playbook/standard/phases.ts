@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Due } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Member } from "../../model/observation.ts";
@@ -227,7 +228,9 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
       const what = change.case === "recover"
         ? "start a new cluster from the data of one member"
         : "restore a snapshot";
-      return [step("refuse", refuse("S19", `the plugin cannot ${what}`, "bring more members back"))];
+      return [
+        step("refuse", refuse("S19", `the plugin cannot ${what}`, advise({ bringBack: "more members" }))),
+      ];
     },
   };
 }

@@ -3,8 +3,10 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Member } from "../../model/observation.ts";
+import { NEXT_RUN } from "../../model/usual_advice.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { configures, nothing } from "../dsl/effect.ts";
 import type { CaseContext } from "../dsl/playbook.ts";
@@ -125,7 +127,7 @@ export const mustBeEmpty = (node: HostNode, isBlank: boolean) =>
     must(
       isBlank ? dataBlank(node) : dataEmpty(node),
       `${node.name} holds data again`,
-      "nothing to do: the next run checks again",
+      advise({ nothing: "the next run checks again" }),
       { actionable: false },
     ),
     { title: `check that ${node.name} still has no data` },
@@ -138,7 +140,7 @@ export const mustHaveQuorum = (node: HostNode) =>
     must(
       quorumHeld,
       `the other members have no quorum without ${node.name}`,
-      "bring the other members back first; the next run continues",
+      advise("first", { bringBack: "the other members" }, NEXT_RUN),
     ),
     { title: `check that the other members hold the quorum without ${node.name}` },
   );

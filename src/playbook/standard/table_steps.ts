@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Effect } from "../dsl/effect.ts";
 import { noList } from "../dsl/malformed.ts";
@@ -106,6 +107,10 @@ function protectSharedNodes(shared: readonly HostNode[], steps: readonly Step[])
     return steps.map((step) => victimOf(step.undo?.effect) ? withoutUndo(step) : step);
   }
   const why = `${victim.name} would have to be fenced, but its process also does other work`;
-  const advice = `move that work off ${victim.name}, or replace the member`;
+  const advice = advise(
+    { stop: "that other work", on: victim.name },
+    "or",
+    { replaceMember: [victim.name, "another node"] },
+  );
   return [makeStep("refuse", refuse("playbook", why, advice))];
 }

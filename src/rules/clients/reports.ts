@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise, adviseAll } from "../../model/advise.ts";
 import type { Warning } from "../../model/assessment.ts";
 import {
   type Client,
@@ -155,8 +156,10 @@ function failedConnections(state: State, { clients, voters }: ClientRecord): rea
   return [{
     rule: "node",
     evidence: clauses.join("; "),
-    unblock: "check that file, its credentials, and the network to the members" +
-      (endpoints === undefined ? "" : `; the full list is \`${endpoints}\``),
+    unblock: advise(
+      { check: "that file, its credentials, and the network to the members" },
+      endpoints !== undefined && { note: `the full list is \`${endpoints}\`` },
+    ),
     reason: { kind: "clientCannotConnect" },
     preconditions: [{ kind: "changedByHand", what: "clientList" }],
   }];
@@ -177,7 +180,7 @@ function failedUnits(clients: readonly Client[]): readonly Refusal[] {
   return [{
     rule: "node",
     evidence: clients.length === 1 ? `the client ${names} has failed` : `the clients ${names} have failed`,
-    unblock: hosts.map(({ node, command }) => `on ${node}, run \`${command}\``).join("; "),
+    unblock: adviseAll(hosts.map(({ node, command }) => advise({ shell: command, on: node }))),
     reason: { kind: "clientFailed" },
     remedies: [first, ...others],
   }];
@@ -191,8 +194,10 @@ function notReconnected({ target }: State, clients: readonly Client[]): readonly
       namesText(clients.map(({ name }) => name))
     } ${has} not reconnected since the last outage or change of members`,
     certainty: "probable",
-    unblock: `if \`quorate status\` still shows this after a minute, restart ${it}, or forget ${it} with ${
-      updatedCommand(target.service)
-    }`,
+    unblock: advise(
+      { if: "`quorate status` still shows this after a minute", restart: it },
+      "or",
+      { to: `forget ${it}`, run: updatedCommand(target.service) },
+    ),
   }];
 }

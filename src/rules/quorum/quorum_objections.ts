@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { type Member, memberText, type Observation } from "../../model/observation.ts";
 import { allObjections, type Objection, type Refusal } from "../../model/refusal.ts";
 import type { RiskName } from "../../model/risk.ts";
@@ -74,7 +75,7 @@ function withMissingFunction({ members }: Observation, refusal: Refusal): Refusa
     ...refusal,
     evidence:
       `${refusal.evidence}. The health of ${unasked} is unknown, and the plugin has no \`askPeers\` to ask the others`,
-    unblock: `add \`askPeers\` and \`readPeers\` to the plugin, or ${refusal.unblock}`,
+    unblock: advise({ add: ["`askPeers` and `readPeers`", "the plugin"] }, "or", refusal.unblock),
   };
 }
 

@@ -4,9 +4,11 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { type Observation, voters } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { NEXT_RUN } from "../../model/usual_advice.ts";
 import type { JointRestart } from "../../playbook/dsl/effect.ts";
 import { inMaintenance } from "../node_fit.ts";
 import { diverged } from "../s27_diverged.ts";
@@ -57,6 +59,6 @@ function possibleVoterLists(seen: Observation, desired: readonly string[]): read
 export const tooFewValid = (names: readonly string[]): Refusal => ({
   rule: "S6",
   evidence: `too few voters are known to run with valid certificates (${names.join(", ") || "none"})`,
-  unblock: "see `quorate certs` and `quorate hosts`; the next run continues",
+  unblock: advise({ see: "quorate certs" }, "and", { see: "quorate hosts" }, NEXT_RUN),
   preconditions: [{ kind: "certificateValid" }],
 });

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -18,7 +19,7 @@ export function notInMaintenance(seen: Observation, node: string): Refusal | und
   return {
     rule: "S6",
     evidence: `${node} is not in maintenance, or its maintenance has expired, so its vote may be needed`,
-    unblock: "run the same command again",
+    unblock: advise({ again: true }),
     reason: { kind: "notServing", node },
   };
 }
@@ -35,8 +36,11 @@ export function needsLocks(steps: readonly Step[], node: string): Refusal | unde
     rule: "S20",
     evidence:
       `step ${step.id} of the playbook has the effect ${step.effect.does}, but work on the host ${node} holds no lock`,
-    unblock:
-      "add only steps with the effect `nothing` to rebootHost and runOnHost; put other steps into stopMember",
+    unblock: advise(
+      { add: ["only steps with the effect `nothing`", "rebootHost and runOnHost"] },
+      "and",
+      { add: ["other steps", "stopMember"] },
+    ),
     reason: { kind: "wrongStep", step: step.id },
   };
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 
@@ -13,7 +14,7 @@ export function otherToolRuns(seen: Observation, what: string): Refusal | undefi
   return facts && {
     rule: "S6",
     evidence: `${what} has to wait, because ${facts.otherTool} is running on ${facts.node}`,
-    unblock: `nothing to do: the next run continues once ${facts.otherTool} has exited`,
+    unblock: advise({ nothing: `the next run continues once ${facts.otherTool} has exited` }),
     reason: { kind: "unsupported", what: `${facts.otherTool}Runs`, node: facts.node },
     actionable: false,
   };

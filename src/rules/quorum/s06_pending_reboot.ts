@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 
@@ -29,7 +30,11 @@ export function rebootPending(
   return {
     rule: "S6",
     evidence: `${what} has to wait, because ${node} is about to reboot`,
-    unblock: `wait for the reboot; if it was cancelled, delete ${REBOOT_MARK} on ${node}`,
+    unblock: advise(
+      { wait: "for the reboot" },
+      ";",
+      { if: "it was cancelled", shell: `rm ${REBOOT_MARK}`, on: node },
+    ),
     reason: { kind: "notServing", node },
   };
 }

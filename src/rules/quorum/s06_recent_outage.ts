@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { type Change, disturbs } from "../../model/change.ts";
 import type { NodeFacts, Notice } from "../../model/node.ts";
 import {
@@ -147,8 +148,11 @@ export function reliesOnRecoveredVoter(history: History, change: Change): Refusa
     rule: "S6",
     evidence: `without ${stopped.node ?? stopped.id}, the quorum would depend on ${voter.node}, ` +
       `which ${historyText(voter)}`,
-    unblock: `check the network and the host of ${voter.node}; ` +
-      `if it stays healthy, the change is allowed in ${seconds(voter.waitMs)}`,
+    unblock: advise(
+      { check: `the network and the host of ${voter.node}` },
+      ";",
+      { if: "it stays healthy", note: `the change is allowed in ${seconds(voter.waitMs)}` },
+    ),
     reason: { kind: "justRecovered", node: voter.node, outages: voter.count, waitMs: voter.waitMs },
     ...voter.count === 1 && { actionable: false },
   };

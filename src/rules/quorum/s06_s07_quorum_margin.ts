@@ -10,6 +10,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
 import { quorumOver } from "../../model/network.ts";
 import { type Member, memberText, type Observation, takesPart, voters } from "../../model/observation.ts";
@@ -43,7 +44,11 @@ export function quorumOrMarginLoss(
     return {
       rule: "S6",
       evidence: `${what} would leave ${quorumText(after.quorum)} (now: ${quorumText(before.quorum)})`,
-      unblock: "first repair other members; `quorate status` names the unhealthy ones",
+      unblock: advise(
+        "first",
+        { repair: "other members" },
+        { note: "`quorate status` names the unhealthy ones" },
+      ),
       reason: {
         kind: "quorumAtRisk",
         ...about,
@@ -64,7 +69,7 @@ export function quorumOrMarginLoss(
         isCertain ? "would" : "could"
       } lower the number of tolerated failures from ${from} to ${to} while ` +
       `${namesOf(unhealthy)} ${unhealthy.length === 1 ? "is" : "are"} unhealthy`,
-    unblock: `first repair ${namesOf(unhealthy)}`,
+    unblock: advise("first", { repair: namesOf(unhealthy) }),
     reason: { kind: "marginAtRisk", ...about, members: unhealthy.map((member) => member.id) },
   };
 }
@@ -128,13 +133,17 @@ export function restartStopsService(
       rule: "S6",
       evidence:
         `the task ${change.task} interrupts the member on ${node.name}, but a cluster of fewer than 3 voters is unavailable during that interruption`,
-      unblock: "do the task by hand when clients can wait, or add members",
+      unblock: advise(
+        { addMember: "further nodes" },
+        "otherwise",
+        { note: "the task has to be done by hand when clients can wait" },
+      ),
       reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: voterCount },
     };
   }
   const manualSteps = change.case === "repairConfig"
-    ? `write these values into the settings of the service on ${node.name}, and restart it by hand`
-    : `install version ${change.to} on ${node.name} and restart it by hand`;
+    ? advise({ write: ["these values", "the settings of the service"], on: node.name })
+    : advise({ install: `version ${change.to}`, on: node.name });
   const { settings, peerUrl } = change.case !== "repairConfig"
     ? { settings: { version: change.to }, peerUrl: undefined }
     : change;
@@ -148,9 +157,15 @@ export function restartStopsService(
     rule: "S6",
     evidence: `${node.name} needs a restart to apply ${differences}, but a cluster of ${voterCount} ` +
       `${voterCount === 1 ? "voter" : "voters"} does not serve during a restart (no data is at risk)`,
-    unblock:
-      `${manualSteps} when clients can wait (\`quorate explain ${change.case} --node ${node.name}\` shows the steps), ` +
-      "or add members: with three or more, apply does the restart",
+    unblock: advise(
+      manualSteps,
+      "and",
+      { restart: "it by hand when clients can wait" },
+      { note: `\`quorate explain ${change.case} --node ${node.name}\` shows the steps` },
+      "alternatively",
+      { addMember: "further nodes" },
+      { note: "`quorate apply` does the restart with three or more" },
+    ),
     reason: { kind: "restartStopsAll", node: node.name, settings, peerUrl, voters: voterCount },
   };
 }

@@ -6,12 +6,13 @@
  *
  * @module
  */
-import { findCause } from "../../model/diagnosis.ts";
+import { advise } from "../../model/advise.ts";
 import { quorumOver } from "../../model/network.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { type Member, type Observation, voters } from "../../model/observation.ts";
 import type { Unproven } from "../../model/proof.ts";
 import type { Objection, Refusal } from "../../model/refusal.ts";
+import { NEXT_RUN, NO_RESTART, toReach } from "../../model/usual_advice.ts";
 
 /**
  * Refuses a stop after which the quorum would depend on an unproven voter. `during` is the state while the member
@@ -48,21 +49,23 @@ const mayCarryWrites = (member: Member, seen: Observation): boolean =>
 
 function refusalFor({ node, trouble }: NodeFacts, { lacks, why }: Unproven): Refusal {
   const evidence = `needs the vote of ${node}, but it is unknown whether ${node} can store a write: ${why}`;
-  const unblock = `${findCause(node)}; the next run continues`;
+  const unblock = advise({ findCause: node }, NEXT_RUN);
   switch (lacks) {
     case "check":
       return {
         rule: "S4",
         evidence,
-        unblock: trouble?.unblock ?? `make ${node} reachable over SSH`,
+        unblock: toReach(node, trouble),
         reason: { kind: "unreachable", node, trouble: trouble?.code },
       };
     case "newFile":
       return {
         rule: "S12",
         evidence: `needs the vote of ${node}, which ${why}, and may fail at an election`,
-        unblock:
-          `correct the owner and the permissions of that directory and its files on ${node}; no restart is needed`,
+        unblock: advise(
+          { correct: "the owner and the permissions of that directory and its files", on: node },
+          NO_RESTART,
+        ),
         reason: { kind: "unsupported", what: "unwritable", node },
         preconditions: [{ kind: "diskWritable", node }],
       };

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { FromDisk } from "../../playbook/survey/source.ts";
@@ -28,7 +29,7 @@ export function overtakenDisk(
     evidence: typeof log === "object"
       ? `${node} has stored further writes between its crashes, which ${chosen.name} lacks`
       : `the disk of ${node} cannot be read after its fence, and may have writes that ${chosen.name} lacks`,
-    unblock: "run the command again, and check what it would do now",
+    unblock: advise({ again: true }, "and", { check: "what it would do now" }),
     reason: { kind: "changedMeanwhile" },
     remedies: [{ do: "again", args: [] }],
   };

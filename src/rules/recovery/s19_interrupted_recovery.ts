@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
@@ -76,7 +77,7 @@ export function preparedDataUnknown(
     rule: "S24",
     evidence:
       `${name} was chosen to start cluster ${latch.clusterId}, but it is unknown whether the data for that cluster is ready`,
-    unblock: `run the command again; or, if that data is lost for good, add --gone ${name}`,
+    unblock: advise({ again: true }, "or", { if: "that data is lost for good", addFlags: `--gone ${name}` }),
     reason: { kind: "unreadable", node: name, what: "data" },
     remedies: [{ do: "again", args: [] }, { do: "again", args: ["--gone", name] }],
   };

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { commandText, commandWords } from "../../model/command_line.ts";
+import { advise } from "../../model/advise.ts";
+import { commandWords } from "../../model/command_line.ts";
 import { formerClusters, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
@@ -77,9 +78,13 @@ export function behindDatabase(
     evidence: `${newest.node} cannot start, but its database is readable and ends at revision ` +
       `${newest.revision}; the newest usable disk, that of ${best.node.name}, is behind it` +
       (bestRevision === undefined ? "" : ` (its database ends at revision ${bestRevision})`),
-    unblock: "to keep the newer writes, start from that database: " +
-      `${commandText(restore)}. If it is unusable, or to give up those writes, add ` +
-      `${goneFlags.join(" ")}`,
+    unblock: advise(
+      { to: "keep the newer writes", run: restore, which: "starts from that database" },
+      {
+        if: "it is unusable, or to give up those writes",
+        addFlags: `--gone ${newer.map(({ node }) => node).join(" --gone ")}`,
+      },
+    ),
     reason: { kind: "newerDatabase", node: newest.node },
     remedies: [quorate(...restore), { do: "again", args: goneFlags }],
   };
@@ -94,9 +99,13 @@ export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): 
     rule: "S19",
     evidence:
       `the newest snapshot ends at revision ${snapshot.revision}, but the database on ${node} ends at revision ${revision}`,
-    unblock:
-      `to keep the newer writes, add --snapshot ${file}. If that database is unusable, or you want the ` +
-      `older data, add --snapshot ${snapshot.name}`,
+    unblock: advise(
+      { to: "keep the newer writes", addFlags: `--snapshot ${file}` },
+      {
+        if: "that database is unusable, or you want the older data",
+        addFlags: `--snapshot ${snapshot.name}`,
+      },
+    ),
     reason: { kind: "newerDatabase", node },
     remedies: [{ do: "again", args: ["--snapshot", file] }, {
       do: "again",
@@ -112,8 +121,10 @@ export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): 
 export const logIsUsable = (node: string, recovery: readonly string[], snapshot: string): Refusal => ({
   rule: "S19",
   evidence: `${node} cannot start, but its data can be rebuilt from its log, which a restore would drop`,
-  unblock: `to keep the writes in that log, see ${commandText(recovery)}. ` +
-    `If that fails, or to give them up, add --snapshot ${snapshot}`,
+  unblock: advise(
+    { to: "keep the writes in that log", see: recovery },
+    { if: "that fails, or to give them up", addFlags: `--snapshot ${snapshot}` },
+  ),
   reason: { kind: "newerDatabase", node },
   remedies: [quorate(...recovery), { do: "again", args: ["--snapshot", snapshot] }],
 });

@@ -14,7 +14,8 @@
  *
  * @module
  */
-import { commandText } from "../../model/command_line.ts";
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import { adviceOf, distinct, type Refusal } from "../../model/refusal.ts";
@@ -37,7 +38,7 @@ export type Recovery = FromDisk | Decided;
 /** What the plugin offers if no disk is usable. */
 interface LastResorts {
   /** The plugin's own advice. */
-  readonly withoutData?: string | undefined;
+  readonly withoutData?: AdviceText | undefined;
   readonly lacksRestore?: boolean;
 }
 
@@ -136,7 +137,7 @@ function notASurvivor({ target, wishes }: RecoveryFacts, survivors: readonly Sur
   return {
     rule: "S19",
     evidence: `${wishes.from} holds no usable data of the service`,
-    unblock: `use one of ${names.join(", ")}`,
+    unblock: advise({ use: `one of ${names.join(", ")}` }),
     reason: { kind: "noData", node: wishes.from },
     ...adviceOf(remedies) ?? { preconditions: [{ kind: "snapshot" }] },
   };
@@ -186,8 +187,13 @@ function withTestFirst(refusal: Refusal, suspects: readonly NodeFacts[]): Refusa
     ...refusal,
     evidence: `${refusal.evidence}, unless the data on ` +
       `${suspects.map(({ node }) => node).join(" or ")} is intact`,
-    unblock: `first ${testByStartText(suspects)}. If its process keeps running, run this command ` +
-      `again. Otherwise ${refusal.unblock}`,
+    unblock: advise(
+      "first",
+      testByStartText(suspects),
+      { if: "its process keeps running", again: "this command" },
+      "otherwise",
+      refusal.unblock,
+    ),
     ...adviceOf([...startsOf(suspects), ...refusal.remedies ?? []]),
   };
 }
@@ -201,12 +207,15 @@ function noData(
   { withoutData, lacksRestore }: LastResorts,
 ): Refusal {
   const fromDatabase = database && restoreArgs(service, gone, database.file);
-  const orDatabase = database === undefined
-    ? ""
-    : `. The database on ${database.node} may still be usable: ` +
-      `it ends at revision ${database.revision}, and lacks the writes that are only in the ` +
-      `log. See ${commandText(fromDatabase ?? [])}`;
-  const snapshot = "start from a snapshot: `quorate restore`";
+  const orDatabase = database &&
+    advise(
+      {
+        note:
+          `the database on ${database.node} may still be usable: it ends at revision ${database.revision}, and lacks the writes that are only in the log`,
+      },
+      { see: fromDatabase ?? [] },
+    );
+  const snapshot = advise({ start: "from a snapshot", with: "`quorate restore`" });
   // Offer the default snapshot first, because only `restore` knows the snapshots. It refuses that default if the
   // database is newer.
   const restores = [
@@ -215,26 +224,31 @@ function noData(
   ] as const;
   const [older] = replaced;
   if (older === undefined) {
-    const bringBack = `bring a host back with its data${withoutData === undefined ? "" : `. ${withoutData}`}`;
-    const otherwise = withoutData === undefined ? ", or" : ". Otherwise";
+    const bringBack = advise({ bringBack: "a host", with: "its data" }, withoutData);
     return {
       rule: "S19",
       evidence: "no disk holds usable data of the service",
-      unblock: lacksRestore ? bringBack : `${bringBack}${otherwise} ${snapshot}${orDatabase}`,
+      unblock: lacksRestore
+        ? bringBack
+        : advise(bringBack, withoutData === undefined ? "or" : "otherwise", snapshot, orDatabase),
       reason: { kind: "noData" },
       ...lacksRestore ? { preconditions: [{ kind: "changedByHand", what: "data" }] } : { remedies: restores },
     };
   }
   const goBack = { do: "again", args: ["--from", older.node.name] } as const;
-  const orSnapshot = lacksRestore ? "" : `, or ${snapshot}`;
+
   return {
     rule: "S19",
     evidence:
       `no readable disk holds the newest data of the service; ${older.node.name} holds data of cluster ` +
       `${older.clusterId}, which was replaced in an earlier recovery`,
-    unblock:
-      `bring back a host that has the newest data${orSnapshot}. To go back to the data from before that ` +
-      `recovery instead, add --from ${older.node.name}${orDatabase}`,
+    unblock: advise(
+      { bringBack: "a host", with: "the newest data" },
+      "or",
+      !lacksRestore && snapshot,
+      { to: "go back to the data from before that recovery instead", addFlags: `--from ${older.node.name}` },
+      orDatabase,
+    ),
     reason: { kind: "noData" },
     remedies: lacksRestore ? [goBack] : [...restores, goBack],
   };

@@ -5,11 +5,11 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { causesIn } from "../../model/causes.ts";
 import { toRenew } from "../../model/certificate_expiry.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { commandText, commandWords } from "../../model/command_line.ts";
-import { findCause } from "../../model/diagnosis.ts";
 import { hasFailed, hasMoved, logsDamage, ownErrorOf } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -71,7 +71,7 @@ export function recoveryNotNeeded(
   if (canStart(untried)) {
     return {
       ...enoughData(seen, majority),
-      unblock: `\`quorate apply ${seen.service}\` starts them`,
+      unblock: advise({ note: `\`quorate apply ${seen.service}\` starts them` }),
       remedies: [quorate("apply", seen.service)],
     };
   }
@@ -178,13 +178,13 @@ function repairFirst(
   const hasObstacle = majority.holders.some((facts) => obstacleOn(seen, facts) !== undefined);
   const repair = causesIn(seen)?.cure ??
     (hasObstacle
-      ? `correct that, and run \`quorate apply ${seen.service}\``
-      : `they run and find no leader, so ${findCause(newest)}`);
+      ? advise({ correct: "that" }, "and", { run: `quorate apply ${seen.service}` })
+      : advise({ note: "they run and find no leader" }, ":", { findCause: newest }));
   // The disk to suggest for `--from`. Avoid a suspect disk, because the newest one may be the disk on which the service
   // cannot start.
   const fallback = (survivors.find((survivor) => !isSuspect(seen, survivor)) ?? survivors[1])?.node.name ??
     newest;
-  const orFallback = fallback === newest ? "" : `; if its data is unusable, use \`--from ${fallback}\``;
+
   const otherDisks = [...new Set([fallback, ...survivors.map(({ node }) => node.name)])].filter((node) =>
     node !== newest
   );
@@ -192,10 +192,16 @@ function repairFirst(
   const disk = newest === survivors[0]?.node.name
     ? "the newest disk"
     : "an older disk, whose member logs no damage";
-  const command = commandText(argsFor(newest));
+
   return {
     ...enoughData(seen, majority),
-    unblock: `${repair}; if that is impossible, start again from ${disk}: ${command}${orFallback}`,
+    unblock: advise(
+      repair,
+      ";",
+      { if: "that is impossible", start: `again from ${disk}`, with: commandText(argsFor(newest)) },
+      ";",
+      fallback !== newest && { if: "its data is unusable", use: `\`--from ${fallback}\`` },
+    ),
     remedies: [quorate(...argsFor(newest)), ...otherDisks.map((node) => quorate(...argsFor(node)))],
   };
 }

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { formerClusters, type Memory, type Observation } from "../../model/observation.ts";
 import { type UnlistedCluster, whereaboutsOf } from "../../model/old_cluster.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -34,9 +35,16 @@ export function replacedClusterIsBack(
     rule: "S19",
     evidence: `cluster ${cluster} is back${where}; cluster ${clusterId} has replaced it, ` +
       `and ${unlisted === undefined ? "no host of the new cluster can be seen" : whereaboutsOf(unlisted)}`,
-    unblock: `bring the hosts of cluster ${clusterId} back, and stop the old cluster. ` +
-      "The old cluster lacks all writes since the recovery. If the hosts of the new cluster are gone for good, " +
-      `stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,
+    unblock: advise(
+      { bringBack: `the hosts of cluster ${clusterId}` },
+      "and",
+      { stop: "the old cluster" },
+      ".",
+      { note: "the old cluster lacks all writes since the recovery" },
+      { if: "the hosts of the new cluster are gone for good", stop: "the old cluster" },
+      "and",
+      { see: `quorate recover ${seen.service} --dry-run` },
+    ),
     reason: { kind: "givenUpIsBack", cluster, own: clusterId, nodes },
   } as const;
   if (seen.state !== "held") return { ...refusal, remedies: [quorate("recover", seen.service, "--dry-run")] };

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { hasExpired } from "../../model/certificate_expiry.ts";
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import type { Observation, Target } from "../../model/observation.ts";
@@ -99,7 +100,7 @@ function namedNode(target: Target, seen: Observation, from: string): HostNode | 
     return [{
       rule: "S19",
       evidence: `${from} is not under \`members:\``,
-      unblock: "use one of the members in the config",
+      unblock: advise({ use: "one of the members in the config" }),
       reason: { kind: "notDesired", node: from },
     }];
   }
@@ -119,7 +120,7 @@ function obstaclesOn(node: HostNode, seen: Observation): readonly Refusal[] {
   return [...obstacles, {
     rule: "S3",
     evidence: `the data on ${node.name} cannot be read: ${why}`,
-    unblock: "inspect that data by hand",
+    unblock: advise({ check: "that data by hand" }),
     reason: { kind: "unreadable", node: node.name, what: "data" },
   }];
 }

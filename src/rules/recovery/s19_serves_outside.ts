@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { type OldCluster, type OldHost, oldHostText } from "../../model/old_cluster.ts";
 import type { Refusal } from "../../model/refusal.ts";
 
@@ -12,8 +13,10 @@ export function servesOutside({ clusterId, ownHosts }: OldCluster, answering: re
     rule: "S19",
     evidence: `the old cluster may still serve on ${answering.map(oldHostText).join(", ")}, ` +
       `and the config has its member ${ownHosts.join(", ")}`,
-    unblock: "to replace that cluster, list all its hosts under `nodes:`. " +
-      `To make a copy of it, remove ${ownHosts.join(", ")} from the config`,
+    unblock: advise(
+      { to: "replace that cluster", listHost: "all its hosts" },
+      { to: "make a copy of it", removeKey: ownHosts.join(", ") },
+    ),
     reason: { kind: "notInConfig", node: answering[0]?.name ?? "", cluster: clusterId },
   };
 }
@@ -26,7 +29,10 @@ export function goneButServes({ clusterId }: OldCluster, answering: readonly Old
   return {
     rule: "S19",
     evidence: `the old cluster is not gone: it may still serve on ${answering.map(oldHostText).join(", ")}`,
-    unblock: "to replace that cluster, stop it first. To make a copy of it, leave out --gone",
+    unblock: advise(
+      { to: "replace that cluster", stop: "it first" },
+      { to: "make a copy of it", omitFlags: "--gone" },
+    ),
     reason: { kind: "notInConfig", node: answering[0]?.name ?? "", cluster: clusterId },
   };
 }

@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { type AdviceStep, advise } from "../../model/advise.ts";
 import { markAside } from "../../model/procedures.ts";
 import { serves } from "../../model/member_lists.ts";
 import { hasFailed } from "../../model/member_process.ts";
@@ -16,6 +17,7 @@ import { formerClusters, memberOn, type Observation, type Target } from "../../m
 import type { Precondition } from "../../model/precondition.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
+import { toReach } from "../../model/usual_advice.ts";
 import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { holdsLog } from "../../playbook/survey/survivors.ts";
@@ -37,7 +39,7 @@ export function forbidsNewCluster(seen: Observation, node: string): Refusal | un
   return {
     rule: "S19",
     evidence: `${unfenced.node} is not fenced, and could serve clients at the same time as ${node}`,
-    unblock: "run the command again: it starts with a new check of the hosts",
+    unblock: advise({ again: true }, ":", { note: "it starts with a new check of the hosts" }),
     reason: { kind: "notFenced", node: unfenced.node },
     remedies: [{ do: "again", args: [] }],
   };
@@ -70,23 +72,46 @@ export function servesNow(
     );
     const absent = desired.map(({ name }) => name).filter((name) => memberOn(seen, name)?.role !== "voter");
     const situation = seen.state === "held" && absent.length > 0
-      ? `the cluster serves, but still lacks ${
-        absent.join(", ")
-      }: run \`quorate apply ${seen.service}\` to finish it`
-      : "the cluster works, so there is nothing to recover";
+      ? advise(
+        { note: `the cluster serves, but still lacks ${absent.join(", ")}` },
+        ":",
+        { run: `quorate apply ${seen.service}`, which: "finishes it" },
+      )
+      : advise({ note: "the cluster works, so there is nothing to recover" });
     return {
       ...problem,
-      unblock: `${situation}. To go back to a snapshot anyway, first set \`policy.paused: true\`, ` +
-        `so that no run starts the members again. Then ${stopText(running)}`,
+      unblock: advise(
+        situation,
+        {
+          to: "go back to a snapshot anyway",
+          do: advise("first", { set: "`policy.paused: true`" }),
+          soThat: "no run starts the members again",
+        },
+        "then",
+        stopText(running),
+      ),
       remedies: [quorate("apply", seen.service)],
     };
   }
   const unblock = hasOnlyUnstartedSuccessor(seen, id)
-    ? "a recovery was interrupted before its new cluster started. To finish the recovery, " +
-      `stop the old cluster on ${names} and run this command again. That loses all writes since the recovery began. To keep the old ` +
-      `cluster, ${markAside(seen.service, ["the new cluster's node"], "latch")}, and run \`quorate apply\``
-    : "this cluster was replaced in an earlier recovery, and lacks all writes since. Bring the hosts of the new cluster " +
-      `back. If those hosts are gone for good, stop the service on ${names}, and run this command again`;
+    ? advise(
+      { note: "a recovery was interrupted before its new cluster started" },
+      { to: "finish the recovery", stop: "the old cluster", on: names },
+      "and",
+      { again: "this command" },
+      ".",
+      { note: "that loses all writes since the recovery began" },
+      { to: "keep the old cluster", do: markAside(seen.service, ["the new cluster's node"], "latch") },
+      "and",
+      { run: "quorate apply" },
+    )
+    : advise(
+      { note: "this cluster was replaced in an earlier recovery, and lacks all writes since" },
+      { bringBack: "the hosts of the new cluster" },
+      { if: "those hosts are gone for good", stop: "the service", on: names },
+      "and",
+      { again: "this command" },
+    );
   return { ...problem, unblock, preconditions: stoppedOn(nodes) };
 }
 
@@ -131,8 +156,13 @@ export function unaccounted(
   ): Refusal => ({
     rule: "S19",
     evidence: `${name} is not under \`nodes:\`, and was not a voter of the lost cluster`,
-    unblock:
-      "check the name: --gone takes a node from the config, or the name or address of a voter of the lost cluster",
+    unblock: advise(
+      { check: "the name" },
+      ":",
+      {
+        note: "`--gone` takes a node from the config, or the name or address of a voter of the lost cluster",
+      },
+    ),
     reason: { kind: "noSuchHost", node: name },
   }));
   const unlistedVoters = voters.filter((name) => !configured.has(name) && !gone.includes(name)).map(
@@ -144,9 +174,11 @@ export function unaccounted(
         {
           rule: "S19",
           evidence: `${name} was a voter and is not under \`nodes:\`, so Quorate cannot fence it`,
-          unblock: "add " +
-            (url === undefined ? `${name} under nodes: again` : `its host, that of ${url}, under nodes:`) +
-            `; or, if it is gone for good with its disk, add --gone ${name}`,
+          unblock: advise(
+            { listHost: url === undefined ? name : `its host, that of ${url},` },
+            "or",
+            ifGone(name),
+          ),
           reason: { kind: "notInConfig", node: name },
         },
       );
@@ -173,6 +205,11 @@ const withGoneRemedy = (node: string, refusal: Refusal): Refusal => ({
 });
 
 /** Refuses because of an unreachable host, unless the operator has declared it gone and nothing shows that it is up. */
+const ifGone = (node: string): AdviceStep => ({
+  if: "it is gone for good with its disk",
+  addFlags: `--gone ${node}`,
+});
+
 function unreachableHost(
   node: string,
   facts: NodeFacts | undefined,
@@ -184,7 +221,7 @@ function unreachableHost(
     return {
       rule: "S19",
       evidence: `${node} is not gone: SSH reaches it, although the check failed: ${trouble?.detail}`,
-      unblock: trouble?.unblock ?? "run the command again",
+      unblock: trouble === undefined ? advise({ again: true }) : advise({ restoreAccess: trouble }),
       reason: { kind: "notGone", node },
       preconditions: [{ kind: "hostUp", node }],
     };
@@ -196,7 +233,7 @@ function unreachableHost(
       rule: "S19",
       evidence: `${node} cannot be reached from here, but ${reaching.join(", ")} can reach it, ` +
         "so it may still serve together with other members",
-      unblock: `make ${node} reachable over SSH, so that it can be fenced`,
+      unblock: advise({ reach: node, soThat: "it can be fenced" }),
       reason: { kind: "reachedByOthers", node, by: reaching },
     };
   }
@@ -205,17 +242,25 @@ function unreachableHost(
       rule: "S19",
       evidence: `${node} cannot be reached from here, and ${witnesses.join(", ")} cannot test whether it ` +
         "still serves. Its name may be unknown or a loopback address there, or the connection prohibited",
-      unblock: `let ${witnesses.join(", ")} resolve ${node} and connect to it; or, if it is gone for good ` +
-        `with its disk, remove ${node} from \`nodes:\`, \`members:\` and \`spares:\`, and run the command again`,
+      unblock: advise(
+        {
+          correct: `the name resolution or the firewall of ${witnesses.join(", ")}`,
+          soThat: `it connects to ${node}`,
+        },
+        "or",
+        { if: "it is gone for good with its disk", unset: [node, "`nodes:`, `members:` and `spares:`"] },
+        "and",
+        { again: true },
+      ),
       reason: { kind: "unreachable", node, trouble: trouble?.code },
     };
   }
   if (isDeclaredGone) return undefined;
-  const repair = trouble?.unblock ?? `make ${node} reachable`;
+
   return withGoneRemedy(node, {
     rule: "S19",
     evidence: `${node} cannot be asked: ${trouble?.detail ?? "it was not checked"}`,
-    unblock: `${repair}; or, if it is gone for good with its disk, add --gone ${node}`,
+    unblock: advise(toReach(node, trouble), "or", ifGone(node)),
     reason: { kind: "unreachable", node, trouble: trouble?.code },
   });
 }
@@ -229,7 +274,7 @@ function wronglyDeclaredGone(facts: NodeFacts, disk: Surveyed | undefined): Refu
     rule: "S19",
     evidence: `${node} is not gone: SSH reaches it, and it ` +
       (hasData ? "holds its data" : "runs the service"),
-    unblock: `leave --gone ${node} out`,
+    unblock: advise({ omitFlags: `--gone ${node}` }),
     reason: { kind: "notGone", node },
   };
 }
@@ -248,18 +293,22 @@ function unreadableHost(
     return {
       rule: "S24",
       evidence: `the identity record on ${node} (the file \`latch\` in /var/lib/quorate) cannot be read`,
-      unblock: `look at /var/lib/quorate on ${node}`,
+      unblock: advise({ check: "/var/lib/quorate", on: node }),
       reason: { kind: "unreadable", node, what: "latch" },
     };
   }
   const mayHaveData = data.state === "present" || data.state === "unknown";
   if (!needsLog || !mayHaveData || holdsLog(facts, disk)) return undefined;
   const why = data.why ?? disk?.why ?? "its owner is unknown";
-  const stopFirst = runs(facts) ? "stop the service there and " : "";
+  const stopFirst = runs(facts) && advise({ stop: "the service there" });
   const refusal: Refusal = {
     rule: "S24",
     evidence: `the data on ${node} cannot be read, and may be newer than the data on other hosts: ${why}`,
-    unblock: `make it readable; or, if it is lost for good, ${stopFirst}add --gone ${node}`,
+    unblock: advise(
+      { make: ["it", "readable"] },
+      "or",
+      { if: "it is lost for good", do: advise(stopFirst, "and", { addFlags: `--gone ${node}` }) },
+    ),
     reason: { kind: "unreadable", node, what: "data" },
   };
   // The processes cannot be listed, so Quorate could not verify that stopping the service has worked.

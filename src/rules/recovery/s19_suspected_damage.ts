@@ -5,6 +5,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Remedy } from "../../model/remedy.ts";
@@ -41,11 +43,20 @@ export function toTestByStart(seen: Observation, former: readonly string[] = [])
     : suspects.filter((facts) => haveOneHistory([facts])).slice(0, 1);
 }
 
-export function testByStartText(suspects: readonly NodeFacts[]): string {
+export function testByStartText(suspects: readonly NodeFacts[]): AdviceText {
   const nodes = suspects.map(({ node }) => node);
-  const starts = [...new Set(suspects.map(startText))].join(" or ");
-  return `test the data on ${nodes.join(", ")}, because a fault of the host can cause the same ` +
-    `error as damage: fix what \`quorate explain ${nodes[0]}\` shows, and ${starts}`;
+
+  return advise(
+    {
+      check: `the data on ${
+        nodes.join(", ")
+      }, because a fault of the host can cause the same error as damage`,
+    },
+    ":",
+    { fix: `what \`quorate explain ${nodes[0]}\` shows` },
+    "and",
+    ...[...new Set(suspects.map(startText))].flatMap((start) => [start, "or"] as const),
+  );
 }
 
 /**
@@ -53,10 +64,17 @@ export function testByStartText(suspects: readonly NodeFacts[]): string {
  * reset its start limit, so that intact data does not fail. They do not wait, because without a quorum a start may
  * never finish.
  */
-const startText = ({ unit: { name } }: NodeFacts): string =>
+const startText = ({ unit: { name } }: NodeFacts): AdviceText =>
   name === undefined
-    ? "start the member, or wait until its supervisor does, which can take 5 minutes"
-    : `run \`systemctl daemon-reload; systemctl reset-failed ${name}; systemctl restart --no-block ${name}\` there`;
+    ? advise(
+      { start: "the member" },
+      "or",
+      { wait: "until its supervisor does", which: "can take 5 minutes" },
+    )
+    : advise({
+      shell: `systemctl daemon-reload; systemctl reset-failed ${name}; systemctl restart --no-block ${name}`,
+      on: "that host",
+    });
 
 export const startsOf = (suspects: readonly NodeFacts[]): readonly Remedy[] =>
   suspects.map(({ node }) => ({ do: "unit", node, verb: "restart" }));

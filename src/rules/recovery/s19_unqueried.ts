@@ -5,6 +5,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -27,13 +29,15 @@ export function unqueriedIn({ nodes, members }: Observation): readonly NodeFacts
 }
 
 /** The advice to stop these members. It also disables their units, so that no scheduled run starts them again. */
-export function stopText(running: readonly NodeFacts[]): string {
+export function stopText(running: readonly NodeFacts[]): AdviceText {
   const commands = running.map(({ unit }) =>
     unit.stopCommand ? `\`${unit.stopCommand}\`` : systemctl("disable --now", unit)
   );
-  return `stop the service on ${running.map(({ node }) => node).join(", ")} with ${
-    [...new Set(commands)].join(" or ")
-  }`;
+  return advise({
+    stop: "the service",
+    on: running.map(({ node }) => node).join(", "),
+    with: [...new Set(commands)].join(" or "),
+  });
 }
 
 export function unqueriedMembers(seen: Observation): Refusal | undefined {
@@ -50,12 +54,19 @@ export function unqueriedMembers(seen: Observation): Refusal | undefined {
     };
   }
   const mayNoticeSoon = running.some(({ view }) => view?.local === "yes" && view.toQuery === undefined);
-  const wait = mayNoticeSoon ? "if the outage has just begun, try again in a minute. Otherwise " : "";
+
   return {
     rule: "S19",
     evidence: `the service runs on ${answersText(running)}, and has not reported that it has no leader`,
-    unblock: `${wait}${toQueryText(seen, running)}. Only if you have checked that clients get no ` +
-      `service, ${stopText(running)}, and run this command again`,
+    unblock: advise(
+      mayNoticeSoon &&
+        advise({ if: "the outage has just begun", wait: "for a minute" }, "and", { again: "this command" }),
+      "otherwise",
+      toQueryText(seen, running),
+      { onlyIf: "you have checked that clients get no service", do: stopText(running) },
+      "and",
+      { again: "this command" },
+    ),
     reason: { kind: "unqueried", nodes: running.map(({ node }) => node) },
   };
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
 import { followProcedure } from "../../model/procedures.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -23,18 +24,37 @@ export function servesOtherDirectory(seen: Observation): Refusal | undefined {
   // If a majority uses the wrong directory, it may have begun a new history, which a member with the former data must
   // not join.
   const wayBack = nodes.length >= seen.quorum.needed
-    ? "the cluster may have lost its data: stop all members, correct the directory in their settings, and run `quorate apply`. " +
-      "That discards the writes since the change"
-    : `${followProcedure("move-data-aside", "for both directories")}: ${oneAtATime()}. ` +
-      "Then correct its settings, and `quorate apply` lets it rejoin";
+    ? advise(
+      { note: "the cluster may have lost its data" },
+      ":",
+      { stop: "all members" },
+      ",",
+      { correct: "the directory in their settings" },
+      "and",
+      { run: "quorate apply" },
+      ".",
+      { note: "that discards the writes since the change" },
+    )
+    : advise(
+      followProcedure("move-data-aside", `for both directories: ${oneAtATime()}`),
+      "then",
+      { correct: "its settings" },
+      "and",
+      { note: "`quorate apply` lets it rejoin" },
+    );
   return {
     rule: "S3",
     nodes,
     evidence: [...byPaths].map(([paths, same]) =>
       `on ${same.map(({ node }) => node).join(", ")}, the member serves from ${paths}`
     ).join("; "),
-    unblock:
-      `if you have moved the data, set its new directory in Quorate's config, and run \`quorate apply\`. Otherwise ${wayBack}`,
+    unblock: advise(
+      { if: "you have moved the data", set: "its new directory in Quorate's config" },
+      "and",
+      { run: "quorate apply" },
+      "otherwise",
+      wayBack,
+    ),
     ...nodes.length < seen.quorum.needed && { effect: { does: "stops", nodes, byHand: true } },
     reason: { kind: "unsupported", what: "misplacedData", nodes },
     preconditions: [{ kind: "changedByHand", what: "misplacedData" }],
@@ -51,8 +71,13 @@ export function servesWithoutData({ nodes, service }: Observation): readonly Ref
     return [{
       rule: "S3",
       evidence: `the member on ${node} serves, but its data is no longer in ${misplaced.latched}`,
-      unblock:
-        `check what is mounted there. If the files were deleted, run \`quorate rebuild ${service} ${node}\` while all others are healthy`,
+      unblock: advise(
+        { check: "what is mounted there" },
+        {
+          if: "the files were deleted, and all other members are healthy",
+          run: `quorate rebuild ${service} ${node}`,
+        },
+      ),
       reason: { kind: "unsupported", what: "misplacedData", node },
       preconditions: [{ kind: "dataMounted", node }],
     }];

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { expiring } from "../../model/certificate_expiry.ts";
 import { memberOn, type Observation, type Target } from "../../model/observation.ts";
 import { whereaboutsOf } from "../../model/old_cluster.ts";
@@ -68,8 +69,10 @@ function noWriteCommits(seen: Observation): Refusal | undefined {
   return {
     rule: "S24",
     evidence: `the members have a leader, but no test write has succeeded: ${answersText(failed)}`,
-    unblock:
-      "try a write with the service's own client. If that fails too, find the voters that are stopped, locked or behind",
+    unblock: advise(
+      { check: "whether the service's own client can write" },
+      { if: "that fails too", findOut: "which voters are stopped, locked or behind" },
+    ),
     reason: { kind: "unsupported", what: "writeProbe" },
     preconditions: [{ kind: "serviceWorks" }],
   };
@@ -108,13 +111,20 @@ export function reachesNobody(target: Target, seen: Observation, canRestore = fa
   const nodes = target.nodes.map((node) => node.name);
   const { unlistedCluster: elsewhere, service } = target;
   const [theHosts, theyAre] = nodes.length === 1 ? ["the host", "it is"] : ["the hosts", "they are"];
-  const ifGone =
-    `. If ${theyAre} gone for good, put new hosts into the config, and run \`quorate restore ${service}\``;
+  const ifGone = advise(
+    { if: `${theyAre} gone for good`, add: ["new hosts", "the config"] },
+    "and",
+    { run: `quorate restore ${service}` },
+  );
   return {
     rule: "reach",
     evidence: `${nodes.join(", ")} cannot be reached (${hosts[0]?.trouble?.detail})` +
       (elsewhere === undefined ? "" : `; ${service} ${whereaboutsOf(elsewhere)}`),
-    unblock: `first check the network of this machine, then ${theHosts}${canRestore ? ifGone : ""}`,
+    unblock: advise(
+      "first",
+      { check: `the network of this machine, then ${theHosts}` },
+      canRestore && ifGone,
+    ),
     reason: { kind: "reachesNobody", nodes },
   };
 }

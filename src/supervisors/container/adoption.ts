@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { adoptWith, discoveryOf, problemOfRemark } from "../../released/adoption.ts";
 import type {
   Adopt,
@@ -58,7 +59,10 @@ export const discoverInContainers = (plain: Discovery, own: ContainerDiscovery):
         evidence: `${own.called} runs in a container on ${
           contained.map((h) => h.name).join(", ")
         }, but not on the other hosts`,
-        unblock: "run either all members or no members in containers, which needs restarts",
+        unblock: advise({
+          use: "containers for either all members or no members",
+          which: "needs restarts",
+        }),
         effect: { does: "restarts" },
       });
     }
@@ -133,23 +137,38 @@ function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): read
       evidence:
         `no systemd unit creates the container ${name}, in which ${called} runs. The container runtime may start the container at any time, so Quorate cannot ` +
         "keep it stopped (S16, S17)",
-      unblock: [
-        `if a unit does create it, give it --name, and write each option as \`--option=VALUE\` so that Quorate can read the command. ` +
-        `Otherwise save the following unit as /etc/systemd/system/${name}.service, and add any ports, limits and capabilities of the container:`,
-        "[Unit]",
-        `Wants=${needs}`,
-        `After=${needs}`,
-        "[Service]",
-        `ExecStartPre=-${unitCommand([cli, "rm", "--force", name])}`,
-        `ExecStart=${unitCommand(run)}`,
-        `ExecStop=-${unitCommand([cli, "stop", name])}`,
-        "Restart=on-failure",
-        "[Install]",
-        "WantedBy=multi-user.target",
-        "Check that all data is on the volumes in ExecStart. Then run the following commands on one member at a time, while the others serve:",
-        `(umask 077; ${cli} inspect --format '{{range .Config.Env}}{{println .}}{{end}}' ${name} >/etc/${name}.env)`,
-        `${cli} stop ${name} && systemctl enable --now ${name}.service`,
-      ].join("\n"),
+      unblock: advise(
+        {
+          if: "a unit does create it",
+          give: ["it", "--name, and each option as `--option=VALUE`"],
+          soThat: "Quorate can read the command",
+        },
+        "otherwise",
+        {
+          install:
+            `the following unit as /etc/systemd/system/${name}.service, with any ports, limits and capabilities of the container`,
+          lines: [
+            "[Unit]",
+            `Wants=${needs}`,
+            `After=${needs}`,
+            "[Service]",
+            `ExecStartPre=-${unitCommand([cli, "rm", "--force", name])}`,
+            `ExecStart=${unitCommand(run)}`,
+            `ExecStop=-${unitCommand([cli, "stop", name])}`,
+            "Restart=on-failure",
+            "[Install]",
+            "WantedBy=multi-user.target",
+          ],
+        },
+        {
+          check:
+            "that all data is on the volumes in ExecStart, and then switch one member at a time, while the others serve",
+          lines: [
+            `(umask 077; ${cli} inspect --format '{{range .Config.Env}}{{println .}}{{end}}' ${name} >/etc/${name}.env)`,
+            `${cli} stop ${name} && systemctl enable --now ${name}.service`,
+          ],
+        },
+      ),
     }];
   });
 }

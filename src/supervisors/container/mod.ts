@@ -4,6 +4,8 @@
  *
  * @module
  */
+import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
 import type { Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
@@ -86,7 +88,7 @@ export function inContainer<B>(plain: Described<B>, contained: Contained): Descr
       // If the data path is a host path, the service does use a volume, and the config only names the wrong directory.
       const usesHostPath = /^\/(?!\(container\))/.test(reading.dataPath ?? "");
       if (dataVisibility === "volatile" && !usesHostPath) {
-        return { ...reading, details, volatile: { what, now } };
+        return { ...reading, details, volatile: { what, now: asAdvice(now) } };
       }
       // If only part of the data is visible from the host, it proves neither a wipe nor damage.
       return dataVisibility === "unseen"
@@ -99,7 +101,7 @@ export function inContainer<B>(plain: Described<B>, contained: Contained): Descr
 }
 
 function unsupported(change: Change, [option]: readonly string[]): Refusal | undefined {
-  const refusal = (evidence: string, unblock: string): Refusal => ({
+  const refusal = (evidence: string, unblock: AdviceText): Refusal => ({
     rule: "S22",
     evidence,
     unblock,
@@ -109,21 +111,26 @@ function unsupported(change: Change, [option]: readonly string[]): Refusal | und
   if (option !== undefined) {
     const key = `options.${option}`;
     return {
-      ...refusal(`${key} is not supported for a service in containers`, `remove ${key}`),
+      ...refusal(`${key} is not supported for a service in containers`, advise({ removeKey: key })),
       preconditions: [{ kind: "configured", key }],
     };
   }
   if (change.case === "bootstrap") {
     return refusal(
       "Quorate does not form a cluster in containers",
-      "start the containers from their units, then run `quorate init --from HOST`",
+      advise({ start: "the containers from their units" }, "then", { run: "quorate init --from HOST" }),
     );
   }
   return change.case === "upgrade" || change.case === "downgrade"
     ? {
       ...refusal(
         "Quorate does not change the image of a container",
-        `remove the version key from the config. Change the image in each unit, and restart ${oneAtATime()}`,
+        advise(
+          { removeKey: "the version key" },
+          { set: "the new image", in: "each unit" },
+          "and",
+          { restart: oneAtATime() },
+        ),
       ),
       effect: { does: "restarts" },
     }
@@ -144,7 +151,7 @@ function obstacle(change: Change, { nodes }: Observation): Refusal | undefined {
     return node === undefined || what === undefined || now === undefined ? [] : [{
       rule: "node",
       evidence: `${node.name}: ${what}`,
-      unblock: now,
+      unblock: asAdvice(now),
       reason: { kind: "unsupported", what: "container", node: node.name },
       preconditions: [{ kind: "hostSetting", node: node.name }],
     }];

@@ -10,6 +10,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { UnitFacts } from "../../model/node.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import { quote } from "../../playbook/dsl/render.ts";
@@ -135,11 +136,17 @@ function activeStateOf(state: string | undefined): UnitFacts["active"] {
 function howDisabled(manifest: string, isParked: boolean): NonNullable<UnitFacts["disabled"]> {
   const parked = parkedManifest(manifest, "disabled");
   return isParked
-    ? { what: `an operator has disabled the static pod (${parked})`, now: `run \`mv ${parked} ${manifest}\`` }
+    ? {
+      what: `an operator has disabled the static pod (${parked})`,
+      now: advise({ shell: `mv ${parked} ${manifest}` }),
+    }
     : {
       what: `the manifest ${manifest} is missing`,
-      now:
-        `move the manifest back, or move it to ${parked} to keep the pod stopped. If kubeadm has reset the node, remove it from ` +
-        "`members:` instead",
+      now: advise(
+        { restore: "the manifest" },
+        "or",
+        { to: "keep the pod stopped", restore: `it as ${parked}` },
+        { if: "kubeadm has reset the node", removeMember: "it" },
+      ),
     };
 }

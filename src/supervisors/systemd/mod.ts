@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Supervisor, UnitReading } from "../../playbook/contract/supervisor.ts";
 import { terse } from "../../playbook/dsl/render.ts";
@@ -101,7 +102,7 @@ function read({ unit, dependents: dependentsAnswer, "at-boot": atBoot }: Asks): 
       ...disabledTarget !== "" && {
         disabled: {
           what: `${disabledTarget} is disabled, and nothing else starts the unit at boot`,
-          now: `run \`systemctl enable ${disabledTarget}\``,
+          now: advise({ shell: `systemctl enable ${disabledTarget}` }),
         },
       },
     },

@@ -1,6 +1,7 @@
 /** Each command in a message exists, and has the flags that the message gives it. */
 import assert from "node:assert/strict";
 import { appFor } from "../../../src/cli/app.ts";
+import { withStepTexts } from "../advice_steps.ts";
 import { sourceFiles } from "../source_files.ts";
 
 const { root } = await appFor();
@@ -50,7 +51,7 @@ function messagesIn(source: string): string {
 
 /** The commands that the parser would reject. If the source does not name the command, any command must have the flag. */
 function wrongCommandsIn(source: string): readonly string[] {
-  const text = messagesIn(source);
+  const text = messagesIn(withStepTexts(source));
   const commands = [...text.matchAll(COMMAND_LINE)].filter(([, quoted, bare, rest = ""]) => {
     const known = bare === "VALUE" ? ANY_FLAG : FLAGS.get(quoted ?? bare ?? "");
     const flags = rest.split(" -- ")[0]?.match(/(?<= )--?[a-z][a-z-]*/g) ?? [];
@@ -77,6 +78,8 @@ Deno.test("a flag of another command, and an unknown command, are found in each 
       "`quorate ${name} --lost`",
       "`if it is gone, add --lost ${node}`",
       '{ do: "again", args: ["--lost", node] }',
+      'advise({ run: "quorate repair" })',
+      "advise({ addFlags: `--lost ${node}` })",
     ]
   ) assert.equal(wrongCommandsIn(source).length, 1, source);
   assert.deepEqual(wrongCommandsIn("`quorate recover ${service} --gone n2 --dry-run`"), []);

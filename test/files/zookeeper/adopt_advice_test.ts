@@ -126,7 +126,7 @@ Deno.test("a standalone server is advised to become an ensemble of one, which se
   const advice = said(host(1, { alone: true }));
   assert.match(
     advice,
-    /ensemble of one server.* 1 into \/srv\/zk\/myid.*standaloneEnabled=false.*List no other server/,
+    /ensemble of one server.* 1 into \/srv\/zk\/myid.*standaloneEnabled=false.*No other server may be listed/,
   );
   assert.doesNotMatch(said(host(1, { alone: true }), host(2)), /ensemble of one/, "another server lists it");
 });

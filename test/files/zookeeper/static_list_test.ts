@@ -159,13 +159,13 @@ Deno.test("a restart for a setting must keep a majority in the lists of the runn
   assert.equal(why(given(three, 2, { tickTime: "2000" }), three), undefined);
 });
 
-Deno.test("lists without a common majority get advice for a manual fix, including the login for /quorate", () => {
+Deno.test("lists without a common majority get advice for a manual fix", () => {
   const odd = detail(seenOf([2, 3, 4]), "n2", { running: list(1, 2) });
   const stop = zookeeperForbids(options, nodes, given(odd, 2, { [SERVERS]: list(2, 3, 4) }), odd);
   assert.equal(stop?.reason?.kind, "listsApart");
-  assert.match(stop?.unblock ?? "", /enter `addauth` .* Then set \/quorate "NAME HIGHEST"/);
+  assert.match(stop?.unblock ?? "", /follow "Lists that share no majority"/);
   const few = zookeeperForbids(options, nodes, remove(seenOf([1, 2]), 2), seenOf([1, 2]));
-  assert.match(few?.unblock ?? "", /by hand: docs\/zookeeper\.md .*membership: dynamic/);
+  assert.match(few?.unblock ?? "", /"One or two servers" in docs\/zookeeper\.md.*membership: dynamic/);
 });
 
 Deno.test("an unknown server list is not assumed to equal the recorded list", () => {
@@ -513,7 +513,7 @@ Deno.test("if a join and a wiped member's repair block each other, the advice is
   assert.equal(forbidsChange(wiped, repair)?.reason?.kind, "joinUnderWay");
   assert.equal(
     unblock(wiped),
-    "remove n4 from `members:` until Quorate has repaired n1, then add it again",
+    "remove n4 from `members:`. Once Quorate has repaired n1, add it to `members:`",
   );
   assert.equal(why({ case: "remove", member: joins, node: node("n4") }, wiped), undefined);
   assert.equal(unblock(down("present")), "first repair n1");

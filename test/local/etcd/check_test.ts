@@ -291,7 +291,7 @@ Deno.test("another etcd's data inside a member's directory is reported, and prev
     unmovableData(host.options(), change, { nodes: { n1: facts } } as unknown as Observation);
   assert.match(
     told({ case: "retire", node: n1 })?.unblock ?? "",
-    /^on n1: follow .*move-data` for that other etcd, from \S+\/events /,
+    /^on n1, follow .*move-data` for that other etcd, from \S+\/events /,
   );
   assert.equal(told({ case: "restart", nodes: [n1] }), undefined);
 });
@@ -329,5 +329,5 @@ Deno.test("the advice moves only a log that walDir cannot name, and only to etcd
   assert.match(advice("/wal"), /^set options\.walDir: \/wal /);
   assert.doesNotMatch(advice("/wal"), /stop etcd/);
   assert.match(advice("/data/log"), /move-data` from \/data\/log to \/data\/member\/wal,/);
-  assert.match(advice("/data/log"), /Remove options\.walDir/);
+  assert.match(advice("/data/log"), /remove options\.walDir/);
 });

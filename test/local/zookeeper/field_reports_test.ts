@@ -30,11 +30,11 @@ Deno.test("a member that runs standalone is reported as possibly diverged, and a
   assert.match(causes({ ...alone, list: answered("") }), /lists no other server/);
   assert.match(
     causes({ ...alone, list: answered("") }),
-    /If they have had none, and no client has opened a session [^.]*\.cfg, and enable and start the unit/,
+    /If they have had none, and no client has opened a session [^.]*\.cfg, enable the unit, and start it/,
   );
   assert.match(
     causes({ ...alone, list: listOf(1, 1, 1) }),
-    /move-data-aside` for the dataDir .* Only then correct the lists/,
+    /move-data-aside` for the dataDir .* Only if that is done, correct the lists/,
   );
   assert.equal(causes({ ...alone, list: answered(""), latch: ABSENT }), "");
 });
@@ -64,7 +64,7 @@ Deno.test("a myid that differs from the latch and the list is to be written agai
   const list = answered("server.1=a:2888:3888\nserver.2=0.0.0.0:2888:3888\nserver.3=c:2888:3888\n");
   assert.match(
     causes({ ...down, list, myid: answered("1\n") }),
-    new RegExp(`has the id 1, .* server\\.2 => write 2 into ${MYID}, unless the data is a copy`),
+    new RegExp(`has the id 1, .* server\\.2 => unless the data is a copy .*, write 2 into ${MYID}`),
   );
   assert.equal(causes({ ...down, myid: answered("2\n") }), "");
   assert.equal(causes({ ...down, myid: answered("2\n"), latch: latchOf(9) }), "", "a recovery gives new ids");
@@ -87,7 +87,7 @@ Deno.test("a missing myid is read from the list, but only for the data of a memb
 // https://github.com/bitnami/bitnami-docker-zookeeper/issues/35
 Deno.test("a list that differs from the latch and myid is to be changed back", () => {
   const own = { ...down, myid: answered("4\n"), latch: latchOf(4) };
-  assert.match(causes(own), /=> keep myid, and rename server\.2 to server\.4 /);
+  assert.match(causes(own), /=> the id in myid is right: set server\.4 instead of server\.2 /);
   assert.equal(causes({ ...own, list: listOf(1, 1) }), "", "a key that is used twice gives no id");
 });
 

@@ -190,11 +190,11 @@ Deno.test("members are not changed where servers run without reconfiguration, or
   const advice = (o = options) => zookeeperForbids(o, nodes, add, all)?.unblock ?? "";
   assert.match(
     advice(),
-    /enter `addauth` .* Then set \/quorate "\S+ HIGHEST", where HIGHEST is the highest id/,
+    /run `addauth` .* run `set \/quorate "\S+ HIGHEST"`; the value HIGHEST is the highest id/,
   );
   assert.match(
     advice({ ...options, membership: "static" }),
-    /HIGHEST" followed by the rest of its old value, where HIGHEST is/,
+    /HIGHEST is the highest id in use, followed by the rest of the old value/,
   );
   assert.equal(why(named, { ...options, settings: { "4lw.commands.whitelist": "*" } }), undefined);
   assert.equal(why(named, { ...options, settings: { a: "b c" } }), "settingNotPlain");

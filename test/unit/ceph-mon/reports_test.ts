@@ -93,9 +93,12 @@ Deno.test("a join that an operator began gets evidence, and is reported as stuck
     assert.equal(verdict.kind, "refused");
     return verdict.refusals.map((r) => `${r.rule} ${r.evidence}: ${r.unblock}`).join("\n");
   };
-  assert.match(advice(copying(0), 59_000), /^S8 .* not a member yet: wait .* after 1m without progress.*$/);
+  assert.match(
+    advice(copying(0), 59_000),
+    /^S8 .* not a member yet: if .* wait .* after 1m without progress.*$/,
+  );
   assert.match(advice(copying(0), 90_000), /^S8 .* no progress for 1 min 30 s: .*`quorate explain n4`.*$/);
-  assert.match(advice(copying(2 ** 30), 90_000), /^S8 .*: wait /);
+  assert.match(advice(copying(2 ** 30), 90_000), /^S8 .*, wait for the join/);
 
   const diagnosed = (seen: Observation) =>
     unhealthyNodes(Object.assign({} as ServiceRun, { target: t }), seen).map(({ name }) => name);

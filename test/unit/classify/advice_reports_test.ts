@@ -186,7 +186,7 @@ Deno.test("the members of an adopted cluster are not called disposable when the 
   const t = target("n1 n2 n3 n4", "n1 n2 n3 n4", { existing: true });
   const unlatched = { latch: "none" } as const;
   const verdict = classify(input(t, cluster(t, "n1 n2", { nodes: { n1: unlatched, n2: unlatched } })));
-  assert.match(JSON.stringify(verdict), /"rule":"S1".*list exactly its members/);
+  assert.match(JSON.stringify(verdict), /"rule":"S1".*set exactly its members/);
   assert.doesNotMatch(JSON.stringify(verdict), /aside/);
 });
 
@@ -237,12 +237,12 @@ Deno.test("the last copy is tested by a start before a restore, if its damage is
   const { fix, ways: [first] } = outage((n) => n === "n3" ? n3(true) : wiped(n));
   assert.match(
     fix,
-    /^test the data on n3, .*`systemctl daemon-reload; systemctl reset-failed kv.service; systemctl restart --no-block kv.service` there.*recover kv.*snapshot/,
+    /^check the data on n3, .*`systemctl daemon-reload; systemctl reset-failed kv.service; systemctl restart --no-block kv.service` on that host.*recover kv.*snapshot/,
   );
   assert.deepEqual(first?.remedies, [{ do: "unit", node: "n3", verb: "restart" }]);
   assert.match(
     outage((n) => n === "n3" ? n3(true) : unreachable).fix,
-    /test the data on n3.*snapshot/,
+    /check the data on n3.*snapshot/,
   );
   const { name: _, ...ofPod } = unit;
   assert.match(
@@ -257,5 +257,5 @@ Deno.test("the last copy is tested by a start before a restore, if its damage is
       { n3: { ...n3(true), fenced: "yes" } },
       { n1: unknown, n3: n3(true) },
     ] as Record<string, Facts>[]
-  ) assert.doesNotMatch(JSON.stringify(outage((n) => facts[n] ?? wiped(n)).ways), /test the data/);
+  ) assert.doesNotMatch(JSON.stringify(outage((n) => facts[n] ?? wiped(n)).ways), /check the data/);
 });

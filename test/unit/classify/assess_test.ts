@@ -197,7 +197,7 @@ Deno.test("after a recovery, the advice for a missing host is to keep it off", (
   const { ways } = assess(
     input(wanted, cluster(wanted, "n1", { nodes: { n1, n2: unreachable, n3: unreachable } })),
   );
-  assert.match(ways[0]?.instruction ?? "", /^if n2 is gone for good.* keep it off/);
+  assert.match(ways[0]?.instruction ?? "", /^if n2 is gone for good.* keep it powered off/);
 });
 
 Deno.test("a member that keeps logging an error is to be fixed, not waited for", () => {

@@ -1,7 +1,7 @@
 /** An obstacle to adoption never hides an outage, and the rules judge its advice. */
 import assert from "node:assert/strict";
 import { assessRemark, assessUnmanaged } from "../../../src/classify/before_adoption.ts";
-import type { SetupProblem } from "../../../src/playbook/contract/adopt.ts";
+import type { SetupObstacle } from "../../../src/playbook/contract/adopt.ts";
 import { cluster, down, input, target } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";
@@ -11,7 +11,7 @@ const degraded = input(
   three,
   cluster(three, THREE, { members: { n3: { health: "unhealthy" } }, nodes: { n3: down } }),
 );
-const obstacle: SetupProblem = {
+const obstacle: SetupObstacle = {
   kind: "stop",
   evidence: "a flag is set",
   unblock: "remove it",

@@ -18,7 +18,8 @@ const advice = (n3: (now: NodeFacts) => Partial<NodeFacts>, hasNodeOptions = tru
 const unseen = { state: "unknown", identity: "none", place } as const;
 
 Deno.test("a member whose data is not where the config says is no reason to mount a disk or to remove it", () => {
-  const correct = "correct the data directory under `options:`, or under `nodeOptions:` if only n3 differs";
+  const correct =
+    "correct the data directory under `options:`; or, if only n3 differs, correct it under `nodeOptions:`";
   const why = "the service uses /a, but the config says /b";
   assert.equal(advice(() => ({ data: { ...unseen, why }, latch: "none", started: "none" })), correct);
   const moved = (now: NodeFacts) =>
@@ -62,7 +63,7 @@ Deno.test("the advice is to wait if another run may be adding the member", () =>
   };
   assert.match(
     advised("held"),
-    /^wait, because another run may be adding this node\. If nothing changes, identify that process/,
+    /^wait for another run, which may be adding this node\. If nothing changes, identify that process/,
   );
   assert.match(advised({ line: "", freeMs: 1 }), /^identify that process, and stop it on n4$/);
 });

@@ -49,7 +49,7 @@ function assessed(situation: Situation): Assessment {
 
 const OUTDATED =
   /^the config is probably outdated: n3 has left the cluster, and the healthy voter n4 \(10\.0\.0\.4\)/;
-const ADVICE = /put n4 \(10\.0\.0\.4\) in the place of n3/;
+const ADVICE = /add n4 \(10\.0\.0\.4\) under `nodes:`, and put it in the place of n3/;
 
 for (const [title, n3] of Object.entries({ "is off": unreachable, "is empty": {} })) {
   Deno.test(`an outdated config is named first while the removed host ${title}, and adds no refusal`, () => {

@@ -96,7 +96,7 @@ Deno.test("a cluster that has never had a quorum has not lost one", () => {
   const blank = { ...empty, latch: "none", view: undefined } as const;
   assert.doesNotMatch(beside(blank, false), /recover|quorum is lost/);
   const screen = beside(blank);
-  assert.match(screen, /^kv: no cluster yet\.[^]*create the member on n2, n3/);
+  assert.match(screen, /^kv: no cluster yet\.[^]*start a member on n2, n3/);
   assert.doesNotMatch(screen, /recover|quorum is lost/);
   assert.match(screen, /quorate restore kv/, "members that were wiped and started again look the same");
   assert.doesNotMatch(beside(unreachable), /no cluster yet/, "a host that cannot be read may have a history");

@@ -42,7 +42,10 @@ Deno.test("a failback to a host that is still down does not advise to shrink the
   const verdict = explained(classify(asked));
   assert.ok(verdict.kind === "refused");
   assert.deepEqual(verdict.refusals.map((r) => r.remedies), [undefined]);
-  assert.match(verdict.refusals[0]!.unblock, /move n4 from `spares:` to its place in `members:`/);
+  assert.match(
+    verdict.refusals[0]!.unblock,
+    /put n4 in the place of n3 under `members:`, and remove it from `spares:`/,
+  );
 });
 
 Deno.test("the interrupted replacement of a dead spare goes on at once, and counts once", () => {
@@ -60,7 +63,7 @@ Deno.test("a failback does not remove a dead spare while its member cannot join"
   const { input: asked, explained } = withSpares(input(t, seen, { request: { do: "failback" } }));
   const verdict = explained(classify(asked));
   assert.ok(verdict.kind === "refused");
-  assert.match(verdict.refusals[0]!.unblock, /when n3 is back/);
+  assert.match(verdict.refusals[0]!.unblock, /once n3 is back/);
 });
 
 Deno.test("a failback from a dead spare does not count towards replaceLimit", () => {

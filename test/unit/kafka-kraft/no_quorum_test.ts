@@ -93,7 +93,7 @@ Deno.test("the data of a static quorum needs controller.quorum.voters", () => {
   const asks = { static: ok("yes"), voters: failed("") };
   assert.match(
     causes(read(captured.lost, [], asks)),
-    /static quorum.* => put the former controller.quorum.voters/,
+    /static quorum.* => restore the former controller.quorum.voters/,
   );
   assert.equal(causes(read(captured.lost, ["controller.quorum.voters=1@n1:9093"], asks)), "");
   assert.equal(causes(read(captured.lost, [], { ...asks, voters: ok("00") })), "");

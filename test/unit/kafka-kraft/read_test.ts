@@ -291,7 +291,7 @@ Deno.test("the advice for a new voter of a static quorum on Kafka 3.9 is an upgr
   const nodes = { ...seen.nodes, n4: { ...sampleNode("n4"), details: { staticQuorum: true } } };
   assert.match(
     service.forbids({ case: "add", node: n4 }, { ...seen, members, nodes })?.unblock ?? "",
-    /runs Kafka 3\.9\.2, so first upgrade.*convertStaticQuorum.*broker.*needs no vote/,
+    /runs Kafka 3\.9\.2\. First upgrade.*convertStaticQuorum.*broker.*needs no vote/,
   );
 });
 

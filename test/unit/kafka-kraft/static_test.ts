@@ -75,8 +75,8 @@ Deno.test("a healthy voter is to be powered off only if it has no broker, and it
     return staticForbids(change, seen, { ids, home: "/opt/kafka" } as KafkaKraftOptions)?.unblock ??
       assert.fail();
   };
-  assert.match(adviceWith({}), /Or power off n3/);
-  assert.match(adviceWith({}, { n4: "44" }), /Or delete n4 from `options.ids`, and power off n3/);
+  assert.match(adviceWith({}), /Alternatively, power off n3/);
+  assert.match(adviceWith({}, { n4: "44" }), /remove n4 from `options.ids`, and power off n3/);
   assert.doesNotMatch(
     adviceWith({ n3: { settings: { "process.roles": "broker,controller" } } }),
     /power off/,

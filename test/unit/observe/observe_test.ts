@@ -208,7 +208,7 @@ Deno.test("S3: one member on two nodes is a conflict that names both", () => {
   // If both nodes are the same machine, moving the data away on one would take it from the only member. So
   // that case comes first.
   const advice = o.conflicts[0]?.unblock ?? "";
-  assert.match(advice, /^[^.]*\. If they are the same machine, keep only one of them under `nodes:`/);
+  assert.match(advice, /^[^.]*\. If they are the same machine, remove all but one of them from `nodes:`/);
 });
 
 Deno.test("S3: a cloned disk is not taken for a member whose recorded node is unreachable", () => {

@@ -239,7 +239,7 @@ Deno.test("nothing is started on a full disk; what runs there is left alone", ()
   const aside = [{ path: "/d.quorate-1", at: "20260101T000000Z", clusterId: "c", memberId: "a" }];
   const some = facts(0);
   const advice = some ? full(host("n4"), { ...some, aside })?.unblock ?? "" : "";
-  assert.match(advice, /the oldest in \/d\.quorate-1\)/);
+  assert.match(advice, /the oldest in \/d\.quorate-1;/);
   assert.equal(unfit(host("n4"), facts(0)), undefined);
 });
 

@@ -158,7 +158,7 @@ Deno.test("a diverged observer is no reason for a recovery, and its advice names
   const refusal = diverged({ ...four, members, divergence });
   assert.match(
     refusal?.unblock ?? "",
-    /^Quorate does not manage observers, so .*move-data-aside` for the data of n4/,
+    /^Quorate does not manage observers\. .*move-data-aside` for the data of n4/,
   );
   assert.equal(refusal?.remedies, undefined);
 });

@@ -158,7 +158,7 @@ Deno.test("a follower that cannot reach the leader's recorded endpoint is not st
   const stop = forbidsEffect(now, { does: "restarts", node: "n2" });
   assert.match(
     stop?.unblock ?? "",
-    /^make n1:2380 lead to n1 from n2, or let n1 advertise 10\.0\.0\.1, which needs a restart;/,
+    /^make n1:2380 lead to n1 from n2, or set 10\.0\.0\.1 as the advertised address of n1, which needs a restart;/,
   );
   assert.equal(forbidsEffect(now, { does: "restarts", node: "n1", elects: true }), undefined);
 });

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import type { Tri } from "../../../src/model/tri.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import { bootstrapObjections, resumeBootstrap, unrelatedCluster } from "../../../src/rules/s01_bootstrap.ts";
+import { bootstrapObjections, unrelatedCluster } from "../../../src/rules/s01_bootstrap.ts";
+import { resumeBootstrap } from "../../../src/rules/s01_unfinished_bootstrap.ts";
 import { hasTrustedList, listsDiffer } from "../../../src/model/member_lists.ts";
 import { foreignData, selfContradiction, twoClusters } from "../../../src/rules/s03_identity.ts";
 import { healthOf, isDead } from "../../../src/rules/s05_health.ts";

@@ -195,7 +195,7 @@ Deno.test("a recovery is not advised for members that run with expired certifica
     const refused = judged({ nodes, logs: { n2: at(2n, 9n), n3: at(2n, 9n) }, gone: "" });
     const verdict = classify(input(t, look(nodes), { mayWait: false }));
     assert.ok(!("kind" in refused) && verdict.kind === "quorumLost");
-    return [...refused, verdict.refusal].map((r) => r.remedies?.[0]?.do ?? r.unblock.split(", because")[0]);
+    return [...refused, verdict.refusal].map((r) => r.remedies?.[0]?.do ?? r.unblock.split(", which")[0]);
   };
   assert.deepEqual(remedies("n1"), ["quorate", "quorate"], "one certificate does not explain the outage");
   const renew = "first renew the certificates that have expired on n1, n2 (/etc/own.pem)";

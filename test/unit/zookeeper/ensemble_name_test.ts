@@ -29,7 +29,7 @@ function refusalWith(answer: Partial<ServiceView>, isAccounted: boolean) {
 
 Deno.test("beforeItsName() accepts a stuck server only if init has accounted for its data", () => {
   assert.equal(refusalWith({ local: "no" }, true), undefined);
-  assert.match(refusalWith({ local: "no" }, false)?.unblock ?? "", /^ZooKeeper runs on n3/);
+  assert.match(refusalWith({ local: "no" }, false)?.unblock ?? "", /^the server on n3 runs/);
 });
 
 Deno.test("beforeItsName() refuses while that server may serve clients of its own", () => {

@@ -56,7 +56,7 @@ Deno.test("the id of a dead server of three is reused only after that server is 
     const { unblock } = zookeeperForbids(options, nodes, change, wiped) ?? {};
     assert.match(
       unblock ?? "",
-      /docs\/zookeeper\.md has the steps under "A server without its disk"/,
+      /"A server without its disk" in docs\/zookeeper\.md/,
       change.case,
     );
   }

@@ -98,7 +98,10 @@ Deno.test("the advice for a lost host that was deleted from `nodes:` is to add i
   const members = lost.members.map((m) => m.id === "2" ? { ...m, node: undefined } : m);
   const seen = { ...lost, nodes: others, members };
   const change = { case: "replace", member: memberOf(seen, 2), node: node("n4"), dead: true } as const;
-  assert.match(refusal(change, seen, pausing)?.unblock ?? "", /^put n2 under `nodes:` again/);
+  assert.match(
+    refusal(change, seen, pausing)?.unblock ?? "",
+    /^add n2 again under `nodes:` \(not to `members:`\)/,
+  );
 });
 
 Deno.test("conf can be allowed while a host is lost, and no other setting is restarted with it", () => {
@@ -144,8 +147,8 @@ Deno.test("a refused rebuild advises finishing the list by hand only if each vot
   const advice = (observation: Observation) =>
     refusal({ case: "rebuild", member, node: node("n3") }, observation)?.unblock ??
       assert.fail("not refused");
-  assert.match(advice(seen), /Stop and disable ZooKeeper on n3\. On n1, n2, leave exactly these voters/);
-  assert.doesNotMatch(advice(withNode(seen, "n2", { reached: false })), /leave exactly these voters/);
+  assert.match(advice(seen), /Stop and disable ZooKeeper on n3\. On n1, n2, set exactly these voters/);
+  assert.doesNotMatch(advice(withNode(seen, "n2", { reached: false })), /set exactly these voters/);
   assert.match(advice(withNode(seen, "n2", { reached: false })), /list of servers on n2 must be known/);
-  assert.doesNotMatch(advice(withoutConf(seen)), /leave exactly these voters/);
+  assert.doesNotMatch(advice(withoutConf(seen)), /set exactly these voters/);
 });

@@ -64,7 +64,7 @@ Deno.test("the advice depends on why the list is unknown, and lets no diverged s
     unknownListForbidsFence(options, seen, memberOf(seen, 3))?.unblock ?? "";
   const silent = detail(latchedWith(seenOf([1, 2, 3]), []), "n1", { running: undefined });
   assert.match(advice(unreachable(silent, "n1")), /^make n1 reachable/);
-  assert.match(advice(silent), /^try again/);
+  assert.match(advice(silent), /, run the command again$/);
   const withoutConf = withNode(silent, "n1", { view: { ...silent.nodes.n1!.view!, linearizable: "yes" } });
   assert.match(advice(withoutConf), /^write 4lw/);
   const members = withoutConf.members.map((m) => m.id === "3" ? { ...m, diverged: true as const } : m);

@@ -7,6 +7,7 @@
 import { peerPathsOf } from "../../../engine/facts/path_matrix.ts";
 import { askerOf } from "../../../engine/facts/port_probe.ts";
 import type { ServiceRun } from "../../../engine/outside.ts";
+import { advise } from "../../../model/advise.ts";
 import { hostAndPort } from "../../../model/endpoint.ts";
 import type { Path } from "../../../model/network.ts";
 import type { NodeFacts } from "../../../model/node.ts";
@@ -105,7 +106,7 @@ export function handshakeProblems(failures: readonly FailedHandshake[]): readonl
     evidence: `the TLS handshake or the login from ${first.from} to ${first.to} fails${
       others.length === 0 ? "" : alike
     }: ${first.why}`,
-    unblock: `give ${nodes.join(", ")} ${neededAfter(first)}, and restart there`,
+    unblock: advise({ give: [nodes.join(", "), neededAfter(first)] }, "and", { restart: "there" }),
     preconditions: nodes.map((node) => ({ kind: "certificateValid", node })),
     effect: { does: "restarts", nodes },
   }];

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../../model/advice_text.ts";
+import { type AdviceStep, advise, adviseAll } from "../../../model/advise.ts";
 import { nameAdvice } from "../../../model/network.ts";
 import type { Observation } from "../../../model/observation.ts";
 import {
@@ -28,15 +30,14 @@ const failedPorts = ({ ports }: PathCell): readonly number[] =>
 
 const portsOf = (cells: readonly PathCell[]): string => listOf(cells.flatMap(failedPorts), (port) => port);
 
-const ADVICE: Readonly<Record<PathFault, (cells: readonly PathCell[]) => string>> = {
+const ADVICE: Readonly<Record<PathFault, (cells: readonly PathCell[]) => AdviceText>> = {
   name: nameAdvice,
-  route: (cells) => `give ${listOf(cells, ({ from }) => from)} a route to ${listOf(cells, ({ to }) => to)}`,
-  blocked: (cells) => `open TCP port ${portsOf(cells)} between ${endsOf(cells).join(", ")}`,
+  route: (cells) =>
+    advise({ give: [listOf(cells, ({ from }) => from), `a route to ${listOf(cells, ({ to }) => to)}`] }),
+  blocked: (cells) => advise({ open: `TCP port ${portsOf(cells)} between ${endsOf(cells).join(", ")}` }),
   closed: (cells) =>
-    `let ${listOf(cells, ({ to }) => to)} listen on port ${
-      portsOf(cells)
-    } at the address that the others use, and restart there`,
-  size: (cells) => `correct the MTU or the packet filter between ${endsOf(cells).join(", ")}`,
+    advise({ listenOn: [listOf(cells, ({ to }) => to), portsOf(cells)] }, "and", { restart: "there" }),
+  size: (cells) => advise({ correct: `the MTU or the packet filter between ${endsOf(cells).join(", ")}` }),
 };
 
 /**
@@ -55,7 +56,7 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Fa
   const misdirected = fault === "name" ? [] : faulty.filter((cell) => leadsElsewhere(cell, seen));
   const toRestart = misdirected.length > 0 ? misdirected.map(({ from }) => from) : faulty.map(({ to }) => to);
   const otherwise = misdirected.length > 0 ? redirection(misdirected) : undefined;
-  const advice = ADVICE[fault](faulty) + (fault === "blocked" ? clientPortsNote(matrix) : "");
+  const advice = advise(ADVICE[fault](faulty), ".", fault === "blocked" && clientPortsNote(matrix));
   return [{
     nodes: endsOf(faulty),
     certainty: "proven",
@@ -63,11 +64,13 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Fa
       ...findings.slice(0, MOST_FINDINGS).map(({ measured }) => measured),
       ...findings.length > MOST_FINDINGS ? ["further paths fail likewise"] : [],
     ].join("; "),
-    unblock: otherwise === undefined
-      ? advice
-      : `${otherwise}; or correct it in the member list on ${
-        listOf(misdirected, ({ from }) => from)
-      }, and restart there`,
+    unblock: otherwise === undefined ? advice : advise(
+      otherwise,
+      "or",
+      { correct: "it in the member list", on: listOf(misdirected, ({ from }) => from) },
+      "and",
+      { restart: "there" },
+    ),
     preconditions: faulty.flatMap((cell) =>
       failedPorts(cell).map((port) => ({ kind: "portOpen", node: cell.to, from: cell.from, port } as const))
     ),
@@ -78,13 +81,13 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Fa
 
 const MOST_FINDINGS = 2;
 
-function clientPortsNote({ cells }: PathMatrix): string {
+function clientPortsNote({ cells }: PathMatrix): AdviceStep | undefined {
   const blocked = cells.flatMap(({ ports }) => ports)
     .filter(({ use, state }) => use !== "peer" && state === "blocked");
-  if (blocked.length === 0) return "";
+  if (blocked.length === 0) return undefined;
   const ports = listOf(blocked, ({ port }) => port);
   const isOne = blocked.every(({ port }) => port === blocked[0]?.port);
-  return isOne ? `. The client port ${ports} is blocked too` : `. The client ports ${ports} are blocked too`;
+  return { note: `the client ${isOne ? `port ${ports} is` : `ports ${ports} are`} blocked too` };
 }
 
 /**
@@ -96,7 +99,7 @@ function leadsElsewhere({ to, resolved }: PathCell, { nodes }: Observation): boo
   return Boolean(resolved) && addresses !== undefined && !addresses.includes(resolved ?? "");
 }
 
-const redirection = (cells: readonly PathCell[]): string =>
-  `make ${
-    listOf(cells, ({ address, to }) => `${address} lead to ${to}`)
-  }, whose host does not have that address`;
+function redirection(cells: readonly PathCell[]): AdviceText {
+  const all = cells.map(({ address, to }) => advise({ leadTo: [address, to] })).sort();
+  return advise(adviseAll(all), ":", { note: "that host does not have that address" });
+}

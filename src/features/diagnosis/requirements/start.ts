@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../../model/advice_text.ts";
+import { type AdviceStep, advise } from "../../../model/advise.ts";
 import type { StartObstacle } from "../../../model/diagnosis.ts";
 import { type Fact, MISSING } from "../fact.ts";
 import { type Gathered, sectionsOf } from "../gather.ts";
@@ -22,7 +24,7 @@ type Test = (failure: Failure) => StartObstacle | undefined;
 
 const MOST_SETTINGS = 2;
 
-const proven = (evidence: string, fix: string): StartObstacle => ({ certainty: "proven", evidence, fix });
+const proven = (evidence: string, fix: AdviceText): StartObstacle => ({ certainty: "proven", evidence, fix });
 
 /** What an operator can edit. The files among the data belong to the service. */
 const settingsOf = ({ facts, host }: Failure): readonly Fact[] =>
@@ -39,8 +41,8 @@ const placesOf = (settings: readonly Fact[]): string =>
   [...Map.groupBy(settings.slice(0, MOST_SETTINGS), ({ source }) => source)]
     .map(([source, same]) => `${same.map(keyOf).join(" or ")} in ${source}`).join(", or ");
 
-const orCorrect = (settings: readonly Fact[]): string =>
-  settings.length === 0 ? "" : `, or correct ${placesOf(settings)}`;
+const correctionOf = (settings: readonly Fact[]): AdviceStep | false =>
+  settings.length > 0 && { correct: placesOf(settings) };
 
 const missingUser: Test = (failure) => {
   if (failure.host.pid !== undefined) return undefined;
@@ -48,14 +50,20 @@ const missingUser: Test = (failure) => {
   // systemd accepts a numeric user without an account.
   if (user === undefined || /^\d+$/.test(user)) return undefined;
   const settings = settingsOf(failure).filter(({ name }) => name === "User");
-  return proven(`the user ${user} does not exist`, `restore the user ${user}${orCorrect(settings)}`);
+  return proven(
+    `the user ${user} does not exist`,
+    advise({ restore: `the user ${user}` }, "or", correctionOf(settings)),
+  );
 };
 
 const takenPort: Test = ({ facts, errors }) => {
   const port = facts.find(({ topic, name }) => topic === "holder" && name.startsWith("port "));
   if (port === undefined || !errors.some((error) => /already in use/i.test(error))) return undefined;
   const withoutArguments = port.shown?.replace(/(`\S+) .*`/, "$1`");
-  return proven(`${port.name} is ${withoutArguments}`, `free ${port.name}`);
+  return proven(
+    `${port.name} is ${withoutArguments}`,
+    advise({ free: `port ${port.name.slice("port ".length)}` }),
+  );
 };
 
 const foreignAddress: Test = (failure) => {
@@ -66,7 +74,10 @@ const foreignAddress: Test = (failure) => {
   if (address === undefined) return undefined;
   const settings = settingsOf(failure).filter(({ value }) => addressesIn(value).includes(address));
   if (settings.length === 0) return undefined;
-  return proven(`no interface has the address ${address}`, `correct the address in ${placesOf(settings)}`);
+  return proven(
+    `no interface has the address ${address}`,
+    advise({ correct: "the address", in: placesOf(settings) }),
+  );
 };
 
 const addressesIn = (text: string): readonly string[] => text.match(/\b\d+(\.\d+){3}\b/g) ?? [];
@@ -76,7 +87,11 @@ const closedFile: Test = ({ host, errors }) => {
   const file = barredFile(host, [...errors, host.dataDir]);
   // The mode does not show an ACL.
   return file &&
-    { certainty: "probable", evidence: file.text, fix: `give the service access to ${file.path}` };
+    {
+      certainty: "probable",
+      evidence: file.text,
+      fix: advise({ give: ["the service", `access to ${file.path}`] }),
+    };
 };
 
 /** systemd's errors about these directives do not name the path. */
@@ -95,7 +110,7 @@ const absentFile: Test = (failure) => {
   const naming = settings.filter(({ value }) => value.split(/[ ,;]/).includes(path));
   // A file of the data that is restored alone would not match the others.
   if (naming.length === 0 && !/key/.test(path.slice(path.lastIndexOf("/")))) return undefined;
-  return proven(`${path} does not exist`, `restore ${path}${orCorrect(naming)}`);
+  return proven(`${path} does not exist`, advise({ restore: path }, "or", correctionOf(naming)));
 };
 
 const namedSetting: Test = (failure) => {
@@ -108,7 +123,7 @@ const namedSetting: Test = (failure) => {
   return {
     certainty: "probable",
     evidence: `the error refers to ${named.map(keyOf).join(" and ")}`,
-    fix: `correct ${placesOf(named)}`,
+    fix: advise({ correct: placesOf(named) }),
   };
 };
 

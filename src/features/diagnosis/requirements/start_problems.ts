@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise, adviseOn } from "../../../model/advise.ts";
 import type { Diagnosis } from "../../../model/diagnosis.ts";
 import { shapeOf } from "../../../model/log_text.ts";
 import type { FailedTest } from "../../../model/problem.ts";
@@ -14,15 +15,18 @@ export function startProblems(diagnoses: readonly Diagnosis[]): readonly FailedT
     const [first, ...others] = same;
     if (first === undefined) return [];
     const nodes = same.map(({ node }) => node);
-    const located = (key: "evidence" | "fix"): string =>
-      others.every((other) => other[key] === first[key])
-        ? `on ${nodes.join(", ")}, ${first[key]}`
-        : `on ${first.node}, ${first[key]}; likewise on ${nodes.slice(1).join(", ")}`;
+
+    const isShared = (key: "evidence" | "fix"): boolean => others.every((other) => other[key] === first[key]);
+    const evidence = isShared("evidence")
+      ? `on ${nodes.join(", ")}, ${first.evidence}`
+      : `on ${first.node}, ${first.evidence}; likewise on ${nodes.slice(1).join(", ")}`;
     return {
       nodes,
       certainty: first.certainty,
-      evidence: `${first.certainty === "probable" ? "probably: " : ""}${located("evidence")}`,
-      unblock: located("fix"),
+      evidence: `${first.certainty === "probable" ? "probably: " : ""}${evidence}`,
+      unblock: isShared("fix")
+        ? adviseOn(nodes.join(", "), first.fix)
+        : advise(adviseOn(first.node, first.fix), ";", { likewise: nodes.slice(1).join(", ") }),
       remedies: [{ do: "again", args: [] }],
       preconditions: nodes.map((node) => ({ kind: "serviceWorks", node } as const)),
     };

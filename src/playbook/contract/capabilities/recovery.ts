@@ -1,3 +1,4 @@
+import type { AdviceText } from "../../../model/advice_text.ts";
 import type { HostNode, LogEnd, NodeFacts, RecordedMember } from "../../../model/node.ts";
 import type { Objection } from "../../../model/refusal.ts";
 import type { Asks } from "../asks.ts";
@@ -20,7 +21,7 @@ export interface RecoveryCapability {
    * Advice on the service's own recovery procedure for when no member has data, if that is better than a snapshot. It is a
    * sentence without its full stop.
    */
-  readonly withoutData?: string;
+  readonly withoutData?: AdviceText;
   /** What a new cluster from this data means for the clients. `recover`, `restore` and `audit` call it. */
   readonly consequences?: (source: RecoverySource) => Consequences;
 }

@@ -428,7 +428,7 @@ Deno.test("member lists that differ in the same way at each check are reported a
   const { end } = await adopting({ hosts: three, plan: () => differ }, "n1");
   assert.equal(end.kind, "unkeepable");
   assert.match(end.remarks[0]?.evidence ?? "", /n1 has a1=https:\/\/10\.0\.0\.11:2380; n2 has a2=/);
-  assert.match(end.remarks[0]?.unblock ?? "", /^all members follow the same leader, .*one member at a time/);
+  assert.match(end.remarks[0]?.unblock ?? "", /^all members follow the same leader: .*one member at a time/);
   let checks = 0;
   const passing = await adopting({ hosts: three, plan: () => ++checks === 1 ? differ : planned({}) }, "n1");
   assert.equal(passing.end.kind, "config");
@@ -445,7 +445,7 @@ Deno.test("a member that may follow another leader gets the list of the others o
   const { end } = await adopting({ hosts: three, plan }, "n1");
   assert.match(
     end.remarks[0]?.unblock ?? "",
-    /^n3 may belong to another cluster than n1, n2\. Before you change any list, .*move-data-aside` for .* on n3\./,
+    /^the members on n3 may belong to another cluster than n1, n2\. Check .* before you change any list\. .*move-data-aside` for .* on n3\./,
   );
 });
 

@@ -115,10 +115,10 @@ Deno.test("a flag with which the other version exits is named before the first m
   // Units that once formed a cluster by discovery may still pass the discovery flags.
   for (const flag of ["--discovery", "--discovery-proxy"]) {
     assert.equal(exits([3, 6, 17], flag), undefined);
-    assert.equal(exits([3, 7, 4], flag), `remove ${flag}`);
+    assert.equal(exits([3, 7, 4], flag), `remove the setting ${flag}`);
   }
   for (const flag of ["--experimental-warning-unary-request-duration", "--warning-unary-request-duration"]) {
     assert.equal(exits([3, 6, 17], flag), undefined);
-    assert.equal(exits([3, 5, 33], flag), `remove ${flag}`, "3.5 has neither name");
+    assert.equal(exits([3, 5, 33], flag), `remove the setting ${flag}`, "3.5 has neither name");
   }
 });

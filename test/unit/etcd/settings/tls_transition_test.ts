@@ -84,7 +84,7 @@ Deno.test("http stays for clients until the config drops it, and until all membe
 Deno.test("a peer CA is refused beside members that sign their own certificates", () => {
   const seen = running({ ...plain, autoTls: "peers" }).seen();
   const add = { case: "add", node: t.nodes[3]! } as const;
-  assert.match(besideSelfSigned(wanted, add, seen)?.unblock ?? "", /first move the peers to http/);
+  assert.match(besideSelfSigned(wanted, add, seen)?.unblock ?? "", /move the peers to http first/);
   assert.equal(besideSelfSigned({ ...plain, tls: { ...tls, only: "clients" } }, add, seen), undefined);
 });
 

@@ -1,0 +1,58 @@
+/** Finds the steps of advice in a source file, so that the checks of messages see the text that they print. */
+import ts from "typescript";
+import { STEPS } from "../../src/model/advice_steps.ts";
+import { type AdviceStep, advise } from "../../src/model/advise.ts";
+
+const VERBS = [...Object.keys(STEPS).filter((verb) => verb !== "restoreAccess"), "note"];
+const OTHER_KEYS = ["if", "onlyIf", "once", "unless", "to", "in", "on", "with", "which", "soThat", "lines"];
+
+export interface FoundStep {
+  readonly step: AdviceStep;
+  /** Has `${…}` for each value that is not a literal. */
+  readonly text: string;
+  /** The position in the source at which the step ends. */
+  readonly end: number;
+}
+
+function valueOf(node: ts.Node): string | readonly unknown[] {
+  if (ts.isStringLiteralLike(node)) return node.text;
+  if (ts.isArrayLiteralExpression(node)) return node.elements.map(valueOf);
+  if (ts.isTemplateExpression(node)) {
+    const spans = node.templateSpans.map(({ expression, literal }) => valueOf(expression) + literal.text);
+    return node.head.text + spans.join("");
+  }
+  if (ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.PlusToken) {
+    return `${valueOf(node.left)}${valueOf(node.right)}`;
+  }
+  return `\${${node.getText().replaceAll(/\s+/g, " ")}}`;
+}
+
+function stepOf({ properties }: ts.ObjectLiteralExpression): AdviceStep | undefined {
+  const entries = properties.map((one) =>
+    [one.name?.getText() ?? "", valueOf(ts.isPropertyAssignment(one) ? one.initializer : one)] as const
+  );
+  const verbs = entries.filter(([key]) => !OTHER_KEYS.includes(key));
+  if (verbs.length !== 1 || !VERBS.includes(verbs[0]?.[0] ?? "")) return undefined;
+  const step = Object.fromEntries(entries);
+  const lines = step.lines && [step.lines].flat().map((line) => `\`${line}\``);
+  return { ...step, lines } as AdviceStep;
+}
+
+export function stepsIn(source: string): readonly FoundStep[] {
+  if (!/\badvise\(|\bAdviceStep\b/.test(source)) return [];
+  const found: FoundStep[] = [];
+  const visit = (node: ts.Node): void => {
+    ts.forEachChild(node, visit);
+    const step = ts.isObjectLiteralExpression(node) ? stepOf(node) : undefined;
+    if (step !== undefined) found.push({ step, text: advise(step), end: node.end });
+  };
+  visit(ts.createSourceFile("source.ts", source, ts.ScriptTarget.Latest, true));
+  return found;
+}
+
+/** The source with the text of each step after it, as a string on the same line. */
+export const withStepTexts = (source: string): string =>
+  stepsIn(source).reduceRight(
+    (rest, { text, end }) => `${rest.slice(0, end)} ${JSON.stringify(text)}${rest.slice(end)}`,
+    source,
+  );

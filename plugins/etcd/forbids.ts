@@ -44,7 +44,7 @@ export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, 
   const withVersion = (refusal: Refusal | undefined): Refusal | undefined =>
     version === undefined || refusal?.reason?.kind !== "unsupported"
       ? refusal
-      : Object.assign({}, refusal, { reason: { ...refusal.reason, version } });
+      : Object.assign({}, refusal, { reason: { ...refusal.reason, version } } satisfies Partial<Refusal>);
   return allObjections([
     cancelForbids(bound, change, seen),
     missingEtcdForbids(bound, change, seen),

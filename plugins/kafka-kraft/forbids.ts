@@ -180,7 +180,7 @@ function badNodeId(
       if (holder.id !== leaving?.id || combinedOn(node, seen)) return taken;
       const unblock = advise(
         { to: "take over that id", stop: "the controller", on: memberText(holder) },
-        "or",
+        "otherwise",
         taken.unblock,
       );
       return { ...taken, unblock };
@@ -188,7 +188,7 @@ function badNodeId(
     // A new broker gets the replicas of a dead broker only if it has the same id.
     const unblock = advise(
       { to: "take over that id", do: advise("first", { removeMember: memberText(holder) }) },
-      "or",
+      "otherwise",
       taken.unblock,
     );
     return { ...taken, unblock, needsRemovalFirst: holder.id === leaving?.id };

@@ -163,8 +163,9 @@ const identityOf = (problem: Problem): string => isRefusal(problem) ? keyOf(prob
 
 function adviceOf({ done }: RunSummary, problem: Problem | undefined): string | undefined {
   if (problem === undefined || !isRefusal(problem)) return undefined;
-  return remedyOf(problem, done.some(isRecovery)) ??
-    sentence(inOneLine(problem.firstStep ?? problem.unblock));
+  return sentence(
+    inOneLine(remedyOf(problem, done.some(isRecovery)) ?? problem.firstStep ?? problem.unblock),
+  );
 }
 
 /** The first finding of the diagnosis of the problem's node. */

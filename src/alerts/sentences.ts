@@ -10,7 +10,7 @@ import type { Assessed } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
 import { sectionsOf } from "../report/first_screen.ts";
-import { headlineOf, isRecovery, isUpgradePause, remedyOf, situationOf } from "../report/headline.ts";
+import { headlineOf, isRecovery, isUpgradePause, remedySentence, situationOf } from "../report/headline.ts";
 import { sentence } from "../report/sentence.ts";
 import { serviceStateText } from "../report/state_text.ts";
 import { joinsOfSpares, matchesConfig, type RunSummary, servesAgain, sparesIn } from "./run_summary.ts";
@@ -106,7 +106,7 @@ export function failureHeadline({ failure, changes, done }: RunSummary): string 
 }
 
 const adviceText = ({ done }: RunSummary, refusal: Refusal): string =>
-  remedyOf(refusal, done.some(isRecovery)) ?? `Fix: ${inOneLine(refusal.unblock)}.`;
+  remedySentence(refusal, done.some(isRecovery)) ?? `Fix: ${inOneLine(refusal.unblock)}.`;
 
 /** Says how long the outage lasted. The loss may have begun before Quorate noticed it. */
 function outageText({ outage }: RunSummary): string | undefined {

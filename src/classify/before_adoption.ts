@@ -10,7 +10,7 @@ import { withCaution } from "../model/manual_work.ts";
 import { conditionOf } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
-import type { FailedTest, Problem } from "../model/problem.ts";
+import type { AdvisedProblem, FailedTest, Problem } from "../model/problem.ts";
 import { eachOf } from "../model/refusal.ts";
 import type { SetupObstacle, SetupProblem } from "../playbook/contract/adopt.ts";
 import { assess, assessAdvice, knownCauses } from "./assess.ts";
@@ -35,7 +35,7 @@ export function assessRemark<Remark extends SetupProblem>(input: Input, remark: 
 /** A cluster for which no config can be written. No `quorate` command can repair it, so its assessment has no `ways`. */
 export interface Unmanaged extends Pick<Assessment, "availability" | "problems" | "causes"> {
   /** The problem whose advice is the next action. */
-  readonly next: Problem | undefined;
+  readonly next: AdvisedProblem | undefined;
   /** The obstacles to the adoption that are less urgent. */
   readonly later: readonly SetupProblem[];
 }
@@ -70,7 +70,11 @@ export function assessUnmanaged(
   };
 }
 
-const causesOf = (input: Input, down: readonly Problem[], unmet: readonly FailedTest[]): readonly Problem[] =>
+const causesOf = (
+  input: Input,
+  down: readonly Problem[],
+  unmet: readonly FailedTest[],
+): readonly AdvisedProblem[] =>
   [...knownCauses(input, down).causes ?? [], ...unmet].map((cause) => assessAdvice(input, cause));
 
 const STATES = {
@@ -80,9 +84,9 @@ const STATES = {
   silent: "does not answer",
 } as const;
 
-function membersDown(seen: Observation, missed: readonly string[]): readonly Problem[] {
+function membersDown(seen: Observation, missed: readonly string[]): readonly AdvisedProblem[] {
   const checked = Object.values(seen.nodes).filter(({ node }) => !missed.includes(node));
-  return Object.entries(STATES).flatMap(([state, text]): readonly Problem[] => {
+  return Object.entries(STATES).flatMap(([state, text]): readonly AdvisedProblem[] => {
     const nodes = checked.filter((facts) => stateOf(seen, facts) === state).map(({ node }) => node);
     if (nodes[0] === undefined) return [];
     const evidence = `the service ${text} on ${nodes.join(", ")}`;

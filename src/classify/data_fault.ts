@@ -91,7 +91,7 @@ const reinstalledHost = (member: Member, { node }: NodeFacts): Refusal => ({
   unblock: advise(
     { if: `the former disk of ${node} still exists`, start: "the host from that disk" },
     "or",
-    { check: "that it never starts again" },
+    { keep: ["that disk", "from ever starting again"] },
     ":",
     { note: "no two disks may vote as one member" },
   ),
@@ -124,7 +124,7 @@ function usualAdvice(facts: NodeFacts): AdviceText {
   if (point !== undefined && data.state === "unknown") {
     return advise(
       mount,
-      { if: "that disk is lost and detached", mount: `a newly formatted disk at ${point}` },
+      { if: "that disk is lost, and you have detached it", mount: `a newly formatted disk at ${point}` },
       { note: "Quorate accepts that" },
     );
   }

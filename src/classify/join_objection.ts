@@ -60,7 +60,7 @@ function unreachableAdvice({ seen, target }: Input, node: string, { unblock }: R
     ifGone,
     "or",
     { add: ["another node", "that list in its place"] },
-    { if: "a recovery has given it up", keep: ["it", "powered off"] },
+    { if: `a recovery has given ${node} up`, keep: ["it", "powered off"] },
     "otherwise",
     unblock,
   );

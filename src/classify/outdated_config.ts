@@ -63,13 +63,15 @@ export function configUpdateText(replacement: ReplacedMembers): AdviceText {
   const { removed, present } = namesIn(replacement);
   return advise(
     { use: "the current config" },
-    "or",
+    "alternatively",
     { listHost: present },
     "and",
     { replaceMember: [removed, "it"] },
-    { if: `${removed} is meant to return`, check: "that both stay under `nodes:`" },
-    ":",
-    { note: `no healthy voter leaves before ${removed} has joined` },
+    { unless: `${removed} is meant to return`, unset: [removed, "`nodes:` too"] },
+    {
+      if: "it is, and both are under `nodes:`",
+      note: `no healthy voter leaves before ${removed} has joined`,
+    },
   );
 }
 

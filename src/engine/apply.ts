@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { asAdvice } from "../model/advice_text.ts";
 import { type Change, disturbs, provisionedBy, subjectOf, type Verdict } from "../model/change.ts";
 import { completedKey, SAME_CHANGE_LIMIT } from "../model/change_key.ts";
 import type { Failure, Happening } from "../model/event.ts";
@@ -232,7 +231,7 @@ class Loop {
     return await end.quorumLost({
       ...end.outage,
       evidence: `${end.outage.evidence}; ${change.case} of ${subjectOf(change)} has failed: ${cause}`,
-      ...verdict.kind === "change" && { unblock: asAdvice(failure.next) },
+      ...verdict.kind === "change" && { unblock: failure.next },
     });
   }
 

@@ -151,7 +151,7 @@ const leaseUnknown = (service: string, why: string): Refusal => ({
   evidence:
     `it is unknown whether another management node is working on ${service}, because the etcd cluster that stores the leases does not answer: ${why}`,
   unblock: advise(
-    { make: ["the etcd under `lock:` in the config", "reachable"] },
+    { make: ["the etcd under `lock:` in the config", "reachable"], soThat: "this machine can connect" },
     "or",
     { if: "you have only one management node", removeKey: "`lock:`" },
   ),

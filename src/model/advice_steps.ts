@@ -1,6 +1,6 @@
 /**
  * The steps that advice may have, by the five kinds of docs/design/outages.md. Each step writes its own verb, and takes
- * only the names of things. No step deletes, resets, moves or overwrites data: such work is a `procedure` of the manual.
+ * only the names of things. Work that deletes, resets, moves or overwrites data has no verb: it is a `procedure` of the manual.
  *
  * @module
  */
@@ -30,12 +30,13 @@ export type Procedure = typeof PROCEDURES[number];
 const COMMANDS = {
   run: (command: QuorateCommand) => `run ${quoted(command)}`,
   see: (command: QuorateCommand) => `see ${quoted(command)}`,
-  again: (name: true | "this command" | "init" | "apply") =>
+  again: (name: true | "this command" | "init" | "apply" | "the drill" | "the backup") =>
     `run ${name === true ? "the command" : name} again`,
   addFlags: (flags: `--${string}`) => `add ${flags}`,
   omitFlags: (flags: `--${string}`) => `leave out ${flags}`,
   choose: (value: string) => `choose ${value}`,
   use: (value: string) => `use ${value}`,
+  replace: (node: string) => `replace ${node} under \`members:\``,
   replaceMember: ([node, other]: readonly [node: string, other: string]) =>
     `put ${other} in the place of ${node} under \`members:\``,
   listHost: (host: string) => `add ${host} under \`nodes:\``,
@@ -93,17 +94,26 @@ const PROCESSES = {
   stop: (process: string) => `stop ${process}`,
   start: (process: string) => `start ${process}`,
   restart: (process: string) => `restart ${process}`,
+  interrupt: ([verb, how]: readonly [verb: "stop" | "restart", how: string]) => `do the ${verb} ${how}`,
   workOn: (members: `one member at a time${string}`) => `work on ${members}`,
   reboot: (hosts: string) => `reboot ${hosts}`,
   powerOff: (host: string) => `power off ${host}`,
-  keep: ([process, state]: readonly [process: string, state: "stopped" | "powered off"]) =>
-    `keep ${process} ${state}`,
+  keep: (
+    [process, state]: readonly [
+      process: string,
+      state: "stopped" | "powered off" | "from ever starting again",
+    ],
+  ) => `keep ${process} ${state}`,
   enable: (unit: string) => `enable ${unit}`,
   disable: (unit: string) => `disable ${unit}`,
   stopAndDisable: (process: string) => `stop and disable ${process}`,
   unmask: (unit: string) => `unmask ${unit}`,
-  doNot: ([verb, thing]: readonly [verb: "start" | "format" | "forget" | "give", thing: string]) =>
-    `do not ${verb} ${thing}`,
+  doNot: (
+    [verb, thing]: readonly [
+      verb: "start" | "stop" | "restart" | "format" | "forget" | "give",
+      thing: string,
+    ],
+  ) => `do not ${verb} ${thing}`,
   wait: (end: `${"until" | "for" | "while"} ${string}`) => `wait ${end}`,
   nothing: (why: Statement) => `nothing to do: ${why}`,
   logInAs: (user: string) => `log in as ${user}`,

@@ -1,5 +1,5 @@
 /**
- * The type of all text that can appear under `Next` and `Other`.
+ * The type of a finding's advice, which can appear under `Next` and `Other`.
  *
  * @module
  */

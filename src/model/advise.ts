@@ -28,6 +28,7 @@ export type AdviceStep =
     readonly unless?: string | undefined;
     /** The purpose. */
     readonly to?: string | undefined;
+    readonly for?: string | undefined;
     readonly in?: string | undefined;
     readonly on?: string | undefined;
     /** The command or the thing that the step uses. */
@@ -46,6 +47,10 @@ const LINKS = {
   ".": [". ", ""],
   and: [", and ", ""],
   or: [", or ", ""],
+  so: [", so ", ""],
+  andThen: [", and then ", ""],
+  but: [". But ", ""],
+  onlyAfterwards: [". Only afterwards, ", ""],
   first: [". First ", "first "],
   then: [". Then ", ""],
   otherwise: [". Otherwise ", ""],
@@ -53,11 +58,13 @@ const LINKS = {
 } as const;
 type Link = keyof typeof LINKS;
 
+const BEFORE_CONDITION: Partial<Record<Link, string>> = { or: "; or, ", otherwise: ". Otherwise, " };
+
 type AdvicePart = AdviceStep | AdviceText | Link | false | undefined;
 
 /**
  * Writes advice from steps, and from the links between them. Without a link, a step begins a new sentence, and a `note`
- * follows after a semicolon. A part that is false or undefined is left out, with the link before it.
+ * follows after a semicolon. A part that is false or undefined is left out, with the link before it. With "." as the first link, the advice begins with a capital letter.
  *
  * ```ts
  * import { advise } from "quorate";
@@ -87,12 +94,18 @@ export function advise(...parts: readonly AdvicePart[]): AdviceText {
  * console.assert(adviseAll([advise({ stop: "a" }), advise({ stop: "b" })]) === "stop a; stop b");
  * ```
  */
-export const adviseAll = (all: readonly AdviceText[], between: "; " | "\n" = "; "): AdviceText =>
+export const adviseAll = (all: readonly AdviceText[], between: "; " | ". " | "\n" = "; "): AdviceText =>
   asAdvice([...new Set(all)].join(between));
 
 /** The steps of a longer task, as a numbered list. */
 export const adviseInOrder = (...steps: readonly AdviceText[]): AdviceText =>
   asAdvice(steps.map((step, at) => `${at + 1}. ${capitalized(step)}.`).join("\n"));
+
+/** The cures of findings that are numbered in the same way. */
+export const numberedAdvice = (all: readonly AdviceText[]): AdviceText => asAdvice(numbered(all));
+
+export const numbered = (texts: readonly string[]): string =>
+  texts.map((text, at) => texts.length > 1 ? `(${at + 1}) ${text}` : text).join("; ");
 
 const capitalized = (text: string): string => text.replace(/^[a-z]/, (letter) => letter.toUpperCase());
 
@@ -113,12 +126,11 @@ function joined(before: string, given: Link | undefined, step: AdviceStep): stri
   const link = given ?? (step.note === undefined || isConditional(step) ? "." : ";");
   const [between, atStart] = LINKS[link];
   const text = stepText(step);
-  if (before === "") return atStart + text;
+  if (before === "") return given === "." ? capitalized(text) : atStart + text;
   const linked = link === "." ? capitalized(text) : text;
   // After `lines`, punctuation would become a part of the last command.
   if (before.includes("\n")) return `${before}\n${between.replace(/^\W+/, "")}${linked}`;
-
-  return before + (link === "or" && isConditional(step) ? "; or, " : between) + linked;
+  return before + ((isConditional(step) && BEFORE_CONDITION[link]) || between) + linked;
 }
 
 const isConditional = (step: AdviceStep): boolean =>
@@ -131,6 +143,7 @@ function stepText(step: AdviceStep): string {
     step.once && `once ${step.once}, `,
     step.unless && `unless ${step.unless}, `,
     step.to && `to ${step.to}, `,
+    step.for && `for ${step.for}, `,
     step.do ?? step.note ?? verbText(step),
     step.in && ` in ${step.in}`,
     step.on && ` on ${step.on}`,

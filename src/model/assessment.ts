@@ -5,7 +5,7 @@
  */
 import type { Verdict } from "./change.ts";
 import type { Notice } from "./node.ts";
-import type { Problem } from "./problem.ts";
+import type { AdvisedProblem, Problem } from "./problem.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Way } from "./way.ts";
 
@@ -24,7 +24,7 @@ export interface Assessment {
   /** What is wrong now, the most urgent first. It includes what the pending change will repair. */
   readonly problems: readonly Problem[];
   /** Why members do not serve, as far as a test or the plugin has found out. Omitted if no cause is known. */
-  readonly causes?: readonly Problem[];
+  readonly causes?: readonly AdvisedProblem[];
   /** What could go wrong later, or deserves attention. */
   readonly warnings: readonly Warning[];
   /**

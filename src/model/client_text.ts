@@ -58,7 +58,10 @@ export function updateAdvice(service: string, { stranded, endpoints }: Stranding
     return advise(
       { restart: them, with: `the new list${list}${form}` },
       "or",
-      { if: "a client has reloaded its list or follows the members", run: updatedCommand(service) },
+      {
+        if: "each client that you do not restart has reloaded its list or follows the members",
+        run: updatedCommand(service),
+      },
     );
   }
   const advice = advise(

@@ -4,7 +4,7 @@
  * @module
  */
 import type { AdviceText } from "./advice_text.ts";
-import { advise } from "./advise.ts";
+import { advise, adviseAll } from "./advise.ts";
 import type { NodeFacts } from "./node.ts";
 import { dataAside } from "./procedures.ts";
 import type { Decision } from "./refusal.ts";
@@ -31,7 +31,10 @@ export function decide(
   loses: string,
   ...answers: readonly [Answer, Answer, ...Answer[]]
 ): Decision {
-  const unblock = advise(question, ...answers.map(([when, action]) => ({ if: when, do: action })));
+  const unblock = adviseAll([
+    question,
+    ...answers.map(([when, action]) => advise(".", { if: when, do: action })),
+  ], ". ");
   return { unblock, loses } as Decision;
 }
 

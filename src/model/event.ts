@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
 import type { Assessment } from "./assessment.ts";
 import type { Observation, Target } from "./observation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -210,7 +211,7 @@ export interface Failure {
   readonly what: string;
   /** The last lines of output. */
   readonly output?: string;
-  readonly next: string;
+  readonly next: AdviceText;
 }
 
 export type Outcome =

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { AdviceText } from "./advice_text.ts";
 
 /** Why no command could be sent to a node. `detail` is the error text for the operator; `unblock` says what to do. */
 export interface Trouble {
@@ -35,7 +36,7 @@ type Outcome =
      * Set if the failure is on the management node, and not on the target node. It says what the operator has to do
      * there.
      */
-    readonly here?: string;
+    readonly here?: AdviceText;
   }
   /** The script was killed on the node when its deadline passed. */
   | { readonly kind: "timedOut"; readonly stdout: Uint8Array; readonly stderr: Uint8Array }

@@ -6,6 +6,7 @@
  * @module
  */
 import { type AdviceText, asAdvice } from "./advice_text.ts";
+import { advise } from "./advise.ts";
 
 /** What happens to members if an operator follows a piece of advice. */
 export interface ManualEffect {
@@ -53,5 +54,5 @@ export function withCaution<
   problem: Advised,
 ): Advised {
   if (problem.effect === undefined) return problem;
-  return { ...problem, unblock: `${problem.unblock}. Work on ${oneAtATime()}` };
+  return { ...problem, unblock: advise(asAdvice(problem.unblock), { workOn: oneAtATime() }) };
 }

@@ -42,6 +42,16 @@ export interface Problem {
   readonly actionable?: false;
 }
 
+/** A problem whose advice may appear under `Next`. */
+export type AdvisedProblem = Problem & { readonly unblock?: AdviceText };
+
+/** Replaces a problem's advice. A spread of a generic problem would accept any string. */
+export const withUnblock = <Advised extends Problem>(
+  problem: Advised,
+  unblock: AdviceText,
+  firstStep = problem.firstStep,
+): Advised => ({ ...problem, unblock, ...firstStep && { firstStep } });
+
 /** A test that has failed, with its cure. One finding has both, so the cause and the advice cannot disagree. */
 export type FailedTest = Problem & Required<Pick<Problem, "preconditions">> & {
   readonly unblock: AdviceText;

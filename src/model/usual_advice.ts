@@ -13,6 +13,7 @@ import { dataAside } from "./procedures.ts";
 export const NEXT_RUN: AdviceStep = { note: "the next run continues" };
 /** Ends advice for an edit that takes effect without a restart. */
 export const NO_RESTART: AdviceStep = { note: "no restart is needed" };
+export const FROM_CURRENT_STATE: AdviceStep = { note: "the next run continues from the current state" };
 export const SEE_STATUS: AdviceText = advise({ see: "quorate status" });
 
 export const fixAndRetry = (node: string): AdviceText =>

@@ -35,7 +35,11 @@ export function provisionSteps(
         refuse(
           "config",
           why,
-          advise({ install: `${name} on ${host.name} by hand` }, "or", { removeKey: "`provision:`" }),
+          advise(
+            { give: [host.name, `the software and the settings of ${name} by hand`] },
+            "or",
+            { removeKey: "`provision:`" },
+          ),
         ),
       ),
     ];

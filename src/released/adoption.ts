@@ -12,7 +12,14 @@ import {
   type Running,
   type Sought,
 } from "../playbook/checks/discovery.ts";
-import type { Adopt, Discovery, Remark, SetupProblem, Wishes } from "../playbook/contract/adopt.ts";
+import type {
+  Adopt,
+  Discovery,
+  Remark,
+  SetupObstacle,
+  SetupProblem,
+  Wishes,
+} from "../playbook/contract/adopt.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 
 /**
@@ -25,6 +32,13 @@ export const problemOfRemark = ({ kind, what, now }: Remark): SetupProblem => ({
   kind,
   evidence: what,
   unblock: asAdvice(now),
+});
+
+/** A custom plugin that proposes no options may give the reason in any kind of problem. */
+export const asObstacle = (problem: SetupProblem): SetupObstacle => ({
+  ...problem,
+  kind: "stop",
+  unblock: asAdvice(problem.unblock),
 });
 
 const remarkOf = ({ kind, host, evidence, unblock, effect }: SetupProblem): Remark => ({

@@ -4,9 +4,12 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import type { NamedChange } from "../model/change.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { gistOf, needsOperator, type Refusal, RULED_OUT } from "../model/refusal.ts";
+import { sentence } from "./sentence.ts";
 
 /** Whether this change has started a new cluster in place of a lost one. */
 export const isRecovery = (change: NamedChange): boolean =>
@@ -141,21 +144,25 @@ export function marginOf(
 }
 
 /**
- * The recommended remedy as a short sentence; undefined where only the refusal's own advice can say it. `recovered`: a new
+ * The recommended remedy in short; undefined where only the refusal's own advice can say it. `recovered`: a new
  * cluster has just replaced a lost one, and hosts that come back with their disks could revive the old one.
  */
-export function remedyOf({ remedies, reason }: Refusal, recovered: boolean): string | undefined {
+export function remedyOf({ remedies, reason }: Refusal, recovered: boolean): AdviceText | undefined {
   const [first] = remedies ?? [];
   if (reason?.kind === "notAllowed" && first?.do === "quorate") {
-    return `To approve it, run \`quorate ${first.args.join(" ")}\`.`;
+    return advise({ to: "approve it", run: first.args });
   }
   if (first?.do !== "removeMember" || first.replace !== true) return undefined;
+  const replace = advise({ replace: "it", with: "`quorate edit`" });
+  if (recovered) return advise({ keep: [first.node, "powered off"] }, "and", replace);
   // Do not advise bringing back a node that is not a member, because an earlier recovery may have given it up.
-  const otherwise = reason?.kind === "unreachable"
-    ? `If ${first.node} is gone for good,`
-    : `Bring ${first.node} back, or`;
-  const host = recovered ? `Keep ${first.node} off, and` : otherwise;
-  return `${host} replace it under \`members:\` with \`quorate edit\`.`;
+  if (reason?.kind === "unreachable") return advise({ if: `${first.node} is gone for good`, do: replace });
+  return advise({ bringBack: first.node }, "or", replace);
+}
+
+export function remedySentence(refusal: Refusal, recovered: boolean): string | undefined {
+  const remedy = remedyOf(refusal, recovered);
+  return remedy && sentence(remedy);
 }
 
 /**

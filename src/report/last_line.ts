@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { headlineOf, isPause, marginOf, remedyOf, rulesOf } from "./headline.ts";
+import { headlineOf, isPause, marginOf, remedySentence, rulesOf } from "./headline.ts";
 import { ASSESSED, type Event, type SideEffect } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -50,7 +50,7 @@ export function lastLine(end: End, { seen, refusals, recovered }: Course, explai
   const why = end.why === undefined || explained ? "" : `: ${end.why}`;
   const after = `${changed === 0 ? "" : `after ${count(changed, "change")} `}in ${duration(ms)}`;
   const problem = headlineOf(refusals);
-  const remedy = refusals.map((r) => remedyOf(r, recovered)).find((one) => one !== undefined);
+  const remedy = refusals.map((r) => remedySentence(r, recovered)).find((one) => one !== undefined);
   const rules = refusals.length === 0 ? undefined : `(${rulesOf(refusals)})`;
   const clientWarning: Line = end[ASSESSED]?.assessment.standing.some(isAboutClients)
     ? [["yellow", `, but clients need attention: see \`quorate status ${service}\``]]

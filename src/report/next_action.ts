@@ -55,7 +55,7 @@ export function withSearch(text: string, { search }: Invocation): string {
     PROCEDURES.some((name) => name === topic) ? command : `\`quorate explain ${topic} ${search}\``;
   return text.replaceAll(/`quorate explain (?!S\d)([^\s`]+)`/g, withNode)
     .replaceAll("`quorate status` shows", () => `\`quorate audit ${search}\` shows`)
-    .replace(/(?<=with )(?=`quorate (maintain|restart) )/, () => `\`quorate init ${search}\`, then `);
+    .replace(/(?<=with |run )(?=`quorate (maintain|restart) )/, () => `\`quorate init ${search}\`, then `);
 }
 
 /** A repair option as `audit -o json` prints it. */

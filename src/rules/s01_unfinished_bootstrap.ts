@@ -94,7 +94,7 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
       ],
       [
         "nothing was written yet",
-        advise(dataAside(all), "then", markAside(target.service, ["each of them"])),
+        advise(dataAside(all), "andThen", markAside(target.service, ["each of them"])),
       ],
     ),
   ));
@@ -114,7 +114,8 @@ export function changedBootstrapMembers(target: Target, intent: Intent | undefin
     unblock: advise(
       { set: `members: back to [${begun.join()}]` },
       "and",
-      { wait: "until the bootstrap has finished before you change the members" },
+      { run: "quorate apply", which: "finishes the bootstrap" },
+      { note: "the members can change after that" },
     ),
     reason: { kind: "otherBootstrap", begun, wanted },
     remedies: [{ do: "set", key: "members", value: begun }],

@@ -39,7 +39,7 @@ export function readOnly({ service, policy }: Target, change?: Change): Refusal 
     unblock: advise(
       firstStep,
       { to: "let Quorate make changes", fix: "the cause that policy.readOnly gives" },
-      "and",
+      "andThen",
       { removeKey: "that setting" },
     ),
     firstStep,

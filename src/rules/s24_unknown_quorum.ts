@@ -166,11 +166,8 @@ export function toQueryText(seen: Observation, running: readonly NodeFacts[]): A
   if (running.some(reportsLeader)) return steps;
   return advise(
     steps,
-    { if: "a member does not answer its own clients either", note: "it may hang" },
-    ":",
-    { restart: "it", with: restart },
-    ".",
-    { note: "it may still vote, so that is safe only if all other members serve clients, or none does" },
+    { if: "a member does not answer its own clients either", note: "it may hang, but still vote" },
+    { onlyIf: "all other members serve clients, or none does", restart: "it", with: restart },
   );
 }
 

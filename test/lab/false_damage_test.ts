@@ -150,7 +150,7 @@ furtherTest("the last disk of etcd has only logged damage, and the advice recove
   const [, start = ""] = /check the data on n3, .*? run `(.*?)` on that host/.exec(said) ?? assert.fail(said);
   assert.match(
     await site.prints(config, 3, "recover", site.service, "--dry-run"),
-    /first test the data on n3/,
+    /first check the data on n3/,
   );
   await lab.must("n3", `rm ${dropIn(site, "n3")}; ${start}`);
   await lab.awaits("n3", "ss -Hltn sport = :2380 | grep -q .");

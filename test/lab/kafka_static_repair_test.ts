@@ -97,7 +97,7 @@ furtherTest("a static voter is repaired after a confirmation", async (test) => {
   await test.step("a host with a sample takes the id of a lost one, and the others get its address", async () => {
     await lab.must("n4", `mkdir -p /etc/kafka; cat >${properties}`, { stdin: SAMPLES.controller });
     const advice = await site.prints(moved, 3, "apply");
-    assert.match(advice.replaceAll(/\s+/g, " "), /Or power off n3 for good/);
+    assert.match(advice.replaceAll(/\s+/g, " "), /Alternatively, power off n3 for good/);
     await lab.kill("n3");
     await site.leader(["n1", "n2"]);
     await site.refuses(site.config(MOVED), "S22", /n4 needs the node\.id of n3/);

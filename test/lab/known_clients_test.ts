@@ -81,7 +81,7 @@ for (const { adapter, test } of services) {
     assert.ok(repair.includes(`${site.address("n5")} has not reconnected`), repair);
     assert.match(Deno.readTextFileSync(alerts), /app\.service on n2 has failed/);
     assert.match(await site.prints(config, 3, "status --check -v"), /app\.service on n2 +failed/);
-    await lab.must("n2", /on n2, run `(.*?)`/.exec(repair)?.[1] ?? assert.fail(repair));
+    await lab.must("n2", /run `([^`]+)` on n2/.exec(repair)?.[1] ?? assert.fail(repair));
     await site.exits(config, 0, "apply --clients-updated");
     assert.doesNotMatch(await site.prints(config, 0, "status"), /reconnected|has failed/);
 

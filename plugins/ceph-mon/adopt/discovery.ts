@@ -107,7 +107,7 @@ function otherManager({ name: host, asks = {} }: FoundHost): SetupProblem | unde
   if (asks.cephadm?.code === 0 && !processes.some((p) => UNIT.test(p.unit))) {
     return problemOnHost(
       "cephadm runs this monitor, and redeploys the monitor whenever it is missing",
-      advise({ to: "change this cluster's monitors", shell: "ceph orch apply mon" }),
+      advise({ to: "change this cluster's monitors", use: "`ceph orch apply mon` with the full placement" }),
     );
   }
   return undefined;
@@ -158,11 +158,9 @@ function obstacleToRepair(
     return problemOnHost(
       `the monitor's data is in ${actualDataDir}, but Quorate expects it in ${dataDir}`,
       advise(
-        {
-          once: `no file is left at ${dataDir}`,
-          shell: `ln -sT ${quote(actualDataDir)} ${dataDir}`,
-          on: "that host",
-        },
+        { if: `${dataDir} exists`, procedure: ["move-file-aside", "for it"] },
+        "then",
+        { shell: `ln -sT ${quote(actualDataDir)} ${dataDir}`, on: "that host" },
         ".",
         { note: "the monitor needs no restart" },
       ),

@@ -22,8 +22,9 @@ export const PROCEDURE: AdviceText = advise({
 });
 
 export const REBUILD_FROM_OSDS: AdviceText = advise(
+  ".",
   { if: "the cluster has OSDs", do: PROCEDURE },
-  "then",
+  "andThen",
   { run: "quorate plan" },
 );
 

@@ -59,9 +59,11 @@ export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
       },
       {
         write: ["the current key", "that file"],
-        on: "the host of each monitor",
+        on: found.node,
         with: keyCommand(placeOf(id).dataDir),
       },
+      "and",
+      { likewise: "the host of each other monitor" },
       NO_RESTART,
     ),
     reason: { kind: "quorumUnknown", nodes: [found.node] },

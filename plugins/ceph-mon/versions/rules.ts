@@ -42,10 +42,13 @@ export function unverified(
       }. ` +
       "The new monmap could lack a setting that OSDs and clients need",
     unblock: advise(
+      {
+        manual: ["ceph-mon.md", "A lost quorum"],
+        which: `refers to Ceph's "Removing Monitors from an Unhealthy Cluster"`,
+      },
+      "or",
       { to: "accept the risk", set: "`recoverUnverified: true` under `options:`" },
       { note: "the present store is set aside, not deleted" },
-      "alternatively",
-      { manual: ["ceph-mon.md", "A lost quorum"] },
     ),
     remedies: [{ do: "set", key: "options.recoverUnverified", value: true }],
     reason: { kind: "unsupported", what: "unverifiedRelease", node: name, version: installed },

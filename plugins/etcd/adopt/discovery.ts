@@ -107,7 +107,7 @@ export function findEtcd(
   if (hasUnit && asks[`unit.${pid}`]?.code) {
     return stop(
       `the settings of ${unit} cannot be read: ${lastLine(asks[`unit.${pid}`]?.err)}`,
-      advise({ once: `\`systemctl show ${unit}\` answers`, again: true }),
+      advise({ once: `\`systemctl show ${unit}\` answers`, again: "this command" }),
     );
   }
   const shown = linesOf(answer("unit"));

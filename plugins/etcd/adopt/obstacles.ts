@@ -46,7 +46,7 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wish
       host: host.name,
       evidence: `its peer URL names ${peer.host}, so no other host could ever join`,
       unblock: advise(
-        { note: "the data stays" },
+        { note: "the data must be kept" },
         {
           set:
             `ETCD_LISTEN_PEER_URLS (or --listen-peer-urls) to ${url}, where ADDRESS is the host's own IP address`,
@@ -71,7 +71,7 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wish
  */
 export function commonSchemes(hosts: readonly MemberHost[], givenOptions: Wishes) {
   const problems = hosts.flatMap((host) => obstaclesOf(host, hosts.length === 1, givenOptions));
-  const unblock = advise("first", { give: ["all members", "the same scheme"], which: "needs restarts" });
+  const unblock = advise("first", { use: "https", on: "all members", which: "needs restarts" });
   const scheme = (schemeOf: (host: MemberHost) => Scheme | undefined, evidence: string): Scheme =>
     sameOn(
       hosts,

@@ -246,8 +246,8 @@ function cannotJoin(node: HostNode, { nodes }: Observation, options: EtcdOptions
       node.name,
       `${node.name} has no certificate at ${noCertificate}`,
       advise({
-        to: "create the certificates etcd-server, etcd-peer and etcd-healthcheck-client",
-        shell: "kubeadm init phase certs",
+        for: "each NAME of etcd-server, etcd-peer and etcd-healthcheck-client",
+        shell: "kubeadm init phase certs NAME",
         on: node.name,
       }),
     );

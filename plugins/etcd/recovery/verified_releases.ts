@@ -28,6 +28,8 @@ export function unverifiedRecovery(change: Change, seen: Observation): Refusal |
       { install: `a release of Quorate that supports etcd ${installed}` },
       "alternatively",
       { to: "start from a snapshot", run: `quorate restore ${seen.service}` },
+      "or",
+      { to: "recover by hand", manual: ["restore-by-hand.md", "Restore etcd without Quorate"] },
     ),
     reason: { kind: "unsupported", what: "recoverUnverified", node: name },
     remedies: [{ do: "quorate", args: ["restore", seen.service] }],

@@ -304,7 +304,7 @@ const disarm: Task<Bound> = {
       unblock: advise(
         { raise: "ETCD_QUOTA_BACKEND_BYTES under options.env" },
         "or",
-        { wait: "until the clients store less" },
+        { lower: "the amount of data that the clients store" },
         { note: "`quorate apply` then clears the alarm" },
       ),
       reason: { kind: "unsupported", what: "liveData" },

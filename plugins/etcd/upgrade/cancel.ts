@@ -131,7 +131,10 @@ export function cancelForbids(
     rule: "S22",
     evidence: `the cluster is being downgraded to etcd ${to}, and no member can join meanwhile${danger}`,
     unblock: advise(
-      { wait: "until the downgrade has finished" },
+      {
+        to: "finish the downgrade",
+        set: `\`version:\` to "${to}", and \`downgrade: true\` under policy.upgrade`,
+      },
       "or",
       { to: "cancel it", do: advise(reinstall, "and", { shell: cancel.command, on: cancel.node }) },
     ),

@@ -267,7 +267,11 @@ export function unconfirmedRepair(
   return {
     ...staticRefusal(
       `the quorum is static, so a repair lets ${node.name} vote as ${id} with an empty log. That needs an operator's confirmation`,
-      advise({ if: loss, run: args }, ".", { note: `that is safe only on these conditions: ${conditions}` }),
+      advise(
+        { if: loss, run: args },
+        ".",
+        { note: `these conditions must hold before that command: ${conditions}` },
+      ),
     ),
     preconditions: [],
     remedies: [{ do: "quorate", args }],

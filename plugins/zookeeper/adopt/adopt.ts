@@ -46,14 +46,13 @@ export const adoptZooKeeper: Adopt = adoptWith({
   ),
   // Quorate changes nothing until the ensemble has a name, and for that all voters must serve (ensemble_name.ts).
   rejoin: advise(
-    { if: "the list of the others lacks such a server", omitFlags: "--from for its host" },
-    "and",
+    ".",
+    { if: "the list of the others lacks such a server", again: "init", with: "no --from for its host" },
+    "andThen",
     { addMember: "that node" },
-    { note: "that edit comes after `init`" },
-    {
-      if: "the list has it, and its data is aside",
-      add: ["`myid` and an empty version-2", "its data directory"],
-    },
+    "otherwise",
+    { once: "its data is aside", add: ["`myid` and an empty version-2", "its data directory"] },
+    ",",
     { write: ["the list of the others and db.autocreate=false", "its zoo.cfg"] },
     "and",
     { start: "it while the others serve" },

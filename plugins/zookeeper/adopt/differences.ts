@@ -98,7 +98,9 @@ const sharedValues = (first: FoundServer, givenOptions: Wishes): readonly Shared
     ...PORTS_DIFFER,
     valueOn: ({ zk }) => zk && (boundTo(zk) === undefined ? "all addresses" : "one address"),
     evidence: "only some servers have a bound client port, and a repair would bind it on the others, too",
-    ...withRestart(advise({ set: "that address on all servers or on none" })),
+    ...withRestart(
+      advise({ give: ["all servers or none", "a client port that is bound to the server's own address"] }),
+    ),
   },
   {
     kind: "stop",

@@ -90,7 +90,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundSe
   if (hasUnit && asks[`unit.${pid}`]?.code) {
     return stop(
       `the settings of ${unit} cannot be read: ${lastLine(asks[`unit.${pid}`]?.err)}`,
-      advise({ once: `\`systemctl show ${unit}\` answers`, again: true }),
+      advise({ once: `\`systemctl show ${unit}\` answers`, again: "this command" }),
     );
   }
   const { variables, words } = parseMemberStart(linesOf(started).join("\n"));

@@ -264,7 +264,7 @@ function outsideOfList(zk: FoundServer, all: readonly FoundServer[]): SetupProbl
         ":",
         { start: "it only while they have a quorum" },
       )
-      : advise(cure, "and", zk.isStopped ? { start: "ZooKeeper there" } : { restart: "ZooKeeper there" }),
+      : advise(cure, "then", zk.isStopped ? { start: "ZooKeeper there" } : { restart: "ZooKeeper there" }),
   );
   return zk.isStopped ? problem : { ...problem, effect: { does: "restarts" } };
 }
@@ -280,7 +280,7 @@ function lockedOut(zk: FoundServer, { clientSasl }: Wishes): SetupProblem | unde
   if (!needsLogin(zk)) {
     return stop(
       `clients must authenticate with ${zk.logins.join(" or ")}, but Quorate can only log in with SASL`,
-      advise({ add: ["sasl", "enforce.auth.schemes"] }, "or", byHand),
+      advise({ add: ["sasl", "enforce.auth.schemes"] }, "alternatively", byHand),
     );
   }
   if (zk.jaas?.server?.endsWith("Krb5LoginModule")) {

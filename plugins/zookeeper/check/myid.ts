@@ -65,13 +65,13 @@ export function idNotices(
   const needsCorrection = isListedUnderOtherId && !serves && hasMemberData(asks);
   const mismatch = needsCorrection ? explainMismatch({ dataDir, found, listed }, latched) : undefined;
   if (mismatch !== undefined) {
-    const restart = asks.port !== undefined && advise({ restart: "ZooKeeper" });
+    const restart = asks.port !== undefined && advise({ restart: "ZooKeeper", on: "this host" });
     const risk = !hasSynchronized(outputOf(asks.epochs)) && MAY_OUTVOTE;
     return [{
       code: "identity",
       certainty: "probable",
       text: mismatch.text,
-      cure: advise(mismatch.cure, "and", restart, risk),
+      cure: advise(mismatch.cure, "then", restart, risk),
       ...restart !== false && { effect: { does: "restarts" } },
     }];
   }

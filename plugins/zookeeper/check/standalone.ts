@@ -42,7 +42,7 @@ export const rejoinSafely = (unit: string): AdviceText =>
     advise(
       { stop: "the clients" },
       ",",
-      { check: "the zxids that `srvr` reports" },
+      { write: ["the zxids that `srvr` reports", "your notes"] },
       "and",
       { shell: `systemctl disable --now ${unit}` },
       ".",
@@ -56,7 +56,7 @@ export const rejoinSafely = (unit: string): AdviceText =>
     [
       "they have had none, and no client has opened a session on any server meanwhile",
       advise(
-        { give: ["each server", "its own id in zoo.cfg"] },
+        { add: ["all servers, each under the id in its myid,", "each zoo.cfg"] },
         ",",
         { enable: "the unit" },
         "and",

@@ -13,11 +13,13 @@ export const hasTlsPort = (serverLine: string): boolean => /;[^;]*;\s*\S/.test(s
 export const LISTED_TLS_PORT = {
   evidence: "its server.N line has a TLS port, which Quorate would omit when it writes the list of servers",
   unblock: advise(
-    { unset: ["the TLS port", "each server.N line (with `reconfig` in a dynamic ensemble)"] },
-    "then",
-    { set: "secureClientPort", in: "that server's zoo.cfg" },
+    { workOn: "one member at a time, while all others serve" },
+    ":",
+    { unset: ["the TLS port", "its server.N line (with `reconfig` in a dynamic ensemble)"] },
+    ",",
+    { set: "secureClientPort", in: "its zoo.cfg" },
     "and",
-    { restart: "it, one server at a time, while all others serve" },
+    { restart: "it" },
   ),
 } as const;
 

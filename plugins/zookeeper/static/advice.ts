@@ -131,7 +131,7 @@ export function finishByHand(
     { set: "policy.paused: true" },
     { stopAndDisable: "ZooKeeper", on: diverged },
     adviseOn(hosts, advise({ set: `exactly these voters in zoo.cfg, each on a line of its own: ${lines}` })),
-    { if: "a server has 0.0.0.0 as its own address", note: "that address stays" },
+    { if: "a server has 0.0.0.0 as its own address", use: "that address in its own line" },
     { restart: `ZooKeeper on ${hosts}, in any order` },
     "and",
     { keep: ["it", "stopped"], on: diverged },

@@ -28,6 +28,9 @@ import { hasRecordedList, hasTheList, needsRecordedList, vacated, withholdsList 
 
 const USE_DYNAMIC = advise({ set: "membership: dynamic" });
 
+const restoreList = ({ node }: Member): AdviceText =>
+  advise({ restore: "the list", in: "zoo.cfg", on: node }, NO_RESTART);
+
 export type Membership = Extract<Change, { readonly case: "add" | "remove" | "replace" }>;
 const leavingMember = (change: Membership): Member | undefined =>
   change.case === "add" ? undefined : change.member;
@@ -105,8 +108,6 @@ export function unreadyServers(
 }
 
 /** Each remaining server must be reachable for the new list, and must report the list that it uses. */
-const restoreList = ({ node }: Member): AdviceText =>
-  advise({ restore: "the list", in: "zoo.cfg", on: node }, NO_RESTART);
 
 function listUnread(
   options: ZooKeeperOptions,
@@ -198,7 +199,7 @@ function isDown(
     unblock: waits
       ? advise(
         { removeMember: change.node.name },
-        { once: `Quorate has repaired ${member.node}`, addMember: "it" },
+        { once: `Quorate has repaired ${member.node}`, addMember: change.node.name },
       )
       : advise("first", { repair: `${member.node}` }),
     ...(waits ? { remedies: [{ do: "removeMember", node: change.node.name }] } : {}),

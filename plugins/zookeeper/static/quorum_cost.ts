@@ -139,7 +139,7 @@ const listsApart = (list: Ids, next: Ids): Refusal => ({
     idsText(next)
   }: each group could elect its own leader`,
   unblock: advise(
-    { note: "the restarts could split the ensemble" },
+    { note: "a restart of the servers in turn could split the ensemble" },
     { once: "a short outage is acceptable", manual: ["zookeeper.md", "Lists that share no majority"] },
   ),
   reason: { kind: "listsApart", lists: [[...list].sort(), [...next].sort()] },

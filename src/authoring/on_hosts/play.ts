@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import { hang, type Line } from "../../report/lines.ts";
 import { failureBlock, refusalBlock } from "../../report/refusal_text.ts";
@@ -145,7 +146,12 @@ function problemsOf({ events, text }: Invoked): readonly Line[] {
   const failed = events.find((event) => event.event === "stepFailed");
   if (failed !== undefined) {
     // The failure's own advice is replaced, because it is about a cluster that no longer exists.
-    const next = "read the answers below, and correct the plugin or the host; -v prints each command";
+    const next = advise(
+      { check: "the answers below" },
+      "and",
+      { correct: "the plugin or the host" },
+      { note: "the flag -v prints each command" },
+    );
     return [[`  step   ${failed.step.id}`], ...failureBlock({ ...failed.failure, next })];
   }
   const problems = events.flatMap((event): readonly Line[] => {

@@ -3,10 +3,11 @@
  *
  * @module
  */
-import { findCause } from "../../model/diagnosis.ts";
+import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
+import { advise, adviseAll } from "../../model/advise.ts";
 import { type ManualEffect, oneAtATime } from "../../model/manual_work.ts";
 import { type Member, memberOn, takesPart, voters } from "../../model/observation.ts";
-import type { Problem } from "../../model/problem.ts";
+import { type Problem, withUnblock } from "../../model/problem.ts";
 import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { during } from "../../playbook/projection.ts";
 import { hostNode, type Input } from "../input.ts";
@@ -30,9 +31,11 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
     // fix, and that advice states its own conditions.
     if (problem.effect === undefined && declared.does === "stops") return problem;
     const hasCondition = problem.unblock?.includes(oneAtATime());
-    const caution = `Quorate cannot count the quorum, so ${
-      hasCondition ? "check the others yourself" : `work on ${oneAtATime()}`
-    }`;
+    const caution = advise(
+      { note: "Quorate cannot count the quorum" },
+      "so",
+      hasCondition ? { check: "the others yourself" } : { workOn: oneAtATime() },
+    );
     return withSentence({ ...problem, effect: { ...declared, isPermitted: false } }, caution);
   }
   const nodes = votersAtStake(input, declared);
@@ -55,7 +58,7 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
     const how = isByHand
       ? `by hand, ${oneAtATime("quorate status")}`
       : `with ${commandsFor(input, effect, nodes)}`;
-    return withSentence({ ...problem, effect }, `Do the ${verb} ${how}`);
+    return withSentence({ ...problem, effect }, advise({ interrupt: [verb, how] }));
   }
 
   const { objection } = first;
@@ -68,30 +71,30 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   if (costsOnlyPause) {
     return withSentence(
       forbidden,
-      `For that ${verb}, choose a time when clients can wait: ${why} (${objection.rule})`,
+      advise({ for: `that ${verb}`, choose: `a time when clients can wait: ${why} (${objection.rule})` }),
     );
   }
 
   const names = [...new Set(forbidding.map((one) => one.node))].join(" or ");
-  const ban = `do not ${verb} ${names} now, although the fix needs that: ${why} (${objection.rule})`;
+  const ban = advise({
+    doNot: [verb, `${names} now, although the fix needs that: ${why} (${objection.rule})`],
+  });
   const before = effect.otherwise ?? whatComesFirst(input, problem, objection);
-  const firstStep = before === undefined ? `${ban}. First ${findCause(first.node)}` : `${before}. But ${ban}`;
-  const hasLaterWork = before !== undefined && effect.otherwise === undefined &&
-    problem.unblock !== undefined;
-  return {
-    ...forbidden,
-    firstStep,
-    unblock: hasLaterWork ? `${firstStep}. Only afterwards, ${problem.unblock}` : firstStep,
-  };
+  const firstStep = before === undefined
+    ? advise(ban, "first", { findCause: first.node })
+    : advise(before, "but", ban);
+  const laterWork = before !== undefined && effect.otherwise === undefined && adviceIn(problem);
+  return withUnblock(forbidden, advise(firstStep, "onlyAfterwards", laterWork), firstStep);
 }
 
-function withSentence<Advised extends Problem>(problem: Advised, sentence: string): Advised {
-  const { unblock, firstStep } = problem;
-  return {
-    ...problem,
-    unblock: unblock === undefined ? sentence : `${unblock}. ${sentence}`,
-    ...firstStep && { firstStep: `${firstStep}. ${sentence}` },
-  };
+/** A warning has plain text, which never appears under `Next`. The types of all other problems demand advice. */
+const adviceIn = ({ unblock = "" }: Problem): AdviceText => asAdvice(unblock);
+
+function withSentence<Advised extends Problem>(problem: Advised, sentence: AdviceText): Advised {
+  const added = advise(".", sentence);
+  const after = (advice: AdviceText): AdviceText =>
+    adviseAll(advice === "" ? [added] : [advice, added], ". ");
+  return withUnblock(problem, after(adviceIn(problem)), problem.firstStep && after(problem.firstStep));
 }
 
 /** The declared effect, or else the one that follows from the remedies and the preconditions. */
@@ -173,7 +176,7 @@ function isLasting({ seen }: Input, problem: Problem, { rule, reason }: Refusal)
 }
 
 /** The advice that clears the objection. Undefined if that would also need a forbidden stop, or this very fix. */
-function whatComesFirst(input: Input, problem: Problem, objection: Refusal): string | undefined {
+function whatComesFirst(input: Input, problem: Problem, objection: Refusal): AdviceText | undefined {
   const effect = effectOf(objection);
   if (effect !== undefined) {
     const isForbidden = votersAtStake(input, effect).some((node) => objectionsToStop(input, node).length > 0);
@@ -190,7 +193,7 @@ function whatComesFirst(input: Input, problem: Problem, objection: Refusal): str
     !cutOff.includes(node) &&
     !mayCarryQuorum(input.seen, node)
   );
-  return others.length === 0 ? undefined : `first repair ${others.join(", ")}`;
+  return others.length === 0 ? undefined : advise("first", { repair: others.join(", ") });
 }
 
 /** Whether the problem is a limitation that keeps this node from joining, and whose fix interrupts only other members. */

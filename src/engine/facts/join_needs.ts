@@ -6,7 +6,7 @@
  * @module
  */
 import { concerns, preparedBy, withMore } from "../../classify/missing_needs.ts";
-import { adviseAll } from "../../model/advise.ts";
+import { numbered, numberedAdvice } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation, stepContext } from "../../model/observation.ts";
@@ -61,16 +61,13 @@ async function lackingOn(
     one.result === "fails" ? [{ ...one, refusal }] : []
   );
   const distinct = [...new Map(failed.map((one) => [one.evidence, one])).values()];
-  const numbered = (text: string, at: number): string =>
-    `${distinct.length > 1 ? `(${at + 1}) ` : ""}${text}`;
+
   const specific = distinct.flatMap(({ refusal }) => refusal?.preconditions ?? [])
     .filter(({ kind }) => kind !== "serviceWorks");
   return distinct.length === 0 ? undefined : {
     rule: "S12",
-    evidence: `${node.name} is not ready to join: ${
-      distinct.map(({ evidence }, at) => numbered(evidence, at)).join("; ")
-    }`,
-    unblock: adviseAll(distinct.map(({ unblock }) => unblock)),
+    evidence: `${node.name} is not ready to join: ${numbered(distinct.map(({ evidence }) => evidence))}`,
+    unblock: numberedAdvice(distinct.map(({ unblock }) => unblock)),
     reason: { kind: "unsupported", what: "needs", node: node.name },
     preconditions: [{ kind: "serviceWorks", node: node.name }, ...specific],
   };

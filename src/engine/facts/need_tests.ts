@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { asAdvice } from "../../model/advice_text.ts";
 import { advise } from "../../model/advise.ts";
 import type { Reply } from "../../model/fleet.ts";
 import type { HostNode } from "../../model/node.ts";
@@ -77,6 +78,8 @@ function resultOf(
     ...about,
     ...byDesign && refusal !== undefined ? { result: "unsupported", byDesign } : { result: "fails" },
     evidence: (refusal?.evidence ?? (said || `the test ${id} exited with ${reply.code}`)).slice(0, 600),
-    unblock: refusal?.unblock ?? advise({ correct: "that", on: "the host" }),
+    unblock: refusal === undefined
+      ? advise({ correct: "that", on: "the host" })
+      : asAdvice(refusal.unblock.slice(0, 1200)),
   };
 }

@@ -97,7 +97,7 @@ async function ask(
   const renames = ignored.flatMap((key) => {
     const meant = nearest(key, known) ??
       known.find((one) => one.endsWith(`.${key}`) || key.endsWith(`.${one}`));
-    return meant === undefined ? [] : `. Did you mean ${meant}${ignored.length > 1 ? ` for ${key}` : ""}?`;
+    return meant === undefined ? [] : ` (did you mean ${meant}${ignored.length > 1 ? ` for ${key}` : ""}?)`;
   });
   return {
     ...rejected !== undefined && {
@@ -115,7 +115,7 @@ async function ask(
         ignored,
         `${service.plugin} has no setting ${ignored.join(", ")}, and would ignore ${
           ignored.length > 1 ? "them" : "it"
-        }${renames.join("").replaceAll("?.", "?")}`,
+        }${renames.join("")}`,
         advise(
           { correct: `that name under ${test.option}` },
           "or",

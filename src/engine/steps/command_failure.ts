@@ -3,9 +3,12 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { findCause } from "../../model/diagnosis.ts";
 import type { Failure } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
+import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
@@ -38,12 +41,12 @@ function whatHappened(reply: Reply): string {
   }
 }
 
-function adviceFor(reply: Reply, on: string): string {
-  if (reply.kind === "unreachable") return reply.trouble.unblock;
+function adviceFor(reply: Reply, on: string): AdviceText {
+  if (reply.kind === "unreachable") return advise({ restoreAccess: reply.trouble });
   const action = on === "management"
-    ? "fix the error on the management node, where this step ran"
+    ? advise({ fix: "the error", on: "the management node, where this step ran" })
     : findCause(on);
-  return `${action}; the next run continues from the current state`;
+  return advise(action, FROM_CURRENT_STATE);
 }
 
 /** The last lines of the command's output, or the error of its connection. */
@@ -66,7 +69,12 @@ export function excerptOf(service: Service, effect: Effect, output: string): str
 /** Shows the provision command as the config has it, without the script around it. */
 export function provisionFailure({ provision }: Service, failure: Failure): Failure {
   if (provision === undefined) return failure;
-  const log = provision.log === undefined ? "" : `its whole output is in ${provision.log}; `;
-  const next = `${log}correct the provision command, and run \`quorate apply --retry\``;
+  const next = advise(
+    provision.log !== undefined && { note: `its whole output is in ${provision.log}` },
+    ";",
+    { correct: "the provision command" },
+    "and",
+    { run: "quorate apply --retry" },
+  );
   return { ...failure, command: provision.command.map(quote).join(" "), next };
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { StepName } from "../../model/event.ts";
 import type { Reply, Session } from "../../model/fleet.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -279,7 +280,7 @@ class CommandStep {
     const output = isReboot && reply.kind === "exited" ? outputOf(reply) : "";
     return {
       kind: "failed",
-      failure: { ...failureOf(sent, reply, output), next: `check the host ${sent.on}` },
+      failure: { ...failureOf(sent, reply, output), next: advise({ check: `the host ${sent.on}` }) },
     };
   }
 

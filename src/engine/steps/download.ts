@@ -3,7 +3,9 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { LARGE_FILE, type Reply, type Session, type SystemLogEntry } from "../../model/fleet.ts";
+import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
@@ -77,5 +79,5 @@ export const localReply = (code: number, out: string, err: string): Extract<Repl
 /** The reply for an error of the management node's own disk, such as a missing permission. */
 export const failedHere = (path: string, error: unknown): Reply => ({
   ...localReply(1, "", `${path}: ${reasonOf(error)}`),
-  here: `check ${path} on this machine, not on the node; the next run continues from the current state`,
+  here: advise({ check: path, on: "this machine, not on the node" }, FROM_CURRENT_STATE),
 });

@@ -17,8 +17,6 @@ export const REFUSES = "quorate-refuses";
 /** Matches the optional line before the marker `quorate-refuses`, which names a setting that has to be removed. */
 const REMOVE = /^quorate-remove (\S+)$/;
 
-const MAX_CURE_LENGTH = 1200;
-
 /** The refusal in the reply of a preflight, if it has one. A refusal does not count as a failed try of the change. */
 export function preflightRefusal({ effect }: Step, reply: Reply): Refusal | undefined {
   const node = preflightNodeOf(effect);
@@ -26,7 +24,7 @@ export function preflightRefusal({ effect }: Step, reply: Reply): Refusal | unde
   const lines = new TextDecoder().decode(reply.stderr).trimEnd().split("\n");
   const [mark, evidence, unblock] = lines.slice(-3);
   if (mark !== REFUSES || evidence === undefined || unblock === undefined) return undefined;
-  const refusal = cannotStart(node, evidence, asAdvice(unblock.slice(0, MAX_CURE_LENGTH)));
+  const refusal = cannotStart(node, evidence, asAdvice(unblock));
   const [, setting] = REMOVE.exec(lines.at(-4) ?? "") ?? [];
   return setting === undefined
     ? refusal

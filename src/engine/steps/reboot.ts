@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import type { StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
 import { REBOOT_MARK } from "../../rules/quorum/s06_pending_reboot.ts";
@@ -62,7 +63,7 @@ export async function untilRebooted(
       cause: "notTrueInTime",
       what,
       output: waiting.lastSeen,
-      next: `check the console of ${node}`,
+      next: advise({ check: `the console of ${node}` }),
     },
   };
 }

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import type { Failure } from "../../model/event.ts";
 import { hookText } from "../../model/failed_hook.ts";
 import type { HookCall } from "../../model/hook_call.ts";
@@ -311,10 +313,16 @@ async function runStep(
   return { ...end, failure };
 }
 
-const adviceAfterHook = (call: HookCall, steps: readonly Step[]): string =>
+const adviceAfterHook = (call: HookCall, steps: readonly Step[]): AdviceText =>
   call.hook === "afterStart" || mayRepeat(call, steps)
-    ? "fix the error; later runs repeat the hook"
-    : "fix the error, and run `quorate apply --retry`. Quorate does not repeat this hook automatically";
+    ? advise({ fix: "the error" }, { note: "each later run repeats the hook" })
+    : advise(
+      { fix: "the error" },
+      "and",
+      { run: "quorate apply --retry" },
+      ".",
+      { note: "Quorate does not repeat this hook automatically" },
+    );
 
 /** Describes a failure for the last line of the run. */
 export function failureText({ hook, what, on }: Failure): string {

@@ -5,9 +5,10 @@
  *
  * @module
  */
-import { findCause } from "../../model/diagnosis.ts";
+import { advise } from "../../model/advise.ts";
 import type { Failure, StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
+import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
@@ -73,7 +74,7 @@ export async function untilStarted(
         cause: "timedOut",
         what: `${unit} did not start within policy.joinTimeout (${joinTimeoutMs / 1000} s)`,
         output: waiting.lastSeen,
-        next: `${findCause(on)}; the next run continues from the current state`,
+        next: advise({ findCause: on }, FROM_CURRENT_STATE),
       };
       return { reply, end: { kind: "failed", failure } };
     }

@@ -4,6 +4,7 @@
  * @module
  */
 import { dirname } from "node:path";
+import { advise } from "../../model/advise.ts";
 import { LARGE_FILE, type Reply, type Session, type SystemLogEntry } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
@@ -73,8 +74,10 @@ export async function putFile(
           "",
           `${from} should have the SHA-256 ${sha256}, but the uploaded file has ${uploaded}`,
         ),
-        here:
-          `compare both hashes with the output of \`sha256sum ${from}\` on this machine; the next run uploads the file again`,
+        here: advise(
+          { compare: `both hashes with the output of \`sha256sum ${from}\``, on: "this machine" },
+          { note: "the next run uploads the file again" },
+        ),
       };
     }
     return await run(`mv -f -- ${quote(part)} ${quote(to)}`, "last");

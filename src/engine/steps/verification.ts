@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
+import { FROM_CURRENT_STATE, SEE_STATUS } from "../../model/usual_advice.ts";
 import { expectedElectionMs, STEP_ELECTION_MS } from "../../observe/election_limits.ts";
 import { probeText } from "../../playbook/dsl/probe.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
@@ -39,7 +41,7 @@ export async function verify(
       on,
       command: text,
       what: `the command succeeded, but Quorate could not confirm that ${probeText(step.verify)}`,
-      next: "see `quorate status`; the next run continues from the current state",
+      next: advise(SEE_STATUS, FROM_CURRENT_STATE),
       cause: "notVerified",
     },
   };

@@ -3,9 +3,10 @@
  *
  * @module
  */
-import { findCause } from "../../model/diagnosis.ts";
+import { advise } from "../../model/advise.ts";
 import type { StepName } from "../../model/event.ts";
 import { memberById, memberOn, type Observation } from "../../model/observation.ts";
+import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
 import { PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import { evaluate } from "../../playbook/dsl/evaluate.ts";
 import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
@@ -137,8 +138,11 @@ const confirmsStop = (until: Probe): boolean => until.ask === "quorum" && until.
 function serviceExited({ run }: Execution, on: string, { nodes }: Observation): StepEnd {
   const output = nodes[on]?.lastError;
   const logs = output === undefined ? run.service.supervisor?.logs : undefined;
-  const whereToLook = logs === undefined ? "" : ` (Quorate has found no error to quote; its log: ${logs})`;
-  const next = `${findCause(on)}${whereToLook}; the next run continues from the current state`;
+  const next = advise(
+    { findCause: on },
+    logs !== undefined && { note: `Quorate has found no error to quote; its log: ${logs}` },
+    FROM_CURRENT_STATE,
+  );
   return {
     kind: "failed",
     failure: {
@@ -159,8 +163,15 @@ const timedOut = (until: Probe, limitMs: number, lastSeen: string): StepEnd => (
     what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
     ...lastSeen !== "" && { output: lastSeen },
     next: confirmsStop(until)
-      ? "the other members need this one, so Quorate starts it again. `quorate status -v` shows their health and the paths between them"
-      : "`quorate status` shows the evidence about each unhealthy member; the next run continues from the current state",
+      ? advise(
+        { note: "the other members need this one, so Quorate starts it again" },
+        ".",
+        { note: "`quorate status -v` shows their health and the paths between them" },
+      )
+      : advise(
+        { note: "`quorate status` shows the evidence about each unhealthy member" },
+        FROM_CURRENT_STATE,
+      ),
   },
 });
 

@@ -4,8 +4,8 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { causesIn } from "../../model/causes.ts";
-import { findCause } from "../../model/diagnosis.ts";
 import { progressMark } from "../../classify/progress.ts";
 import { diagnosisOf } from "../../classify/stalled.ts";
 import { startNeverEnds } from "../../classify/unfinished_starts.ts";
@@ -97,14 +97,18 @@ export class Waiting {
     // An outdated change or a request to stop is reported before a stall, and a stall before any other interruption.
     if (early?.kind === "outdated" || execution.stop.aborted || stalled === undefined) return early;
     const knownCure = seen.state === "held" ? undefined : causesIn(seen)?.cure;
-    const moreTime = "If the member only needs more time, raise policy.restartAfter and policy.joinTimeout";
+    const moreTime = advise({
+      if: "the member only needs more time",
+      raise: "policy.restartAfter and policy.joinTimeout",
+    });
     const failure: Failure = {
       on: stalled,
       cause: "notTrueInTime",
       stalled: true,
       what: `the member has made no progress for ${limitMs / 1000} s`,
       output: this.#stateOf(seen, stalled) ?? this.lastSeen,
-      next: knownCure ?? unfinishedStartOn(seen, stalled)?.unblock ?? `${findCause(stalled)}. ${moreTime}`,
+      next: knownCure ?? unfinishedStartOn(seen, stalled)?.unblock ??
+        advise({ findCause: stalled }, moreTime),
     };
     return { kind: "failed", failure };
   }

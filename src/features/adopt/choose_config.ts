@@ -17,7 +17,7 @@ import { shortName } from "./names.ts";
 import { asNote } from "./notes.ts";
 import { OTHER_ADDRESS_ADVICE, type Search } from "./peers.ts";
 import type { ProbedHost } from "./probe.ts";
-import { otherUnit, stoppedNote, stopsAmong } from "./stopped_member.ts";
+import { obstaclesAmong, otherUnit, stoppedNote } from "./stopped_member.ts";
 import type { Adopter, Adopting, Refused } from "./types.ts";
 import { versionNotes } from "./versioned_paths.ts";
 import { unsupportedReleases } from "./which_service.ts";
@@ -49,7 +49,9 @@ export async function chooseConfig(
   const tooOld = unsupportedReleases(search, hosts);
   if (tooOld !== undefined) return tooOld;
   let candidates = candidateConfigs(plugin, from, login, hosts, wishes, unconfirmed);
-  if (candidates.texts.length === 0) return { kind: "unkeepable", remarks: stopsAmong(candidates.remarks) };
+  if (candidates.texts.length === 0) {
+    return { kind: "unkeepable", remarks: obstaclesAmong(candidates.remarks) };
+  }
   let best = await bestOf(outside, plugin, candidates.texts);
   if ("kind" in best) return best;
 

@@ -13,7 +13,7 @@ import { findCause } from "../../model/diagnosis.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 import type { SetupObstacle, SetupProblem } from "../../playbook/contract/adopt.ts";
-import { stopsAmong } from "./stopped_member.ts";
+import { obstaclesAmong } from "./stopped_member.ts";
 import type { Adopting, Refused } from "./types.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
 import { latchedPeers } from "./latched_peers.ts";
@@ -78,7 +78,7 @@ export async function findMembers(
       // No config fits these hosts. Probe their peers too, because the advice has to name every host that needs a fix.
       const widened = await withPeers(search, hosts);
       if (widened.length === hosts.length) {
-        return { kind: "unkeepable", remarks: stopsAmong(configs.remarks), hosts };
+        return { kind: "unkeepable", remarks: obstaclesAmong(configs.remarks), hosts };
       }
       hosts = widened;
       continue;

@@ -49,7 +49,9 @@ export async function planWithRetries(
     const split = planned.seen.conflicts.find(({ reason }) =>
       reason?.kind === "twoLeaders" && reason.nodes.some((node) => memberOn(planned.seen, node))
     );
-    if (split !== undefined) return stop(split.evidence, advise(split.unblock, adopt.rejoin ?? REJOIN));
+    if (split !== undefined) {
+      return stop(split.evidence, adviseAll([split.unblock, adopt.rejoin ?? REJOIN], ". "));
+    }
     const lists = differentLists(planned.seen);
     if (checks === CHECKS) {
       return lists !== undefined && lists === before
@@ -92,11 +94,12 @@ function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Di
   );
   return stop(
     `the members have different member lists, and the lists did not change between checks: ${lists}`,
-    strangers.length === 0 ? advice : advise(advice, rejoin ?? REJOIN),
+    strangers.length === 0 ? advice : adviseAll([advice, rejoin ?? REJOIN], ". "),
   );
 }
 
 const REJOIN = advise(
+  ".",
   { once: "that is done", again: "init" },
   ":",
   { note: "its plan shows how such a node joins with empty data" },

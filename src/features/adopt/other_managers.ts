@@ -6,13 +6,8 @@
 import type { AdviceText } from "../../model/advice_text.ts";
 import { advise } from "../../model/advise.ts";
 import type { ProbeOf } from "../../node/check.ts";
-import {
-  forCluster,
-  linesOf,
-  obstacleOn,
-  processesOf,
-  stoppedUnitsOf,
-} from "../../playbook/checks/discovery.ts";
+import { forCluster, linesOf, processesOf, stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
+import type { SetupObstacle } from "../../playbook/contract/adopt.ts";
 import type { Adopter, Refused } from "./types.ts";
 import probe from "./other_managers.sh" with { type: "text" };
 import type { Probed } from "./probe.ts";
@@ -57,7 +52,7 @@ const MANAGERS: ReadonlyMap<string, Advice> = new Map<string, Advice>([
   ["cephadm", (where) => [
     `cephadm manages the monitor in ${where}, so Quorate cannot`,
     advise(
-      { to: "change the monitors", shell: "ceph orch apply mon" },
+      { to: "change the monitors", use: "`ceph orch apply mon` with the full placement" },
       ".",
       { note: "that needs a quorum; without one, `cephadm ls` shows each monitor's unit and state" },
     ),
@@ -95,7 +90,12 @@ export function otherManagers(plugins: readonly Adopter[], hosts: readonly Probe
   if (first === undefined) return undefined;
   if (hosts.some((host) => plugins.some((plugin) => hasUnmanagedService(host, plugin)))) return undefined;
   const remarks = hosts.flatMap((host) =>
-    managedOn(host).map(({ advice }) => obstacleOn(host.name)(...advice))
+    managedOn(host).map(({ advice: [evidence, unblock] }): SetupObstacle => ({
+      kind: "stop",
+      host: host.name,
+      evidence,
+      unblock,
+    }))
   );
   return { kind: "unkeepable", service: first.plugin, remarks: forCluster(remarks) };
 }

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
+import type { AdvisedProblem } from "../../model/problem.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { firstScreen, type ScreenOptions, type Section, sectionLines } from "../../report/first_screen.ts";
@@ -11,7 +13,6 @@ import { sentence } from "../../report/sentence.ts";
 import { wrapAroundCommands } from "../../report/wrap.ts";
 import type { Unmanaged } from "../../classify/before_adoption.ts";
 import type { Diagnosis } from "../../model/diagnosis.ts";
-import type { Problem } from "../../model/problem.ts";
 import { type Quorum, quorumOf } from "../../model/quorum.ts";
 import { withSearch } from "../../report/next_action.ts";
 import type { ManualEvents } from "./manual_events.ts";
@@ -46,7 +47,7 @@ export function unmanagedScreen(found: UnmanagedCluster, options: Options = {}):
 }
 
 function adviceOf(
-  { unblock = "", remedies: [remedy] = [], loses }: Problem,
+  { unblock = advise(), remedies: [remedy] = [], loses }: AdvisedProblem,
   options: Options,
 ): readonly Section[] {
   const advice = sentence(withSearch(unblock, options));

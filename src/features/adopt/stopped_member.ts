@@ -16,6 +16,7 @@ import type {
   SetupProblem,
   Wishes,
 } from "../../playbook/contract/adopt.ts";
+import { asObstacle } from "../../released/adoption.ts";
 import type { ProbedHost } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -51,6 +52,12 @@ export function guessedHosts(
   const unusableAndOneMore = stopped.map((host) => [...unusable, host]);
   const guessed = [withDefaults, [], unusable, ...unusableAndOneMore, stopped].find(hasConfigWithout) ?? [];
   return new Map(guessed.map((host) => [host, stopsOn(host)]));
+}
+
+/** Why no config can be written. */
+export function obstaclesAmong(problems: readonly SetupProblem[]): readonly SetupObstacle[] {
+  const stops = stopsAmong(problems);
+  return stops.length > 0 ? stops : problems.map(asObstacle);
 }
 
 export const stopsAmong = (problems: readonly SetupProblem[]): readonly SetupObstacle[] =>

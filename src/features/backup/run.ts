@@ -6,6 +6,7 @@
 import { dirname, join } from "node:path";
 import type { Clock } from "../../engine/outside.ts";
 import { whyStopped } from "../../engine/steps/step_context.ts";
+import { advise } from "../../model/advise.ts";
 import type { Happening } from "../../model/event.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { CopyTarget } from "../../model/backup_policy.ts";
@@ -203,7 +204,7 @@ async function report(
     return undefined;
   }
   if (result.outcome === "failed") {
-    const next = "the older copies are unchanged; a later run tries again";
+    const next = advise({ note: "the older copies are unchanged; a later run tries again" });
     emit({ event: "stepFailed", step, ms, failure: { on: "management", what: result.why, next } });
   }
   return result;

@@ -229,7 +229,7 @@ function notRenewed({ target }: ManagedRun, { seen, inventories }: Checked): rea
   return missed.length === 0 ? [] : [{
     rule: "node",
     evidence: `the certificates of ${missed.join(", ")} could not be read, and were not renewed`,
-    unblock: advise({ see: "quorate hosts" }, "and", { again: true }),
+    unblock: advise({ see: "quorate hosts" }, "and", { again: "this command" }),
     preconditions: [{ kind: "membersConnected", nodes: [] }],
   }];
 }

@@ -8,6 +8,7 @@ import { type AlertChannel, CHANNELS } from "../../alerts/incident.ts";
 import { type Message, testMessage } from "../../alerts/message.ts";
 import type { Receivers } from "../../config/alerts.ts";
 import type { Chosen } from "../../config/config.ts";
+import { advise } from "../../model/advise.ts";
 import type { DrillCheck } from "../../model/drill.ts";
 import { failed, passed, withoutOutput } from "./test_run.ts";
 
@@ -66,7 +67,10 @@ async function send(
       )
       : failed(
         withoutOutput(error),
-        `check alerts.${channel} and its receiver; \`quorate alert --test\` repeats the test`,
+        advise(
+          { check: `alerts.${channel} and its receiver` },
+          { note: "`quorate alert --test` repeats the test" },
+        ),
       ),
   };
 }

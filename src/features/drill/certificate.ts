@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { advise } from "../../model/advise.ts";
 import { type Certificate, rootsOf } from "../certs/certificate.ts";
 import { hasSigner } from "../certs/job.ts";
 import { refusalOf } from "../certs/error.ts";
@@ -35,7 +36,7 @@ export async function testCertificate(drill: DrillRun, plugin: Plugin): Promise<
 
 async function signAndVerify(run: ManagedRun): Promise<TestResult> {
   const seen = await observe(run);
-  const see = `see \`quorate certs ${run.service.name}\``;
+  const see = advise({ see: `quorate certs ${run.service.name}` });
   const members = inventoriesIn(run, seen).filter(({ node }) => memberOn(seen, node.name) !== undefined);
   try {
     const { signer, certificates, nowMs } = situationOf(run, members);

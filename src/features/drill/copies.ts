@@ -5,6 +5,8 @@
  */
 import { statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { type Copy, downloadCopy, isEncrypted, listCopies, readCopy } from "../backup/copies.ts";
 import { WrongIdentity } from "../backup/encryption.ts";
 import { takenMs } from "../backup/manifest.ts";
@@ -48,10 +50,10 @@ export async function testCopies(
     held = await whenFree(drill, () => lock.take());
   } catch (error) {
     const evidence = `cannot write to ${backups.folder} or ${backups.lockFile}: ${reasonOf(error)}`;
-    return [{ ...about, ...failed(evidence, "make that path writable") }];
+    return [{ ...about, ...failed(evidence, advise({ make: ["that path", "writable"] })) }];
   }
   if (held === undefined) {
-    return [{ ...about, ...unproven("a backup is still running", "run the drill again") }];
+    return [{ ...about, ...unproven("a backup is still running", advise({ again: "the drill" })) }];
   }
   await using _held = held;
   const checks: DrillCheck[] = [];
@@ -96,8 +98,8 @@ async function testTarget(
   }
 }
 
-const newBackupAdvice = ({ service }: Backups): string =>
-  `\`quorate backup ${service}\` stores a new backup copy`;
+const newBackupAdvice = ({ service }: Backups): AdviceText =>
+  advise({ note: `\`quorate backup ${service}\` stores a new backup copy` });
 
 /** Finds the newest copy at a target. If that copy is damaged, the test fails rather than use an older one. */
 async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): Promise<Copy | TestResult> {
@@ -105,7 +107,9 @@ async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): 
     ...backups,
     policy: { ...backups.policy, copyTo: [target] },
   });
-  if (unlisted.length > 0) return failed(errors.join("; "), "check the destination and its credentials");
+  if (unlisted.length > 0) {
+    return failed(errors.join("; "), advise({ check: "the destination and its credentials" }));
+  }
   const [newest] = newestFirst(copies.map(({ manifest }) => manifest), nowMs);
   const newestMs = newest === undefined ? -Infinity : takenMs(newest.name);
   const damagedManifest = damaged.find((file) => takenMs(file) > newestMs && !isFuture(takenMs(file), nowMs));
@@ -130,8 +134,11 @@ async function download(
   identity: string | undefined,
   path: string,
 ): Promise<TestResult | undefined> {
-  const keyAdvice =
-    "pass the private key of a recipient in encryptTo with --identity, or set policy.drill.identity";
+  const keyAdvice = advise(
+    { give: ["the drill", "the private key of a recipient in encryptTo"], with: "--identity" },
+    "or",
+    { set: "policy.drill.identity" },
+  );
   const identities = identity === undefined || !isEncrypted(copy)
     ? undefined
     : await Deno.readTextFile(identity).catch((error: Error) => error);
@@ -154,7 +161,7 @@ async function download(
         `the download needs ${Math.ceil(needed / MIB)} MiB in ${backups.folder}, and ${
           Math.floor(free / MIB)
         } MiB are free`,
-        "free some space there, or set policy.backup.dir",
+        advise({ free: "some space", on: "that disk" }, "or", { set: "policy.backup.dir" }),
       );
     }
     await downloadCopy(backups, copy, identities, path, stop);
@@ -162,7 +169,9 @@ async function download(
   } catch (error) {
     return failed(
       reasonOf(error),
-      error instanceof WrongIdentity ? keyAdvice : `check the destination; ${newBackupAdvice(backups)}`,
+      error instanceof WrongIdentity
+        ? keyAdvice
+        : advise({ check: "the destination" }, ";", newBackupAdvice(backups)),
     );
   }
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
 import { advise } from "../../model/advise.ts";
 import { backupChange } from "../backup/choose_follower.ts";
 import type { Backups } from "../backup/records.ts";
@@ -41,7 +42,7 @@ export async function restoreInIsolation(
 ): Promise<TestResult> {
   const { service, target } = drill.run;
   const { path, bytes, sha256, sight } = snapshot;
-  const notRestored = (why: string, unblock: string): TestResult =>
+  const notRestored = (why: string, unblock: AdviceText): TestResult =>
     unproven(`it was not restored, because ${why}`, unblock);
   if (service.backupReadBack === undefined) {
     return {
@@ -52,13 +53,13 @@ export async function restoreInIsolation(
   if (backups.policy.verify === false) {
     return notRestored(
       "policy.backup.verify is false",
-      "remove that setting, if a follower can run a test instance",
+      advise({ if: "a follower can run a test instance", removeKey: "that setting" }),
     );
   }
   const seen = await drill.view.observe();
   const source = backupChange(backups, target, seen);
   if (seen.state !== "held" || source === undefined || voters(seen).length === 1) {
-    return notRestored("there is no healthy follower", `see \`quorate status ${service.name}\``);
+    return notRestored("there is no healthy follower", advise({ see: `quorate status ${service.name}` }));
   }
   const { name } = source.node;
   const host = seen.nodes[name];
@@ -68,7 +69,7 @@ export async function restoreInIsolation(
   const data = service.backupData?.(facts);
   const readBack = service.backupReadBack(facts, String(sight.revision ?? 0n));
   if (data === undefined || readBack === undefined) {
-    return failed("the plugin returned no command that restores it", "run `quorate check`");
+    return failed("the plugin returned no command that restores it", advise({ run: "quorate check" }));
   }
 
   const { dir, file } = backupFacts({ ...facts, options: undefined });
@@ -90,7 +91,11 @@ export async function restoreInIsolation(
       onFollower("upload", put(path, file, sha256), "upload the snapshot and verify its hash"),
       step(
         "follower",
-        must(not(leader(member(source.member.id))), `${name} has become the leader`, advise({ again: true })),
+        must(
+          not(leader(member(source.member.id))),
+          `${name} has become the leader`,
+          advise({ again: "the drill" }),
+        ),
         {
           title: `check that ${name} is still a follower`,
         },

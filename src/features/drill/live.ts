@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { withoutBackupTask } from "../backup/shown_in_plan.ts";
 import { checkReadOnly } from "../../engine/read_only_check.ts";
 import type { BackupRun } from "../backup/records.ts";
@@ -14,7 +16,7 @@ import { memberOn, memberText, type Observation, stepContext, voters } from "../
 import type { CheckResult } from "../../model/plan.ts";
 import { quorumText } from "../../model/quorum.ts";
 import type { Request } from "../../model/request.ts";
-import { failed, passed, type TestResult, timed, unproven } from "./test_run.ts";
+import { DRILL_AGAIN, failed, passed, type TestResult, timed, unproven } from "./test_run.ts";
 
 interface LiveRun {
   readonly stop: AbortSignal;
@@ -45,7 +47,11 @@ export async function testLive(
 
 const check = (run: BackupRun): Promise<CheckResult> =>
   checkReadOnly({ ...run, service: withoutBackupTask(run.service) });
-const refused = (evidence: string, unblock: string): TestResult => ({ result: "refused", evidence, unblock });
+const refused = (evidence: string, unblock: AdviceText): TestResult => ({
+  result: "refused",
+  evidence,
+  unblock,
+});
 
 const hasFullMargin = ({ state, conflicts, quorum, members }: Observation): boolean =>
   state === "held" && conflicts.length === 0 && quorum.margin >= 1 && quorum.healthy === quorum.voters &&
@@ -56,20 +62,26 @@ function obstacleOf(
   { seen, verdict }: CheckResult,
   earlier: readonly DrillCheck[],
 ): TestResult | undefined {
-  if (stop.aborted) return unproven("the drill was interrupted", "run the drill again");
+  if (stop.aborted) return unproven("the drill was interrupted", DRILL_AGAIN);
   if (!hasFullMargin(seen)) {
     return refused(
       `--live needs at least 3 voters, and all of them healthy. The cluster has ${quorumText(seen.quorum)}`,
-      `see \`quorate status ${seen.service}\``,
+      advise({ see: `quorate status ${seen.service}` }),
     );
   }
   // Require a steady cluster, because the rebuild would also make any pending changes.
   if (verdict.kind !== "steady") {
-    return refused("--live needs a cluster that matches its config", `see \`quorate plan ${seen.service}\``);
+    return refused(
+      "--live needs a cluster that matches its config",
+      advise({ see: `quorate plan ${seen.service}` }),
+    );
   }
   const verdictSoFar = verdictOf(earlier);
   return verdictSoFar === "failed" || verdictSoFar === "refused"
-    ? refused("--live does not continue after a test that has failed or was refused", "correct that first")
+    ? refused(
+      "--live does not continue after a test that has failed or was refused",
+      advise({ correct: "that first" }),
+    )
     : undefined;
 }
 
@@ -81,7 +93,7 @@ async function transfer(
   const member = seen.members.find((m) => m.leader);
   const node = target.nodes.find(({ name }) => name === member?.node);
   if (member === undefined || node === undefined) {
-    return unproven("no leader was seen", "run the drill again");
+    return unproven("no leader was seen", DRILL_AGAIN);
   }
   // Plan a task without a name, to get only the steps that precede any interruption of the member.
   const steps = service.steps(
@@ -98,7 +110,7 @@ async function transfer(
   return next === undefined || next.id === member.id
     ? failed(
       `no other member leads after the transfer from ${node.name}`,
-      `see \`quorate status ${service.name}\``,
+      advise({ see: `quorate status ${service.name}` }),
     )
     : passed(`leadership moved from ${node.name} to ${memberText(next)} (${timesIn(events)})`);
 }
@@ -106,7 +118,7 @@ async function transfer(
 async function rebuild(live: LiveRun, { service }: BackupRun, { seen }: CheckResult): Promise<TestResult> {
   const node = voters(seen).find((m) => !m.leader && m.node !== undefined)?.node;
   if (node === undefined) {
-    return unproven("no follower is on a node of the config", "add its host under `nodes:`");
+    return unproven("no follower is on a node of the config", advise({ listHost: "its host" }));
   }
   const events = await live.perform({ do: "rebuild", node });
   const trouble = troubleIn(events);
@@ -119,7 +131,7 @@ async function rebuild(live: LiveRun, { service }: BackupRun, { seen }: CheckRes
     ? passed(`${node} gave up its data, and is a healthy voter again (${timesIn(events)})`)
     : failed(
       `${node} is not a rebuilt, healthy voter: ${quorumText(after.quorum)}`,
-      `run \`quorate apply ${service.name}\``,
+      advise({ run: `quorate apply ${service.name}` }),
     );
 }
 
@@ -141,10 +153,11 @@ function troubleIn(events: readonly Happening[]): TestResult | undefined {
   const why = refusal?.evidence ?? failure?.output?.split("\n").at(-1) ?? end?.why ??
     "another run is working on the service";
   if (end?.outcome === "refused" || end?.outcome === "yielded") {
-    return refused(why, refusal?.unblock ?? "run the drill again");
+    return refused(why, refusal?.unblock ?? DRILL_AGAIN);
   }
   return failed(
     why,
-    refusal?.unblock ?? "`quorate apply` continues the change; `quorate journal` shows its steps",
+    refusal?.unblock ??
+      advise({ note: "`quorate apply` continues the change; `quorate journal` shows its steps" }),
   );
 }

@@ -6,6 +6,7 @@
 import { provisionReason } from "../../classify/provision.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import { nodeLocks } from "../../engine/node_locks.ts";
+import { advise, adviseAll } from "../../model/advise.ts";
 import { type DrillCheck, preflightSubject } from "../../model/drill.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation, stepContext, voters } from "../../model/observation.ts";
@@ -59,7 +60,7 @@ function judgeSpare(
   if (memberOn(seen, name) !== undefined) {
     return unproven(
       `${name} is in use as a member`,
-      `add another spare, or run \`quorate failback ${service}\``,
+      advise({ add: ["another host", "`spares:`"] }, "or", { run: `quorate failback ${service}` }),
     );
   }
   const masked = eachOf(nodeObjection(spare, facts, "start")).find(({ rule }) => rule === "masked");
@@ -67,19 +68,22 @@ function judgeSpare(
   const unreached = facts?.reached && !facts.notRoot ? undefined : nodeObjection(spare, facts);
   if (unreached !== undefined) return failed(unreached.evidence, unreached.unblock);
   if (policy.readOnly !== undefined) {
-    return unproven("policy.readOnly forbids any replacement", "remove policy.readOnly, or the spares");
+    return unproven(
+      "policy.readOnly forbids any replacement",
+      advise({ removeKey: "policy.readOnly or the spares" }),
+    );
   }
   if (readiness === undefined) {
     return unproven(
       "a spare is tested only while all members are healthy",
-      `see \`quorate status ${service}\``,
+      advise({ see: `quorate status ${service}` }),
     );
   }
   const whyProvision = provisionReason(inputOf(run, seen, { attempts: {} }, false), spare);
   if (whyProvision !== undefined) {
     return unproven(
       `${whyProvision}, and a drill does not run the provision command`,
-      `to test that command, put ${name} in the place of a member once`,
+      advise({ to: "test that command once", replaceMember: ["a member", name] }),
     );
   }
   // Include the members' results, because a replacement also needs rights and tools on the members.
@@ -90,14 +94,14 @@ function judgeSpare(
   if (problems.length > 0) {
     return (problems.every(({ result }) => result === "unknown") ? unproven : failed)(
       problems.map(({ evidence }) => evidence).join("; "),
-      problems.map(({ unblock }) => unblock).join("; "),
+      adviseAll(problems.map(({ unblock }) => unblock)),
     );
   }
   const replaced = results.flatMap(({ replaces }) => replaces ?? []);
   return replaced.length < voters(seen).length
     ? unproven(
       `the safety rules cannot judge every replacement by ${name} yet`,
-      `run \`quorate apply ${service}\` first`,
+      advise("first", { run: `quorate apply ${service}` }),
     )
     : passed(
       `the safety rules let ${name} replace any of ${
@@ -146,7 +150,7 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
     });
     return doubts.length === 0
       ? passed(tests.map(titleOf).join("; "))
-      : unproven(doubts.join("; "), `start the service once by hand on ${name}`);
+      : unproven(doubts.join("; "), advise({ start: "the service once by hand", on: name }));
   }
   const finding = findingOf(end);
   const omitted = steps.slice(0, steps.indexOf(last))
@@ -155,6 +159,6 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
     `${finding.evidence}. A drill leaves out the steps that a replacement runs first: ${
       omitted.map(titleOf).join("; ")
     }`,
-    `do that on ${name} in advance`,
+    advise({ give: [name, "the results of those steps in advance"] }),
   );
 }

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../../model/advice_text.ts";
+import { advise } from "../../model/advise.ts";
 import { cleanUp, type Stopped } from "../backup/take.ts";
 import type { View } from "../../engine/facts/view.ts";
 import { nodeLocksOnly } from "../../engine/lease.ts";
@@ -24,12 +26,14 @@ export interface DrillRun {
 export type TestResult = Pick<DrillCheck, "result" | "evidence" | "unblock">;
 
 export const passed = (evidence: string): TestResult => ({ result: "passed", evidence });
-export const failed = (evidence: string, unblock: string): TestResult => ({
+export const DRILL_AGAIN: AdviceText = advise({ again: "the drill" });
+
+export const failed = (evidence: string, unblock: AdviceText): TestResult => ({
   result: "failed",
   evidence,
   unblock,
 });
-export const unproven = (evidence: string, unblock: string): TestResult => ({
+export const unproven = (evidence: string, unblock: AdviceText): TestResult => ({
   result: "unproven",
   evidence,
   unblock,
@@ -109,20 +113,22 @@ export async function runHarmless(
  * Anything else leaves it unproven.
  */
 export function findingOf(end: Stopped): TestResult {
-  const again = "run the drill again";
   switch (end.kind) {
     case "failed": {
       const { output, what, on } = end.failure;
       const evidence = `${output?.split("\n").at(-1) ?? what} (on ${on})`;
-      return failed(evidence, "`quorate journal` shows the command that failed, and its output");
+      return failed(
+        evidence,
+        advise({ note: "`quorate journal` shows the command that failed, and its output" }),
+      );
     }
     case "refused":
       return (end.refusal.rule === "S12" ? failed : unproven)(end.refusal.evidence, end.refusal.unblock);
     case "yielded":
-      return unproven(`another run holds the lock (${end.holder})`, again);
+      return unproven(`another run holds the lock (${end.holder})`, DRILL_AGAIN);
     case "interrupted":
-      return unproven(end.why, again);
+      return unproven(end.why, DRILL_AGAIN);
     case "outdated":
-      return unproven("the members have changed", again);
+      return unproven("the members have changed", DRILL_AGAIN);
   }
 }

@@ -5,7 +5,9 @@
  * @module
  */
 import type { Outside } from "../../engine/outside.ts";
+import { advise } from "../../model/advise.ts";
 import type { Fleet, Reply, Session } from "../../model/fleet.ts";
+import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
 import { DOCUMENT_START, withEditedErrors } from "../../node/document.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { secretsIn } from "../../playbook/dsl/secret.ts";
@@ -92,7 +94,7 @@ const notSent = (reason: string): Reply => ({
   code: UNREADABLE,
   stdout: new Uint8Array(),
   stderr: new TextEncoder().encode(reason),
-  here: "provide that secret; the next run continues from the current state",
+  here: advise({ give: ["Quorate", "that secret"] }, FROM_CURRENT_STATE),
 });
 
 /**

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
+import type { AdviceText, IsStrict } from "../../model/advice_text.ts";
 import { advise } from "../../model/advise.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
 import type { SetupObstacle, SetupProblem, Wishes } from "../contract/adopt.ts";
@@ -29,12 +29,15 @@ export interface Running {
 }
 
 /** Creates the reasons why the service on this host cannot be adopted. */
-export const obstacleOn = (host: string) => (evidence: string, unblock: AdviceText): SetupObstacle => ({
-  kind: "stop",
-  host,
-  evidence,
-  unblock,
-});
+export const obstacleOn =
+  (host: string) =>
+  (evidence: string, unblock: AdviceText): IsStrict extends true ? SetupObstacle
+    : SetupProblem => ({
+      kind: "stop",
+      host,
+      evidence,
+      unblock,
+    });
 
 /** Merges problems that differ only in their host, and names the hosts in the evidence. */
 export function forCluster<Found extends SetupProblem>(problems: readonly Found[]): readonly Found[] {
@@ -44,11 +47,12 @@ export function forCluster<Found extends SetupProblem>(problems: readonly Found[
   );
   return [...groups.values()].flatMap((same) => {
     const nodes = [...new Set(same.flatMap(({ host }) => host ?? []))];
-    return same.slice(0, 1).map((problem) =>
-      nodes.length === 0
-        ? problem
-        : { ...problem, host: undefined, nodes, evidence: `${nodes.join(", ")}: ${problem.evidence}` }
-    );
+    return same.slice(0, 1).map((first) => {
+      if (nodes.length === 0) return first;
+      const problem = { ...first, nodes, evidence: `${nodes.join(", ")}: ${first.evidence}` };
+      Reflect.deleteProperty(problem, "host");
+      return problem;
+    });
   });
 }
 
@@ -125,7 +129,7 @@ export function findProcess(
       advise(
         { shell: `systemctl start --no-block ${stopped.unit}`, on: "a host that has its data" },
         "and",
-        { choose: "that host" },
+        { choose: "that host", with: "--from" },
         ".",
         { note: "it needs no quorum" },
       ),

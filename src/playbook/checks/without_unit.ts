@@ -110,7 +110,7 @@ function unprovenUnit(serviceName: string, { host, asks, pid }: Unitless): Setup
     kind: "stop",
     evidence:
       `systemd on ${host} does not answer, so it is unknown whether ${unit} exists only to run ${serviceName}`,
-    unblock: advise({ once: `\`systemctl show ${unit}\` answers on ${host}`, again: true }),
+    unblock: advise({ once: `\`systemctl show ${unit}\` answers on ${host}`, again: "this command" }),
   };
 }
 
@@ -152,7 +152,7 @@ export function withoutOwnUnit(
         }),
       ),
       advise({
-        note: "these are the units",
+        note: "the units follow",
         lines: members.flatMap((member) => instructionsFor(serviceName, member)),
       }),
     ], "\n"),

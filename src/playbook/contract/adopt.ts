@@ -47,7 +47,7 @@ export interface SetupFinding extends Problem {
   readonly kind: "stop" | "readOnly" | "note";
   readonly unblock: string;
   /** The host that `evidence` describes without naming it. Hosts with the same problem are reported together. */
-  readonly host?: string | undefined;
+  readonly host?: string;
   /**
    * This problem may be why members are down, or seem to be. So it is shown before those members, and other problems after
    * them.

@@ -89,7 +89,7 @@ function standardSteps<O>(
   const isFollower = must(
     not(leader(member(facts.member.id))),
     `${name} has become the leader`,
-    advise({ again: true }),
+    advise({ again: "the backup" }),
   );
   const testRestoreSteps = (): readonly Step<BackupStepId>[] => [
     step("follower", isFollower, { title: `check that ${name} is still a follower` }),

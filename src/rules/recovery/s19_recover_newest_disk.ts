@@ -15,7 +15,7 @@
  * @module
  */
 import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import { advise, adviseAll } from "../../model/advise.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import { adviceOf, distinct, type Refusal } from "../../model/refusal.ts";
@@ -224,7 +224,10 @@ function noData(
   ] as const;
   const [older] = replaced;
   if (older === undefined) {
-    const bringBack = advise({ bringBack: "a host", with: "its data" }, withoutData);
+    const bringBack = adviseAll([
+      advise({ bringBack: "a host", with: "its data" }),
+      ...withoutData ? [withoutData] : [],
+    ], ". ");
     return {
       rule: "S19",
       evidence: "no disk holds usable data of the service",

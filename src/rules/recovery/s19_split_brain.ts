@@ -205,10 +205,6 @@ const withGoneRemedy = (node: string, refusal: Refusal): Refusal => ({
 });
 
 /** Refuses because of an unreachable host, unless the operator has declared it gone and nothing shows that it is up. */
-const ifGone = (node: string): AdviceStep => ({
-  if: "it is gone for good with its disk",
-  addFlags: `--gone ${node}`,
-});
 
 function unreachableHost(
   node: string,
@@ -245,10 +241,10 @@ function unreachableHost(
       unblock: advise(
         {
           correct: `the name resolution or the firewall of ${witnesses.join(", ")}`,
-          soThat: `it connects to ${node}`,
+          soThat: `${node} can be reached from there`,
         },
         "or",
-        { if: "it is gone for good with its disk", unset: [node, "`nodes:`, `members:` and `spares:`"] },
+        { if: `${node} is gone for good with its disk`, unset: ["it", "`nodes:`, `members:` and `spares:`"] },
         "and",
         { again: true },
       ),
@@ -321,3 +317,8 @@ function unreadableHost(
 }
 
 const runs = (facts: NodeFacts): boolean => facts.process !== "no" && !hasFailed(facts);
+
+const ifGone = (node: string): AdviceStep => ({
+  if: "it is gone for good with its disk",
+  addFlags: `--gone ${node}`,
+});

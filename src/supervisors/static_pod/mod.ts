@@ -143,10 +143,11 @@ function howDisabled(manifest: string, isParked: boolean): NonNullable<UnitFacts
     : {
       what: `the manifest ${manifest} is missing`,
       now: advise(
+        { if: "kubeadm has reset the node", removeMember: "the node" },
+        "otherwise",
         { restore: "the manifest" },
         "or",
         { to: "keep the pod stopped", restore: `it as ${parked}` },
-        { if: "kubeadm has reset the node", removeMember: "it" },
       ),
     };
 }

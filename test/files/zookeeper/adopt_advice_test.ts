@@ -156,7 +156,7 @@ Deno.test("a server with a wrong or missing myid is given the id of its line, an
     const advice = said(...[1, 2, 3].map((id) => failed(id, myid && id + myid)));
     assert.deepEqual(
       [...advice.matchAll(
-        /^stop: (.*?): .*\nwrite (\d) into \/srv\/zk\/myid.*, and start ZooKeeper there\n/gm,
+        /^stop: (.*?): .*\nwrite (\d) into \/srv\/zk\/myid.*\. Then start ZooKeeper there\n/gm,
       )]
         .map(([, name, id]) => `${name} ${id}`),
       ["n1 1", "n2 2", "n3 3"],

@@ -513,7 +513,7 @@ Deno.test("if a join and a wiped member's repair block each other, the advice is
   assert.equal(forbidsChange(wiped, repair)?.reason?.kind, "joinUnderWay");
   assert.equal(
     unblock(wiped),
-    "remove n4 from `members:`. Once Quorate has repaired n1, add it to `members:`",
+    "remove n4 from `members:`. Once Quorate has repaired n1, add n4 to `members:`",
   );
   assert.equal(why({ case: "remove", member: joins, node: node("n4") }, wiped), undefined);
   assert.equal(unblock(down("present")), "first repair n1");

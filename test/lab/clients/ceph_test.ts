@@ -50,7 +50,7 @@ Deno.test("OSDs keep their objects through the replacement of all monitors and a
   const recovery = await operator.follows("recover");
   await site.mustBe(...LAST);
   operator.mustSay(await operator.types("status --check", 3), /ceph-osd@0.service on n1 has failed/);
-  await lab.must("n1", found(unwrapped(recovery), /on n1, run `([^`]+)`/));
+  await lab.must("n1", found(unwrapped(recovery), /run `([^`]+)` on n1/));
   await operator.writes("recovered");
   await operator.restartsAndReads("restarted-again");
 });

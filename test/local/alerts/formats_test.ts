@@ -62,7 +62,7 @@ Deno.test("a recovery ends the incident, and what is still wrong starts another"
   assert.deepEqual(got.map((one) => one.kind), ["quorumLost", "recovery", "refusal", "quorumLost"]);
   assert.match(
     got[1]?.text ?? "",
-    /^metadata: serving, .* The cluster serves again after recover n1\. .* n3 is down\. Next: Keep n3 off, and replace it /,
+    /^metadata: serving, .* The cluster serves again after recover n1\. .* n3 is down\. Next: Keep n3 powered off, and replace it /,
   );
 });
 
@@ -205,7 +205,7 @@ Deno.test("the alert for a failed afterJoin step names the hook and its error, a
   const [{ text = "" } = {}] = await posted({}, w.events);
   assert.match(
     text,
-    /The hook afterJoin for n4 failed.*Read-only file system\..* repeat the hook.*Completed: add n4/,
+    /The hook afterJoin for n4 failed.*Read-only file system\..* repeats the hook.*Completed: add n4/,
   );
   await ends(w, "steady");
 });

@@ -41,7 +41,7 @@ Deno.test("the last line gives the situation, the margin, the command and the ru
 Deno.test("a recovery that has worked ends as a success, even if a dead host remains in the config", () => {
   assert.match(
     lastLine(recovered),
-    /^✓ metadata: the cluster serves again\. .* Next: n3 is down\. Keep n3 off, and replace it /,
+    /^✓ metadata: the cluster serves again\. .* Next: n3 is down\. Keep n3 powered off, and replace it /,
   );
 });
 

@@ -149,8 +149,10 @@ Deno.test("assess() advises no restart of the last two voters, although they are
     input(three, recount({ ...cluster(three, THREE, { members }), blocked })),
   );
   assert.match(ways[0]?.instruction ?? "", /^do not restart n2 or n1 .*`quorate explain n2`/);
-  assert.doesNotMatch(ways.map(({ text }) => text).join(), /let n[12] advertise/);
-  for (const { unblock = "" } of warnings) assert.doesNotMatch(unblock, /^let n[12] advertise/);
+  assert.doesNotMatch(ways.map(({ text }) => text).join(), /as the advertised address of n[12]/);
+  for (const { unblock = "" } of warnings) {
+    assert.doesNotMatch(unblock, /^set \S+ as the advertised address of n[12]/);
+  }
 });
 
 const lost = input(three, cluster(three, THREE, { state: "lost" }));

@@ -76,7 +76,7 @@ Deno.test("a healthy voter is to be powered off only if it has no broker, and it
       assert.fail();
   };
   assert.match(adviceWith({}), /Alternatively, power off n3/);
-  assert.match(adviceWith({}, { n4: "44" }), /remove n4 from `options.ids`, and power off n3/);
+  assert.match(adviceWith({}, { n4: "44" }), /Alternatively, remove n4 from `options.ids`, and power off n3/);
   assert.doesNotMatch(
     adviceWith({ n3: { settings: { "process.roles": "broker,controller" } } }),
     /power off/,

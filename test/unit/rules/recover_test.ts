@@ -116,7 +116,7 @@ Deno.test("a lost host that cannot be tested is removed from the config, unless 
   const n1 = { ...at(2n, 9n), answering: ["n3"], untested: ["n3"] };
   assert.match(
     evidence({ logs: { n1 } }),
-    /n1 cannot test whether .* remove n3 from `nodes:`, `members:` and `spares:`/,
+    /n1 cannot test whether .* n3 is gone .* remove it from `nodes:`, `members:` and `spares:`/,
   );
   assert.equal(text({ on: target("n1 n2", "n1 n2 n4") }), "disk n1 fences ");
   const logs = { n1, n4: { ...bare, answering: ["n3"] } };

@@ -66,7 +66,7 @@ export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Fa
     ].join("; "),
     unblock: otherwise === undefined ? advice : advise(
       otherwise,
-      "or",
+      "alternatively",
       { correct: "it in the member list", on: listOf(misdirected, ({ from }) => from) },
       "and",
       { restart: "there" },

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { PROCEDURES } from "../../src/model/advice_steps.ts";
-import { withStepTexts } from "./advice_steps.ts";
+import { stepsIn, withStepTexts } from "./advice_steps.ts";
 import { sourceFiles } from "./source_files.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
@@ -19,7 +19,8 @@ function commandsIn(line: string): readonly string[] {
 
 const DESTRUCTIVE_COMMAND = new RegExp(
   [
-    /(^|[\s;&|])(rm|rmdir|mv|cp|dd|shred|truncate|mkfs\S*|wipefs) /,
+    /(^|[\s;&|/'`])(rm|rmdir|mv|cp|scp|rsync|dd|shred|truncate|mkfs\S*|wipefs|tar -?x\w*) /,
+    /rm-cluster|pveceph purge|\b(etcd)?ctl\}?( --\S+)* del\b/,
     /\s>[^&=]|\s--?delete\b/,
     /kubeadm reset|--cluster-reset|--force-new-cluster|snapshot restore|ctl (compact|del)\b/,
     /zkCleanup|deleteall|kafka-storage\S* format|--mkfs|--inject-monmap|update-mon-db|monstore-tool.* rebuild/,
@@ -41,7 +42,9 @@ const HARMLESS: readonly (readonly [RegExp, reason: string])[] = [
   [/^rm \$\{quote\(`\$\{binary\}\.quorate-failed`/, "Quorate's mark of a failed upgrade"],
   [/^rm \$\{mark\}$/, "the same mark, in a sentence"],
   [/^rm \$\{REBOOT_MARK\}$/, "Quorate's mark of a planned reboot"],
-  [/^rm \$\{files\.join\(" "\)\} && systemctl daemon-reload/, "Quorate's own drop-in"],
+  [/^remove --force-new-cluster from/, "removes the harmful flag"],
+  [/^cp -p \$\{pem\} \$\{der\} && openssl crl /, "converts a revocation list"],
+  [/^rm \$\{files\.join\(\\?" \\?"\)\} && systemctl daemon-reload/, "Quorate's own drop-in"],
   [/ inspect --format .* >\/etc\/\$\{name\}\.env\)$/, "saves a container's variables for its new unit"],
   [/^mv \$\{parked\} \$\{manifest\}$/, "starts a static pod"],
   [/^key=.* >\S+keyring$/, "the monitor's key, which is fetched from the cluster"],
@@ -58,18 +61,25 @@ const withoutTitles = (source: string): string => source.replace(/\btitle:\s+.*|
 /** Scripts run the command of a remedy, and a shell function's advice has no backticks. */
 function bareCommandsIn(line: string, hasRemedies: boolean): readonly string[] {
   const ofRemedy = hasRemedies ? /\bcommand(:| =) (sh)?["`](.*)/.exec(line)?.[3] : undefined;
-  const ofShell = /\bquorate_refuse "[^"]*" "([^"]*)"/.exec(line)?.[1];
+  const ofShell = /\bquorate_refuse "(?:[^"\\]|\\.)*" "((?:[^"\\]|\\.)*)"/.exec(line)?.[1];
   return [ofRemedy, ofShell].filter((command) => command !== undefined);
 }
 
 function destructiveIn(source: string): readonly string[] {
   const hasRemedies = /do: "run",\s+node\b/.test(source);
-  return withoutTitles(withStepTexts(source)).split("\n").filter((line) => {
-    const advised = [...commandsIn(line), ...bareCommandsIn(line, hasRemedies)].filter((command) =>
-      !HARMLESS.some(([harmless]) => harmless.test(command))
-    );
-    return DESTRUCTIVE_INSTRUCTION.test(line) || advised.some((command) => DESTRUCTIVE_COMMAND.test(command));
-  }).map((line) => line.trim());
+  const isDestructive = (command: string) =>
+    DESTRUCTIVE_COMMAND.test(command) && !HARMLESS.some(([harmless]) => harmless.test(command));
+  const lines = withoutTitles(withStepTexts(source)).replaceAll(/\s*\\\n\s*/g, " ").split("\n").filter((
+    line,
+  ) =>
+    DESTRUCTIVE_INSTRUCTION.test(line) ||
+    [...commandsIn(line), ...bareCommandsIn(line, hasRemedies)].some(isDestructive)
+  );
+  // A step may also name a command without backticks.
+  const steps = stepsIn(source).map(({ text }) => text).filter((text) =>
+    isDestructive(text.replaceAll(/`.*?`/g, ""))
+  );
+  return [...lines.map((line) => line.trim()), ...steps];
 }
 
 Deno.test("the check of advice rejects each kind of destructive step, and accepts a procedure", () => {
@@ -89,6 +99,13 @@ Deno.test("the check of advice rejects each kind of destructive step, and accept
       'advise({ shell: "kubeadm reset", on: node })',
       "advise({ shell: `rm -rf ${dataDir}` })",
       'advise({ unset: ["its data", node] })',
+      'const WIPE = "kubeadm reset -f"; advise({ shell: WIPE })',
+      'advise({ repair: node, with: "kubeadm reset" })',
+      'advise({ start: "etcd", with: "--force-new-cluster" })',
+      'advise({ ...where, shell: "/bin/rm -r /data" })',
+      'advise({ do: other, lines: ["etcdctl --endpoints=n1 del --prefix /"] })',
+      'inShell("deleteall /quorate")',
+      'quorate_refuse "$dir is full" \\\n\t"run rm -rf $dir"',
       'advise({ stop: "etcd", lines: ["rm -r /var/lib/etcd"] })',
       '"stop the service, and move all its data aside"',
       '"inspect it. Otherwise delete the file `latch` on all nodes"',
@@ -103,6 +120,27 @@ Deno.test("no advice has a step that deletes, resets, moves or overwrites data",
     destructiveIn(Deno.readTextFileSync(ROOT + file)).map((line) => `${file}: ${line}`)
   );
   assert.deepEqual(found, []);
+});
+
+/** The commands of steps that are made elsewhere, so that the search cannot see them. A reviewer has to read each. */
+const COMPUTED = [
+  "plugins/etcd/check/alarms.ts: ctl", // Defines a shell function for etcdctl.
+  'plugins/etcd/check/alarms.ts: onEachMember("ctl endpoint hashkv")',
+  "plugins/etcd/upgrade/cancel.ts: cancel.command", // Cancels a downgrade.
+  "plugins/etcd/upgrade/refusals.ts: cancel.command",
+  "plugins/zookeeper/manual_advice.ts: command", // The callers of `inShell` are searched.
+  "src/playbook/checks/without_unit.ts: members.flatMap((member) => instructionsFor(serviceName, member))",
+  "src/rules/clients/reports.ts: command", // Restarts a client.
+];
+
+Deno.test("no further step takes its command from elsewhere", () => {
+  const computed = sourceFiles(/\.ts$/).flatMap((file) =>
+    stepsIn(Deno.readTextFileSync(ROOT + file))
+      .flatMap(({ step }) => [step.shell ?? [], step.lines ?? []].flat())
+      .flatMap((command) => /^`?\$\{((?:(?!\$\{).)*)\}`?$/.exec(command)?.[1] ?? [])
+      .map((expression) => `${file}: ${expression}`)
+  );
+  assert.deepEqual([...new Set(computed)].sort(), COMPUTED);
 });
 
 Deno.test("each procedure is in the manual, and begins with its condition", () => {

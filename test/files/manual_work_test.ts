@@ -9,7 +9,7 @@ import { files } from "./imports.ts";
  */
 const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = {
   "changes a member list": [
-    /same list|(change|add|remove)s? (the|that|this) (members?|list|monitor|server|voter|controller)\b[^.;]* by hand/i,
+    /same list|(change|add|remove)s? (the|that|this) (members?|list|monitor|server|voter|controller)\b[^.;]* by hand|(list|members)[^.;]* to be (changed|finished) by hand/i,
     /CHANGING_MEMBERS|do not give|short outage|one server at a time|follow the same leader/,
   ],
   "restarts a working member": [

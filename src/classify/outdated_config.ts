@@ -67,11 +67,11 @@ export function configUpdateText(replacement: ReplacedMembers): AdviceText {
     { listHost: present },
     "and",
     { replaceMember: [removed, "it"] },
-    { unless: `${removed} is meant to return`, unset: [removed, "`nodes:` too"] },
-    {
-      if: "it is, and both are under `nodes:`",
-      note: `no healthy voter leaves before ${removed} has joined`,
-    },
+    { if: `${removed} is meant to return`, check: "that both are under `nodes:`" },
+    ":",
+    { note: `no healthy voter leaves before ${removed} has joined` },
+    "otherwise",
+    { check: `that ${removed} is no longer there` },
   );
 }
 

@@ -30,7 +30,7 @@ export type Procedure = typeof PROCEDURES[number];
 const COMMANDS = {
   run: (command: QuorateCommand) => `run ${quoted(command)}`,
   see: (command: QuorateCommand) => `see ${quoted(command)}`,
-  again: (name: true | "this command" | "init" | "apply" | "the drill" | "the backup") =>
+  again: (name: true | "this command" | `init${string}` | "apply" | "the drill" | "the backup") =>
     `run ${name === true ? "the command" : name} again`,
   addFlags: (flags: `--${string}`) => `add ${flags}`,
   omitFlags: (flags: `--${string}`) => `leave out ${flags}`,

@@ -4,6 +4,8 @@
  *
  * @module
  */
+import type { AdviceText } from "../model/advice_text.ts";
+import { advise } from "../model/advise.ts";
 import type { Reply } from "../model/fleet.ts";
 import type { DataFacts, HostNode, Latch, NodeFacts, Notice, ServiceView, UnitFacts } from "../model/node.ts";
 import { notTri, type Tri } from "../model/tri.ts";
@@ -40,7 +42,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const document = readDocument(stdout);
   const answers = document?.services.get(service.name);
   if (document === undefined || answers === undefined) {
-    const unblock = "check what the login shell on the node prints, and try again";
+    const unblock = advise({ check: "what the login shell on the node prints" }, "and", { again: true });
     return { ...unknownFacts(node, "the check came back incomplete", unblock), heard: true };
   }
   const changedSinceExit = answers["changed-since-exit"]?.out.trim();
@@ -224,10 +226,10 @@ export const timeoutText = (timeoutMs: number): string =>
 
 /** The facts of a node whose check returned no document. Everything about it is unknown (S4, S24). */
 export function unreached(node: HostNode, reply: Reply, timeoutMs = checkTimeoutMs): NodeFacts {
-  const again = "check the node's load and disks; the next run tries again";
+  const again = advise({ check: "the node's load and disks" }, { note: "the next run tries again" });
   switch (reply.kind) {
     case "unreachable":
-      return { ...unknownFacts(node, "", ""), trouble: reply.trouble };
+      return { ...unknownFacts(node, "", again), trouble: reply.trouble };
     case "timedOut":
       return { ...unknownFacts(node, timeoutText(timeoutMs), again), heard: true };
     case "lost":
@@ -249,7 +251,7 @@ export function unreached(node: HostNode, reply: Reply, timeoutMs = checkTimeout
   }
 }
 
-const unknownFacts = (node: HostNode, detail: string, unblock: string): NodeFacts => ({
+const unknownFacts = (node: HostNode, detail: string, unblock: AdviceText): NodeFacts => ({
   node: node.name,
   reached: false,
   trouble: { code: "unreachable", detail, unblock },

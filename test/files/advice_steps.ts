@@ -51,7 +51,7 @@ function valueOf(node: ts.Node): string | readonly unknown[] {
   if (ts.isStringLiteralLike(node)) return node.text;
   if (ts.isArrayLiteralExpression(node)) return node.elements.map(argumentOf);
   if (ts.isTemplateExpression(node)) {
-    const spans = node.templateSpans.map(({ expression, literal }) => valueOf(expression) + literal.text);
+    const spans = node.templateSpans.map(({ expression, literal }) => argumentOf(expression) + literal.text);
     return node.head.text + spans.join("");
   }
   if (ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.PlusToken) {

@@ -20,7 +20,7 @@ function commandsIn(line: string): readonly string[] {
 const DESTRUCTIVE_COMMAND = new RegExp(
   [
     /(^|[\s;&|/'`])(rm|rmdir|mv|cp|scp|rsync|dd|shred|truncate|mkfs\S*|wipefs|tar -?x\w*) /,
-    /rm-cluster|pveceph purge|\b(etcd)?ctl\}?( --\S+)* del\b/,
+    /--election-type unclean|\bformat (-t|--cluster-id)|rm-cluster|pveceph purge|\b(etcd)?ctl\}?( --\S+)* del\b/,
     /\s>[^&=]|\s--?delete\b/,
     /kubeadm reset|--cluster-reset|--force-new-cluster|snapshot restore|ctl (compact|del)\b/,
     /zkCleanup|deleteall|kafka-storage\S* format|--mkfs|--inject-monmap|update-mon-db|monstore-tool.* rebuild/,
@@ -41,7 +41,7 @@ const DESTRUCTIVE_INSTRUCTION = new RegExp(
 const HARMLESS: readonly (readonly [RegExp, reason: string])[] = [
   [/^rm \$\{quote\(`\$\{binary\}\.quorate-failed`/, "Quorate's mark of a failed upgrade"],
   [/^rm \$\{mark\}$/, "the same mark, in a sentence"],
-  [/^rm \$\{REBOOT_MARK\}$/, "Quorate's mark of a planned reboot"],
+  [/^rm \/run\/quorate\/rebooting$/, "Quorate's mark of a planned reboot"],
   [/^remove --force-new-cluster from/, "removes the harmful flag"],
   [/^cp -p \$\{pem\} \$\{der\} && openssl crl /, "converts a revocation list"],
   [/^rm \$\{files\.join\(\\?" \\?"\)\} && systemctl daemon-reload/, "Quorate's own drop-in"],
@@ -105,6 +105,8 @@ Deno.test("the check of advice rejects each kind of destructive step, and accept
       'advise({ ...where, shell: "/bin/rm -r /data" })',
       'advise({ do: other, lines: ["etcdctl --endpoints=n1 del --prefix /"] })',
       'inShell("deleteall /quorate")',
+      "const wipe = `rm -rf ${dir}`;\nadvise({ shell: `systemctl stop ${unit} && ${wipe}` })",
+      'advise({ shell: `${tool("storage")} format -t x` })',
       'quorate_refuse "$dir is full" \\\n\t"run rm -rf $dir"',
       'advise({ stop: "etcd", lines: ["rm -r /var/lib/etcd"] })',
       '"stop the service, and move all its data aside"',
@@ -124,20 +126,40 @@ Deno.test("no advice has a step that deletes, resets, moves or overwrites data",
 
 /** The commands of steps that are made elsewhere, so that the search cannot see them. A reviewer has to read each. */
 const COMPUTED = [
+  "plugins/ceph-mon/adopt/discovery.ts: keyCommand", // Fetches the monitor's key.
+  "plugins/ceph-mon/check/access.ts: keyCommand",
+  "plugins/ceph-mon/check/probing.ts: keyCommand",
+  "plugins/ceph-mon/settings/cephx.ts: keyCommand",
+  "plugins/etcd/adopt/obstacles.ts: etcdctlIn", // Only the name of a program.
   "plugins/etcd/check/alarms.ts: ctl", // Defines a shell function for etcdctl.
-  'plugins/etcd/check/alarms.ts: onEachMember("ctl endpoint hashkv")',
+  "plugins/etcd/check/alarms.ts: onEachMember", // Compares hashes.
   "plugins/etcd/upgrade/cancel.ts: cancel.command", // Cancels a downgrade.
   "plugins/etcd/upgrade/refusals.ts: cancel.command",
+  "plugins/kafka-kraft/broker/replica_check.ts: tool", // Only the name of a program.
+  "plugins/kafka-kraft/static/refusals.ts: tool",
+  "plugins/zookeeper/adopt/unsupported.ts: settings.initLimit", // Chooses two settings.
   "plugins/zookeeper/manual_advice.ts: command", // The callers of `inShell` are searched.
-  "src/playbook/checks/without_unit.ts: members.flatMap((member) => instructionsFor(serviceName, member))",
+  "src/classify/data_fault.ts: systemctl", // Acts on a unit.
+  "src/classify/maintenance.ts: end", // Ends a maintenance.
+  "src/features/diagnosis/requirements/handshakes.ts: service.shell", // Not a step.
+  "src/playbook/checks/without_unit.ts: members.flatMap", // Starts a member under a unit.
   "src/rules/clients/reports.ts: command", // Restarts a client.
+  "src/rules/node_fit.ts: enable", // Acts on a unit.
+  "src/rules/node_fit.ts: systemctl",
+  "src/rules/recovery/s19_recover_not_needed.ts: commandText", // A Quorate command.
+  "src/rules/s24_unknown_quorum.ts: restart", // Acts on a unit.
+  "src/rules/s27_diverged.ts: disable",
+  "src/rules/s27_stored_histories.ts: disable",
+  "src/supervisors/container/adoption.ts: cli", // Only the name of a program.
 ];
 
 Deno.test("no further step takes its command from elsewhere", () => {
   const computed = sourceFiles(/\.ts$/).flatMap((file) =>
     stepsIn(Deno.readTextFileSync(ROOT + file))
-      .flatMap(({ step }) => [step.shell ?? [], step.lines ?? []].flat())
-      .flatMap((command) => /^`?\$\{((?:(?!\$\{).)*)\}`?$/.exec(command)?.[1] ?? [])
+      .flatMap(({ step }) => [step.shell ?? [], step.with ?? [], step.lines ?? []].flat())
+      .flatMap((command) =>
+        [...command.matchAll(/(?:^[`(]?|(?:&&|[;|]|sudo) )\$\{([\w.]+)/g)].map(([, name]) => name)
+      )
       .map((expression) => `${file}: ${expression}`)
   );
   assert.deepEqual([...new Set(computed)].sort(), COMPUTED);

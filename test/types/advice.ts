@@ -6,12 +6,14 @@ import type { Action, Obstacle } from "../../src/classify/advice/candidate.ts";
 import type { Compiled } from "../../src/model/advice_text.ts";
 import { advise } from "../../src/model/advise.ts";
 import { decide } from "../../src/model/decision.ts";
+import type { Failure } from "../../src/model/event.ts";
 import type { ManualEffect } from "../../src/model/manual_work.ts";
 import type { Notice } from "../../src/model/notice.ts";
 import type { FailedTest } from "../../src/model/problem.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import type { ServiceView, WriteFault } from "../../src/model/service_view.ts";
 import type { SetupProblem } from "../../src/playbook/contract/adopt.ts";
+import type { Judgement } from "../../src/playbook/contract/capabilities/inspection.ts";
 import type { must } from "../../src/playbook/dsl/step.ts";
 
 const sentence = "reinstall the host";
@@ -71,8 +73,10 @@ export const sentences: readonly [
   Rejected<Sentence, NonNullable<Notice["alarm"]>["unblock"]>,
   Rejected<Sentence, ServiceView["toQuery"]>,
   Rejected<Sentence, WriteFault["fix"]>,
+  Rejected<Sentence, Failure["next"]>,
+  Rejected<{ is: "refused"; evidence: string; unblock: Sentence }, Judgement>,
   Rejected<{ kind: "stop"; evidence: string; unblock: Sentence }, SetupProblem>,
-] = [true, true, true, true, true, true, true, true, true, true, true, true, true];
+] = [true, true, true, true, true, true, true, true, true, true, true, true, true, true, true];
 
 export const refusalsWithoutData: readonly [
   Rejected<typeof finding, Refusal>,

@@ -158,9 +158,11 @@ function obstacleToRepair(
     return problemOnHost(
       `the monitor's data is in ${actualDataDir}, but Quorate expects it in ${dataDir}`,
       advise(
-        { if: `${dataDir} exists`, procedure: ["move-file-aside", "for it"] },
-        "then",
-        { shell: `ln -sT ${quote(actualDataDir)} ${dataDir}`, on: "that host" },
+        {
+          if: `${dataDir} exists, and holds no store that you need`,
+          procedure: ["move-file-aside", "for it"],
+        },
+        { once: "that path is free", shell: `ln -sT ${quote(actualDataDir)} ${dataDir}`, on: "that host" },
         ".",
         { note: "the monitor needs no restart" },
       ),

@@ -29,7 +29,11 @@ export function unverifiedRecovery(change: Change, seen: Observation): Refusal |
       "alternatively",
       { to: "start from a snapshot", run: `quorate restore ${seen.service}` },
       "or",
-      { to: "recover by hand", manual: ["restore-by-hand.md", "Restore etcd without Quorate"] },
+      {
+        to: "start from a disk by hand",
+        manual: ["restore-by-hand.md", "Restore etcd without Quorate"],
+        which: "loses the writes that are only in the log",
+      },
     ),
     reason: { kind: "unsupported", what: "recoverUnverified", node: name },
     remedies: [{ do: "quorate", args: ["restore", seen.service] }],

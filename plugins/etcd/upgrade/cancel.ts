@@ -131,10 +131,18 @@ export function cancelForbids(
     rule: "S22",
     evidence: `the cluster is being downgraded to etcd ${to}, and no member can join meanwhile${danger}`,
     unblock: advise(
-      {
-        to: "finish the downgrade",
-        set: `\`version:\` to "${to}", and \`downgrade: true\` under policy.upgrade`,
-      },
+      // etcd reports the target as X.Y.0, but `version:` would take that for an exact patch release.
+      bound.version === undefined
+        ? {
+          to: "finish the downgrade",
+          set: `\`version:\` to "${
+            to.split(".", 2).join(".")
+          }", and \`downgrade: true\` under policy.upgrade`,
+        }
+        : {
+          to: "finish the downgrade",
+          check: "that `version:` asks for it, and what `quorate plan` still needs",
+        },
       "or",
       { to: "cancel it", do: advise(reinstall, "and", { shell: cancel.command, on: cancel.node }) },
     ),

@@ -6,7 +6,16 @@
  * @module
  */
 import * as q from "quorate";
-import { type Asked, type Command, type HostNode, type Judgement, type Observation, sh } from "quorate";
+import {
+  type AdviceText,
+  advise,
+  type Asked,
+  type Command,
+  type HostNode,
+  type Judgement,
+  type Observation,
+  sh,
+} from "quorate";
 import { detailsOf } from "../details.ts";
 import { toolIn, type Tools } from "../tools.ts";
 import { type Metadata, metadataIn, minimumsIn } from "../wire/partitions.ts";
@@ -149,13 +158,14 @@ function afterMinimums(question: Question, { brokers, partitions }: Metadata, ou
 }
 
 const MAX_NAMED_PARTITIONS = 8;
-const refused = (evidence: string, unblock: string): Judgement => ({ is: "refused", evidence, unblock });
+const refused = (evidence: string, unblock: AdviceText): Judgement => ({ is: "refused", evidence, unblock });
 
 function judgementOf({ kind, partitions }: PartitionFinding, question: Question): Judgement {
   const { node, attempt, addresses, error } = question;
   const more = partitions.length - MAX_NAMED_PARTITIONS;
   const names = partitions.slice(0, MAX_NAMED_PARTITIONS).join(", ") + (more > 0 ? ` and ${more} more` : "");
   const tool = (name: string): string => toolIn(question.tools, name);
+  const addReplicas = advise({ add: ["replicas", "them"], with: tool("reassign-partitions") });
   switch (kind) {
     case "lost":
       return { is: "passed", warning: `${node} had the only replica of ${names}; those records are lost` };
@@ -166,30 +176,41 @@ function judgementOf({ kind, partitions }: PartitionFinding, question: Question)
     case "onlyReplica":
       return refused(
         `stopping ${node} would take ${names} offline: there is no other replica`,
-        `add replicas with ${
-          tool("reassign-partitions")
-        }, or accept the outage and stop Kafka on ${node} yourself, but only while \`quorate status\` says that the cluster tolerates a failure`,
+        advise(
+          addReplicas,
+          "alternatively",
+          {
+            onlyIf: "you accept the outage, and `quorate status` says that the cluster tolerates a failure",
+            stop: `Kafka on ${node} yourself`,
+          },
+        ),
       );
     case "everyReplicaRequired":
       return refused(
         `stopping ${node} would take ${names} below min.insync.replicas, which requires every replica`,
-        `add replicas with ${tool("reassign-partitions")}, or lower min.insync.replicas with ${
-          tool("configs")
-        }`,
+        advise(addReplicas, "or", { lower: "min.insync.replicas", with: tool("configs") }),
       );
     case "othersDown":
       return refused(
         `stopping ${node} would take ${names} offline or below min.insync.replicas, because other replicas are down`,
-        `start their brokers, or reassign them; ${
-          tool("topics")
-        } --describe --under-replicated-partitions lists them`,
+        advise(
+          { start: "their brokers" },
+          "or",
+          { give: ["those replicas", "other brokers"] },
+          { note: `\`${tool("topics")} --describe --under-replicated-partitions\` lists them` },
+        ),
       );
     case "noOtherLeader":
       return refused(
         `${node} has lost ${names}, and no other in-sync replica leads; an empty leader would erase the other replicas`,
-        `start the other brokers. If no leader is elected, run ${
-          tool("leader-election")
-        } --election-type unclean, which may lose the newest records`,
+        advise(
+          { start: "the other brokers" },
+          {
+            if: "no leader is elected",
+            manual: ["kafka-kraft.md", "An unclean election"],
+            which: "may lose the newest records",
+          },
+        ),
       );
     case "unknown": {
       const pause = RETRY_PAUSES_S[attempt];
@@ -198,7 +219,7 @@ function judgementOf({ kind, partitions }: PartitionFinding, question: Question)
       const why = error ?? `the brokers at ${addresses.join(" ")} did not describe ${names}`;
       return refused(
         `the partitions of ${node} are unknown: ${why}`,
-        "check that the brokers answer and allow Describe and DescribeConfigs on all topics",
+        advise({ check: "that the brokers answer and allow Describe and DescribeConfigs on all topics" }),
       );
     }
   }

@@ -47,7 +47,7 @@ export const adoptZooKeeper: Adopt = adoptWith({
   // Quorate changes nothing until the ensemble has a name, and for that all voters must serve (ensemble_name.ts).
   rejoin: advise(
     ".",
-    { if: "the list of the others lacks such a server", again: "init", with: "no --from for its host" },
+    { if: "the list of the others lacks such a server", again: "init without its host" },
     "andThen",
     { addMember: "that node" },
     "otherwise",

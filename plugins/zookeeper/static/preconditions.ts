@@ -108,7 +108,6 @@ export function unreadyServers(
 }
 
 /** Each remaining server must be reachable for the new list, and must report the list that it uses. */
-
 function listUnread(
   options: ZooKeeperOptions,
   change: Membership,

@@ -159,6 +159,6 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
     `${finding.evidence}. A drill leaves out the steps that a replacement runs first: ${
       omitted.map(titleOf).join("; ")
     }`,
-    advise({ give: [name, "the results of those steps in advance"] }),
+    advise({ install: "what those steps provide", on: `${name} in advance` }),
   );
 }

@@ -108,7 +108,7 @@ function protectSharedNodes(shared: readonly HostNode[], steps: readonly Step[])
   }
   const why = `${victim.name} would have to be fenced, but its process also does other work`;
   const advice = advise(
-    { give: ["that other work", "another host"] },
+    { use: "another host for that work" },
     "or",
     { replaceMember: [victim.name, "another node"] },
   );

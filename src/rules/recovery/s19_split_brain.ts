@@ -205,7 +205,6 @@ const withGoneRemedy = (node: string, refusal: Refusal): Refusal => ({
 });
 
 /** Refuses because of an unreachable host, unless the operator has declared it gone and nothing shows that it is up. */
-
 function unreachableHost(
   node: string,
   facts: NodeFacts | undefined,

@@ -83,7 +83,7 @@ export async function changeByHand(zk: ZooKeeper, host: Host, mayLose: () => boo
 export function finishingOfList(zk: ZooKeeper, advice: string): ManualTask | undefined {
   const { world } = zk;
   const [stopped, restarted] =
-    /Stop and disable ZooKeeper on (.+?)\. On (.+?), leave exactly these voters/.exec(advice)
+    /Stop and disable ZooKeeper on (.+?)\. On (.+?), set exactly these voters/.exec(advice)
       ?.slice(1).map((names) => names.split(", ").map((name) => world.host(name))) ?? [];
   const lines = advice.match(/server\.\d+=[^`]+/g);
   if (stopped === undefined || restarted === undefined || lines === null) return undefined;

@@ -12,6 +12,8 @@ import { type Observation, stepContext } from "../../../src/model/observation.ts
 import { explainCase } from "../../../src/plan/explain.ts";
 import { withImpacts } from "../../../src/report/impact.ts";
 import { withRestartPreflights } from "../../../src/plan/restart_preflight.ts";
+import type { ZooKeeper } from "../../../src/sim/zookeeper/model.ts";
+import { finishingOfList } from "../../../src/sim/zookeeper/operator.ts";
 import { view } from "../core_samples.ts";
 import { nodes } from "./options.ts";
 import {
@@ -148,6 +150,8 @@ Deno.test("a refused rebuild advises finishing the list by hand only if each vot
     refusal({ case: "rebuild", member, node: node("n3") }, observation)?.unblock ??
       assert.fail("not refused");
   assert.match(advice(seen), /Stop and disable ZooKeeper on n3\. On n1, n2, set exactly these voters/);
+  const simulated = { world: { host: (name: string) => ({ name }) } } as unknown as ZooKeeper;
+  assert.ok(finishingOfList(simulated, advice(seen)), "the simulator's operator understands the advice");
   assert.doesNotMatch(advice(withNode(seen, "n2", { reached: false })), /set exactly these voters/);
   assert.match(advice(withNode(seen, "n2", { reached: false })), /list of servers on n2 must be known/);
   assert.doesNotMatch(advice(withoutConf(seen)), /set exactly these voters/);

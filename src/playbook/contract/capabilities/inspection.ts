@@ -1,3 +1,4 @@
+import type { AdviceText } from "../../../model/advice_text.ts";
 import type { Fingerprint, HostNode, NodeFacts, Notice, RecordedMember } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { ElectionTraits } from "../../../model/stability.ts";
@@ -114,7 +115,7 @@ export interface LogSearch {
 export type Judgement =
   | { readonly is: "passed"; readonly warning?: string }
   /** The step refuses the change, as with `quorate_refuse`. */
-  | { readonly is: "refused"; readonly evidence: string; readonly unblock: string }
+  | { readonly is: "refused"; readonly evidence: string; readonly unblock: AdviceText }
   /** If the step's `retry` applies to `why`, the step begins again with its first command. */
   | { readonly is: "failed"; readonly why: string }
   /** More facts are needed. `next` runs at once on the same node, and must not change anything either. */

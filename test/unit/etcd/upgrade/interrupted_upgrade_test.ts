@@ -212,11 +212,12 @@ Deno.test("a downgrade is not cancelled if an operator began it, or if an older 
       members: { n1: { version: "3.6.17" }, n2: { version: "3.6.17" } },
       nodes: { n1: { installed: n1, details }, n2: { installed: "3.6.17" }, n3: { installed: "3.6.17" } },
     });
-    return service.forbids({ case: "repairWiped", node, member }, seen)?.reason;
+    return service.forbids({ case: "repairWiped", node, member }, seen);
   };
   const no = { kind: "unsupported", what: "downgradeUnderWay", version: "3.5.0" };
-  assert.deepEqual(refused(undefined, "3.6.17"), no);
-  assert.deepEqual(refused("3.5.33", "3.5.33"), no);
+  assert.deepEqual(refused(undefined, "3.6.17")?.reason, no);
+  assert.match(refused(undefined, "3.6.17")?.unblock ?? "", /`version:` to "3\.5",/);
+  assert.deepEqual(refused("3.5.33", "3.5.33")?.reason, no);
   assert.equal(refused("3.5.33", "3.5.33", "3.6.17"), undefined);
 });
 

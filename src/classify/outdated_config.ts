@@ -70,8 +70,7 @@ export function configUpdateText(replacement: ReplacedMembers): AdviceText {
     { if: `${removed} is meant to return`, check: "that both are under `nodes:`" },
     ":",
     { note: `no healthy voter leaves before ${removed} has joined` },
-    "otherwise",
-    { check: `that ${removed} is no longer there` },
+    { if: `${removed} is not meant to return`, unset: [removed, "`nodes:` too"] },
   );
 }
 

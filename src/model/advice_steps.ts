@@ -23,6 +23,7 @@ export const PROCEDURES = [
   "purge-logs",
   "add-osd-maps",
   "use-broker-log",
+  "elect-unclean-leader",
 ] as const;
 export type Procedure = typeof PROCEDURES[number];
 

@@ -126,7 +126,7 @@ Deno.test("no advice has a step that deletes, resets, moves or overwrites data",
 
 /** The commands of steps that are made elsewhere, so that the search cannot see them. A reviewer has to read each. */
 const COMPUTED = [
-  "plugins/ceph-mon/adopt/discovery.ts: keyCommand", // Fetches the monitor's key.
+  "plugins/ceph-mon/adopt/discovery.ts: keyCommand", // Overwrites the keyring with the cluster's key.
   "plugins/ceph-mon/check/access.ts: keyCommand",
   "plugins/ceph-mon/check/probing.ts: keyCommand",
   "plugins/ceph-mon/settings/cephx.ts: keyCommand",
@@ -142,7 +142,7 @@ const COMPUTED = [
   "src/classify/data_fault.ts: systemctl", // Acts on a unit.
   "src/classify/maintenance.ts: end", // Ends a maintenance.
   "src/features/diagnosis/requirements/handshakes.ts: service.shell", // Not a step.
-  "src/playbook/checks/without_unit.ts: members.flatMap", // Starts a member under a unit.
+  "src/playbook/checks/without_unit.ts: members.flatMap", // Saves and replaces the variables, and restarts the member.
   "src/rules/clients/reports.ts: command", // Restarts a client.
   "src/rules/node_fit.ts: enable", // Acts on a unit.
   "src/rules/node_fit.ts: systemctl",

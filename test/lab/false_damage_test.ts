@@ -147,10 +147,10 @@ furtherTest("the last disk of etcd has only logged damage, and the advice recove
   await fail(site, "n3", OTHER_DATABASE.fault, OTHER_DATABASE.prepare);
   await lab.each(["n1", "n2"], `systemctl stop etcd && rm -r ${DATA}/member`);
   const said = (await site.quorate(config, "status")).out.replaceAll(/\s+/g, " ");
-  const [, start = ""] = /check the data on n3, .*? run `(.*?)` on that host/.exec(said) ?? assert.fail(said);
+  const [, start = ""] = /Check the data on n3, .*? run `(.*?)` on that host/.exec(said) ?? assert.fail(said);
   assert.match(
     await site.prints(config, 3, "recover", site.service, "--dry-run"),
-    /first check the data on n3/,
+    /first check the data on n3/i,
   );
   await lab.must("n3", `rm ${dropIn(site, "n3")}; ${start}`);
   await lab.awaits("n3", "ss -Hltn sport = :2380 | grep -q .");

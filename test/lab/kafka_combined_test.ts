@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { until } from "../hosts/mod.ts";
 import { CombinedNodes } from "./kafka_combined_kit.ts";
 import { THREE } from "./managed.ts";
+import { advisedIn, commandsOf } from "./procedures.ts";
 import { furtherTest } from "./scope.ts";
 
-const ELECT = "kafka-run-class.sh org.apache.kafka.tools.LeaderElectionCommand --election-type";
+const ELECTION_TOOL = "kafka-run-class.sh org.apache.kafka.tools.LeaderElectionCommand";
 
 furtherTest("combined nodes gain and lose their votes, and keep their topics", async (test) => {
   await using site = await CombinedNodes.up("kafka-comb", 3, "4.4");
@@ -72,7 +73,8 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
     await until("the only replica leads", async () => {
       await lab.on(
         "n1",
-        `${ELECT} preferred --topic single --partition 0 --bootstrap-server ${site.address("n1")}:9092`,
+        `${ELECTION_TOOL} --election-type preferred --topic single --partition 0 ` +
+          `--bootstrap-server ${site.address("n1")}:9092`,
       );
       return await site.driver.command("n3", "consume single") === "only";
     }, 120_000);
@@ -164,10 +166,21 @@ furtherTest("the partitions decide when a combined node stops, and when it retur
     await lab.must("n4", `systemctl start ${unit}`);
     await site.topic("notes", 2, first);
     await site.refuses(config, "S12", /n3 has lost pair-0, and no other in-sync replica leads/);
-    await lab.must(
-      "n1",
-      `${ELECT} unclean --topic pair --partition 0 --bootstrap-server ${site.address("n1")}:9092`,
-    );
+    const refusal = await site.prints(config, 3, "apply");
+    advisedIn(refusal, "elect-unclean-leader", /with \/opt\/kafka\/bin\/kafka-leader-election\.sh/);
+    // The test hosts have the tool's class, but not its script.
+    const tool = "/root/elect";
+    await lab.must("n4", `echo 'exec ${ELECTION_TOOL} "$@"' >${tool} && chmod +x ${tool}`);
+    const [copy = "", elect = ""] = commandsOf("elect-unclean-leader", {
+      topic: "pair",
+      partition: "0",
+      log_dir: data,
+      copy: "/root/pair",
+      tool,
+      broker: `${site.address("n1")}:9092`,
+    });
+    await lab.must("n4", `${copy}grep -rqa both /root/pair`);
+    await lab.must("n4", elect);
     await site.reaches(config, ...THREE);
     await site.topic("pair", 1, ["n3", "n4"]);
     assert.match(await site.eventually("n3", "consume pair"), /^both$/m);

@@ -1,6 +1,6 @@
 /**
  * An operator follows the procedures that `status` names, with the paths that it prints. The procedures for Ceph and Kafka
- * are in ceph_recover_osds_test.ts and kafka_recovery_test.ts.
+ * are in ceph_recover_osds_test.ts, kafka_recovery_test.ts and kafka_combined_test.ts.
  */
 import assert from "node:assert/strict";
 import { Site } from "./kit.ts";

@@ -141,7 +141,7 @@ export function cancelForbids(
         }
         : {
           to: "finish the downgrade",
-          check: "that `version:` asks for it, and what `quorate plan` still needs",
+          do: advise({ check: "that `version:` asks for it" }, "and", { run: "quorate plan" }),
         },
       "or",
       { to: "cancel it", do: advise(reinstall, "and", { shell: cancel.command, on: cancel.node }) },

@@ -165,7 +165,7 @@ function judgementOf({ kind, partitions }: PartitionFinding, question: Question)
   const more = partitions.length - MAX_NAMED_PARTITIONS;
   const names = partitions.slice(0, MAX_NAMED_PARTITIONS).join(", ") + (more > 0 ? ` and ${more} more` : "");
   const tool = (name: string): string => toolIn(question.tools, name);
-  const addReplicas = advise({ add: ["replicas", "them"], with: tool("reassign-partitions") });
+  const addReplicas = advise({ add: ["replicas", "each such partition"], with: tool("reassign-partitions") });
   switch (kind) {
     case "lost":
       return { is: "passed", warning: `${node} had the only replica of ${names}; those records are lost` };
@@ -196,8 +196,8 @@ function judgementOf({ kind, partitions }: PartitionFinding, question: Question)
         advise(
           { start: "their brokers" },
           "or",
-          { give: ["those replicas", "other brokers"] },
-          { note: `\`${tool("topics")} --describe --under-replicated-partitions\` lists them` },
+          { add: ["replicas", "other brokers"], with: tool("reassign-partitions") },
+          { note: `\`${tool("topics")} --describe --under-replicated-partitions\` lists the partitions` },
         ),
       );
     case "noOtherLeader":
@@ -207,7 +207,7 @@ function judgementOf({ kind, partitions }: PartitionFinding, question: Question)
           { start: "the other brokers" },
           {
             if: "no leader is elected",
-            manual: ["kafka-kraft.md", "An unclean election"],
+            procedure: ["elect-unclean-leader", `with ${tool("leader-election")}`],
             which: "may lose the newest records",
           },
         ),

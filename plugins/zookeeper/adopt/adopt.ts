@@ -47,7 +47,9 @@ export const adoptZooKeeper: Adopt = adoptWith({
   // Quorate changes nothing until the ensemble has a name, and for that all voters must serve (ensemble_name.ts).
   rejoin: advise(
     ".",
-    { if: "the list of the others lacks such a server", again: "init without its host" },
+    { if: "the list of the others lacks such a server", omitFlags: "--from for its host" },
+    "and",
+    { again: "init" },
     "andThen",
     { addMember: "that node" },
     "otherwise",

@@ -274,7 +274,7 @@ const electsIfAdvised = withSite(
     scene.bed.until("the wiped node has joined", async () => {
       const { text } = await scene.bed.run(["apply"]);
       const host = scene.host("follower");
-      if (text.includes("An unclean election")) {
+      if (text.includes("quorate explain elect-unclean-leader")) {
         await site.lab.on(
           host,
           "kafka-run-class.sh org.apache.kafka.tools.LeaderElectionCommand --election-type unclean --all-topic-partitions " +

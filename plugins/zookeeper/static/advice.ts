@@ -61,7 +61,9 @@ export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): Advi
     ...Object.values(seen.nodes).map((f) => detailsOf(f).highest ?? 0),
     ...seen.members.map((m) => m.id),
   ];
-  const lacksConf = healthy.some((member) => detailsOf(seen.nodes[member.node ?? ""]).running === undefined);
+  // `seen` may be the forecast of `withConfAllowed`, in which a server that rejects the word has a running list.
+  const lacksConf = healthy.map((member) => detailsOf(seen.nodes[member.node ?? ""]))
+    .some(({ running, rejectsConf }) => running === undefined || rejectsConf);
   const conf = lacksConf && advise({ write: [`${WORDS}=${wordsWithConf(options, seen)}`, "it"] });
   const record = [seen.clusterId, Math.max(...ids.map(Number)), ...healthy.map((m) => serverLine(m, options))]
     .join(" ");

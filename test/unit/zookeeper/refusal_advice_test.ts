@@ -116,6 +116,13 @@ Deno.test("conf can be allowed while a host is lost, and no other setting is res
   assert.equal(drift(options).mayStop, undefined);
 });
 
+Deno.test("the advice to remove lost hosts by hand includes the word conf if a server rejects it", () => {
+  const advice = (seen: Observation) => refusal(remove(seen, 4), seen)?.unblock ?? "";
+  const seen = losing([1, 2, 3, 4], 3, 4);
+  assert.match(advice(seen), /in each zoo\.cfg, and start them/);
+  assert.match(advice(withoutConf(seen)), /in each zoo\.cfg, write 4lw\S+conf into it, and start them/);
+});
+
 Deno.test("a single server that does not answer conf is advised the file and the line", () => {
   const seen = withoutConf(seenOf([1]));
   const advice = refusal(add("n2"), seen)?.unblock ?? "";

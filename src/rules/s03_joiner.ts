@@ -136,15 +136,21 @@ export function joinerServesAlone(
   }];
 }
 
+/** A removed ZooKeeper server still answers, but its own list lacks it, so it can confirm no join. */
+const isRemoved = ({ view }: NodeFacts): boolean =>
+  view?.identity !== undefined && view.members?.every(({ id }) => id !== view.identity?.memberId) === true;
+
 /**
  * The refusal if each serving member has a list, but also an unconfirmed join. They cannot confirm each other, because they
  * may have formed a cluster together. `others`: the desired nodes that do not serve.
  */
 export function onlyJoinersServe(
-  serving: readonly NodeFacts[],
+  answering: readonly NodeFacts[],
   others: readonly string[],
   service: string,
 ): Refusal | undefined {
+  const serving = answering.filter((facts) => !isRemoved(facts));
+  if (serving.length === 0) return undefined;
   if (!serving.every(({ join, view }) => join && view && hasTrustedList(view))) return undefined;
   const nodes = serving.map(({ node }) => node);
   const names = nodes.join(", ");

@@ -55,6 +55,8 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["adopted", 869471739, "a frozen observer is removed with the locks of two of three voters"],
   ["ceph-mon", 869471654, "two joins are interrupted, and an operator removes their last witness"],
   ["ceph-mon", 273, "an operator disables a member while the adoption writes the latches"],
+  ["adopted", 201, "only unconfirmed joiners and a removed server answer"],
+  ["static", 187, "the list of a reinstalled server is unknown while the data is diverged"],
 ];
 
 for (const [service, seed, situation] of pinned) {

@@ -86,7 +86,7 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
   S22: ["unsupported"],
   S23: ["paused", "notAllowed", "readOnly", "upgradePaused"],
   // Members that wait for a quorum during their start answer nothing, for up to `policy.joinTimeout`.
-  S24: ["quorumUnknown", "membersUnread"],
+  S24: ["quorumUnknown", "membersUnread", "listNotSeen"],
   S26: ["marginAtRisk", "joinUnderWay"],
   S27: ["diverged"],
   S28: ["pathBlocked"],
@@ -316,8 +316,12 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
         );
     }
     case "stillCounted":
-    case "listNotSeen":
       return listsDiffer(truth);
+    case "listNotSeen":
+      // S24 claims only that the list is unknown. That may last while diverged data stops every other change.
+      return rule !== "S24"
+        ? listsDiffer(truth)
+        : isDiverged(truth, []) && ![...truth.world.cluster.peers].some(({ id }) => id === reason.member);
     case "undeclaredEffect":
       // Quorate cannot distinguish the effect of its step from a simultaneous change by an operator.
       return [...truth.world.faults.keys()].some((kind) => kind.startsWith("another hand"));

@@ -28,7 +28,8 @@ export const hasTrustedList = (view: ServiceView): boolean =>
 
 type TrustedViews = readonly (readonly [string, ServiceView])[];
 
-const listKey = (view: ServiceView): string =>
+/** Equal for two views that have the same members, with the same roles and addresses. */
+export const listKey = (view: ServiceView): string =>
   (view.members ?? []).map((member) => `${member.id} ${member.role} ${[...member.peerUrls].sort().join(",")}`)
     .sort().join("\n");
 

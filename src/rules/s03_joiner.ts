@@ -10,7 +10,7 @@ import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { decide } from "../model/decision.ts";
 import type { JoinRecord } from "../model/join_record.ts";
-import { hasTrustedList } from "../model/member_lists.ts";
+import { hasTrustedList, listKey } from "../model/member_lists.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { isCounter } from "../model/position.ts";
@@ -136,9 +136,14 @@ export function joinerServesAlone(
   }];
 }
 
-/** A removed ZooKeeper server still answers, but its own list lacks it, so it can confirm no join. */
-const isRemoved = ({ view }: NodeFacts): boolean =>
-  view?.identity !== undefined && view.members?.every(({ id }) => id !== view.identity?.memberId) === true;
+/**
+ * Whether this server follows the joiner's quorum, but is no longer in its list, like a removed ZooKeeper server. It can confirm
+ * no join. With another list or leader, it would be evidence of another quorum.
+ */
+const isRemovedFrom = ({ view: own }: NodeFacts, { view }: NodeFacts): boolean =>
+  own?.identity !== undefined && own.leaderId !== undefined && view !== undefined && !hasTrustedList(own) &&
+  own.identity.clusterId === view.identity?.clusterId && own.leaderId === view.leaderId &&
+  listKey(own) === listKey(view);
 
 /**
  * The refusal if each serving member has a list, but also an unconfirmed join. They cannot confirm each other, because they
@@ -149,11 +154,13 @@ export function onlyJoinersServe(
   others: readonly string[],
   service: string,
 ): Refusal | undefined {
-  const serving = answering.filter((facts) => !isRemoved(facts));
-  if (serving.length === 0) return undefined;
-  if (!serving.every(({ join, view }) => join && view && hasTrustedList(view))) return undefined;
+  const serving = answering.filter(({ join, view }) => join && view && hasTrustedList(view));
+  const isExplained = (facts: NodeFacts): boolean =>
+    serving.includes(facts) || serving.every((joiner) => isRemovedFrom(facts, joiner));
+  if (serving.length === 0 || !answering.every(isExplained)) return undefined;
   const nodes = serving.map(({ node }) => node);
   const names = nodes.join(", ");
+  const all = answering.map(({ node }) => node).join(", ");
   const refusal = {
     rule: "S24",
     evidence: `a quorum serves, but no earlier voter has confirmed the join of ${names}`,
@@ -161,7 +168,7 @@ export function onlyJoinersServe(
       advise({ check: `with the service's own client whether your data is on ${names}` }),
       "the writes of the cluster that you give up",
       ["it is", markAside(service, nodes, "witnesses")],
-      ["it is not", advise({ stop: "the service", on: names }, "and", { bringBack: "the earlier voters" })],
+      ["it is not", advise({ stop: "the service", on: all }, "and", { bringBack: "the earlier voters" })],
     ),
     reason: { kind: "membersUnread", nodes },
   } as const;

@@ -318,10 +318,11 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
     case "stillCounted":
       return listsDiffer(truth);
     case "listNotSeen":
-      // S24 claims only that the list is unknown. That may last while diverged data stops every other change.
+      // S24 claims only that the list on a lost disk is unknown. That may last while diverged data stops every other change.
       return rule !== "S24"
         ? listsDiffer(truth)
-        : isDiverged(truth, []) && ![...truth.world.cluster.peers].some(({ id }) => id === reason.member);
+        : isDiverged(truth, []) && record(truth).some(({ id }) => id === reason.member) &&
+          hosts(truth).every((host) => disk(host)?.memberId !== reason.member);
     case "undeclaredEffect":
       // Quorate cannot distinguish the effect of its step from a simultaneous change by an operator.
       return [...truth.world.faults.keys()].some((kind) => kind.startsWith("another hand"));

@@ -5,6 +5,7 @@ import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/
 import { memberOn } from "../../../src/model/observation.ts";
 import { joinLines, readJoinRecord } from "../../../src/node/join_mark.ts";
 import { observe, rivalLeaders } from "../../../src/observe/observe.ts";
+import { onlyJoinersServe } from "../../../src/rules/s03_joiner.ts";
 import {
   cluster,
   clusterId,
@@ -180,4 +181,20 @@ Deno.test("the mark of a join reads as it was written, and a torn one as none", 
   const text = ["quorate=1", ...joinLines(record), ""].join("\n");
   assert.deepEqual(readJoinRecord(text), { join: record });
   assert.deepEqual(readJoinRecord(text.slice(0, text.indexOf("a3"))), {});
+});
+
+Deno.test("a removed server counts with the unconfirmed joiners only if it has their list and leader", () => {
+  const theirs = { members: [a2, a3], leaderId: "a2" };
+  const refusal = (ofRemoved: Partial<ServiceView>) => {
+    const nodes = {
+      n1: serves("a1", ofRemoved),
+      n2: { ...serves("a2", theirs), join },
+      n3: { ...serves("a3", theirs), join },
+    };
+    return onlyJoinersServe(Object.values(cluster(t, "", { nodes }).nodes), [], "kv");
+  };
+  assert.match(refusal(theirs)?.evidence ?? "", /confirmed the join of n2, n3$/);
+  assert.match(refusal(theirs)?.unblock ?? "", /stop the service on n1, n2, n3/);
+  assert.equal(refusal({ ...theirs, leaderId: "a3" }), undefined);
+  assert.equal(refusal({ ...theirs, members: [a2] }), undefined);
 });

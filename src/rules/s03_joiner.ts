@@ -163,7 +163,7 @@ export function onlyJoinersServe(
   const all = answering.map(({ node }) => node).join(", ");
   const refusal = {
     rule: "S24",
-    evidence: `a quorum serves, but no earlier voter has confirmed the join of ${names}`,
+    evidence: `a quorum is reported, but no earlier voter has confirmed the join of ${names}`,
     ...decide(
       advise({ check: `with the service's own client whether your data is on ${names}` }),
       "the writes of the cluster that you give up",

@@ -329,7 +329,14 @@ export {
   isLoopbackAddress,
   readKernelAddress,
 } from "./src/playbook/formats/ip_address.ts";
-export type { Settings } from "./src/model/settings.ts";
+export type { GivenSetting, GivenSettings, Settings } from "./src/model/settings.ts";
+export {
+  type SettingRow,
+  type SettingsTable,
+  settingsTable,
+  type ValueType,
+} from "./src/model/settings_table.ts";
+export { isOrdered, type Joiner, settingsLikePeers } from "./src/model/joiner_settings.ts";
 export type { Generated, OwnerDetails } from "./src/model/owner.ts";
 export { hostLike, type Peer, peersOf, sharedSettings } from "./src/playbook/checks/peer_settings.ts";
 export { askUnusedSample, isUnusedSample } from "./src/playbook/checks/sample_settings.ts";

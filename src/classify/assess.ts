@@ -35,7 +35,7 @@ import { outdatedConfig } from "./outdated_config.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
 import { slowProblems } from "./slow_members.ts";
 import { withSpares } from "./spares/desired.ts";
-import { warningsOf } from "./warnings.ts";
+import { merged, warningsOf } from "./warnings.ts";
 import { severityOf } from "./severity.ts";
 import { judgeAdvice } from "./advice/manual_advice.ts";
 import { failedAmong } from "./advice/own_errors.ts";
@@ -43,6 +43,7 @@ import { type Background, waysOf } from "./advice/next.ts";
 import { curesAlarm, lastFailureOf } from "./advice/of_verdict.ts";
 import { testedCauses } from "./advice/tested_causes.ts";
 import { clientProblems, clientWarnings, shownClientProblems } from "../rules/clients/reports.ts";
+import { settingWarnings } from "../rules/reports/member_settings.ts";
 
 export { type Background, judgeAdvice as assessAdvice };
 
@@ -72,6 +73,7 @@ export function assessVerdict(input: Input, verdict: Verdict, background: Backgr
   const warnings = [
     ...warningsOf(seen, target.policy, problems, areSparesExplained),
     ...clientWarnings(input, problems),
+    ...merged(settingWarnings(input)),
   ];
   const ranked = [...background.decisions ?? [], ...problems, ...slowProblems(seen.slow ?? [], problems)];
   const { causes: known = [] } = knownCauses(input, problems);

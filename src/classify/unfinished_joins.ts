@@ -10,6 +10,7 @@ import { type Member, memberOn, neverStarted } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { graceIsOver } from "../rules/s08_learner_first.ts";
+import { runsUnlikePeers } from "../rules/s12_joiner_settings.ts";
 import { dataOwner } from "./data_fault.ts";
 import { backoff, due, type Finding, hostNode, type Input, isDesired, refused } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
@@ -34,6 +35,7 @@ function finishOrUndo(input: Input, member: Member): Finding {
   if (member.role === "learner" && hasBadData) return removal(input, member);
 
   const refusal = cannotContinue(node, facts) ?? unknownProcess(node, facts) ??
+    runsUnlikePeers(input.judge, node, seen) ??
     backoff(input, caseKey("add", node.name));
   if (refusal !== undefined) {
     return graceIsOver(member, memory, target.policy.joinTimeoutMs, wallMs)

@@ -43,7 +43,7 @@ export function warningsOf(
 }
 
 /** Merges identical warnings of several nodes into one. */
-function merged(warnings: readonly Warning[]): readonly Warning[] {
+export function merged(warnings: readonly Warning[]): readonly Warning[] {
   const byContent = new Map<string, Warning>();
   for (const { nodes, ...content } of warnings) {
     // Keep the warnings about unreachable hosts separate, so that one can be dropped if a protection already reports

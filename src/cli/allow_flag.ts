@@ -24,5 +24,5 @@ export const allowFlag = {
 export const withApproved = (services: readonly Chosen[], { allow }: AllowFlag): readonly Chosen[] =>
   allow === undefined ? services : services.map(({ config, service }) => ({
     config,
-    service: { ...service, policy: approving(service.policy, allow) },
+    service: { ...service, policy: { ...approving(service.policy, allow), approved: allow } },
   }));

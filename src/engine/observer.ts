@@ -18,6 +18,7 @@ import { countOutages, withFlapping } from "../rules/quorum/s06_recent_outage.ts
 import { lastingProblems } from "../rules/reports/refused_writes_and_alarms.ts";
 import { unrelatedCluster } from "../rules/s01_bootstrap.ts";
 import { afterElection } from "./election.ts";
+import { withConfigured, withRecord } from "./facts/configured_settings.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
 import { observedEvent } from "./facts/observed_event.ts";
 import { PositionTracker } from "./facts/position_tracker.ts";
@@ -46,7 +47,7 @@ export class Observer {
     const startedAt = clock.now();
     const checked = await this.#afterElection(await this.#checkNodes());
     const tracked = await this.#positions.track(checked, state.stored.now);
-    let { seen } = tracked;
+    let seen = withConfigured(state.view, tracked.seen, state.stored.now);
     if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);
     await state.stored.write(state.window.open(seen, state.stored.now, clock.wall()));
     const counted = await this.#counter.count(seen, state.stored.now, {
@@ -144,7 +145,7 @@ export class Observer {
     const { stored, changed, run: { target } } = this.state;
     // A cluster that may belong to another service must not be remembered as this one's.
     const isOwnCluster = seen.conflicts.length === 0 && unrelatedCluster(target, seen).length === 0;
-    const remembered = isOwnCluster ? remember(before, seen, wallMs) : stored.now;
+    const remembered = isOwnCluster ? remember(withRecord(before, seen), seen, wallMs) : stored.now;
     const isRecorded = committed === undefined || committed === remembered.committed;
     const memory = countStalls(
       isRecorded ? remembered : { ...remembered, committed },

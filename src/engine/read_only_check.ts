@@ -18,6 +18,7 @@ import { flappingNotices, withFlapping } from "../rules/quorum/s06_recent_outage
 import { arranged } from "../plan/additions.ts";
 import { afterElection } from "./election.ts";
 import { backupStatusOf } from "./facts/backups_check.ts";
+import { withConfigured } from "./facts/configured_settings.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { withAllMissing } from "./facts/join_needs.ts";
@@ -79,7 +80,7 @@ async function check(
   const first = await view.observe();
   const mayBeElection = first.state === "lost" && awaitsElection;
   const settled = mayBeElection ? await afterElection(view, inputOf(run, first, stored, true)) : first;
-  const observed = await withRollback(view, settled, stored);
+  const observed = withConfigured(view, await withRollback(view, settled, stored), stored);
   const { seen: checked } = await withStability(view, observed, stored);
   // Like `apply`, reset the downtime of members that another manager has seen come back.
   const { memory: remembered, warnings } = run.target.spares === undefined

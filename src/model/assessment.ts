@@ -40,6 +40,15 @@ export interface Assessment {
   readonly lastFailure?: Refusal | undefined;
 }
 
+/** What keeps a service without pending changes from being in sync with its config, as a clause. */
+export function outOfSync(assessment: Pick<Assessment, "warnings"> | undefined): string | undefined {
+  const warnings = assessment?.warnings.filter(({ code }) => code === "notInEffect") ?? [];
+  if (warnings.length === 0) return undefined;
+  const names = [...new Set(warnings.flatMap(({ about }) => about ?? []))];
+  if (names.length === 0) return "the settings are not verified";
+  return `${names.join(", ")} of the config ${names.length === 1 ? "is" : "are"} not in effect`;
+}
+
 /**
  * A problem that has not caused a failure yet. `evidence` does not repeat the names in `nodes`. A warning that only
  * reports good news has `actionable: false`.

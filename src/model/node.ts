@@ -6,6 +6,7 @@
  */
 import type { AdviceText } from "./advice_text.ts";
 import type { Trouble } from "./fleet.ts";
+import type { GivenSettings } from "./settings.ts";
 import type { Tri } from "./tri.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { Connections } from "./clients.ts";
@@ -353,6 +354,10 @@ export interface NodeFacts {
   readonly storedMembers?: readonly RecordedMember[];
   /** The service's own settings on the node, for `repairConfig`. */
   readonly settings: Readonly<Record<string, string>> | undefined;
+  /** What the running process was given, and what the cluster stores. Omitted if that is unknown. */
+  readonly running?: GivenSettings;
+  /** The plugin compares settings, but could not read those of the running process. */
+  readonly hasUnreadSettings?: true;
   /** Any other facts that the plugin has read on the node, in the plugin's own type (`PluginDetails`). */
   readonly details?: object | undefined;
   /** The version of the installed binary, such as "3.5.16". */

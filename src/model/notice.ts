@@ -31,6 +31,10 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
     | "identity"
     /** The cluster works, but would find no quorum after a stop of all members. `init` and `audit` report it too. */
     | "coldStart"
+    /** A key of the config is not in effect, or could not be verified. So the service is not in sync. */
+    | "notInEffect"
+    /** The members differ on a setting that must be equal, or have a setting that the plugin's table lacks. */
+    | "setting"
     | "backup";
   readonly text: string;
   /** The notice reports no fault, so only `--verbose` shows it. */

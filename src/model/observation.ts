@@ -16,7 +16,7 @@ import type { Stall } from "./proof.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Risk } from "./risk.ts";
-import type { SettingsRecord, WrittenSetting } from "./settings.ts";
+import type { ConfiguredSettings, SettingsRecord, WrittenSetting } from "./settings.ts";
 import type { Counters, Stability } from "./stability.ts";
 import type { ClientRecord } from "./clients.ts";
 import type { Member } from "./member.ts";
@@ -57,6 +57,8 @@ export interface Observation {
   readonly stability?: Stability;
   /** The nodes of healthy members that the diagnosis has measured as slow. Only `status` and `audit` set it, and no rule reads it. */
   readonly slow?: readonly string[];
+  /** Which keys of the config an operator has ordered. Omitted if the plugin has no `configured`, or no record was read. */
+  readonly configured?: ConfiguredSettings;
   /** Warnings about the service as a whole. */
   readonly notices?: readonly Notice[];
   /** Only for a command with `--accept`: the objections that its operator has accepted. */
@@ -138,6 +140,8 @@ export interface Policy {
   readonly paused: boolean;
   /** The kinds of work that may happen without an operator (S23). If omitted, all kinds may. */
   readonly allow?: readonly WorkKind[];
+  /** The kinds of work that an operator has approved for this run with `--allow`. */
+  readonly approved?: readonly WorkKind[];
   /** Why Quorate may only check this service and take backups (S23). Omitted if Quorate may change the service. */
   readonly readOnly?: string;
   /** The period over which the limit on removals applies, across runs (S9). If omitted, the limit applies to each run. */
@@ -222,6 +226,8 @@ export interface Memory {
   readonly counters?: Counters;
   /** By node: the settings with which its member last ran. */
   readonly settings?: Readonly<Record<string, SettingsRecord>>;
+  /** The keys of the config, and whether each was edited or has been in effect. */
+  readonly configured?: ConfiguredSettings;
   /** By node and key: the settings that Quorate has corrected. */
   readonly written?: Readonly<Record<string, Readonly<Record<string, WrittenSetting>>>>;
   /** The clients of the service, and the addresses that they have (S31). */

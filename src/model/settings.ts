@@ -9,6 +9,27 @@ export { HIDDEN_VALUE, isSecret };
 
 export type Settings = Readonly<Record<string, string>>;
 
+/** A value that a process was given, or that its next start would get. */
+export interface GivenSetting {
+  readonly value: string;
+  /** The file or unit that has the value, for messages. */
+  readonly source: string;
+  /** Quorate cannot override the value, or may not. */
+  readonly isFixed?: true;
+}
+
+/** By the names of the plugin's table. A setting that has its default is omitted, and a secret is hidden. */
+export type GivenSettings = Readonly<Record<string, GivenSetting>>;
+
+/** What a manager remembers of one key of the config; see "What the config orders" in docs/design/settings.md. */
+export interface ConfiguredSetting {
+  readonly value: string;
+  readonly state: "found" | "ordered" | "inEffect";
+}
+
+/** By desired node and name. */
+export type ConfiguredSettings = Readonly<Record<string, Readonly<Record<string, ConfiguredSetting>>>>;
+
 /**
  * The change of one setting. `from` is omitted if the setting was not set, and `to` if it is removed. Both are omitted
  * for a secret.

@@ -118,6 +118,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...byPlugin.logEnd && { logEnd: byPlugin.logEnd },
     ...byPlugin.storedMembers && { storedMembers: byPlugin.storedMembers },
     settings: byPlugin.settings,
+    ...process === "yes" && runningSettings(service, byPlugin),
     ...(byPlugin.details && { details: byPlugin.details }),
     installed: byPlugin.installed,
     ...readTaskChecks(asks),
@@ -334,4 +335,12 @@ function lockOf(asked: Asked | undefined, begunMs: number | undefined): NodeFact
   if (asked.out === "none") return { line: "", freeMs: Infinity };
   const since = /^free (\d+) /.exec(asked.out)?.[1];
   return since === undefined ? "held" : { line: asked.out, freeMs: begunMs - 10 * Number(since) };
+}
+
+function runningSettings(
+  { settingsTable }: Partial<Pick<Service, "settingsTable">>,
+  { running }: NodeReading,
+): Pick<NodeFacts, "running" | "hasUnreadSettings"> {
+  if (running !== undefined) return { running };
+  return settingsTable === undefined ? {} : { hasUnreadSettings: true };
 }

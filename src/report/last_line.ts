@@ -10,6 +10,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { count } from "./format.ts";
 import { duration } from "../model/duration.ts";
 import type { Line } from "./lines.ts";
+import { outOfSync } from "../model/assessment.ts";
 import { isAboutClients } from "../model/clients.ts";
 
 type End = Extract<Event, { readonly event: "runEnded" }>;
@@ -55,6 +56,10 @@ export function lastLine(end: End, { seen, refusals, recovered }: Course, explai
   const clientWarning: Line = end[ASSESSED]?.assessment.standing.some(isAboutClients)
     ? [["yellow", `, but clients need attention: see \`quorate status ${service}\``]]
     : [];
+  const unmet = outOfSync(end[ASSESSED]?.assessment);
+  const settingsWarning: Line = unmet === undefined
+    ? []
+    : [["yellow", `, but ${unmet}: see \`quorate status ${service}\``]];
   if (recovered && outcome !== "quorumLost") {
     const next = nextAfterRecovery(end, refusals, why);
     return [
@@ -67,9 +72,10 @@ export function lastLine(end: End, { seen, refusals, recovered }: Course, explai
       if (clientWarning.length > 0) {
         return [`${service}: nothing to change (${after})${why}`, ...clientWarning];
       }
+      if (unmet !== undefined) return [`${service}: nothing to change (${after})${why}`, ...settingsWarning];
       return [["green", `${service}: in sync, nothing to do`], ` (${after})${why}`];
     case "converged":
-      return [["green", `${service}: converged ${after}`], why, ...clientWarning];
+      return [["green", `${service}: converged ${after}`], why, ...clientWarning, ...settingsWarning];
     case "yielded":
       return [`${service}: skipped, another run has the lock${why}`];
     case "failed":

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { outOfSync } from "../model/assessment.ts";
 import { windowText } from "../model/time_window.ts";
 import { screenBody, type ScreenOptions } from "./first_screen.ts";
 import { headlineOf, problemText } from "./headline.ts";
@@ -103,13 +104,17 @@ const rebootText = ({ reboots }: ShownPlan): readonly Line[] =>
  */
 function warningText({ assessment }: ServicePlan): readonly Line[] {
   const warnings = (assessment?.warnings ?? []).filter(({ code, nodes, about }) =>
-    code === "version" || about === "options" || nodes.length === 0
+    code === "version" || code === "notInEffect" || about === "options" || nodes.length === 0
   );
   return warnings.length === 0 ? [] : [blank, ...warningLines(warnings)];
 }
 
 function headline(plan: ShownPlan, standing: readonly Refusal[]): Span {
   if (plan.case === "steady" && plan.certificates) return ["cyan", "certificates are due"];
+  const unmet = outOfSync(plan.assessment);
+  if (plan.case === "steady" && unmet !== undefined && standing.length === 0) {
+    return ["yellow", `nothing to change, but ${unmet}`];
+  }
   if (plan.case === "steady" && plan.reboots && standing.length === 0) {
     return ["cyan", "in sync, but reboots are due"];
   }

@@ -37,6 +37,7 @@ export interface RuleInput {
   readonly memory: Memory;
   readonly judge:
     & Pick<Service, "forbids" | "drift" | "writes" | "certificates" | "placeOn" | "joinsAs" | "ports">
+    & Pick<Service, "settingsTable" | "configured" | "joiner" | "nodeTests">
     & {
       /** Why a node has refused this change earlier in this run. */
       refused?(change: Change): Refusal | undefined;

@@ -16,6 +16,7 @@ import { forbidsHostWork } from "./quorum/s06_maintenance.ts";
 import { reliesOnRecoveredVoter } from "./quorum/s06_recent_outage.ts";
 import { revertedTwice } from "./reverted_settings.ts";
 import type { Rule } from "./rule.ts";
+import { joinsUnlikePeers } from "./s12_joiner_settings.ts";
 import { mightNotReturn } from "./s12_restart_preflight.ts";
 import { afterUndeclaredEffect } from "./s13_undeclared_effect.ts";
 import { notAllowed } from "./s23_allowed_work.ts";
@@ -64,6 +65,7 @@ export const rules: Rule[] = [
   // A recovery is exempt, because the prepared data of an interrupted recovery may itself have filled the disk.
   { about: "change", check: lacksRoom, except: ["recovery"] },
   { about: "change", check: revertedTwice },
+  { about: "change", check: joinsUnlikePeers, only: ["loop"] },
   // This rule refuses restarts while a certificate has expired, so it must not apply to the renewal of certificates.
   { about: "change", check: mightNotReturn, only: ["loop"] },
 

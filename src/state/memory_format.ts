@@ -37,6 +37,7 @@ export function isMemory(value: unknown): value is Memory {
     isRecordOf(settings, isSettingsRecord),
     isUndeclared(value["undeclared"]),
     isWritten(value["written"] ?? {}),
+    isRecordOf(value["configured"] ?? {}, (keys) => isRecordOf(keys, isConfiguredSetting)),
     isClientRecord(value["clients"]),
     isCounters(value["counters"]),
     isPositionRecord(value["committed"]),
@@ -61,6 +62,8 @@ const isWritten = (value: unknown): boolean =>
   Object.values(value).every((keys) =>
     isRecord(keys) && Object.values(keys).every((one) => isRecord(one) && Number.isFinite(one["reverts"]))
   );
+const isConfiguredSetting = (value: unknown): boolean =>
+  isRecord(value) && typeof value["value"] === "string" && typeof value["state"] === "string";
 
 function isReplacement(value: unknown): boolean {
   if (!isRecord(value)) return value === undefined;

@@ -164,6 +164,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     askPeers: () => "",
     readPeers: () => ({}),
     drift: () => ({ settings: {} }),
+    configured: () => ({}),
+    joiner: (node) => ({ node, configured: {}, found: {}, hasOwnFile: false }),
     neededFirst: () => [],
     outdated: () => false,
     forecast: () => undefined,

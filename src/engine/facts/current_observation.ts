@@ -6,6 +6,7 @@
  */
 import { amongMembers } from "../../model/divergence.ts";
 import type { Member, Observation } from "../../model/observation.ts";
+import type { ConfiguredSettings } from "../../model/settings.ts";
 import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
 import { conflictsWithRestoreAdvice, withoutReplacedLatches } from "../../observe/manual_restore.ts";
@@ -37,6 +38,7 @@ export class CurrentObservation {
   #inspection: Included = {};
   #stability: Stability | undefined;
   #history: HistoryFindings = {};
+  #configured: ConfiguredSettings | undefined;
   #lastingLeaders: readonly string[] = [];
   #copies: Readonly<Record<string, PossibleCopy>> = {};
   /** Comparing the nodes' facts is expensive, so the results of `now` and `newest` are reused until a fact changes. */
@@ -65,6 +67,12 @@ export class CurrentObservation {
   set history(history: HistoryFindings) {
     if (history.rollback === this.#history.rollback && history.givenUp === this.#history.givenUp) return;
     this.#history = history;
+    this.#last = this.#newest = undefined;
+  }
+
+  set configured(configured: ConfiguredSettings) {
+    if (configured === this.#configured) return;
+    this.#configured = configured;
     this.#last = this.#newest = undefined;
   }
 
@@ -139,6 +147,7 @@ export class CurrentObservation {
       conflicts: conflictsWithRestoreAdvice(seen),
       ...this.#stability && { stability: this.#stability },
       ...this.#history,
+      ...this.#configured && { configured: this.#configured },
       ...unprovenPaths && { unprovenPaths },
       ...accepted && { accepted: accepted.risks },
     };

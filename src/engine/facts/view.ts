@@ -9,6 +9,7 @@
  */
 import type { NodeFacts } from "../../model/node.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
+import type { ConfiguredSettings } from "../../model/settings.ts";
 import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
 import { GUARD_ELECTION_MS } from "../../observe/election_limits.ts";
@@ -258,6 +259,11 @@ export class View {
   /** Replaces the findings about a rollback (S32) in every later observation. */
   includeHistory(history: HistoryFindings): void {
     this.#current.history = history;
+  }
+
+  /** Makes every later observation show which keys of the config are ordered. */
+  includeConfigured(configured: ConfiguredSettings): void {
+    this.#current.configured = configured;
   }
 
   /** When the check that produced this node's cached facts began, on the monotonic clock. */

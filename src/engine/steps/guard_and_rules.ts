@@ -21,6 +21,7 @@ import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
 import { forbidsEffect, forbidsWithoutQuorum } from "../../rules/effects.ts";
 import { keepsNobody } from "../../rules/s10_move_all.ts";
+import { runsUnlikePeers } from "../../rules/s12_joiner_settings.ts";
 import { forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
 import { type InputCommand, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
@@ -175,7 +176,16 @@ async function observeFor(execution: Execution, { effect, on }: Step): Promise<O
   const scope = stoppedForRebuild(execution, effect) === undefined
     ? scopeOfEffect(effect, on, view.newest)
     : "all";
-  return await view.see(scope, isCritical(effect) ? JUST_NOW_MS : undefined);
+  const seen = await view.see(scope, isCritical(effect) ? JUST_NOW_MS : undefined);
+  // The scope of a promotion may have only one peer, and that peer may be the one that differs.
+  return unlikePeers(execution, effect, seen) === undefined ? seen : await view.see("all", JUST_NOW_MS);
+}
+
+/** S12: why the learner that this effect promotes must not vote with its present settings. */
+function unlikePeers({ run }: Execution, effect: Effect, seen: Observation): Refusal | undefined {
+  if (effect.does !== "promotes") return undefined;
+  const node = run.target.nodes.find(({ name }) => name === effect.node);
+  return node && runsUnlikePeers(run.service, node, seen);
 }
 
 /**
@@ -191,7 +201,8 @@ function doubtAbout(seen: Observation, effect: Effect): Objection | undefined {
 
 function objectionTo(execution: Execution, effect: Effect, seen: Observation): Objection | undefined {
   const node = stoppedForRebuild(execution, effect);
-  return forbidsEffect(seen, effect) ?? (node === undefined ? undefined : forbidsStopForRebuild(seen, node));
+  return forbidsEffect(seen, effect) ?? unlikePeers(execution, effect, seen) ??
+    (node === undefined ? undefined : forbidsStopForRebuild(seen, node));
 }
 
 /** The node that this effect stops for `quorate rebuild`. Its member may still vote, so the others must hold the quorum without it. */

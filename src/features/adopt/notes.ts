@@ -17,6 +17,7 @@ export const checkNotes = (plan: ServicePlan, readiness: Readiness | undefined):
   forCluster([
     ...advice(plan),
     ...disabledNotes(plan),
+    ...settingNotes(plan),
     ...readiness === undefined ? missingPrograms(plan) : readinessNotes(readiness),
   ]);
 
@@ -39,6 +40,13 @@ function advice({ seen }: ServicePlan): readonly SetupProblem[] {
     unblock: "",
   }));
 }
+
+/** The settings that Quorate does not know, and those that differ although they must be equal. */
+const settingNotes = ({ assessment }: ServicePlan): readonly SetupProblem[] =>
+  (assessment?.warnings ?? []).filter(({ code }) => code === "setting")
+    .flatMap(({ nodes, ...warning }) =>
+      nodes.length === 0 ? [asNote(warning)] : nodes.map((host) => ({ ...asNote(warning), host }))
+    );
 
 const readinessNotes = (readiness: Readiness | undefined): readonly SetupProblem[] =>
   readinessProblems(readiness).map(asNote);

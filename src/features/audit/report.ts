@@ -129,9 +129,11 @@ function copyLines({ outage }: Audit, verbose: boolean): readonly Line[] {
   return [blank, ...verbose ? table : table.map((line) => cut(line, COLUMNS))];
 }
 
-/** What the predictions do not cover: ids that contradict each other, and another tool that manages the members. */
+/** What the predictions do not cover: ids that contradict each other, settings, and another tool that manages the members. */
 export const notesOf = ({ assessment, otherOwner = [] }: Audit): readonly AuditFinding[] => [
-  ...assessment.warnings.filter(({ code, certainty }) => code === "identity" && certainty === "proven")
+  ...assessment.warnings.filter(({ code, certainty }) =>
+    code === "setting" || code === "notInEffect" || (code === "identity" && certainty === "proven")
+  )
     .map(({ evidence, nodes, unblock }) => ({
       evidence: nodes.length === 0 ? evidence : `on ${nodes.join(", ")}, ${evidence}`,
       ...unblock !== undefined && { unblock },

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { outOfSync } from "../../model/assessment.ts";
 import type { Warning } from "../../model/assessment.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { problemsIn } from "../../model/readiness.ts";
@@ -57,7 +58,7 @@ const urgencyOf = (result: StatusResult): Urgency => {
       // If a pending change has already failed, report the service as failed.
       return failedChanges(memory ?? {}).length > 0 ? "failed" : unlessBroken("with changes pending");
     case "steady":
-      return standing.length > 0 ? "with a problem" : unlessBroken("in sync");
+      return standing.length > 0 || outOfSync(result.assessment) ? "with a problem" : unlessBroken("in sync");
   }
 };
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { outOfSync } from "../../model/assessment.ts";
 import { firstScreen, type ScreenOptions } from "../../report/first_screen.ts";
 import { expiriesIn } from "../../model/certificate_expiry.ts";
 import { changeTitle, namedChange } from "../../model/change.ts";
@@ -96,7 +97,10 @@ function stateFact(checked: CheckedService): Span {
   const state = stateText(seen.state);
   switch (verdict.kind) {
     case "steady": {
-      const broken = brokenIn(checked).map(({ evidence }) => evidence);
+      const broken = [
+        ...brokenIn(checked).map(({ evidence }) => evidence),
+        outOfSync(checked.assessment) ?? [],
+      ].flat();
       if (broken.length > 0) return ["yellow", `${state}; nothing to change, but ${broken.join("; ")}`];
       return `${state}; ${problems.length === 0 ? "in sync" : "nothing to change"}`;
     }

@@ -44,7 +44,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     const node = subjectNodeOf(change);
     return node === undefined ? common : serviceOn(node);
   };
-  const { comparison, diagnostics, survey, ports, effective } = common;
+  const { comparison, diagnostics, survey, ports, effective, joiner } = common;
   // An optional function, such as `writes`, is wrapped only if the plugin has it.
   return {
     ...common,
@@ -68,6 +68,8 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     claims: (member, node) => serviceOn(node.name).claims(member, node),
     askPeers: (members, from) => serviceOn(from.name).askPeers(members, from),
     drift: (facts, node, member, seen) => serviceOn(node.name).drift(facts, node, member, seen),
+    ...common.configured && { configured: (node) => serviceOn(node.name).configured?.(node) ?? {} },
+    ...joiner && { joiner: (node, seen) => (serviceOn(node.name).joiner ?? joiner)(node, seen) },
     forecast: (start) => serviceOn(start.node.name).forecast?.(start),
     ...common.writes &&
       { writes: (change, node, seen) => serviceOn(node.name).writes?.(change, node, seen) ?? {} },

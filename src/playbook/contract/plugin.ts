@@ -22,6 +22,7 @@ import type {
 import type { Observation } from "../../model/observation.ts";
 import type { Position } from "../../model/position.ts";
 import type { Objection } from "../../model/refusal.ts";
+import type { GivenSettings } from "../../model/settings.ts";
 import type { Command } from "../dsl/command.ts";
 import type { Step } from "../dsl/step.ts";
 import type { SourceFacts } from "../standard/backup.ts";
@@ -121,6 +122,11 @@ export interface NodeReading {
   /** The same for the log, if the service has a {@linkcode Service.logDir}. */
   readonly logPath?: string | undefined;
   readonly settings: Readonly<Record<string, string>> | undefined;
+  /**
+   * What the running process was given, after the service's own precedence, and the settings that the cluster stores. Only needed with
+   * a `settingsTable`. Omit it if it is unknown.
+   */
+  readonly running?: GivenSettings | undefined;
   /** Facts that are no settings, in a type of the plugin (`PluginDetails`). The plugin finds them again in `NodeFacts`. */
   readonly details?: object | undefined;
   readonly installed: string | undefined;

@@ -1,7 +1,9 @@
 import type { Change } from "../../../model/change.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../model/node.ts";
 import type { Member, Observation } from "../../../model/observation.ts";
+import type { Joiner } from "../../../model/joiner_settings.ts";
 import type { Settings } from "../../../model/settings.ts";
+import type { SettingsTable } from "../../../model/settings_table.ts";
 import type { Asks } from "../asks.ts";
 import type { SettingsTest } from "../node_tests.ts";
 
@@ -9,6 +11,15 @@ import type { SettingsTest } from "../node_tests.ts";
 export interface ConfigurationCapability {
   /** Compares a member's settings with the config. If omitted, no setting is managed. */
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
+  /** What each setting of the service means for Quorate. If omitted, the members' settings are not compared. */
+  readonly settingsTable?: SettingsTable;
+  /**
+   * The settings that the config orders on this node, by the names of the table. A name that a later release of the plugin adds
+   * counts as an edit of the config.
+   */
+  configured?(node: HostNode): Settings;
+  /** The settings with which this node would join. The join's steps must write what `settingsLikePeers` returns for it. */
+  joiner?(node: HostNode, seen: Observation): Joiner;
   /**
    * Settings that members need before this change can begin, although the config does not name them. Once the rules permit
    * the change, Quorate first makes a `repairConfig` for each entry. `forbids` should judge the change as if that were done.

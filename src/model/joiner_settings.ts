@@ -1,0 +1,142 @@
+/**
+ * Decides which values a joiner needs on the `equal` rows of its service's table; see docs/design/settings.md.
+ *
+ * @module
+ */
+import type { HostNode } from "./node.ts";
+import { type Observation, voters } from "./observation.ts";
+import { type GivenSetting, type GivenSettings, isSecret, type Settings } from "./settings.ts";
+import { defaultOf, type SettingsTable } from "./settings_table.ts";
+
+/** The settings with which a node would join. All names are those of the table. */
+export interface Joiner {
+  readonly node: HostNode;
+  /** What the config orders on this node. The join writes these settings. */
+  readonly configured: Settings;
+  /** What its next start would get from its present unit and files, if Quorate wrote nothing. */
+  readonly found: GivenSettings;
+  /** It has the settings file of a member, and not just the default file of a package. */
+  readonly hasOwnFile: boolean;
+  /** Its settings file, if Quorate may write no setting there. */
+  readonly unwritable?: string | undefined;
+}
+
+/** A healthy voter whose settings were read. */
+export interface RunningMember {
+  readonly node: string;
+  readonly running: GivenSettings;
+}
+
+export const runningVoters = (seen: Observation): readonly RunningMember[] =>
+  voters(seen).flatMap(({ node = "", health }) => {
+    const running = seen.nodes[node]?.running;
+    return health === "healthy" && running !== undefined ? [{ node, running }] : [];
+  });
+
+/** The voters that a joiner has to match. One that the config no longer lists counts only if no other stays. */
+function peersOf({ node }: Joiner, seen: Observation): readonly RunningMember[] {
+  const others = runningVoters(seen).filter((peer) => peer.node !== node.name);
+  const staying = others.filter((peer) => seen.configured?.[peer.node] !== undefined);
+  return staying.length > 0 ? staying : others;
+}
+
+/** The members, grouped by their value of a setting. */
+export function groupsByValue(
+  table: SettingsTable,
+  name: string,
+  members: readonly RunningMember[],
+): readonly (readonly RunningMember[])[] {
+  const firstLike = ({ running }: RunningMember): number =>
+    members.findIndex((other) => table.isSame(name, other.running[name]?.value, running[name]?.value));
+  return [...Map.groupBy(members, firstLike).values()];
+}
+
+/** The names on `equal` rows that occur in any of these settings. A secret cannot be compared, and is never copied. */
+export function equalNames(table: SettingsTable, all: readonly GivenSettings[]): readonly string[] {
+  return [...new Set(all.flatMap(Object.keys))].sort().filter((name) =>
+    table.rowOf(name)?.kind === "equal" && !all.some((given) => isSecret(name, given[name]?.value))
+  );
+}
+
+/** What a joiner needs for one setting. */
+export interface Requirement {
+  readonly name: string;
+  /** The peers, grouped by their value. */
+  readonly groups: readonly (readonly RunningMember[])[];
+  /** The right values, the preferred one first. Empty if the peers disagree, and the config does not decide. */
+  readonly accepted: readonly string[];
+}
+
+/** What a joiner needs on each `equal` row that it, its peers or the config mention. `own` are the joiner's settings. */
+export function requirementsOf(
+  table: SettingsTable,
+  joiner: Joiner,
+  own: GivenSettings,
+  seen: Observation,
+): readonly Requirement[] {
+  const peers = peersOf(joiner, seen);
+  if (peers.length === 0) return [];
+  const ofConfig = Object.entries(joiner.configured).map(([name, value]) => [name, { value, source: "" }]);
+  const names = equalNames(table, [
+    own,
+    Object.fromEntries(ofConfig),
+    ...peers.map(({ running }) => running),
+  ]);
+  return names.map((name) => {
+    const groups = groupsByValue(table, name, peers);
+    const configured = joiner.configured[name];
+    if (groups.length > 1) return { name, groups, accepted: configured === undefined ? [] : [configured] };
+    const common = peers[0]?.running[name]?.value || defaultOf(table.rowOf(name));
+    const isDecidedByConfig = configured !== undefined && overridesPeers(name, configured, peers, seen);
+    return { name, groups, accepted: isDecidedByConfig ? [configured, common] : [common] };
+  });
+}
+
+/** Whether the config's value is an order, and not just what the peers once had. */
+const overridesPeers = (
+  name: string,
+  value: string,
+  peers: readonly RunningMember[],
+  seen: Observation,
+): boolean =>
+  peers.some(({ node }) => {
+    const recorded = seen.configured?.[node]?.[name];
+    return recorded?.value !== value || recorded.state === "ordered";
+  });
+
+/** The setting with which the joiner starts whatever Quorate wants. Undefined if Quorate can write the setting. */
+export function unalterable({ found, unwritable }: Joiner, name: string): GivenSetting | undefined {
+  if (found[name]?.isFixed) return found[name];
+  return unwritable === undefined ? undefined : found[name] ?? { value: "", source: unwritable };
+}
+
+/**
+ * The settings that a join has to write, so that the joiner equals its peers. They override those of the config. An empty value
+ * means that the setting has to be removed.
+ */
+export function settingsLikePeers(table: SettingsTable, joiner: Joiner, seen: Observation): Settings {
+  const { configured, found } = joiner;
+  const corrections = requirementsOf(table, joiner, found, seen).flatMap(({ name, accepted: [wanted] }) => {
+    if (wanted === undefined || unalterable(joiner, name) !== undefined) return [];
+    return table.isSame(name, configured[name] ?? found[name]?.value, wanted) ? [] : [[name, wanted]];
+  });
+  return Object.fromEntries(corrections);
+}
+
+/**
+ * Whether a key of the config may be applied to a member whose file an operator may have edited: the key was edited or approved since
+ * Quorate first saw it, or it has been in effect.
+ */
+export function isOrdered(seen: Pick<Observation, "configured">, node: string, name: string): boolean {
+  const state = seen.configured?.[node]?.[name]?.state;
+  return state === "ordered" || state === "inEffect";
+}
+
+/** A value in a message. */
+export const valueText = (value: string | undefined): string => value || "not set";
+
+/** The members' values of a setting in a message: "5 on n1, n2; not set on n3". */
+export const groupsText = (name: string, groups: Requirement["groups"]): string =>
+  groups.map((group) =>
+    `${valueText(group[0]?.running[name]?.value)} on ${group.map(({ node }) => node).join(", ")}`
+  ).join("; ");

@@ -1,0 +1,140 @@
+/**
+ * Compares the settings of the running members with the config, with each other, and with the service's table.
+ *
+ * @module
+ */
+import { advise } from "../../model/advise.ts";
+import type { Warning } from "../../model/assessment.ts";
+import {
+  equalNames,
+  groupsByValue,
+  groupsText,
+  type RunningMember,
+  runningVoters,
+  valueText,
+} from "../../model/joiner_settings.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import { isSecret, mayBeSecret } from "../../model/secret.ts";
+import type { SettingsTable } from "../../model/settings_table.ts";
+import type { RuleInput } from "../rule.ts";
+
+/** All warnings about settings. Identical warnings of several nodes are not merged yet. */
+export function settingWarnings(input: RuleInput): readonly Warning[] {
+  const { judge: { settingsTable: table }, seen, target } = input;
+  if (table === undefined || seen.state !== "held") return [];
+  const members = runningVoters(seen);
+  const unmet = target.desired.flatMap((node) => notInEffect(input, table, node));
+  return [
+    ...unmet,
+    ...unequal(input, table, members),
+    ...members.flatMap((member) => withoutRow(table, member)),
+  ];
+}
+
+/** The keys of the config that a healthy member lacks, and that Quorate will not apply. */
+function notInEffect({ judge, seen }: RuleInput, table: SettingsTable, node: HostNode): readonly Warning[] {
+  const facts = seen.nodes[node.name];
+  const member = memberOn(seen, node.name);
+  if (!facts?.reached || member?.role !== "voter" || member.health !== "healthy") return [];
+  // A member's own values, such as its addresses, may differ from those that a new member would get.
+  const configured = Object.entries(judge.configured?.(node) ?? {})
+    .filter(([name]) => table.rowOf(name)?.kind !== "own");
+  const { running } = facts;
+  if (running === undefined) {
+    return configured.length > 0 && facts.hasUnreadSettings ? [unverified(node)] : [];
+  }
+  const differing = configured.filter(([name, value]) => {
+    const given = running[name]?.value;
+    // The node hides the value of a secret, so only its presence can be verified.
+    if (given !== undefined && isSecret(name, given)) return false;
+    return !table.isSame(name, value, given);
+  });
+  const toApply = differing.length === 0 ? {} : judge.drift(facts, node, member, seen).settings;
+  return differing.filter(([name]) => !(name in toApply)).map(([name, value]) => {
+    const given = running[name];
+    const actual = given === undefined
+      ? "does not set it"
+      : `has ${shown(name, given.value)} from ${given.source}`;
+    return {
+      code: "notInEffect",
+      about: name,
+      nodes: [node.name],
+      certainty: "proven",
+      evidence: `${name} is ${shown(name, value)} in the config, but the running member ${actual}, ` +
+        "and Quorate will not change that",
+      unblock: isHeldBack({ judge, seen }, node, name)
+        ? advise(
+          { to: "use the config's value", run: ["apply", seen.service, "--allow", "settings"] },
+          { to: "keep the member's value", correct: "the config" },
+        )
+        : advise({ correct: "the config" }, "or", { manual: ["settings.md", "If a setting has no effect"] }),
+    };
+  });
+}
+
+/** Whether Quorate would apply this key if an operator ordered it. */
+function isHeldBack(
+  { judge, seen }: Pick<RuleInput, "judge" | "seen">,
+  node: HostNode,
+  name: string,
+): boolean {
+  const facts = seen.nodes[node.name];
+  const member = memberOn(seen, node.name);
+  const record = seen.configured?.[node.name];
+  if (facts === undefined || member === undefined || record?.[name]?.state !== "found") return false;
+  const ordered: Observation = {
+    ...seen,
+    configured: {
+      ...seen.configured,
+      [node.name]: { ...record, [name]: { ...record[name], state: "ordered" } },
+    },
+  };
+  return name in judge.drift(facts, node, member, ordered).settings;
+}
+
+const shown = (name: string, value: string): string =>
+  mayBeSecret(name, value) ? "a secret" : valueText(value);
+
+const unverified = ({ name }: HostNode): Warning => ({
+  code: "notInEffect",
+  nodes: [name],
+  certainty: "unknown",
+  evidence:
+    "the settings of the running member could not be read, so it is unknown whether they match the config",
+});
+
+/** The settings that must be equal, but differ between the members. A key of the config is compared with the config instead. */
+function unequal(
+  { judge, seen, target }: RuleInput,
+  table: SettingsTable,
+  members: readonly RunningMember[],
+): readonly Warning[] {
+  const isConfigured = (name: string): boolean =>
+    target.desired.some((node) => judge.configured?.(node)[name] !== undefined);
+  return equalNames(table, members.map(({ running }) => running)).flatMap((name): Warning[] => {
+    const groups = groupsByValue(table, name, members);
+    if (groups.length < 2 || isConfigured(name)) return [];
+    return [{
+      code: "setting",
+      about: name,
+      nodes: [],
+      certainty: "proven",
+      evidence: `the members disagree on ${name} (${groupsText(name, groups)}), so no new member can join ` +
+        `${seen.service}. It must be equal: ${table.rowOf(name)?.why.replace(/\.$/, "")}`,
+      unblock: advise({ give: ["all members", `the same ${name}`] }),
+    }];
+  });
+}
+
+function withoutRow(table: SettingsTable, { node, running }: RunningMember): readonly Warning[] {
+  const names = Object.keys(running).filter((name) => table.rowOf(name) === undefined).sort();
+  return names.length === 0 ? [] : [{
+    code: "setting",
+    nodes: [node],
+    certainty: "unknown",
+    minor: true,
+    evidence: `the member has settings that Quorate does not know, and does not compare: ${names.join(", ")}`,
+    unblock: advise({ findOut: "whether a new member needs them" }),
+  }];
+}

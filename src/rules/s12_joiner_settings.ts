@@ -1,0 +1,127 @@
+/**
+ * S12: a node gets a vote only if it equals its peers on the `equal` rows of the service's table. As the leader, it would apply its
+ * own values to everybody's data. docs/design/settings.md has the argument.
+ *
+ * @module
+ */
+import { advise } from "../model/advise.ts";
+import type { Change } from "../model/change.ts";
+import {
+  groupsText,
+  type Joiner,
+  type Requirement,
+  requirementsOf,
+  unalterable,
+  valueText,
+} from "../model/joiner_settings.ts";
+import type { HostNode } from "../model/node.ts";
+import { memberOn, type Observation } from "../model/observation.ts";
+import { allObjections, type Objection, type Refusal } from "../model/refusal.ts";
+import type { GivenSetting } from "../model/settings.ts";
+import type { SettingsTable } from "../model/settings_table.ts";
+import { settingsTestsOf } from "../playbook/contract/node_tests.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import type { RuleInput } from "./rule.ts";
+import { joinersOf } from "./s28_network.ts";
+
+type Judge = Pick<Service, "settingsTable" | "joiner" | "nodeTests">;
+
+/** Refuses a join before its first step, if the peers disagree, or if the joiner has a value that Quorate cannot correct. */
+export function joinsUnlikePeers({ judge, seen }: RuleInput, change: Change): Objection | undefined {
+  const { settingsTable: table } = judge;
+  const [node] = change.case === "bootstrap" ? [] : joinersOf(change);
+  const joiner = node && judge.joiner?.(node, seen);
+  if (table === undefined || joiner === undefined || keepsOwnSettings(joiner, seen)) return undefined;
+  // A reinstalled host may have got its file back from another tool. That file then decides between the peers.
+  const decidesItself = joiner.hasOwnFile && memberOn(seen, joiner.node.name)?.role === "voter";
+  return allObjections(
+    requirementsOf(table, joiner, joiner.found, seen).map((requirement) => {
+      if (requirement.accepted.length === 0) {
+        return decidesItself ? undefined : disputed(judge, table, joiner, requirement);
+      }
+      const fixed = unalterable(joiner, requirement.name);
+      return fixed && differs(table, joiner, requirement, fixed, "next start");
+    }),
+  );
+}
+
+/** Refuses the vote of a learner whose process runs with other values than its peers. */
+export function runsUnlikePeers(judge: Judge, node: HostNode, seen: Observation): Refusal | undefined {
+  const { settingsTable: table } = judge;
+  const running = seen.nodes[node.name]?.running;
+  const joiner = running && judge.joiner?.(node, seen);
+  if (!table || !running || !joiner || keepsOwnSettings(joiner, seen)) return undefined;
+  return requirementsOf(table, joiner, running, seen)
+    .filter(({ accepted }) => accepted.length > 0)
+    .map((requirement) => differs(table, joiner, requirement, running[requirement.name], "process"))
+    .find((refusal) => refusal !== undefined);
+}
+
+/**
+ * Whether the node returns with the settings with which it has voted before. Its repair may have been interrupted after the removal,
+ * so the host's own traces count, and not the member list.
+ */
+function keepsOwnSettings({ node, hasOwnFile }: Joiner, seen: Observation): boolean {
+  const facts = seen.nodes[node.name];
+  if (!hasOwnFile || facts === undefined) return false;
+  const isVoterWithData = memberOn(seen, node.name)?.role === "voter" &&
+    (facts.data.state === "present" || facts.data.state === "damaged");
+  const hadMember = facts.aside.some(({ clusterId }) => clusterId === seen.clusterId);
+  return typeof facts.latch === "object" || isVoterWithData || hadMember;
+}
+
+const harmOf = (table: SettingsTable, name: string): string =>
+  `It must be equal on all members: ${table.rowOf(name)?.why.replace(/\.$/, "")}`;
+
+function disputed(
+  judge: Judge,
+  table: SettingsTable,
+  { node }: Joiner,
+  { name, groups }: Requirement,
+): Refusal {
+  const option = settingsTestsOf(judge)[0]?.option;
+  const sources = new Set(groups.flat().flatMap(({ running }) => running[name]?.source ?? []));
+  return {
+    rule: "S12",
+    evidence: `the members disagree on ${name} (${groupsText(name, groups)}), ` +
+      `so it is unknown which value ${node.name} needs. ${harmOf(table, name)}`,
+    unblock: advise(
+      { give: ["all members", `the same ${name}`], in: [...sources].join(" or ") },
+      "andThen",
+      { run: "quorate restart" },
+      option !== undefined && "or",
+      option !== undefined && { set: `${name} under ${option} in the config` },
+    ),
+    reason: { kind: "unsupported", what: "disputedSetting", node: node.name, setting: name },
+    preconditions: [{ kind: "hostSetting", setting: name }],
+  };
+}
+
+function differs(
+  table: SettingsTable,
+  { node }: Joiner,
+  { name, groups, accepted }: Requirement,
+  given: GivenSetting | undefined,
+  of: "next start" | "process",
+): Refusal | undefined {
+  if (accepted.some((value) => table.isSame(name, value, given?.value))) return undefined;
+  const [wanted = ""] = accepted;
+  const place = given?.source ?? "its settings";
+  const situation = of === "process"
+    ? `${name} is ${valueText(given?.value)} in the running process of ${node.name}`
+    : `${name} is ${valueText(given?.value)} in ${place} on ${node.name}, where Quorate cannot change it`;
+  return {
+    rule: "S12",
+    evidence: `${situation}, but ${groupsText(name, groups)}. ${harmOf(table, name)}`,
+    unblock: advise(
+      // The node must not start again with half of the edit.
+      of === "process" && { stop: "the service", on: node.name },
+      "andThen",
+      wanted === ""
+        ? { unset: [name, place], on: node.name }
+        : { set: `${name} to ${wanted}`, in: place, on: node.name },
+    ),
+    reason: { kind: "unsupported", what: "unequalSetting", node: node.name, setting: name },
+    preconditions: [{ kind: "hostSetting", node: node.name, setting: name, value: wanted || null }],
+  };
+}

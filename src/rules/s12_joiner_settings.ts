@@ -67,7 +67,8 @@ function keepsOwnSettings({ node, hasOwnFile }: Joiner, seen: Observation): bool
   const isVoterWithData = memberOn(seen, node.name)?.role === "voter" &&
     (facts.data.state === "present" || facts.data.state === "damaged");
   const hadMember = facts.aside.some(({ clusterId }) => clusterId === seen.clusterId);
-  return typeof facts.latch === "object" || isVoterWithData || hadMember;
+  const hasVoted = typeof facts.latch === "object" && facts.latch.voters.includes(node.name);
+  return hasVoted || isVoterWithData || hadMember;
 }
 
 const harmOf = (table: SettingsTable, name: string): string =>
@@ -114,12 +115,11 @@ function differs(
     rule: "S12",
     evidence: `${situation}, but ${groupsText(name, groups)}. ${harmOf(table, name)}`,
     unblock: advise(
-      // The node must not start again with half of the edit.
-      of === "process" && { stop: "the service", on: node.name },
-      "andThen",
       wanted === ""
         ? { unset: [name, place], on: node.name }
         : { set: `${name} to ${wanted}`, in: place, on: node.name },
+      "andThen",
+      of === "process" && { restart: "the service", on: node.name },
     ),
     reason: { kind: "unsupported", what: "unequalSetting", node: node.name, setting: name },
     preconditions: [{ kind: "hostSetting", node: node.name, setting: name, value: wanted || null }],

@@ -1,0 +1,314 @@
+/** What `apply` and `status` do with a plugin's table of settings, on scripted hosts. */
+import assert from "node:assert/strict";
+import { isOrdered, settingsLikePeers, settingsTable } from "../../../mod.ts";
+import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
+import { outOfSync } from "../../../src/model/assessment.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import { joinsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
+import { memoryOf } from "../../../src/state/memory_format.ts";
+import { cluster, empty, host, sick, target } from "../core_samples.ts";
+import { fakeService } from "../fake_service.ts";
+import { ends, hosts, World } from "./world.ts";
+
+type Values = Record<string, string>;
+
+const table = settingsTable([
+  {
+    names: ["quota"],
+    kind: "equal",
+    default: "2",
+    type: "integer",
+    why: "the lowest quota stops all writes",
+  },
+  { names: ["peer.token"], kind: "equal", default: "", why: "peers reject another token" },
+  { names: ["heap"], kind: "own", why: "it depends on the host" },
+  { names: ["log.*"], kind: "harmless", why: "it only affects the log" },
+]);
+
+const given = (values: Values = {}, source = "/etc/kv.conf", isFixed = false) =>
+  Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name, { value, source, ...isFixed && { isFixed } }]),
+  );
+
+/** Three members whose processes load a settings file and the flags of a unit. The flags win, and cannot be written. */
+class Hosts extends World {
+  config: Values = {};
+  /** `ordered`: Quorate changes members, but only for keys that an operator has ordered. */
+  configures: "never" | "ordered" = "never";
+  readonly files: Record<string, Values>;
+  readonly flags: Record<string, Values> = {};
+  /** Settings that a process gets from a place which the plugin does not predict. */
+  readonly hidden: Record<string, Values> = {};
+  readonly unreadable = new Set<string>();
+  desired = "n1 n2 n3";
+  approved = false;
+  #toWrite: Values = {};
+
+  constructor(shared: Values = {}) {
+    super(target("n1 n2 n3", hosts), "n1 n2 n3");
+    this.files = { n1: { ...shared }, n2: { ...shared }, n3: { ...shared } };
+    this.onRun = (command) => {
+      const [word, node = ""] = command.split(" ");
+      if (word === "stage" || word === "restart") {
+        this.files[node] = { ...this.files[node], ...this.#toWrite };
+      }
+    };
+  }
+
+  editByHand(values: Values) {
+    for (const node of this.running) Object.assign(this.files[node] ?? {}, values);
+  }
+
+  override async check(node) {
+    const facts = await super.check(node);
+    if (facts.process !== "yes") return facts;
+    if (this.unreadable.has(node.name)) return { ...facts, hasUnreadSettings: true };
+    return {
+      ...facts,
+      running: { ...this.#nextStart(node.name), ...given(this.hidden[node.name], "kv.env") },
+    };
+  }
+
+  override get run() {
+    const joiner = (node) => ({
+      node,
+      configured: this.config,
+      found: this.#nextStart(node.name),
+      hasOwnFile: node.name in this.files,
+    });
+    const drift = (facts, node, _member, seen) => ({
+      settings: Object.fromEntries(
+        Object.entries(this.config).filter(([name, value]) =>
+          this.configures === "ordered" && isOrdered(seen, node.name, name) &&
+          !table.isSame(name, value, facts.running?.[name]?.value)
+        ),
+      ),
+    });
+    const steps = (change, context) => {
+      this.#toWrite = change.case === "repairConfig"
+        ? change.settings
+        : change.node && { ...this.config, ...settingsLikePeers(table, joiner(change.node), context.seen) };
+      // The fake service transfers no leadership before a restart.
+      return fakeService.steps(change, context)
+        .map((step) => step.id === "restart" ? { ...step, effect: { ...step.effect, elects: true } } : step);
+    };
+    return {
+      ...super.run,
+      target: target(this.desired, hosts, this.approved ? { approved: ["settings"] } : {}),
+      service: { ...fakeService, settingsTable: table, configured: () => this.config, joiner, drift, steps },
+    };
+  }
+
+  async addN4(outcome = "converged") {
+    this.desired = "n1 n2 n3 n4";
+    await ends(this, outcome);
+  }
+
+  async warnings() {
+    return (await checkReadOnly(this.run)).assessment.warnings
+      .filter(({ code }) => code === "setting" || code === "notInEffect");
+  }
+
+  get refusal() {
+    return this.told("refused").at(-1)?.refusals[0];
+  }
+
+  #nextStart(node: string) {
+    return { ...given(this.files[node]), ...given(this.flags[node], "kv.service", true) };
+  }
+}
+
+/** A cluster that `apply` has seen in sync with `quota: 4`. */
+async function adopted() {
+  const world = new Hosts({ quota: "4" });
+  world.config = { quota: "4" };
+  await ends(world, "steady");
+  return world;
+}
+
+Deno.test("a joiner gets its peers' values on equal rows, and no other value or secret", async () => {
+  const world = new Hosts({
+    quota: "8",
+    heap: "1g",
+    "log.level": "debug",
+    extra: "1",
+    "peer.token": "(secret)",
+  });
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "8" });
+});
+
+Deno.test("a joiner gets what its peers run with now, if the config is outdated", async () => {
+  const world = await adopted();
+  world.editByHand({ quota: "8" });
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "8" });
+});
+
+Deno.test("a joiner follows its peers if the manager has no record of the config", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.config = { quota: "4" };
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "8" });
+});
+
+Deno.test("a joiner gets the value of an edited config, although its peers differ", async () => {
+  const world = await adopted();
+  world.config = { quota: "16" };
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "16" });
+});
+
+Deno.test("a joiner's own value is corrected to the default with which its peers run", async () => {
+  const world = new Hosts();
+  world.files.n4 = { quota: "1" };
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "2" });
+});
+
+Deno.test("a join is refused before its first step if the joiner has a value that cannot be corrected", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.flags.n4 = { quota: "1" };
+  await world.addN4("refused");
+  assert.deepEqual(world.log, []);
+  assert.match(world.refusal.evidence, /^quota is 1 in kv\.service on n4, .* 8 on n1, n2, n3/);
+});
+
+Deno.test("a fixed value that the service reads as its peers' value blocks no join", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.flags.n4 = { quota: "008" };
+  await world.addN4();
+});
+
+Deno.test("a join is refused if the peers disagree on an equal row, until the config decides", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.files.n2 = { quota: "4" };
+  await world.addN4("refused");
+  assert.deepEqual(world.log, []);
+  assert.match(world.refusal.evidence, /disagree on quota \(8 on n1, n3; 4 on n2\)/);
+  world.config = { quota: "8" };
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "8" });
+});
+
+Deno.test("a disagreement on other rows, or on a setting without a row, blocks no join", async () => {
+  const world = new Hosts();
+  world.files.n2 = { heap: "2g", "log.level": "debug", extra: "1" };
+  await world.addN4();
+});
+
+Deno.test("the member that differs can be replaced", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.files.n3 = { quota: "4" };
+  world.desired = "n1 n2 n4";
+  await ends(world, "converged");
+  assert.deepEqual(world.files.n4, { quota: "8" });
+});
+
+Deno.test("a disagreement blocks no restart of a stopped member", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.files.n2 = { quota: "4" };
+  world.kill("n3");
+  await ends(world, "converged");
+});
+
+Deno.test("the repair of a member that keeps its own settings is never refused for them", () => {
+  const flags = given({ quota: "1" }, "kv.service", true);
+  const objectionTo = (n3: Partial<NodeFacts>, hasOwnFile: boolean) => {
+    const config = target("n1 n2 n3");
+    const nodes = { n1: { running: given({ quota: "8" }) }, n2: { running: given({ quota: "8" }) }, n3 };
+    const seen = cluster(config, "n1 n2 n3", { members: { n3: sick }, nodes });
+    const joiner = (node) => ({ node, configured: {}, found: flags, hasOwnFile });
+    const change = { case: "repairWiped", member: seen.members[2], node: host("n3") };
+    return joinsUnlikePeers({ seen, judge: { settingsTable: table, joiner } }, change)?.reason.what;
+  };
+  assert.equal(objectionTo(empty, true), undefined);
+  assert.equal(objectionTo(empty, false), "unequalSetting");
+  assert.equal(objectionTo({ ...empty, latch: "none" }, true), "unequalSetting");
+});
+
+Deno.test("a learner that runs with another value than predicted gets no vote", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.hidden.n4 = { quota: "1" };
+  await world.addN4("unfinished");
+  assert.ok(world.log.includes("n4: start n4"));
+  assert.ok(!world.log.some((line) => line.includes("promote")), world.log.join("\n"));
+  assert.match(world.refusal.evidence, /^quota is 1 in the running process of n4/);
+  assert.match(world.refusal.unblock, /set quota to 8 in kv\.env on n4/);
+});
+
+Deno.test("a learner that keeps differing is removed after policy.joinTimeout, so that it blocks no join", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.hidden.n4 = { quota: "1" };
+  await world.addN4("unfinished");
+  await world.addN4("refused");
+  world.now += world.run.target.policy.joinTimeoutMs + 1;
+  await world.apply();
+  assert.match(world.log[0], /: remove /);
+  assert.ok(!world.log.some((line) => line.includes("promote")));
+});
+
+Deno.test("a key of the config that Quorate will not apply is reported, and the service is not in sync", async () => {
+  const world = await adopted();
+  assert.deepEqual(await world.warnings(), []);
+  world.config = { quota: "16" };
+  const warnings = await world.warnings();
+  assert.deepEqual(warnings.map(({ nodes }) => nodes), [["n1", "n2", "n3"]]);
+  assert.match(
+    warnings[0].evidence,
+    /quota is 16 in the config, but the running member has 4 from \/etc\/kv\.conf/,
+  );
+  assert.equal(outOfSync({ warnings }), "quota of the config is not in effect");
+});
+
+Deno.test("the service is not in sync if a member's settings cannot be read", async () => {
+  const world = await adopted();
+  world.unreadable.add("n2");
+  assert.equal(outOfSync({ warnings: await world.warnings() }), "the settings are not verified");
+});
+
+Deno.test("a warning does not show the value of a secret in the config", async () => {
+  const world = new Hosts();
+  world.config = { "peer.token": "hunter2" };
+  await ends(world, "steady");
+  const warnings = await world.warnings();
+  assert.equal(warnings.length, 1);
+  assert.doesNotMatch(JSON.stringify([warnings, world.memory]), /hunter2/);
+});
+
+Deno.test("settings without a row are named", async () => {
+  const [warning, ...more] = await new Hosts({ extra: "1", "log.level": "debug" }).warnings();
+  assert.deepEqual(more, []);
+  assert.match(warning.evidence, /does not know.*: extra$/);
+});
+
+/** The members have another value than the config when Quorate first sees both. */
+async function withOlderDifference() {
+  const world = new Hosts({ quota: "8" });
+  world.config = { quota: "4" };
+  world.configures = "ordered";
+  await ends(world, "steady");
+  return world;
+}
+
+const quotas = (world) => Object.values(world.files).map(({ quota }) => quota).join();
+
+Deno.test("an older difference is reported with the command that applies it, and restarts nothing", async () => {
+  const world = await withOlderDifference();
+  await ends(world, "steady");
+  assert.match((await world.warnings())[0].unblock, /quorate apply kv --allow settings/);
+  assert.ok(memoryOf(JSON.stringify(world.memory))?.configured);
+  world.approved = true;
+  await ends(world, "converged");
+  assert.equal(quotas(world), "4,4,4");
+});
+
+Deno.test("an older difference is applied once its own key is edited, but not for another key", async () => {
+  const world = await withOlderDifference();
+  world.config = { quota: "4", "log.level": "debug" };
+  await ends(world, "converged");
+  assert.equal(quotas(world), "8,8,8");
+  world.config = { quota: "6" };
+  await ends(world, "converged");
+  assert.equal(quotas(world), "6,6,6");
+});

@@ -22,19 +22,19 @@ export interface Joiner {
 }
 
 /** A healthy voter whose settings were read. */
-export interface RunningMember {
+export interface RunningVoter {
   readonly node: string;
   readonly running: GivenSettings;
 }
 
-export const runningVoters = (seen: Observation): readonly RunningMember[] =>
+export const runningVoters = (seen: Observation): readonly RunningVoter[] =>
   voters(seen).flatMap(({ node = "", health }) => {
     const running = seen.nodes[node]?.running;
     return health === "healthy" && running !== undefined ? [{ node, running }] : [];
   });
 
 /** The voters that a joiner has to match. One that the config no longer lists counts only if no other stays. */
-function peersOf({ node }: Joiner, seen: Observation): readonly RunningMember[] {
+function peersOf({ node }: Joiner, seen: Observation): readonly RunningVoter[] {
   const others = runningVoters(seen).filter((peer) => peer.node !== node.name);
   const staying = others.filter((peer) => seen.configured?.[peer.node] !== undefined);
   return staying.length > 0 ? staying : others;
@@ -44,9 +44,9 @@ function peersOf({ node }: Joiner, seen: Observation): readonly RunningMember[] 
 export function groupsByValue(
   table: SettingsTable,
   name: string,
-  members: readonly RunningMember[],
-): readonly (readonly RunningMember[])[] {
-  const firstLike = ({ running }: RunningMember): number =>
+  members: readonly RunningVoter[],
+): readonly (readonly RunningVoter[])[] {
+  const firstLike = ({ running }: RunningVoter): number =>
     members.findIndex((other) => table.isSame(name, other.running[name]?.value, running[name]?.value));
   return [...Map.groupBy(members, firstLike).values()];
 }
@@ -62,7 +62,7 @@ export function equalNames(table: SettingsTable, all: readonly GivenSettings[]):
 export interface Requirement {
   readonly name: string;
   /** The peers, grouped by their value. */
-  readonly groups: readonly (readonly RunningMember[])[];
+  readonly groups: readonly (readonly RunningVoter[])[];
   /** The right values, the preferred one first. Empty if the peers disagree, and the config does not decide. */
   readonly accepted: readonly string[];
 }
@@ -96,7 +96,7 @@ export function requirementsOf(
 const overridesPeers = (
   name: string,
   value: string,
-  peers: readonly RunningMember[],
+  peers: readonly RunningVoter[],
   seen: Observation,
 ): boolean =>
   peers.some(({ node }) => {

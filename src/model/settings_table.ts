@@ -11,7 +11,7 @@
 export type ValueType = keyof typeof CANONICAL | ((text: string) => string);
 
 /** What a setting means for Quorate's work. */
-export type SettingKind =
+type SettingKind =
   /** It has no effect on that work. */
   | { readonly kind: "harmless" }
   /** It belongs to one member, as an identity, a path, a secret, or a setting for a first start does. */

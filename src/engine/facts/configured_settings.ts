@@ -30,7 +30,7 @@ export const withRecord = (memory: Memory, { configured }: Observation): Memory 
   configured === undefined || configured === memory.configured ? memory : { ...memory, configured };
 
 /** The record after a check. Returns the same object if nothing changed. */
-export function nextRecord(
+function nextRecord(
   run: Pick<ServiceRun, "service" | "target">,
   seen: Observation,
   before: ConfiguredSettings | undefined,

@@ -9,7 +9,7 @@ import {
   equalNames,
   groupsByValue,
   groupsText,
-  type RunningMember,
+  type RunningVoter,
   runningVoters,
   valueText,
 } from "../../model/joiner_settings.ts";
@@ -108,7 +108,7 @@ const unverified = ({ name }: HostNode): Warning => ({
 function unequal(
   { judge, seen, target }: RuleInput,
   table: SettingsTable,
-  members: readonly RunningMember[],
+  members: readonly RunningVoter[],
 ): readonly Warning[] {
   const isConfigured = (name: string): boolean =>
     target.desired.some((node) => judge.configured?.(node)[name] !== undefined);
@@ -127,7 +127,7 @@ function unequal(
   });
 }
 
-function withoutRow(table: SettingsTable, { node, running }: RunningMember): readonly Warning[] {
+function withoutRow(table: SettingsTable, { node, running }: RunningVoter): readonly Warning[] {
   const names = Object.keys(running).filter((name) => table.rowOf(name) === undefined).sort();
   return names.length === 0 ? [] : [{
     code: "setting",

@@ -18,8 +18,8 @@ etcd_try() (
 		ETCD_PEER_TRUSTED_CA_FILE=*) peer_ca=${pair#*=} ;;
 		esac
 	done
-	# The test start is a cluster of one, with the first URL of each list.
-	peer=${peer%%,*} client=${client%%,*}
+	# The test start gets all URLs. The first of each list is the one at which Quorate reaches the member.
+	etcd_own_peers=$peer peer=${peer%%,*} client=${client%%,*}
 	quorate_unit_show || exit
 	etcd_shown=$trial_shown
 	case $etcd_shown in *LoadState=loaded*) ;; *) quorate_refuse "there is no unit $unit on $node" "install etcd on $node"; exit ;; esac
@@ -51,9 +51,11 @@ etcd_preflight_skipped() {
 # Reads: quorate_host (from quorate_endpoint); quorate_log_dir (from src/node/shell.ts); trial_dir (from quorate_trial).
 etcd_preflight_files() {
 	quorate_trial_files || return
-	etcd_flagged=' '
+	etcd_flagged=' ' etcd_changed=''
 	for pair; do
-		case $etcd_flags in *"$nl${pair%%=*}="*) etcd_flagged="$etcd_flagged${pair%%=*} " ;; esac
+		case $etcd_flags in *"$nl${pair%%=*}="*) etcd_flagged="$etcd_flagged${pair%%=*} " && continue ;; esac
+		etcd_value "${pair%%=*}"
+		[ "$value" = "${pair#*=}" ] || etcd_changed=$etcd_changed$pair$nl
 	done
 	trial_env=$trial_dir/env
 	if [ -e "$file" ]; then (umask 077 && quorate_read "$file" >"$trial_env"); else : >"$trial_env"; fi || return
@@ -61,18 +63,51 @@ etcd_preflight_files() {
 	quorate_write() { etcd_text=$(cat) && printf '%s\n' "$etcd_text" >"$1"; }
 	case $etcd_flags in *"$nl--config-file="*) ;; *) etcd_write "$unit" "$trial_env" "$@" || return ;; esac
 	etcd_hello='echo quorate-reached $$ >&2'
-	# A cluster of one, which elects itself within milliseconds. Times that etcd would reject stay, so that it does reject them.
-	etcd_fast=''
-	! etcd_has_valid_times "$@" || etcd_fast=yes
-	etcd_stand_in "$trial_dir" etcd-trial "ETCD_NAME=$name" "ETCD_INITIAL_ADVERTISE_PEER_URLS=$peer" "ETCD_INITIAL_CLUSTER=$name=$peer" ${etcd_also:+"$etcd_also"} \
-		ETCD_INITIAL_CLUSTER_STATE=new ${etcd_fast:+ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10} ETCD_LOG_OUTPUTS=stderr \
-		${quorate_log_dir:+"ETCD_WAL_DIR=$dir/member/wal"} || return
+	etcd_stand_in_alone "$@" || return
 	[ -x "$trial_dir/etcd" ] || { quorate_cannot="no program may run in /var/lib/quorate"; return 1; }
-	quorate_endpoint "$client" && etcd_named=$quorate_host && quorate_endpoint "$peer" && quorate_trial_unit "Type=notify
+	set --
+	for etcd_url in $(printf '%s\n' "${etcd_own_peers:-$peer},$client" | tr , ' '); do
+		quorate_endpoint "$etcd_url" && set -- "$@" "$quorate_host" || return
+	done
+	quorate_trial_unit "Type=notify
 NotifyAccess=all
 RuntimeMaxSec=10
-$etcd_mounts" "$quorate_host" "$etcd_named"
+$etcd_mounts" "$@"
 }
+
+# KEY=VALUE…: writes the wrapper that turns a start with these changes into a cluster of one. Sets etcd_for_test to the settings that
+# the real start will not have.
+etcd_stand_in_alone() {
+	# It elects itself within milliseconds. Times that etcd would reject stay, so that it does reject them.
+	etcd_fast=''
+	! etcd_has_valid_times "$@" || etcd_fast=yes
+	# etcd rejects log rotation without a log file.
+	etcd_rotation=''
+	! etcd_has_setting ETCD_ENABLE_LOG_ROTATION "$@" || etcd_rotation=ETCD_ENABLE_LOG_ROTATION=false
+	# etcd ignores a repeated flag whose URL is already in the list (UniqueURLs.Set), so another URL empties the list first.
+	etcd_reset=''
+	! etcd_pick "$etcd_flags" ETCD_INITIAL_ADVERTISE_PEER_URLS || etcd_reset=ETCD_INITIAL_ADVERTISE_PEER_URLS=http://localhost:1
+	etcd_alone=''
+	for etcd_url in $(printf '%s\n' "${etcd_own_peers:-$peer}" | tr , ' '); do etcd_alone=$etcd_alone${etcd_alone:+,}$name=$etcd_url; done
+	set -- ${etcd_reset:+"$etcd_reset"} "ETCD_INITIAL_ADVERTISE_PEER_URLS=${etcd_own_peers:-$peer}" "ETCD_INITIAL_CLUSTER=$etcd_alone" \
+		${etcd_also:+"$etcd_also"} ETCD_INITIAL_CLUSTER_STATE=new ${etcd_fast:+ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10} \
+		ETCD_LOG_OUTPUTS=stderr ${etcd_rotation:+"$etcd_rotation"} ${quorate_log_dir:+"ETCD_WAL_DIR=$dir/member/wal"}
+	etcd_for_test=$(printf '%s\n' "$@")
+	etcd_stand_in "$trial_dir" etcd-trial "ETCD_NAME=$name" "$@"
+}
+
+# KEY KEY=VALUE…: with these changes, the next start has a value for KEY.
+etcd_has_setting() (
+	key=$1
+	shift
+	if etcd_pick "$etcd_flags" --config-file; then
+		etcd_config_told "$value" 2>/dev/null | grep -q "^$key="
+		exit
+	fi
+	case " $* " in *" $key="*) exit 0 ;; esac
+	etcd_pick "$etcd_flags" "$key" || etcd_value "$key"
+	[ -n "$value" ]
+)
 
 # KEY=VALUE…: with these changes, the election timeout is at least five heartbeats and at most 50 s (embed.Config.Validate).
 # Reads: etcd_flags (from etcd_data_there or etcd_start_alone); nl (from etcd_read_unit); value (from etcd_pick).
@@ -110,13 +145,41 @@ etcd_preflight_start() {
 		if etcd_wrote_elsewhere; then etcd_refuse_elsewhere; else etcd_preflight_skipped "${quorate_cannot:-$trial_why}"; fi
 	elif [ "$etcd_code" != 0 ]; then
 		case $trial_said in *'multiple discovery'*) etcd_preflight_skipped "it uses discovery"; return ;; esac
-		quorate_refuse "etcd does not start on $node when $unit starts it: $(etcd_error)" \
-			"correct that on $node; no member was touched, and the next run tries again"
+		etcd_explain_failure "$(etcd_error)"
 	elif [ -n "$etcd_elsewhere" ]; then
 		etcd_refuse_elsewhere
 	elif [ -n "$etcd_deaf" ]; then
 		quorate_refuse "etcd on $node does not listen at $etcd_deaf when $unit starts it" "correct its listen URLs in $unit, or in the files that it reads"
 	fi
+}
+
+# ERROR: reports a failed test start. The node is not at fault if etcd objects to a setting that Quorate has changed.
+etcd_explain_failure() {
+	if etcd_key=$(etcd_named_in "$1" "$etcd_for_test"); then
+		quorate_cannot=''
+		etcd_preflight_skipped "etcd rejects $etcd_key, which Quorate has changed only for the test: $1"
+	elif etcd_key=$(etcd_named_in "$1" "$etcd_changed"); then
+		quorate_refuse "etcd does not start on $node with the value that Quorate gives to $etcd_key: $1" \
+			"correct it in the config (options.env, or the option that it follows from); no member was touched"
+	else
+		quorate_refuse "etcd does not start on $node when $unit starts it: $1" \
+			"correct that on $node; no member was touched, and the next run tries again"
+	fi
+}
+
+# ERROR PAIRS: prints the first KEY of these lines KEY=VALUE that ERROR names: by its variable or flag, or by a distinctive value. An error
+# with a path or an address is about the node's files or network.
+etcd_named_in() {
+	printf '%s\n' "$2" | while IFS='=' read -r key value; do
+		flag=$(printf '%s\n' "${key#ETCD_}" | tr A-Z_ a-z-)
+		case $key=$value in
+		= | ETCD_NAME=*) continue ;;
+		*/* | ETCD_INITIAL_* | ETCD_LOG_OUTPUTS=*) value=$key ;;
+		*=??????*) ;;
+		*) value=$key ;;
+		esac
+		case " $1 " in *"$key"* | *"-$flag"[!a-z-]* | *" $flag"[!a-z-]* | *"$value"*) printf '%s\n' "$key" ;; esac
+	done | grep -m 1 .
 }
 
 # Only $dir is writable in the test start, so etcd has tried to use another data directory.

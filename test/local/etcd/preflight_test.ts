@@ -121,6 +121,35 @@ Deno.test("S12: a failed test start is refused with etcd's own error", async () 
   }
 });
 
+Deno.test("S12: the test start advertises all peer URLs, also if the unit passes them as a flag", async () => {
+  const urls = "http://127.0.0.1:1,http://127.0.0.1:2";
+  const command = `/etcd --initial-advertise-peer-urls ${urls}`;
+  const shown = { ExecStart: `{ path=/etcd ; argv[]=${command} ; ignore_errors=no ; pid=0 }` };
+  const { wrapper } = await tries({ shown }, () => [`ETCD_INITIAL_ADVERTISE_PEER_URLS=${urls}`]);
+  assert.ok(wrapper.includes(`'--initial-advertise-peer-urls=${urls}'`), wrapper);
+  assert.ok(wrapper.includes("'--initial-cluster=n1=http://127.0.0.1:1,n1=http://127.0.0.1:2'"), wrapper);
+});
+
+Deno.test("S12: the test start logs to its output, and so turns log rotation off", async () => {
+  const { wrapper } = await tries({ shown: { Environment: "ETCD_ENABLE_LOG_ROTATION=true" } });
+  assert.match(wrapper, /'--enable-log-rotation=false'/);
+  assert.doesNotMatch((await tries({})).wrapper, /rotation/, "etcd 3.4 does not know that flag");
+});
+
+Deno.test("S12: the node is not blamed for a setting that Quorate has changed", async () => {
+  const failing = (line: string, ...settings: string[]) =>
+    tries({ says: reached(`error verifying flags, ${line}`), code: 1 }, () => settings);
+  const forTest = await failing("--initial-cluster has n1=http://a:1 but missing from the URLs");
+  assert.equal(forTest.no, undefined);
+  assert.match(forTest.out, /not known: etcd rejects ETCD_INITIAL_CLUSTER, which Quorate has changed only/);
+  const byName = await failing('unknown auto-compaction-mode "x"', "ETCD_AUTO_COMPACTION_MODE=x");
+  assert.match(byName.no ?? "", /with the value that Quorate gives to ETCD_AUTO_COMPACTION_MODE/);
+  const byValue = await failing("unexpected TLS cipher suite TLS_NONE", "ETCD_CIPHER_SUITES=TLS_NONE");
+  assert.match(byValue.no ?? "", /with the value that Quorate gives to ETCD_CIPHER_SUITES/);
+  const ofNode = await failing("open /pki/n.key: permission denied", "ETCD_KEY_FILE=/pki/n.key");
+  assert.match(ofNode.no ?? "", /when kv.service starts it/);
+});
+
 Deno.test("S12: a node refuses if etcd tries to use another data directory, which is read-only in the test", async () => {
   for (const call of ["mkdir /var/lib/etcd/default", "open /var/lib/etcd/default/.touch"]) {
     const says = reached(`{"error":"cannot access data directory: ${call}: read-only file system"}`);

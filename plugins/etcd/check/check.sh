@@ -225,7 +225,8 @@ etcd_leader_metrics() (
 	set -a
 	etcd_credentials
 	case $etcd_urls in *"${etcd_endpoint%%:*}:"* | '') url=$etcd_endpoint ;; *) url=${etcd_urls%%:*}:${etcd_endpoint#*:} ;; esac
-	[ -z "$etcd_metrics_urls" ] || [ ! "/proc/$pid/ns/net" -ef /proc/self/ns/net ] || url=${etcd_metrics_urls%%,*}
+	[ -z "$etcd_metrics_urls" ] || [ ! "/proc/$pid/ns/net" -ef /proc/self/ns/net ] || url=${etcd_metrics_urls%%,*} etcd_http_urls=''
+	export etcd_http_urls etcd_whitelist
 	[ -r "${ETCDCTL_CERT-}" ] || ETCDCTL_CERT=''
 	ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true
 	quorate_find_chain "$ETCDCTL_CERT"
@@ -265,6 +266,7 @@ etcd_has_user() (
 etcd_gateway() (
 	set -a
 	etcd_credentials || exit
+	export etcd_http_urls etcd_whitelist
 	quorate_find_chain "${ETCDCTL_CERT-}"
 	# With CLUSTER there are three connections, and a voter hashes the password.
 	[ -n "${3-}" ] && seconds=4 || seconds=2

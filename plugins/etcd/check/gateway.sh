@@ -2,20 +2,52 @@
 # URL IDS CLUSTER PORT: asks the etcd at URL, whose IDS are on this node's disk, and prints its answers; see gateway.ts.
 # CLUSTER lists voters, each as =CLIENTURL, or as NAME=PEERURL with PORT as its client port. Without IDS any member may answer.
 # With `voters` as IDS, URL is a peer URL, and the voters are printed in the form of CLUSTER. With `token`, a token of URL is printed.
-# With `metrics`, the metrics with the member's id and its leader are printed.
+# With `metrics`, the metrics with the member's id and its leader are printed. With `any-token`, it only tests that a voter gives one.
+# The variables etcd_http_urls and etcd_whitelist have the listen-client-http-urls and the host-whitelist of this node's member.
 # HTTP counts bytes, and in this locale a letter is one.
 LC_ALL=C
-url=$1 ids=$2 cluster=$3 port=$4 token='' requests=''
+url=$1 ids=$2 cluster=$3 port=$4 token='' requests='' authority=''
+IFS=, read -r -a http_urls <<<"${etcd_http_urls-}"
+IFS=, read -r -a whitelist <<<"${etcd_whitelist-}"
 
 no() {
 	printf '%s\n' "$*" >&2
 	exit 1
 }
 
+# URL: sets $scheme, $number to its port, and $place to its host as the URL has it. Fails for a Unix socket.
+split_url() {
+	[[ $1 =~ ^(https?)://(.+):([0-9]+)/?$ ]] && scheme=${BASH_REMATCH[1]} place=${BASH_REMATCH[2]} number=${BASH_REMATCH[3]}
+}
+
+# NAME: the requests name this host. Over plain HTTP, etcd answers with 421 unless its whitelist has that name.
+address_to() {
+	case $1 in \[*) authority=$1:$number ;; *:*) authority=[$1]:$number ;; *) authority=$1:$number ;; esac
+}
+
+# Sets $url to where this node's member serves HTTP, and chooses a name that it accepts. With separate URLs for HTTP, the client
+# port serves only gRPC. The host of $url is preferred, because the certificate names it.
+find_own_gateway() {
+	local own other found=''
+	split_url "$url" || return 0
+	own=$place
+	for other in "${http_urls[@]}"; do
+		split_url "$other" || continue
+		case $place in "$own" | 0.0.0.0 | '[::]') found=$scheme://$own:$number && break ;; esac
+		found=${found:-$other}
+	done
+	url=${found:-$url}
+	split_url "$url"
+	case ,${etcd_whitelist-}, in
+	,, | *,\*,* | *",${place//[][]/},"*) address_to "$place" ;;
+	*) address_to "${whitelist[0]}" ;;
+	esac
+}
+
 # PATH JSON [close]: one request more. etcd answers those of a connection one after the other.
 post() {
-	printf -v requests '%sPOST /v3/%s HTTP/1.0\r\nConnection: %s\r\n%sContent-Length: %s\r\n\r\n%s' \
-		"$requests" "$1" "${3:-keep-alive}" "$token" "${#2}" "$2"
+	printf -v requests '%sPOST /v3/%s HTTP/1.0\r\nHost: %s\r\nConnection: %s\r\n%sContent-Length: %s\r\n\r\n%s' \
+		"$requests" "$1" "$authority" "${3:-keep-alive}" "$token" "${#2}" "$2"
 }
 
 # Sets $said to the line with a JSON list. A peer port closes the connection only 5 s after its answer (seen on 3.7.4).
@@ -89,6 +121,15 @@ next() {
 		no 'an answer of another member'
 }
 
+# Prints what $said reports: etcd's own error, or else the status line.
+why_not() {
+	case $said in
+	HTTP/*$'\r\n\r\n{'*) printf '%s\n' "${said##*$'\r\n'}" ;;
+	HTTP/*) printf '%s\n' "${said%%$'\r'*}" ;;
+	*) echo 'no answer in HTTP' ;;
+	esac
+}
+
 use_token() {
 	granted=$1 token="Authorization: $1"$'\r\n'
 	echo 'authentication is on' >&2
@@ -113,13 +154,50 @@ add_voter() {
 	[[ ,$cluster, == *",=$1,"* ]] || cluster+=${cluster:+,}=$1
 }
 
+# Logs in at a voter of $cluster. The member list lacks the URLs for HTTP, so the ports of this node's member are tried too.
+login_at_voter() {
+	local other http voter voters=()
+	IFS=, read -r -a cluster <<<"$cluster"
+	for other in "${cluster[@]}"; do
+		[[ $other == =* ]] || { other=${other#*://} && other==${client_url%%://*}://${other%:*}:$port; }
+		[ "$other" != "=$client_url" ] && split_url "${other#=}" || continue
+		voters+=("${other#=}") voter=$place
+		for http in "${http_urls[@]}"; do
+			split_url "$http" || continue
+			[[ " ${voters[*]} " == *" $scheme://$voter:$number "* ]] || voters+=("$scheme://$voter:$number")
+		done
+	done
+	# All at once, because a voter that is down or cut off must not hide the others.
+	exec 4< <(
+		for other in "${voters[@]}"; do
+			timeout -k 1 "${etcd_login_seconds:-2}" bash -c "$BASH_EXECUTION_STRING" - "$other" token </dev/null 2>/dev/null &
+		done
+	)
+	IFS= read -r -u 4 granted || no "a learner needs the token of a voter, but none was given at ${voters[*]}"
+	use_token "$granted"
+}
+
 if [ "$ids" = token ]; then
-	login "$url" && [ -n "$token" ] && printf '%s\n' "$granted"
+	# The voter's whitelist is not known here. It usually has the voter's own address, or equals that of this node's member.
+	split_url "$url" || exit
+	for name in "$place" "${whitelist[@]}" localhost; do
+		address_to "$name"
+		login "$url" || [[ $said != HTTP/1.?' 421 '* ]] && break
+	done
+	[ -n "$token" ] && printf '%s\n' "$granted"
 	exit
 fi
 
+client_url=$url
+if [ "$ids" = any-token ]; then
+	login_at_voter
+	exit
+fi
+
+[ "$ids" = voters ] || find_own_gateway
+
 if [ "$ids" = metrics ]; then
-	requests=$'GET /metrics HTTP/1.0\r\n\r\n'
+	printf -v requests 'GET /metrics HTTP/1.0\r\nHost: %s\r\n\r\n' "$authority"
 	talk "$url"
 	printf '%s\n' "$said" | grep -E '^etcd_server_(has_leader |id[{])'
 	exit
@@ -145,22 +223,9 @@ fi
 
 if [ -n "$ETCDCTL_USER" ] && ! login "$url"; then
 	# A learner lets nobody log in, and takes the token of a voter.
-	[[ $said == *'not supported for learner'* ]] || no "no login: ${said##*$'\r\n'}"
+	[[ $said == *'not supported for learner'* ]] || no "no login: $(why_not)"
 	[ -n "$cluster" ] || no 'a learner needs the token of a voter'
-	IFS=, read -r -a cluster <<<"$cluster"
-	voters=()
-	for other in "${cluster[@]}"; do
-		[[ $other == =* ]] || { other=${other#*://} && other==${url%%://*}://${other%:*}:$port; }
-		[ "$other" = "=$url" ] || voters+=("${other#=}")
-	done
-	# All at once, because a voter that is down or cut off must not hide the others.
-	exec 4< <(
-		for other in "${voters[@]}"; do
-			timeout -k 1 2 bash -c "$BASH_EXECUTION_STRING" - "$other" token </dev/null 2>/dev/null &
-		done
-	)
-	IFS= read -r -u 4 granted || no "a learner needs the token of a voter, but none was given at ${voters[*]}"
-	use_token "$granted"
+	login_at_voter
 fi
 post maintenance/status '{}'
 # Listing the alarms is an entry in the log, and changes nothing. A member that cannot store it answers no later request.

@@ -10,6 +10,8 @@
  * node's disk. That member must have a leader, or be a learner. Otherwise the answers are discarded, and etcdctl
  * is used. TLS uses openssl, because curl takes three times as long to start.
  *
+ * The requests go to `listen-client-http-urls` if the member has that setting, and name a host of its `host-whitelist`.
+ *
  * @module
  */
 import type { Asked, Asks, Notice, ServiceView } from "quorate";

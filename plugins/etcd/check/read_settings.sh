@@ -17,12 +17,14 @@ etcd_told_both() {
 # Reads lines of KEY=VALUE, and sets the settings that the check itself needs.
 etcd_effective() {
 	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log='' etcd_advertised=''
-	etcd_metrics_urls='' etcd_peer_urls=''
+	etcd_metrics_urls='' etcd_peer_urls='' etcd_http_urls='' etcd_whitelist=''
 	while IFS='=' read -r key value; do
 		case $key in
 		ETCD_DATA_DIR) used=$value ;;
 		ETCD_WAL_DIR) wal=$value ;;
 		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
+		ETCD_LISTEN_CLIENT_HTTP_URLS) etcd_http_urls=$value ;;
+		ETCD_HOST_WHITELIST) etcd_whitelist=$value ;;
 		ETCD_LISTEN_PEER_URLS) etcd_peer_urls=$value ;;
 		ETCD_LISTEN_METRICS_URLS) etcd_metrics_urls=$value ;;
 		ETCD_ADVERTISE_CLIENT_URLS) etcd_advertised=$value ;;

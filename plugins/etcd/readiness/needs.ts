@@ -11,6 +11,7 @@ import { clientUrl, type EtcdOptions, tlsFor, TRANSITION } from "../options.ts";
 import foreign from "../preflight/foreign_files.sh" with { type: "text" };
 import { settingsAtStart } from "../preflight/preflight.ts";
 import { clientText } from "../tasks/client.ts";
+import { allowedNameNeeds, tokenNeeds } from "./learner_access.ts";
 import tests from "./tests.sh" with { type: "text" };
 
 export const readinessShell: string = `${foreign}\n${tests}`;
@@ -76,6 +77,7 @@ export function memberNeeds(options: EtcdOptions, node: HostNode, seen: Observat
     },
     { id: "own-files", neededFor: ["repair"], test: sh`etcd_needs_own_files` },
     ...unitNeeds(options, ["repair"]),
+    ...tokenNeeds(options, node, seen, {}, ["repair"]),
   );
   return needs;
 }
@@ -150,6 +152,7 @@ export function joinNeeds(
       sh`${variables}etcd_needs_members ${peer} ${peerUrlsBeside(node, seen)} ${peerFiles}`,
     );
   }
+  needs.push(...allowedNameNeeds(options, node, seen, start, JOINS));
   if (hasClient && voterUrl !== undefined) {
     const origin = hasFiles ? "own" : "issued";
     addForJoin(
@@ -157,7 +160,7 @@ export function joinNeeds(
       sh`etcd_needs_login ${clientText(options, voterUrl)} ${voterUrl} ${origin} ${login}`,
     );
   }
-  return needs;
+  return [...needs, ...tokenNeeds(options, node, seen, start, JOINS)];
 }
 
 const JOINS: Need["neededFor"] = ["replace", "repair"];

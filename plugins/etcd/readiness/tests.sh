@@ -100,3 +100,29 @@ etcd_needs_login() {
 	why=$(etcd_needs_root "$client" 2>&1) && return
 	case $whose/$why in own/* | *'authentication failed'*) quorate_fail "$why" ;; esac
 }
+
+# VOTERS HTTP_URLS WHITELIST WHY FIX FILE…: tests that the gateway of a voter gives this node a token, as in the check of a learner
+# with these two settings. Other tests report missing files.
+# Reads: etcd_talk (from plugins/etcd/check/check.ts).
+etcd_needs_token() (
+	voters=$1 why=$4 fix=$5
+	export etcd_http_urls="$2" etcd_whitelist="$3" etcd_login_seconds=8
+	shift 5
+	for file; do [ -s "$file" ] || exit 0; done
+	set -a
+	etcd_credentials && [ -n "${ETCDCTL_USER-}" ] || exit 0
+	quorate_find_chain "${ETCDCTL_CERT-}"
+	said=$(bash -c "$etcd_talk" - '' any-token "$voters" 2>&1 </dev/null) || quorate_refuse "$why: ${said##*, but }" "$fix"
+)
+
+# NAME…: tests that the check's certificate is valid for one of the names that etcd allows its clients. Another test reports a missing file.
+etcd_needs_allowed_name() {
+	etcd_cert=$(etcd_credentials 2>/dev/null; printf '%s\n' "${ETCDCTL_CERT-}")
+	quorate_x509 -noout -in "$etcd_cert" 2>/dev/null || return 0
+	for etcd_name; do
+		case $etcd_name in *:*) etcd_host=[$etcd_name] ;; *) etcd_host=$etcd_name ;; esac
+		! etcd_certified "$etcd_cert" "https://$etcd_host:1" 2>/dev/null || return 0
+	done
+	quorate_refuse "etcd would reject Quorate's certificate $etcd_cert, which is valid for none of the names in client-cert-allowed-hostname ($*)" \
+		"name a certificate with one of these names in options.tls.clientCert and clientKey, or add a name of $etcd_cert to that setting"
+}

@@ -82,6 +82,8 @@ const SETTINGS: Readonly<Record<string, readonly Trait[]>> = {
   ETCD_PRE_VOTE: ["judged"],
   ETCD_QUOTA_BACKEND_BYTES: ["judged"],
   ETCD_ENABLE_GRPC_GATEWAY: ["judged"],
+  ETCD_HOST_WHITELIST: ["judged"],
+  ETCD_CLIENT_CERT_ALLOWED_HOSTNAME: ["judged"],
 
   // These describe a host or its package.
   ETCD_UNSUPPORTED_ARCH: ["notAdopted"],

@@ -1,7 +1,8 @@
 /**
  * With passwords, etcdctl 3.6 and later cannot read the status of a learner: it logs in at the learner, which accepts no logins.
  * The check then needs a client certificate, or etcd's HTTP gateway: a voter's for a token, and the learner's for its status.
- * Without these, a member that joins would never be promoted.
+ * Without these, a member that joins would never be promoted. This file refuses a gateway that is turned off, and
+ * `readiness/learner_access.ts` tests the way to the others.
  *
  * @module
  */
@@ -23,6 +24,14 @@ import { isOn } from "./sources.ts";
 import { detailsOf } from "../details.ts";
 import { ETCD_3_6 } from "../versions/minors.ts";
 
+/** Whether only the gateway can report the status of a learner with this version. */
+export function needsGateway(options: EtcdOptions, program: string | undefined, seen: Observation): boolean {
+  const version = parseVersion(program);
+  const hasPasswords = Object.values(seen.nodes).some((facts) => detailsOf(facts).passwords !== undefined);
+  const hasClientCertificate = tlsFor(options, "clients")?.clientCertAuth === true;
+  return version !== undefined && minorOf(version) >= ETCD_3_6 && hasPasswords && !hasClientCertificate;
+}
+
 /** Refuses a join that could not be finished, before a member is removed for it. */
 export function unreadableLearner(
   options: EtcdOptions,
@@ -30,11 +39,9 @@ export function unreadableLearner(
   seen: Observation,
 ): Refusal | undefined {
   const start = startOf(change);
-  if (start?.how !== "join" || tlsFor(options, "clients")?.clientCertAuth === true) return undefined;
+  if (start?.how !== "join") return undefined;
   const { name } = start.node;
-  const version = parseVersion(seen.nodes[name]?.installed);
-  const hasPasswords = Object.values(seen.nodes).some((facts) => detailsOf(facts).passwords !== undefined);
-  if (version === undefined || minorOf(version) < ETCD_3_6 || !hasPasswords) return undefined;
+  if (!needsGateway(options, seen.nodes[name]?.installed, seen)) return undefined;
   const settings = { ...seen.nodes[name]?.settings, ...options.env };
   const gateway = inEffect(settings, "ETCD_ENABLE_GRPC_GATEWAY");
   const others = voters(seen).filter((member) => member.health === "healthy" && member.node !== name);

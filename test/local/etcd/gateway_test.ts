@@ -216,6 +216,39 @@ Deno.test("a learner gets its token at each voter's own port, also while other v
   assert.match((await ask(closed.addr.port)).err, /needs the token of a voter, but none was given at http:/);
 });
 
+const MISDIRECTED = "HTTP/1.0 421 Misdirected Request\r\n\r\nDNS rebinding";
+const onlyAs = (name: string, gateway: Gateway): Gateway => (requests) =>
+  requests.includes(`\r\nHost: ${name}:`) ? gateway(requests) : MISDIRECTED;
+
+Deno.test("the requests name a host of ETCD_HOST_WHITELIST, and go to ETCD_LISTEN_CLIENT_HTTP_URLS", async () => {
+  await using http = await host(onlyAs("db.example", () => all));
+  await using one = new EtcdHost(healthy, bad["a port that speaks something else"]);
+  one.write("data/member/wal/0000000000000001-0000000000000010.wal", log);
+  one.program("timeout", 'shift 3\nexec "$@"\n');
+  await one.start({
+    ETCD_DATA_DIR: one.path("data"),
+    ETCD_LISTEN_CLIENT_URLS: `http://127.0.0.1:${one.port}`,
+    ETCD_LISTEN_CLIENT_HTTP_URLS: `unix://http.sock:0,http://0.0.0.0:${http.port}`,
+    ETCD_HOST_WHITELIST: "db.example,other",
+  });
+  const { view } = await one.look();
+  assert.deepEqual([view?.linearizable, one.lines(), one.requests], ["yes", [], []]);
+});
+
+Deno.test("a voter is asked for a token at the learner's own HTTP port, under each name of its whitelist", async () => {
+  await using voter = await host(onlyAs("second", () => answer('{"header":{},"token":"voters.7"}')));
+  await using grpc = await host(bad["a port that speaks something else"]);
+  const program = voter.write("gateway", gatewayShell);
+  const ask = (variables: string) =>
+    voter.sh(
+      `ETCDCTL_USER=root:pw ${variables} bash -c "$(cat ${program})" - '' any-token =http://127.0.0.1:${grpc.port} </dev/null\n`,
+    );
+  const http = `etcd_http_urls=http://0.0.0.0:${voter.port}`;
+  assert.equal((await ask(`${http} etcd_whitelist=first,second`)).code, 0);
+  assert.match((await ask(`${http} etcd_whitelist=first`)).err, /none was given at http:\S+ http:/);
+  assert.equal((await ask("etcd_whitelist=second")).code, 1);
+});
+
 Deno.test("the voters are read without waiting for the peer port to close the connection", async () => {
   await using one = new EtcdHost(healthy);
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });

@@ -46,9 +46,9 @@ etcd_preflight_skipped() {
 }
 
 # KEY=VALUE…: writes what the test start needs.
-# Reads: client, file, peer (from the caller); dir, unit (from etcd_try); etcd_also (from etcd_start_alone).
-# Reads: etcd_flags (from etcd_data_there or etcd_start_alone); etcd_mounts (from etcd_stand_in); name (from quorate_trial_text); nl (from etcd_read_unit).
-# Reads: quorate_host (from quorate_endpoint); quorate_log_dir (from src/node/shell.ts); trial_dir (from quorate_trial).
+# Reads: client, file, peer (from the caller); etcd_own_peers, unit (from etcd_try); value (from etcd_pick).
+# Reads: etcd_flags (from etcd_data_there or etcd_start_alone); etcd_mounts (from etcd_stand_in); nl (from etcd_read_unit).
+# Reads: quorate_host (from quorate_endpoint); trial_dir (from quorate_trial).
 etcd_preflight_files() {
 	quorate_trial_files || return
 	etcd_flagged=' ' etcd_changed=''
@@ -77,6 +77,8 @@ $etcd_mounts" "$@"
 
 # KEY=VALUE…: writes the wrapper that turns a start with these changes into a cluster of one. Sets etcd_for_test to the settings that
 # the real start will not have.
+# Reads: dir, etcd_own_peers (from etcd_try); etcd_also (from etcd_start_alone); etcd_flags (from etcd_data_there or etcd_start_alone).
+# Reads: name, peer (from the caller); quorate_log_dir (from src/node/shell.ts); trial_dir (from quorate_trial).
 etcd_stand_in_alone() {
 	# It elects itself within milliseconds. Times that etcd would reject stay, so that it does reject them.
 	etcd_fast=''
@@ -97,6 +99,7 @@ etcd_stand_in_alone() {
 }
 
 # KEY KEY=VALUE…: with these changes, the next start has a value for KEY.
+# Reads: etcd_flags (from etcd_data_there or etcd_start_alone); value (from etcd_pick).
 etcd_has_setting() (
 	key=$1
 	shift
@@ -154,6 +157,7 @@ etcd_preflight_start() {
 }
 
 # ERROR: reports a failed test start. The node is not at fault if etcd objects to a setting that Quorate has changed.
+# Reads: etcd_changed (from etcd_preflight_files); etcd_for_test (from etcd_stand_in_alone); node, unit (from etcd_try).
 etcd_explain_failure() {
 	if etcd_key=$(etcd_named_in "$1" "$etcd_for_test"); then
 		quorate_cannot=''

@@ -17,7 +17,7 @@ import { ADVERTISE_CLIENT, LISTEN_PEER } from "./desired_settings.ts";
 import { inEffect } from "./effective.ts";
 
 /** A joining node, with the facts about it and its peers. */
-export interface Joiner {
+export interface JoiningNode {
   readonly node: HostNode;
   readonly facts: NodeFacts | undefined;
   readonly peers: readonly Peer[];
@@ -50,7 +50,7 @@ export function arePeersNarrow(peers: readonly Peer[], key: string): boolean {
 const WILDCARD_EXPOSURE = 100;
 
 /** The URLs of the peer that exposes the least, with the addresses and ports of the node. Undefined if no peer has the setting. */
-export function urlsLikePeers(joiner: Joiner, key: string): string | undefined {
+export function urlsLikePeers(joiner: JoiningNode, key: string): string | undefined {
   const exposure = (value: string): number => urlsIn(value).length + (isWide(value) ? WILDCARD_EXPOSURE : 0);
   const [model] = joiner.peers.flatMap((peer) => {
     const value = valueOf(peer, key);
@@ -77,7 +77,12 @@ export function urlsLikePeers(joiner: Joiner, key: string): string | undefined {
 }
 
 /** The joining node's counterpart of `host`, which `peer` has in the setting `key`. */
-function hostFor({ node, facts, peers }: Joiner, peer: Peer, key: string, host: string): string | undefined {
+function hostFor(
+  { node, facts, peers }: JoiningNode,
+  peer: Peer,
+  key: string,
+  host: string,
+): string | undefined {
   const counterpart = hostLike(host, peer.node, node, facts);
   if (key === ADVERTISE_CLIENT) {
     const isShared = peers.length > 1 &&

@@ -29,7 +29,7 @@ import {
   arePeersNarrow,
   isLocalOnly,
   isWide,
-  type Joiner,
+  type JoiningNode,
   urlsIn,
   urlsLikePeers,
 } from "./listen_like_peers.ts";
@@ -124,7 +124,7 @@ export function settingsToJoin(
   const facts = seen.nodes[node.name];
   const nodeSettings = facts?.settings ?? {};
   const wanted = ownSettings({ ...options, env: namedForVersion(options.env, parseVersion(program)) }, node);
-  const joiner: Joiner = { node, facts, peers: peersOf(node, seen, nodes), options };
+  const joiner: JoiningNode = { node, facts, peers: peersOf(node, seen, nodes), options };
   const entry = entryOf(node, cluster);
   const returns = entry !== undefined && entry.name !== "";
   const isOwn = hasOwnSettings(node, nodeSettings, cluster);
@@ -175,7 +175,7 @@ export function settingsToJoin(
  * The settings that all peers share, and that the config does not have. Version-specific settings and TLS
  * settings are not copied.
  */
-function lostWithFile(joiner: Joiner, nodeSettings: EtcdSettings, wanted: Settings): Settings {
+function lostWithFile(joiner: JoiningNode, nodeSettings: EtcdSettings, wanted: Settings): Settings {
   const mayCopy = (key: string): boolean =>
     new RegExp(etcdOptions.env.keys).test(key) && !isVersioned(key) &&
     !hasTrait(key, "notCopied") &&

@@ -6,7 +6,8 @@
  *   (`confirm-join`).
  * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
  * - After `restartMember`, and after a task that interrupts a member, it waits (`wait-all`).
- * - If no write commits after the stop of `stopMember` (`wait-write`), it starts the member again.
+ * - If a voter is to stay stopped, it waits for a quorum without that voter (`wait-write`), and otherwise
+ *   starts it again.
  * - After `stopMember`, it records the maintenance (`mark`).
  * - It inserts your hooks `beforeStop`, `afterStart` and `afterChange`. On an unconfirmed copy of a cluster,
  *   it leaves out all hooks (`skip-hooks`).

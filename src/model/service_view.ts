@@ -90,6 +90,7 @@ export interface ServiceView {
   /**
    * For a service in which one linearizable read covers the whole quorum: the ids of the members in the quorum when
    * that read succeeded. Their own `linearizable` may then be `unknown`. Omitted if each member makes its own read.
+   * It is required if a read can succeed under a lease: a stop is confirmed only when the member is missing here.
    */
   readonly inQuorum?: readonly string[];
   /**

@@ -9,6 +9,7 @@
  * | for a step's rules, or for its result    | `STEP_ELECTION_MS`       | refuses or fails the step       |
  * | in a step that expects an election       | `expectedElectionMs`     | refuses or fails the step       |
  * | while a change is in progress            | `PLANNED_ELECTION_MS`    | interrupts or undoes the change |
+ * | for a quorum without a stopped member    | `stopConfirmationMs`     | starts that member again        |
  * | for writes, after it has undone a change | `ELECTION_AFTER_UNDO_MS` | reports the outage              |
  * | before a rebuild sets data aside         | `REBUILD_ELECTION_MS`    | refuses the rebuild (S15)       |
  *
@@ -31,11 +32,15 @@ export function electionLimitMs(
   },
   seen: Observation,
 ): number {
+  // Wait at most a quarter of the deadline, so that the run still has time for a repair.
+  return Math.min(slowestElectionMs(service, seen), LONGEST_ELECTION_MS, target.policy.deadlineMs / 4);
+}
+
+function slowestElectionMs(service: Pick<Service, "electionMs">, seen: Observation): number {
   const running = Object.values(seen.nodes).filter(({ process }) => process === "yes");
   // A setting that is not a number gives NaN, and then the default applies.
   const limits = running.map(({ settings = {} }) => service.electionMs?.(settings) || DEFAULT_ELECTION_MS);
-  // Wait at most a quarter of the deadline, so that the run still has time for a repair.
-  return Math.min(Math.max(0, ...limits), LONGEST_ELECTION_MS, target.policy.deadlineMs / 4);
+  return Math.max(0, ...limits);
 }
 
 /** For this long, the answer to a guard or a required condition may be unknown. */
@@ -55,6 +60,17 @@ export const expectedElectionMs = ({ retry }: Step): number => retry?.unserved ?
  * slowest: they wait 10 s for a member that has stopped, and elect for 5 s.
  */
 export const PLANNED_ELECTION_MS = 20_000;
+
+/** An election may need further rounds. Ceph's monitors usually take 15 s, but 20 s were seen on 16.2. */
+const FURTHER_ROUNDS_MS = 10_000;
+/** If the others cannot do without a stopped member, clients get no service for this long. */
+const LONGEST_STOP_CONFIRMATION_MS = 60_000;
+
+/** How long the others may need for a quorum without a stopped member. Long timeouts must not undo a healthy stop. */
+export function stopConfirmationMs(service: Pick<Service, "electionMs">, seen: Observation): number {
+  const bySettingsMs = slowestElectionMs(service, seen) + FURTHER_ROUNDS_MS;
+  return Math.min(Math.max(bySettingsMs, PLANNED_ELECTION_MS), LONGEST_STOP_CONFIRMATION_MS);
+}
 
 /**
  * How long to wait for writes to return after an undo. A voter that cannot follow the elected leader can disrupt

@@ -60,7 +60,8 @@ export const ADDITIONS: readonly Addition[] = [
   },
   {
     insert: withStopConfirmation,
-    text: "If no write commits after the stop of `stopMember` (`wait-write`), it starts the member again.",
+    text: "If a voter is to stay stopped, it waits for a quorum without that voter (`wait-write`), and " +
+      "otherwise starts it again.",
   },
   {
     insert: withMaintenanceMarks,

@@ -35,6 +35,7 @@ function afterWait(probe: Probe, seen: Observation): Observation {
       return assumeHealthy(expectFormed(seen, healthy), healthy);
     }
     case "quorum":
+      if (probe.without !== undefined) return seen;
       return assumeHealthy(
         expectFormed(seen, []),
         Object.keys(seen.nodes).filter((node) => seen.nodes[node]?.process === "yes"),

@@ -45,8 +45,8 @@ export function withStopChecks(
   ];
 }
 
-/** The node whose maintenance begins without a stop, because it has no member. A reboot then ends its process. */
-function maintainedWithoutStop(change: Change, seen: Observation): string | undefined {
+/** The node whose maintenance begins without a stop: its member is down, or it has none. A reboot then ends its process. */
+export function maintainedWithoutStop(change: Change, seen: Observation): string | undefined {
   if (change.case !== "task" || change.requested?.do !== "mark") return undefined;
   const { name } = change.node;
   return change.requested.entries[name]?.hold && !seen.nodes[name]?.hold ? name : undefined;

@@ -9,7 +9,8 @@
  * - The member has lost its log or one of its two disks (`blank`). Nothing can start from the rest, so it may be set
  *   aside while the others hold the quorum.
  * - The member is rebuilt. It is stopped first, and then a majority of the voters, without it, must each serve a
- *   linearizable read. Each of them has applied every acknowledged write, so its copy is not needed.
+ *   linearizable read, in a quorum that no longer counts it. Each of them has applied every acknowledged write, so its copy
+ *   is not needed.
  *
  * @module
  */
@@ -18,6 +19,7 @@ import { advise } from "../model/advise.ts";
 import { whoseData } from "../model/decision.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
+import { isStillCounted } from "../model/quorum_without.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { LEAVE_SERVICE, toReadFiles } from "../model/usual_advice.ts";
@@ -126,6 +128,21 @@ export function forbidsStopForRebuild(seen: Observation, node: string): Refusal 
   const member = memberOn(seen, node);
   const hasNoVote = seen.nodes[node]?.process === "no" || (seen.state === "held" && member?.role !== "voter");
   return hasNoVote ? undefined : neededForQuorum(seen, node, member?.id ?? "");
+}
+
+/**
+ * Refuses to set aside the data of a stopped member while the others may answer under a lease of the quorum that had it. Only
+ * real facts show that, so `forbidsRebuild`, which also judges predictions, does not ask.
+ */
+export function awaitsNewQuorum(seen: Observation, node: string): Refusal | undefined {
+  const member = memberOn(seen, node);
+  if (member === undefined || !isStillCounted(seen, member)) return undefined;
+  return {
+    rule: "S15",
+    evidence: `the other members have not formed a quorum without ${node} yet`,
+    unblock: advise("first", { bringBack: "the quorum" }),
+    reason: { kind: "lastCopy", node, member: member.id },
+  };
 }
 
 /** Refuses unless a majority of all voters is healthy without this member. That majority has every acknowledged write. */

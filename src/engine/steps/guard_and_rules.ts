@@ -22,7 +22,7 @@ import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts
 import { forbidsEffect, forbidsWithoutQuorum } from "../../rules/effects.ts";
 import { keepsNobody } from "../../rules/s10_move_all.ts";
 import { runsUnlikePeers } from "../../rules/s12_joiner_settings.ts";
-import { forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
+import { awaitsNewQuorum, forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
 import { type InputCommand, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { pollPause } from "../facts/poll_pause.ts";
@@ -200,9 +200,11 @@ function doubtAbout(seen: Observation, effect: Effect): Objection | undefined {
 }
 
 function objectionTo(execution: Execution, effect: Effect, seen: Observation): Objection | undefined {
+  const objection = forbidsEffect(seen, effect) ?? unlikePeers(execution, effect, seen);
+  if (objection !== undefined) return objection;
+  if (effect.does === "setsAside" && effect.rebuilds) return awaitsNewQuorum(seen, effect.node);
   const node = stoppedForRebuild(execution, effect);
-  return forbidsEffect(seen, effect) ?? unlikePeers(execution, effect, seen) ??
-    (node === undefined ? undefined : forbidsStopForRebuild(seen, node));
+  return node === undefined ? undefined : forbidsStopForRebuild(seen, node);
 }
 
 /** The node that this effect stops for `quorate rebuild`. Its member may still vote, so the others must hold the quorum without it. */

@@ -200,8 +200,8 @@ class Runner {
   }
 
   /**
-   * Undoes the steps of an unfinished change. A failure undoes all steps. An interruption undoes only those whose
-   * confirming step (`undo.until`) has not completed.
+   * Undoes the steps of an unfinished change. A failure undoes all steps. An interruption or a refusal undoes only those
+   * whose confirming step (`undo.until`) has not completed.
    */
   async #undo(stage: Stage, end: EarlyEnd): Promise<void> {
     const { execution } = this;
@@ -233,6 +233,8 @@ class Runner {
       // The run goes on to repair a new fault, so it waits for one election at most.
       const outageMs = isOutage && end.kind === "outdated" ? PLANNED_ELECTION_MS : undefined;
       await undo(execution, undoable.filter((step) => step.undo?.until !== undefined), outageMs);
+    } else if (end.kind === "refused") {
+      await undo(execution, undoable.filter((step) => step.undo?.until !== undefined));
     }
   }
 }

@@ -120,6 +120,8 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
   };
 
   execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
+  // Facts from before a stop prove nothing about it, even if the cache takes the stop for one that nobody notices.
+  if (confirmsStop(until)) execution.view.invalidate();
   let end: StepEnd | undefined;
   // Make the first check cover all nodes. It usually ends the wait, and the next step can then reuse its facts.
   const seen = await execution.view.until(until, (_, seen) => (end = judge(seen)) !== undefined, "all");
@@ -129,11 +131,12 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
   return { kind: "done" };
 }
 
-/**
- * Whether this is the wait for a committed write after a planned stop, which confirms that the cluster serves without
- * the stopped member.
- */
-const confirmsStop = (until: Probe): boolean => until.ask === "quorum" && until.writes === true;
+/** The node of the stopped member, if this wait confirms that the cluster serves without that member. */
+function stoppedNodeOf(until: Probe): string | undefined {
+  if (until.ask === "any") return until.probes.map(stoppedNodeOf).find((node) => node !== undefined);
+  return until.ask === "quorum" ? until.without : undefined;
+}
+const confirmsStop = (until: Probe): boolean => stoppedNodeOf(until) !== undefined;
 
 function serviceExited({ run }: Execution, on: string, { nodes }: Observation): StepEnd {
   const output = nodes[on]?.lastError;
@@ -164,7 +167,7 @@ const timedOut = (until: Probe, limitMs: number, lastSeen: string): StepEnd => (
     ...lastSeen !== "" && { output: lastSeen },
     next: confirmsStop(until)
       ? advise(
-        { note: "the other members need this one, so Quorate starts it again" },
+        { note: `the other members need ${stoppedNodeOf(until)}, so it must not stay stopped` },
         ".",
         { note: "`quorate status -v` shows their health and the paths between them" },
       )
@@ -196,6 +199,8 @@ function pendingNodes(probe: Probe, seen: Observation): readonly string[] {
 
 /** The nodes whose members have to become healthy or catch up. */
 function subjectsOf(probe: Probe): readonly string[] {
+  // The stopped member may return, but need not.
+  if (confirmsStop(probe)) return [];
   switch (probe.ask) {
     case "settled":
       return probe.well.flatMap((of) => "node" in of ? [of.node] : []);
@@ -256,6 +261,7 @@ function exitedNode(until: Probe, seen: Observation): string | undefined {
  * before the change.
  */
 function requiredNodes(probe: Probe, seen: Observation): readonly string[] {
+  if (confirmsStop(probe)) return [];
   if (probe.ask === "all" || probe.ask === "any") {
     return probe.probes.flatMap((part) => requiredNodes(part, seen));
   }

@@ -11,6 +11,7 @@ import {
   neverStarted,
   type Observation,
 } from "../../model/observation.ts";
+import { holdsQuorumWithout } from "../../model/quorum_without.ts";
 import { allTri, anyTri, known, notTri, type Tri } from "../../model/tri.ts";
 import { failedWriteProbes } from "../../model/write_probe.ts";
 import type { Subject } from "./command.ts";
@@ -48,6 +49,7 @@ export function evaluate(
       return known((settings[probe.key] ?? Reflect.get(details, probe.key)) === probe.is);
     }
     case "quorum":
+      if (probe.without !== undefined) return holdsQuorumWithout(seen, probe.without);
       if (seen.state !== "held") return seen.state === "unknown" ? "unknown" : "no";
       if (probe.writes && failedWriteProbes(seen).length > 0) return "unknown";
       return known(!probe.writes || seen.quorum.healthy >= seen.quorum.needed);

@@ -34,9 +34,10 @@ export type Probe =
   | { readonly ask: "setting"; readonly node: string; readonly key: string; readonly is: string }
   /**
    * The service holds its quorum. With `writes`, a majority of the voters must also be healthy. Each of them proves that
-   * with a write (S5), unless `untested` is set.
+   * with a write (S5), unless `untested` is set. With `without`, the member on that node must be stopped, and no evidence may
+   * come from a quorum that still counts it.
    */
-  | { readonly ask: "quorum"; readonly writes?: true; readonly untested?: true }
+  | { readonly ask: "quorum"; readonly writes?: true; readonly untested?: true; readonly without?: string }
   /** All of `well` are healthy voters, and there is a leader. Each member whose id is in `before` is healthy, or was removed. */
   | { readonly ask: "settled"; readonly well: readonly Subject[]; readonly before: readonly string[] }
   /** Exit code 0 is yes, 1 is no, anything else (a time-out, a lost connection) is unknown. `text` says what yes means. */
@@ -80,6 +81,12 @@ export const majorityWorks = ({ testsWrites }: { readonly testsWrites?: true }):
   writes: true,
   ...!testsWrites && { untested: true },
 });
+/** The evidence that confirms the stop of the member on this node. */
+export const quorumWithout = (node: { readonly name: string }): Probe => ({
+  ask: "quorum",
+  writes: true,
+  without: node.name,
+});
 export const setting = (node: { readonly name: string }, key: string, is: string): Probe => ({
   ask: "setting",
   node: node.name,
@@ -104,6 +111,7 @@ export function probeText(probe: Probe, members: readonly NamedMember[] = []): s
     case "setting":
       return `${probe.key} on ${probe.node} is ${probe.is}`;
     case "quorum":
+      if (probe.without !== undefined) return `the others hold the quorum without ${probe.without}`;
       if (probe.untested) return "a majority is healthy";
       return probe.writes ? "a write commits" : "the quorum is held";
     case "settled": {
@@ -146,6 +154,7 @@ function negatedText(probe: Probe, members: readonly NamedMember[]): string {
     case "setting":
       return `${probe.key} on ${probe.node} is not ${probe.is}`;
     case "quorum":
+      if (probe.without !== undefined) return `the others hold no quorum without ${probe.without}`;
       if (probe.untested) return "no majority is healthy";
       return probe.writes ? "no write commits" : "the quorum is not held";
     case "not":

@@ -11,7 +11,7 @@ import type { Request } from "../../../src/model/request.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { evaluate } from "../../../src/playbook/dsl/evaluate.ts";
-import { majorityWorks } from "../../../src/playbook/dsl/probe.ts";
+import { majorityWorks, quorumWithout } from "../../../src/playbook/dsl/probe.ts";
 import { consequencesOf } from "../../../src/playbook/short/consequences.ts";
 import { discoveryOf } from "../../../src/released/adoption.ts";
 import { cluster, clusterId, empty, host, idOf, input } from "../core_samples.ts";
@@ -87,11 +87,29 @@ const casesOf = ({ changes }: ServicePlan): readonly string[] =>
   changes.map(({ change }) => change.case).filter((kind) => kind !== "repairConfig");
 const timedOutProbe: Difference = { asks: { "write-probe": said("", 124) } };
 
-Deno.test("maintain mentions a committed write only if the plugin has a write probe", () => {
-  const titleWith = (spec: Partial<RaftService>) =>
-    stepIn(checked({ spec, request: MAINTAIN }).plan, "wait-write")?.title ?? "";
-  assert.match(titleWith(probing), /a write commits without n2/);
-  assert.match(titleWith({}), /a majority is healthy without n2/);
+Deno.test("maintain confirms the stop, with or without a write probe", () => {
+  for (const spec of [probing, {}]) {
+    const { plan } = checked({ spec, request: MAINTAIN });
+    assert.match(stepIn(plan, "wait-write")?.title ?? "", /hold the quorum without n2; otherwise start n2/);
+  }
+});
+
+Deno.test("a stop is not confirmed while the leader still counts its last contact with that member", () => {
+  const confirms = (n2: Difference, spec = {}) =>
+    evaluate(quorumWithout(host("n2")), checked({ spec, nodes: { n2 } }).seen);
+  const facts = { process: "no" } as const;
+  assert.equal(confirms({ facts }), "no");
+  assert.equal(confirms({ facts, entry: { isInContact: false } }), "yes");
+  assert.equal(confirms({ facts }, probing), "yes", "a committed write needs no wait");
+  assert.equal(confirms({}, probing), "no", "the member still runs");
+});
+
+Deno.test("a stop is not confirmed by reads under the lease of the stopped leader", () => {
+  const spec = { quorumRead: () => sh`get` };
+  const read = { asks: { "quorum-read": said("") } };
+  const { seen } = checked({ spec, nodes: { n1: { facts: { process: "no" } }, n2: read, n3: read } });
+  assert.equal(evaluate(majorityWorks({}), seen), "yes");
+  assert.equal(evaluate(quorumWithout(host("n1")), seen), "no");
 });
 
 Deno.test("maintain does not rely on a voter that is one entry behind, if no write is tested", () => {

@@ -21,6 +21,8 @@ export interface PaxosMedium extends BaseMedium {
 
 /** How long the leader waits for a silent member of its quorum. */
 const SILENT_MS = 10_000;
+/** `mon_lease`: for this long after the quorum's last round, its members still answer reads. */
+const LEASE_MS = 5_000;
 /** `mon_election_timeout`: how long an election waits for a silent monitor. */
 const ELECTION_MS = 5_000;
 /** `paxos_max_join_drift`: a monitor that is further behind copies the data before it joins. */
@@ -38,6 +40,13 @@ export class Paxos extends Consensus<Mon, PaxosMedium> {
         (leader === mon || this.linked(leader, peer))
       ? leader
       : undefined;
+  }
+
+  /** The quorum for which this monitor answers reads. Under the lease it does so although a member, or the leader, is gone. */
+  readsFor(mon: Mon): Reign | undefined {
+    this.catchUp();
+    const lostSince = mon.reign?.leader.lostSince;
+    return this.medium.world.time.now < (lostSince ?? Infinity) + LEASE_MS ? mon.reign : undefined;
   }
 
   /** Proposes a write or a new monmap. True if it is committed. */

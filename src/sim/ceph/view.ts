@@ -27,8 +27,9 @@ const silent: ServiceView = { ...noAnswer, local: "unknown", trouble: "its admin
 export function viewOf(ceph: Ceph, host: Host): ServiceView {
   const mon = ceph.on(host);
   if (mon === undefined || mon.listensAt > ceph.world.time.now) return silent;
-  const leader = ceph.leaderOf(mon);
-  // A monitor notices a lost quorum only after 10 s. Until then, a command to the cluster hangs.
+  const reign = ceph.paxos.readsFor(mon);
+  const leader = reign?.leader;
+  // A monitor notices a lost quorum only after 10 s. From the end of its lease until then, a command to the cluster hangs.
   const reportsQuorum = mon.reign !== undefined;
   const failedRead = reportsQuorum ? "unknown" : "no";
   const { memberId, term, commit } = mon.store;
@@ -39,6 +40,7 @@ export function viewOf(ceph: Ceph, host: Host): ServiceView {
     local: reportsQuorum ? "yes" : "no",
     leaderless: reportsQuorum ? "no" : "yes",
     members: leader === undefined ? mon.members : leader.members,
+    ...reign && { inQuorum: reign.members.map(({ id }) => id) },
     leaderId: mon.leader,
     role: mon.rank >= 0 ? "voter" : undefined,
     term: BigInt(2 * term),

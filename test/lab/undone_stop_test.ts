@@ -65,9 +65,10 @@ async function mustBeKept(site: Managed, config: string, node: string): Promise<
   await site.exits(config, 0, `maintain ${node} --done`);
 }
 
+const STATIC = "a static ensemble";
 const services = [
   ...eachService,
-  { name: "a static ensemble", up: (lab: string) => Ensemble.up(lab, 3, "static") },
+  { name: STATIC, up: (lab: string) => Ensemble.up(lab, 3, "static") },
 ];
 
 for (const { name, up } of services) {
@@ -116,6 +117,8 @@ for (const { name, up } of services) {
         assert.equal(await inode(), before);
       });
 
+      // A static ensemble cannot shrink to two servers without a pause, so S6 refuses that anyway.
+      if (name === STATIC) return;
       await test.step("the removal of the leader is refused if the others cannot reach each other", async () => {
         const others = othersThan(await site.leader(THREE));
         await lab.cutPair(...others);

@@ -56,7 +56,8 @@ for (const { name, plugin: pluginName, text } of playbookSources) {
           const planned = planChange(service, target, seen, change, false).planned.steps.map((s) =>
             baseId(s.id)
           );
-          const own = planned.filter((id) => !quoted(header).includes(id) || /snapshot|wait/.test(id));
+          // Quorate adds `wait-all` and moves `snapshot`, but phases have these steps too.
+          const own = planned.filter((id) => !quoted(header).includes(id) || /snapshot|wait-all/.test(id));
           const fits = listsOf(table, kind).some(({ variant, order }) => {
             if (change.case === "replace" && variant.startsWith("dead") !== change.dead) return false;
             const phases = order.flat();

@@ -25,14 +25,14 @@ import {
   voters,
 } from "quorate";
 import { authWord, type Context, layout, listFor } from "./context.ts";
-import { detailsOf } from "./details.ts";
 import { allowsConf, withConf, WORDS } from "./manual_advice.ts";
 import { boundSettings, isStatic, type ZooKeeperOptions } from "./options.ts";
-import { digestOf, keepingExpiring, placeSettings, settingWords, unitFile } from "./settings/first_start.ts";
-import { defaultSettings, ownSettings, SAMPLE } from "./settings/drift.ts";
-import { returnsWithItsFile, settingsLikePeers } from "./settings/like_peers.ts";
+import { digestOf, placeSettings, settingWords, unitFile } from "./settings/first_start.ts";
+import { ownSettings } from "./settings/drift.ts";
+import { type Cluster, defaultsToJoin, optionsToJoin } from "./settings/joiner.ts";
+import { returnsWithItsFile } from "./settings/like_peers.ts";
 import { toWrite, withoutVote } from "./settings/own_file.ts";
-import { toJoin, usesTls } from "./settings/quorum_tls.ts";
+import { usesTls } from "./settings/quorum_tls.ts";
 import { weighedAs } from "./settings/weights.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
 import { joinsWithLeadersList, mayReuseId } from "./static/reused_ids.ts";
@@ -63,10 +63,12 @@ export const writeUnit = (host: HostNode, context: Context) =>
       ? sh`zk_has_netty ${options.classPath} options.classPath && `
       : sh``;
     const canRun = sh`zk_can_run ${options.java} ${options.classPath}`;
-    const write = sh`${netty}zk_unit ${options.unit} ${options.user} ${unitFile(options, context.service)}`;
+    const write = sh`${netty}zk_unit ${options.unit} ${options.user} ${
+      unitFile(optionsToJoin(host, context), context.service)
+    }`;
     const command = memberOn(context.seen, host.name) === undefined
       ? sh`${canRun} && ${write}`
-      : sh`${canRun} && ${superWord(context)} && ${
+      : sh`${canRun} && ${superWord({ ...context, options: optionsToJoin(host, context) })} && ${
         neverAlone(context)
       } && zk_wanted ${options.unit} && ${write} && quorate_enable ${options.unit}`;
     return [
@@ -104,7 +106,7 @@ export function stageStep(node: HostNode, context: Context, justFenced = false) 
   return stageNode(
     node,
     layout(context),
-    sh`${login}${enable}${digestWord(options)}zk_stage ${words}${authWord(options)}`,
+    sh`${login}${enable}${digestWord(optionsToJoin(node, context))}zk_stage ${words}${authWord(options)}`,
   );
 }
 
@@ -121,31 +123,18 @@ function wildcardWords(node: HostNode, { seen, options }: Context): Command {
     : sh``;
 }
 
-type Cluster = Pick<Context, "seen" | "nodes" | "options">;
-
 /**
  * The keys that a first start gets in any case, and those that it gets if zoo.cfg lacks them. A server that returns with its own file
  * gets only the keys that the ensemble's safety needs, and those that `configureMembers` keeps anyway.
  */
 export function keysToJoin(
   node: HostNode,
-  { seen, nodes, options }: Cluster,
+  cluster: Cluster,
 ): { readonly own: Settings; readonly defaults: Settings } {
+  const { seen, options } = cluster;
   const hasFile = returnsWithItsFile(node, seen);
   const present = seen.nodes[node.name]?.settings ?? {};
-  const { generated, listed } = detailsOf(seen.nodes[node.name]);
-  const isGenerated = generated !== undefined && listed !== undefined;
-  const keepsOwnSettings = (hasFile || isGenerated) && !options.configureMembers;
-  const configured = keepsOwnSettings ? { ...options, settings: {} } : toJoin(options, node.name, seen);
-  const joinOptions = keepingExpiring(configured, seen);
-  // A server that has run without one of these keys keeps ZooKeeper's built-in default.
-  const staysUnset = (key: string): boolean =>
-    hasFile && (key in SAMPLE || key === WORDS) && !(key in present);
-  const defaults = Object.entries({
-    ...defaultSettings(joinOptions),
-    ...settingsLikePeers(node, seen, nodes),
-  })
-    .filter(([key]) => joinOptions.settings[key] === undefined && !staysUnset(key));
+  const joinOptions = optionsToJoin(node, cluster);
   const required = {
     ...placeSettings(joinOptions),
     ...ownSettings(joinOptions),
@@ -158,7 +147,7 @@ export function keysToJoin(
   const conf = lacksConf ? { [WORDS]: withConf([options.settings[WORDS] ?? words]) } : {};
   return {
     own: { ...toWrite(node, seen, joinOptions, required), ...conf },
-    defaults: Object.fromEntries(defaults),
+    defaults: defaultsToJoin(node, { ...cluster, options: joinOptions }),
   };
 }
 

@@ -21,10 +21,13 @@ import { fatalLine } from "./check/damage.ts";
 import { derive, idToJoin } from "./late_values.ts";
 import { lateShell } from "./runbook.ts";
 import { damageTestsOf } from "./check/damage_tests.ts";
-import { firstSettings, isElsewhere, zookeeperDrift } from "./settings/drift.ts";
+import { configuredSettings, firstSettings, isElsewhere, zookeeperDrift } from "./settings/drift.ts";
 import { portsForbid, zookeeperForbids } from "./forbids.ts";
 import { zookeeperForecast } from "./settings/forecast.ts";
 import { zookeeperEffective, zookeeperSettingsTest } from "./settings/inspection.ts";
+import { askFlags, withGivenSettings } from "./settings/given.ts";
+import { zookeeperJoiner } from "./settings/joiner.ts";
+import { zookeeperSettings } from "./settings/table.ts";
 import { boundAsFound } from "./settings/like_peers.ts";
 import { zookeeperWrites } from "./settings/steps.ts";
 import { numbersForbid } from "./settings/numbers.ts";
@@ -124,10 +127,14 @@ export const zookeeper = definePlugin({
     ],
     shell: `${shellOf(options)}\n${backupShell}\n${readinessShell}`,
     ...givenName(options) !== "" && { prelude: () => givenName(options) },
-    rareFunctions: rareFunctions(options),
-    check: (node) => zookeeperCheck(options, node),
+    rareFunctions: [...rareFunctions(options), "zk_unit_properties"],
+    check: (node) => zookeeperCheck(options, node) + askFlags(options),
     read: (asks, node) =>
-      withPackageDefault(withPurgeNotice(readZooKeeper(asks, options, nodes, node)), asks),
+      withGivenSettings(
+        withPackageDefault(withPurgeNotice(readZooKeeper(asks, options, nodes, node)), asks),
+        asks,
+        options,
+      ),
     claims: (member, node) => member.peerUrls.includes(peerAddress(node, options)),
     forbids: (change, seen) =>
       (optionsOn && portsForbid(nodes.map((n) => optionsOn(n.name)))) ??
@@ -154,6 +161,9 @@ export const zookeeper = definePlugin({
       },
     },
     configuration: {
+      settingsTable: zookeeperSettings,
+      configured: () => configuredSettings(options),
+      joiner: (node, seen) => zookeeperJoiner(node, { seen, nodes, options }),
       forecast: (start) => zookeeperForecast(options, start),
       writes: (change, node, seen) =>
         zookeeperWrites(change, node, { seen, nodes, options: boundAsFound(options, seen) }),

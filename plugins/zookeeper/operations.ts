@@ -13,7 +13,7 @@ import { type Bound, type Context, contextOf, layout } from "./context.ts";
 import { promote, recordIds, register, remove, replaceWildcards } from "./membership_steps.ts";
 import { isStatic } from "./options.ts";
 import { newEnsemble } from "./recovery/steps.ts";
-import { configureAgain, restoreLostFiles, writeSettings } from "./settings/steps.ts";
+import { configureAgain, restartWithLog, restoreLostFiles, writeSettings } from "./settings/steps.ts";
 import { latch, restart, snapshot, startOwn } from "./shared_steps.ts";
 import { mustBeSpare, restartLeaderless } from "./static/rolling_restart.ts";
 import { FORMER } from "./upgrade/interrupted.ts";
@@ -29,7 +29,7 @@ export const operations = {
 
   stage: (host, context) => stage(host, context),
   register: (host, context) => [register(host, context)],
-  configure: (host, context) => [configure(host, context)],
+  configure: (host, context) => [configure(host, context), ...restartWithLog(host, context)],
   promote: (host, context) => [promote(host, context)],
   remove: (member, context) => [remove(member, context)],
   resume: (host, context, change) => [

@@ -4,25 +4,10 @@
  * @module
  */
 import { containerOption, issueOption, type OptionsSpec, packageOptions } from "quorate";
+import { namesWith, patternOf } from "./settings/table.ts";
 
-/**
- * The keys of zoo.cfg that `options.settings` must not set, because they follow from other options or from
- * the state of the ensemble.
- */
-const OWN = [
-  "dataDir",
-  "dataLogDir",
-  "dynamicConfigFile",
-  "reconfigEnabled",
-  "standaloneEnabled",
-  "db\\.autocreate",
-  "clientPort",
-  "clientPortAddress",
-  "server\\..*",
-  "group\\..*",
-  "weight\\..*",
-  "peerType",
-];
+/** Patterns for the keys of zoo.cfg that `options.settings` must not set. */
+const DERIVED = namesWith("derived").map(patternOf);
 
 export const zookeeperOptions = {
   unit: {
@@ -199,7 +184,7 @@ export const zookeeperOptions = {
   settings: {
     kind: "map",
     doc: "More settings to keep in zoo.cfg. Their values must not contain spaces or quotes.",
-    keys: `^(?!(?:${OWN.join("|")})$)[A-Za-z0-9_.-]+$`,
+    keys: `^(?!(?:${DERIVED.join("|")})$)[A-Za-z0-9_.-]+$`,
     example: "autopurge.purgeInterval; a key is not allowed here if another option sets it",
     default: {},
   },

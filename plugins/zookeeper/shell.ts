@@ -14,6 +14,7 @@ import position from "./check/position.sh" with { type: "text" };
 import failure from "./check/damage.sh" with { type: "text" };
 import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import ownFile from "./settings/own_file.sh" with { type: "text" };
+import javaFlags from "./settings/java_flags.sh" with { type: "text" };
 import ownLine from "./settings/wildcard_address.sh" with { type: "text" };
 import txnLog from "./recovery/txn_log.sh" with { type: "text" };
 import list from "./static/server_list.sh" with { type: "text" };
@@ -45,6 +46,7 @@ export const zookeeperShell: string = [
   preflight,
   restartPreflight,
   list,
+  javaFlags,
   ownFile,
   ownLine,
   txnLog,

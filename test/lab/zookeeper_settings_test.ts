@@ -1,6 +1,5 @@
 /** Which keys of zoo.cfg ZooKeeper reads, and where a new server listens. Only with `--long`. */
 import assert from "node:assert/strict";
-import { READ_DIRECTLY } from "../../plugins/zookeeper/settings/inspection.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
@@ -15,17 +14,6 @@ furtherTest(
     await site.formed(THREE);
     const plan = (settings: object, code: number) =>
       site.prints(site.config(THREE, { options: { settings } }), code, "plan");
-
-    await test.step("each key that counts as read directly is a constant of ZooKeeper's parser", async () => {
-      const constants = await lab.must(
-        "n1",
-        "unzip -p /usr/share/java/zookeeper.jar '*/QuorumPeerConfig.class' | tr -c 'A-Za-z0-9.-' '\\n'",
-      );
-      assert.deepEqual(
-        READ_DIRECTLY.filter((key) => !constants.split("\n").some((word) => word.endsWith(key))),
-        [],
-      );
-    });
 
     await test.step("the keys that are system properties are known", async () => {
       const keys =

@@ -10,8 +10,8 @@
  * @module
  */
 import { below, type NodeFacts, parseVersion, type Settings } from "quorate";
-import { detailsOf } from "../details.ts";
 import type { ZooKeeperOptions } from "../options.ts";
+import { valueOn } from "../settings/given.ts";
 import { flagValue } from "../settings/java_flags.ts";
 
 /** An omitted direction is not verified. */
@@ -25,14 +25,14 @@ export interface VerifiedNames {
 /** Looks up a setting of one server. */
 export type SettingOf = (key: string) => string | undefined;
 
-/** The settings of a node after these changes. zoo.cfg overrides the flags of Java. A stopped server has those of the options. */
+/** The settings of a node after these changes. zoo.cfg overrides the flags of Java. A stopped server counts as having those of the options. */
 export function settingsOn(
-  facts: Pick<NodeFacts, "settings" | "details"> | undefined,
+  facts: Pick<NodeFacts, "running" | "settings" | "details"> | undefined,
   { jvm }: Pick<ZooKeeperOptions, "jvm">,
   changes: Settings = {},
 ): SettingOf {
-  const flags = detailsOf(facts).flags ?? jvm.split(" ");
-  return (key) => changes[key] ?? facts?.settings?.[key] ?? flagValue(flags, key);
+  const flags = facts?.running === undefined ? jvm.split(" ") : [];
+  return (key) => changes[key] ?? valueOn(facts, key) ?? flagValue(flags, key);
 }
 
 /** What a server that uses TLS verifies. Undefined if its release is unknown. */

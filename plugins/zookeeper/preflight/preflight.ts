@@ -21,11 +21,10 @@ import {
   type TestOn,
   voters,
 } from "quorate";
-import { defaultSettings } from "../settings/drift.ts";
 import { serverSpec, type ZooKeeperOptions } from "../options.ts";
-import { stageStep, writeUnit } from "../configure_steps.ts";
+import { keysToJoin, stageStep, writeUnit } from "../configure_steps.ts";
 import { type Context, layout } from "../context.ts";
-import { ownWords, settingWords } from "../settings/first_start.ts";
+import { settingWords } from "../settings/first_start.ts";
 
 /** Captures the host and the election port of `10.0.0.11:2888:3888` or `[fd00::11]:2888:3888`. */
 const PEER_ADDRESS = /^\[?(.*?)\]?:\d+(:\d+)$/;
@@ -59,13 +58,14 @@ export function preflight(host: HostNode, context: Context) {
   ];
 }
 
-function testStart(host: HostNode, peers: string, { options, service }: Context) {
+function testStart(host: HostNode, peers: string, context: Context) {
+  const { options, service } = context;
   const { unit, dataDir, config, quorumPort } = options;
   const list = singleServerList(host, options);
-  const defaults = Object.entries(defaultSettings(options)).map(([key, value]) => `${key}=${value}`).join(
-    " ",
-  );
-  const settings = ownWords(options);
+  const keys = keysToJoin(host, context);
+  const defaults = Object.entries(keys.defaults).map((pair) => pair.join("=")).join(" ");
+  // Alone in its list, the server would otherwise run standalone.
+  const settings = settingWords({ ...keys.own, standaloneEnabled: "false" });
   const command =
     sh`zk_try ${host.name} ${service} ${unit} ${dataDir} ${config} ${quorumPort} ${list} ${peers} ${defaults} ${settings}`;
   return step(`try:${host.name}`, run(command), {

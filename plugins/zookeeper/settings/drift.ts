@@ -6,6 +6,7 @@
 import type { Drift, HostNode, Member, NodeFacts, Observation } from "quorate";
 import { allowsConf, withConf, WORDS } from "../manual_advice.ts";
 import { flagValue } from "./java_flags.ts";
+import { isDecidedByJoin } from "./observer.ts";
 import { isStatic, peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { optionsForTlsRound } from "./quorum_tls.ts";
 import { listText, RESTART, SERVERS } from "../static/server_list.ts";
@@ -57,6 +58,14 @@ function amendedSettings(options: ZooKeeperOptions): Readonly<Record<string, str
   };
 }
 
+/** The settings that the config orders on each server, without those for which Quorate writes another value. */
+export function configuredSettings(options: ZooKeeperOptions): Readonly<Record<string, string>> {
+  const amended = amendedSettings(options);
+  return Object.fromEntries(
+    Object.entries(options.settings).filter(([key]) => !(key in amended) && !isDecidedByJoin(key, options)),
+  );
+}
+
 /** The default values, from ZooKeeper's sample zoo.cfg. */
 export const SAMPLE: Readonly<Record<string, string>> = { tickTime: "2000", initLimit: "10", syncLimit: "5" };
 
@@ -105,7 +114,7 @@ export function zookeeperDrift(
   const isWritten = (key: string, value: string): boolean =>
     present[key] === value || present[key] === (amended[key] ?? value);
   const pending = Object.entries(optionsForTlsRound(options, facts, seen).settings)
-    .filter(([key, value]) => isRestartDue || !isWritten(key, value))
+    .filter(([key, value]) => !isDecidedByJoin(key, options) && (isRestartDue || !isWritten(key, value)))
     .map(([key, value]) => [key, amended[key] ?? value] as const);
   const restart = isRestartDue && pending.length === 0 ? { [RESTART]: "due" } : {};
   return { ...shared, settings: { ...servers, ...restart, ...Object.fromEntries(pending) } };

@@ -5,7 +5,8 @@
  * @module
  */
 import { type Observation, text, unitCommand } from "quorate";
-import { NO_NEW_FOLDERS, ownSettings } from "./drift.ts";
+import { NO_NEW_FOLDERS } from "./drift.ts";
+import { valueOn } from "./given.ts";
 import { flagValue } from "./java_flags.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import { isTrue } from "../check/member_list.ts";
@@ -27,8 +28,6 @@ export const placeSettings = (
   dataDir,
   ...(dataLogDir === undefined ? {} : { dataLogDir, ...NO_NEW_FOLDERS }),
 });
-export const ownWords = (options: ZooKeeperOptions) =>
-  settingWords({ ...placeSettings(options), ...ownSettings(options) });
 
 /**
  * Makes leaders send whole snapshots. A leader that was once an observer may otherwise send incomplete data
@@ -53,10 +52,12 @@ export function digestOf({ settings, jvm }: ZooKeeperOptions): string | undefine
   return algorithm === "SHA1" ? undefined : algorithm;
 }
 
-/** Whether znodes with a TTL are enabled, in the options or on any server. */
+export const TTL = "extendedTypesEnabled";
+
+/** Whether znodes with a TTL are enabled: in the options, or in the process, the zoo.cfg or the unit of any server. */
 const mayExpire = ({ settings, jvm }: ZooKeeperOptions, { nodes }: Pick<Observation, "nodes">): boolean =>
-  [settings, ...Object.values(nodes).map((f) => f.settings)].some((s) => isTrue(s?.extendedTypesEnabled)) ||
-  isTrue(flagValue(jvm.split(" "), "extendedTypesEnabled"));
+  [settings[TTL], flagValue(jvm.split(" "), TTL), ...Object.values(nodes).map((facts) => valueOn(facts, TTL))]
+    .some(isTrue);
 
 /**
  * The highest valid server id, which is one lower if znodes with a TTL are enabled
@@ -73,9 +74,7 @@ export const keepingExpiring = (
   options: ZooKeeperOptions,
   seen: Pick<Observation, "nodes">,
 ): ZooKeeperOptions =>
-  mayExpire(options, seen)
-    ? { ...options, settings: { extendedTypesEnabled: "true", ...options.settings } }
-    : options;
+  mayExpire(options, seen) ? { ...options, settings: { [TTL]: "true", ...options.settings } } : options;
 
 /**
  * The unit for a node that has none, as with Debian's package. Java exits with 143 on SIGTERM. After any

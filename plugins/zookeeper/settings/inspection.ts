@@ -19,43 +19,31 @@ import {
 } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 import text from "./known_keys.sh" with { type: "text" };
+import { namesWith, patternOf, zookeeperSettings } from "./table.ts";
 
-/** Patterns for the keys and Java flags that are not compared. */
-const IGNORED_KEYS = [
-  // The list of servers is compared through the member list.
-  /(server|group|weight)\.\d+|dynamicConfigFile|peerType/,
-  // The client port is compared through the sockets.
-  /clientPort(Address)?/,
+/** Patterns for the Java flags that are not compared. */
+const IGNORED_FLAGS = [
   // Start scripts add flags for logging, such as -Dzookeeper.log.dir.
   /-Dzookeeper\.(log|root\.logger).*/,
   // Properties that concern neither ZooKeeper nor security, such as -Dfile.encoding.
   /-D(?!zookeeper\.|jute\.|java\.security\.|javax\.).*/,
 ];
-const IGNORED = new RegExp(`^(${IGNORED_KEYS.map((pattern) => pattern.source).join("|")})$`);
+const IGNORED = new RegExp(
+  `^(${[...namesWith("listed").map(patternOf), ...IGNORED_FLAGS.map((flag) => flag.source)].join("|")})$`,
+);
 
 export const zookeeperEffective = (options: ZooKeeperOptions): EffectiveSettingsReader => ({
   ask: () => askSettings("running", `${propertiesOf(options.config)} && echo && ${JAVA_FLAGS}`),
   read: ({ running }) => settingsOf(running, IGNORED),
 });
 
-/** The keys of `QuorumPeerConfig.parseProperties` in 3.8 and 3.9 that a config may set. */
-export const READ_DIRECTLY: readonly string[] =
-  `tickTime initLimit syncLimit connectToLearnerMasterLimit electionAlg
-  maxClientCnxns minSessionTimeout maxSessionTimeout clientPortListenBacklog secureClientPort secureClientPortAddress
-  observerMasterPort localSessionsEnabled localSessionsUpgradingEnabled quorumListenOnAllIPs syncEnabled sslQuorum
-  portUnification sslQuorumReloadCertFiles oraclePath autopurge.snapRetainCount autopurge.purgeInterval
-  quorum.auth.enableSasl quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl quorum.auth.learner.saslLoginContext
-  quorum.auth.server.saslLoginContext quorum.auth.kerberos.servicePrincipal quorum.cnxn.threads.size
-  metricsProvider.className jvm.pause.monitor jvm.pause.info-threshold.ms jvm.pause.warn-threshold.ms jvm.pause.sleep.time.ms
-  multiAddress.enabled multiAddress.reachabilityCheckEnabled multiAddress.reachabilityCheckTimeoutMs`.split(
-    /\s+/,
-  );
+/** The keys of `QuorumPeerConfig.parseProperties` that a config may set. */
+const READ_DIRECTLY = namesWith("onlyInFile").filter((key) =>
+  !key.includes("*") && !zookeeperSettings.hasTrait(key, "derived")
+);
 
 /** If the search does not find this key, it has not read ZooKeeper's jar. */
 const KEY_OF_EVERY_RELEASE = "snapCount";
-
-/** Keys with a freely chosen suffix, such as `authProvider.1`. No jar has their full names. */
-const OPEN_ENDED = /^(authProvider|metricsProvider|superUser)\./;
 
 export const zookeeperSettingsTest = (options: ZooKeeperOptions): SettingsTest => ({
   option: "options.settings",
@@ -66,7 +54,7 @@ export const zookeeperSettingsTest = (options: ZooKeeperOptions): SettingsTest =
       : `${text}\nask keys 0 zk_known_keys ${quote(options.classPath)}\n`,
   read({ keys }, settings) {
     const others = Object.keys(settings).filter((key) =>
-      !READ_DIRECTLY.includes(key) && !OPEN_ENDED.test(key)
+      !READ_DIRECTLY.includes(key) && !zookeeperSettings.hasTrait(key, "openEnded")
     );
     const found: readonly string[] = outputOf(keys)?.match(/.+/g) ?? [];
     if (others.length > 0 && !found.includes(KEY_OF_EVERY_RELEASE)) {

@@ -1,6 +1,5 @@
 /**
- * Settings that are given as flags of Java. ZooKeeper turns each key of zoo.cfg that it does not parse itself into the system
- * property `zookeeper.KEY`. So such a setting can be given either way, and zoo.cfg wins.
+ * Settings that are given as flags of Java; see given.ts.
  *
  * @module
  */

@@ -17,12 +17,10 @@ import { isWildcard } from "../address.ts";
 import { detailsOf } from "../details.ts";
 import { PLAIN, type ZooKeeperOptions } from "../options.ts";
 import { zookeeperOptions } from "../options_spec.ts";
+import { namesWith } from "./table.ts";
 
-/** Without these keys, the admin server and the metrics listen on all addresses. */
-const ADDRESSES = ["admin.serverAddress", "metricsProvider.httpHost"];
 /** Keys such as `sslQuorum`, `secureClientPort` and `portUnification`. */
 const TLS_KEY = /ssl|secure|unification/i;
-const LISTENERS = ["admin.enableServer", "admin.serverPort"];
 
 /** The options, with `clientPortBound` if every healthy server has a bound client port. */
 export function boundAsFound(options: ZooKeeperOptions, seen: Observation): ZooKeeperOptions {
@@ -42,7 +40,7 @@ export function returnsWithItsFile(node: HostNode, seen: Observation): boolean {
 }
 
 /** Defaults for the keys that the node's zoo.cfg lacks. TLS needs files and passwords, so its keys are never copied. */
-export function settingsLikePeers(
+export function defaultsLikePeers(
   joining: HostNode,
   seen: Observation,
   nodes: readonly HostNode[],
@@ -57,8 +55,10 @@ export function settingsLikePeers(
   const isSetOnAll = (key: string): boolean => peers.every(({ settings }) => settings[key] !== undefined);
   const isEqualOnAll = (key: string): boolean =>
     peers.every(({ settings }) => settings[key] === first.settings[key]);
-  const listeners = LISTENERS.filter(isEqualOnAll).map((key) => [key, first.settings[key] ?? ""] as const);
-  const addresses = ADDRESSES.filter(isSetOnAll).map((key) => {
+  const listeners = namesWith("listener").filter(isEqualOnAll).map((key) =>
+    [key, first.settings[key] ?? ""] as const
+  );
+  const addresses = namesWith("address").filter(isSetOnAll).map((key) => {
     const { node, settings } = peers.find((peer) => !isWildcard(peer.settings[key])) ?? first;
     return [
       key,

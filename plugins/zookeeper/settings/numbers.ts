@@ -6,21 +6,11 @@
  */
 import { advise, type Refusal } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
+import { zookeeperSettings } from "./table.ts";
+import { UNITS } from "./table/row.ts";
 
-/** Each key with its unit (QuorumPeerConfig). */
-const UNITS: ReadonlyMap<string, string> = new Map([
-  ["tickTime", "milliseconds"],
-  ["minSessionTimeout", "milliseconds"],
-  ["maxSessionTimeout", "milliseconds"],
-  ["initLimit", "ticks"],
-  ["syncLimit", "ticks"],
-  ["connectToLearnerMasterLimit", "ticks"],
-  ["maxClientCnxns", "connections"],
-  ["clientPortListenBacklog", "connections"],
-  ["quorum.cnxn.threads.size", "threads"],
-  ["autopurge.snapRetainCount", "snapshots"],
-  ["autopurge.purgeInterval", "hours"],
-]);
+const unitOf = (key: string): string | undefined =>
+  UNITS.find((unit) => zookeeperSettings.hasTrait(key, unit));
 
 const BEFORE_3_10 = /^3\.\d\./;
 /** A number with a unit, such as `30m` or `1d`. */
@@ -44,14 +34,14 @@ export function numbersForbid(
     (versions.length > 0 && !versions.some((version) => BEFORE_3_10.test(version)));
   const isValid = (key: string, value: string): boolean =>
     isInt(value) || (acceptsUnit && key === PURGE_INTERVAL && DURATION.test(value));
-  const wrong = Object.entries(settings).find(([key, value]) => UNITS.has(key) && !isValid(key, value));
+  const wrong = Object.entries(settings).find(([key, value]) => unitOf(key) && !isValid(key, value));
   if (wrong === undefined) return undefined;
   const [key, value] = wrong;
   return {
     rule: "S22",
     evidence: `ZooKeeper does not start with ${key}=${value}`,
     unblock: advise({
-      set: `options.settings.${key} to a whole number of ${UNITS.get(key)}, without a unit`,
+      set: `options.settings.${key} to a whole number of ${unitOf(key)}, without a unit`,
     }),
     reason: { kind: "unsupported", what: "settingNotPlain", setting: key },
     preconditions: [{ kind: "configured", key: `options.settings.${key}` }],

@@ -7,7 +7,7 @@ import type { Observation } from "../../../src/model/observation.ts";
 import type { Settings } from "../../../src/model/settings.ts";
 import type { Command } from "../../../src/playbook/dsl/command.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
-import { commandsOf, detail, memberOf, node, options, seenOf, withNode, withNodes } from "./lists.ts";
+import { commandsOf, memberOf, node, options, seenOf, withNode, withNodes } from "./lists.ts";
 
 const NO_FIPS = { "fips-mode": "false" };
 const NO_CLIENTS = { "ssl.quorum.clientHostnameVerification": "false" };
@@ -68,7 +68,9 @@ Deno.test("an upgrade tests the certificates if the new release verifies more, a
   const seen = ensembleOf("3.9.5");
   for (const to of ["3.9.7", "3.10.0"]) assert.match(upgradeTest(seen, "3.9.5", to), /'ip host'/);
   assert.equal(upgradeTest(seen, "3.9.4", "3.9.5"), "");
-  const byFlag = detail(seen, "n1", { flags: ["-Dzookeeper.fips-mode=false"] });
+  const byFlag = withNode(seen, "n1", {
+    running: { "fips-mode": { value: "false", source: "zookeeper.service" } },
+  });
   assert.equal(upgradeTest(byFlag, "3.9.5", "3.9.7"), "");
   assert.match(upgradeTest(byFlag, "3.9.5", "3.10.0"), /ip-or-cn/);
 });

@@ -1,0 +1,158 @@
+/**
+ * Predicts the settings of a joining server, and finds those that make it like its peers; see docs/design/zookeeper.md.
+ *
+ * @module
+ */
+import {
+  type GivenSettings,
+  type HostNode,
+  type Joiner,
+  type Observation,
+  type Settings,
+  settingsLikePeers,
+  voters,
+} from "quorate";
+import type { Context } from "../context.ts";
+import { detailsOf } from "../details.ts";
+import { WORDS } from "../manual_advice.ts";
+import { PLAIN, type ZooKeeperOptions } from "../options.ts";
+import { defaultSettings, SAMPLE } from "./drift.ts";
+import { keepingExpiring, TTL } from "./first_start.ts";
+import { flagSettings, givenBy, unitSettingsOf } from "./given.ts";
+import { defaultsLikePeers, returnsWithItsFile } from "./like_peers.ts";
+import { observerSettings } from "./observer.ts";
+import { toJoin } from "./quorum_tls.ts";
+import { zookeeperSettings } from "./table.ts";
+
+export type Cluster = Pick<Context, "seen" | "nodes" | "options">;
+
+const EQUAL = zookeeperSettings.rows.flatMap((row) => row.kind === "equal" ? row.names : []);
+const isFlagOnly = (name: string): boolean => name.startsWith("-D");
+
+const filtered = (settings: Settings, keeps: (name: string) => boolean): Settings =>
+  Object.fromEntries(Object.entries(settings).filter(([name]) => keeps(name)));
+
+const valuesOf = (given: GivenSettings): Settings =>
+  Object.fromEntries(Object.entries(given).map(([name, { value }]) => [name, value]));
+
+/** Whether Quorate writes only the keys that the ensemble's safety needs into this node's zoo.cfg. */
+function keepsOwnSettings(node: HostNode, { seen, options }: Cluster): boolean {
+  const { generated, listed } = detailsOf(seen.nodes[node.name]);
+  const isGenerated = generated !== undefined && listed !== undefined;
+  return (returnsWithItsFile(node, seen) || isGenerated) && !options.configureMembers;
+}
+
+/** The keys that a first start gets if zoo.cfg lacks them. */
+export function defaultsToJoin(node: HostNode, { seen, nodes, options }: Cluster): Settings {
+  const hasFile = returnsWithItsFile(node, seen);
+  const present = seen.nodes[node.name]?.settings ?? {};
+  // A server that has run without one of these keys keeps ZooKeeper's built-in default.
+  const staysUnset = (key: string): boolean =>
+    hasFile && (key in SAMPLE || key === WORDS) && !(key in present);
+  const defaults = { ...defaultSettings(options), ...defaultsLikePeers(node, seen, nodes) };
+  return filtered(defaults, (key) => options.settings[key] === undefined && !staysUnset(key));
+}
+
+/** The settings with which this node would join. */
+export function zookeeperJoiner(node: HostNode, cluster: Cluster): Joiner {
+  const { seen, options } = cluster;
+  const isKept = keepsOwnSettings(node, cluster);
+  const ofConfig = isKept ? { ...options, settings: {} } : toJoin(options, node.name, seen);
+  const { listed, noConfig } = detailsOf(seen.nodes[node.name]);
+  const peers = runningPeers(node, seen);
+  // Quorate cannot write a value with blanks or other special characters into zoo.cfg.
+  const isFixed = (name: string): boolean =>
+    EQUAL.includes(name) &&
+    (isFlagOnly(name) ? hasUnit(node, seen) : peers.some((peer) => !PLAIN.test(peer[name] ?? "")));
+  // A variable in a unit is no evidence for a refusal. The process is compared before its promotion.
+  const flags = Object.entries(flagsToStart(node, cluster)).map(([name, value]) => {
+    const isUndecided = value.includes("$") && (isKept || isFixed(name));
+    return [name, isUndecided ? peers[0]?.[name] ?? "" : value];
+  });
+  const lacking = Object.fromEntries(EQUAL.filter(isFixed).map((name) => [name, ""]));
+  const found = Object.entries({
+    ...givenBy(options.config, filtered(lacking, (name) => !isFlagOnly(name))),
+    ...givenBy(options.unit, { ...filtered(lacking, isFlagOnly), ...Object.fromEntries(flags) }),
+    ...givenBy(options.config, defaultsToJoin(node, { ...cluster, options: ofConfig })),
+    ...givenBy(options.config, seen.nodes[node.name]?.settings ?? {}),
+  }).map(([name, given]) => [name, isFixed(name) ? { ...given, isFixed: true } : given]);
+  const joiner: Joiner = {
+    node,
+    configured: keepingExpiring(ofConfig, seen).settings,
+    found: Object.fromEntries(found),
+    hasOwnFile: !noConfig && listed !== undefined,
+    unwritable: isKept ? options.config : undefined,
+  };
+  return { ...joiner, configured: { ...chosenAmong(peers, joiner), ...joiner.configured } };
+}
+
+const runningPeers = ({ name }: HostNode, seen: Observation): readonly Settings[] =>
+  voters(seen).flatMap(({ node = "", health }) => {
+    const running = seen.nodes[node]?.running;
+    return node !== name && health === "healthy" && running !== undefined ? [valuesOf(running)] : [];
+  });
+
+/** Quorate writes a missing unit, and never changes an existing one. */
+const hasUnit = ({ name }: HostNode, seen: Observation): boolean =>
+  seen.nodes[name]?.unit.load !== "not-found";
+
+/** The settings that the next start gets from Java. */
+function flagsToStart(node: HostNode, { seen, options }: Cluster): Settings {
+  if (!hasUnit(node, seen)) return flagSettings(options.jvm.split(" "));
+  const facts = seen.nodes[node.name];
+  const running = Object.entries(facts?.running ?? {}).filter(([, { source }]) => source === options.unit);
+  return { ...unitSettingsOf(facts), ...valuesOf(Object.fromEntries(running)) };
+}
+
+/**
+ * Decides the settings on which the peers disagree, where the highest value is safe. A server that has its own
+ * settings keeps a value that one of its peers has too.
+ */
+function chosenAmong(peers: readonly Settings[], { found, hasOwnFile }: Joiner): Settings {
+  const choices = zookeeperSettings.rows.flatMap((row) =>
+    row.kind === "equal" && row.traits?.includes("highest")
+      ? row.names.map((name) => ({ name, values: peers.map((peer) => peer[name] || row.default) }))
+      : []
+  );
+  return Object.fromEntries(choices.flatMap(({ name, values }) => {
+    if (values.every((value) => zookeeperSettings.isSame(name, value, values[0]))) return [];
+    const own = hasOwnFile || found[name]?.isFixed
+      ? values.find((value) => zookeeperSettings.isSame(name, value, found[name]?.value))
+      : undefined;
+    return [[name, own ?? values.toSorted(ascending).at(-1) ?? ""]];
+  }));
+}
+
+/** Numbers by their value, and `no` before `yes`. */
+const ascending = (one: string, other: string): number =>
+  Number(one) - Number(other) || one.localeCompare(other);
+
+/** The options with which this node joins: the config's, with the settings and the flags that make it like its peers. */
+export function optionsToJoin(node: HostNode, cluster: Cluster): ZooKeeperOptions {
+  const { seen, options } = cluster;
+  const joiner = zookeeperJoiner(node, cluster);
+  // A value that the node has already is written only if the config has it, too.
+  const isNeeded = (name: string): boolean =>
+    (name in options.settings && joiner.unwritable === undefined) ||
+    !zookeeperSettings.isSame(name, joiner.configured[name], joiner.found[name]?.value) ||
+    // The search in a unit can be wrong, and that would cost znodes.
+    (name === TTL && joiner.unwritable === undefined);
+  const wanted = {
+    ...filtered(joiner.configured, isNeeded),
+    ...settingsLikePeers(zookeeperSettings, joiner, seen),
+  };
+  const keys = filtered(wanted, (name) => !isFlagOnly(name));
+  return {
+    ...options,
+    settings: { ...keys, ...observerSettings(node, seen, options, { ...valuesOf(joiner.found), ...keys }) },
+    jvm: withFlags(options.jvm, filtered(wanted, isFlagOnly)),
+  };
+}
+
+/** Replaces these flags in `jvm`. An empty value only removes its flag. */
+function withFlags(jvm: string, flags: Settings): string {
+  const kept = jvm.split(" ").filter((flag) => !Object.hasOwn(flags, flag.replace(/=.*/, "")));
+  // These settings are numbers, and Java ignores any other value.
+  const added = Object.entries(flags).filter(([, value]) => /^[\w+#-]+$/.test(value));
+  return [...kept, ...added.map((pair) => pair.join("="))].join(" ").trim();
+}

@@ -11,6 +11,7 @@ import { causesIn } from "../model/causes.ts";
 import type { Verdict } from "../model/change.ts";
 import { failedChanges, namedBy } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
+import { type LeaderLimit, leaderLimitText, limitOnAll } from "../model/eligible_leaders.ts";
 import { serves } from "../model/member_lists.ts";
 import { hasMoved, isMute, loggedDamageText, movedText } from "../model/member_process.ts";
 import { formerClusters } from "../model/observation.ts";
@@ -94,10 +95,14 @@ function startOrLost(input: Input, count: VoterCount): Verdict {
   }
 
   if (nodes.length > 0) return { kind: "change", change: { case: "restart", nodes, ...order && { later } } };
-  if (running.length < needed || !mayWait) return quorumLost;
+  if (running.length < needed || !mayWait || limitOnAble(input, count)) return quorumLost;
   const refusals = [order === undefined ? refusal : { ...order.refusal, reason }];
   return { kind: "wait", why: "the members are running and are electing a leader", refusals };
 }
+
+/** The limit that keeps all voters that can run from leading, if there is one. */
+const limitOnAble = ({ seen }: Input, { running, startable }: VoterCount): LeaderLimit | undefined =>
+  limitOnAll(seen.members, namesOf([...running, ...startable]));
 
 const namesOf = (nodes: readonly { readonly name: string }[]): readonly string[] =>
   nodes.map(({ name }) => name);
@@ -141,8 +146,12 @@ function lostQuorumRefusal(
   // A member with damaged data may run and still be unable to vote.
   const although = damage === undefined ? `, although ${able} of ${reason.voters} members can run` : "";
   const unstarted = unstartedVoters(input.target, seen).filter(({ name }) => reason.missing.includes(name));
+  const limit = limitOnAble(input, count);
+  const noQuorum = limit === undefined
+    ? `the members have formed no quorum${although}`
+    : `${ableText}, but ${leaderLimitText(limit)}`;
   const evidence = [
-    able < reason.needed ? `${ableText}, but ${needed}` : `the members have formed no quorum${although}`,
+    able < reason.needed ? `${ableText}, but ${needed}` : noQuorum,
     ...[...count.unable, ...count.further].map(({ why }) => why),
     ...unstarted.map(({ name, witnesses }) =>
       `${name} was added as a voter, but never started, as far as ${witnesses.join(" and ")} ${

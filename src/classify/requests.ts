@@ -7,6 +7,7 @@
 import { advise } from "../model/advise.ts";
 import type { Changes } from "../model/change.ts";
 import { completionsOf, tryKey } from "../model/change_key.ts";
+import { leaderLimitOf } from "../model/eligible_leaders.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import { quorumText } from "../model/quorum.ts";
@@ -17,10 +18,15 @@ import { heldByPerson } from "../rules/node_fit.ts";
 import { due, dueUnless, type Finding, hostNode, type Input, refused } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 
-/** The next member that has not been restarted since `sinceMs`. The leader comes last (S11). */
+/**
+ * The next member that has not been restarted since `sinceMs`. The leader comes last (S11). If no other voter may lead, it
+ * comes first, so that S6 refuses the request before any restart.
+ */
 export function findRestart(input: Input, sinceMs: number): readonly Finding[] {
   const members = input.seen.members.filter((member) => member.role !== "observer");
-  const remaining = members.toSorted((one, other) => Number(one.leader) - Number(other.leader)).flatMap(
+  const placeOfLeader = leaderLimitOf(members)?.eligible.length === 1 ? -1 : 1;
+  const placeOf = ({ leader }: Member): number => leader ? placeOfLeader : 0;
+  const remaining = members.toSorted((one, other) => placeOf(one) - placeOf(other)).flatMap(
     (member) => {
       const node = hostNode(input, member.node);
       return node === undefined

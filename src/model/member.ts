@@ -13,6 +13,8 @@ export interface Member {
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   readonly leader: boolean;
+  /** The setting that keeps this voter from leading, such as `disallowed_leaders`. */
+  readonly mayNotLead?: string;
   /**
    * `healthy` needs both a linearizable read and a local status that names a leader (S5). `unknown`: neither the
    * member's node nor a peer could report its state (S4).

@@ -5,6 +5,7 @@
  */
 import type { AdviceText } from "./advice_text.ts";
 import { advise, adviseAll } from "./advise.ts";
+import { healthyLeaders, leaderLimitOf } from "./eligible_leaders.ts";
 import { hostAndPort } from "./endpoint.ts";
 import type { Problem } from "./problem.ts";
 import type { Member } from "./member.ts";
@@ -135,12 +136,21 @@ export function quorumOver(members: readonly Member[], blocked: readonly Blocked
   return { ...quorum, margin: Math.min(quorum.margin, Math.max(0, proven.margin)), unproven };
 }
 
+/** The service also stops with the last healthy voter that may lead, however many votes are left. */
+function countOf(members: readonly Member[], blocked: readonly BlockedPath[]): Quorum {
+  const quorum = countVotes(members, blocked);
+  const limit = leaderLimitOf(members);
+  if (limit === undefined) return quorum;
+  const leaders = healthyLeaders(limit).length;
+  return leaders - 1 < quorum.margin ? { ...quorum, margin: leaders - 1, leaders } : quorum;
+}
+
 /**
  * With blocked peer ports, only the largest group of healthy voters that all reach each
  * other is sure to elect a leader after any failure, so the margin is counted from that group. While one voter still reaches a
  * majority, the quorum is held and the margin is at least 0.
  */
-function countOf(members: readonly Member[], blocked: readonly BlockedPath[]): Quorum {
+function countVotes(members: readonly Member[], blocked: readonly BlockedPath[]): Quorum {
   const voters = members.filter((m) => m.role === "voter");
   const healthy = voters.filter((m) => m.health === "healthy").map((m) => m.node ?? m.id);
   const quorum = quorumOf(voters.length, healthy.length);

@@ -13,6 +13,8 @@ export interface Quorum {
   readonly margin: number;
   /** The healthy voters that the margin does not count (S5). Omitted if there are none. */
   readonly unproven?: number;
+  /** The healthy voters that may lead. Only set if they are so few that they lower the margin. */
+  readonly leaders?: number;
 }
 
 /**

@@ -21,6 +21,8 @@ export interface RecordedMember {
   readonly role: "voter" | "learner" | "observer";
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
+  /** The setting that keeps this voter from leading, such as `disallowed_leaders`. A quorum needs a voter that may lead. */
+  readonly mayNotLead?: string;
 }
 
 /**

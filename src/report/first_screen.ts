@@ -8,6 +8,7 @@ import { UNKNOWN_LOSS } from "../classify/advice/loss.ts";
 import type { Assessment, Availability } from "../model/assessment.ts";
 import { goneCondition } from "../model/command_line.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";
+import { leaderLimitOf, leaderLimitText } from "../model/eligible_leaders.ts";
 import { sentencesOf } from "../model/log_text.ts";
 import type { Observation } from "../model/observation.ts";
 import { isSplit, nodesOf, type Problem } from "../model/problem.ts";
@@ -25,7 +26,9 @@ import { wrap, wrapAroundCommands } from "./wrap.ts";
 
 /** What a command has found out about one service. */
 export interface ScreenInput {
-  readonly seen: Pick<Observation, "service" | "quorum"> & Partial<Pick<Observation, "state" | "nodes">>;
+  readonly seen:
+    & Pick<Observation, "service" | "quorum">
+    & Partial<Pick<Observation, "state" | "nodes" | "members">>;
   readonly assessment: Pick<Assessment, "availability" | "problems" | "ways" | "causes">;
   readonly diagnoses?: readonly Diagnosis[] | undefined;
 }
@@ -62,7 +65,7 @@ export function screenBody(assessed: ScreenInput, options: ScreenOptions = {}): 
 
 /** Whether clients get service. */
 export function availabilityLine(
-  { seen: { quorum, state, nodes }, assessment }: ScreenInput,
+  { seen: { quorum, state, nodes, members }, assessment }: ScreenInput,
   { widerSearch }: Invocation = {},
 ): Line {
   // Each side of a split has its own quorum, so no count of voters describes the service.
@@ -72,7 +75,7 @@ export function availabilityLine(
     case "serving":
       return [
         [assessment.problems.length === 0 ? "green" : "yellow", "serving"],
-        `, with ${voters}. ${marginText(quorum)}`,
+        `, with ${voters}. ${marginText(quorum, members)}`,
       ];
     case "refusesWrites":
       return [["red", "refuses writes"], `, with ${voters}.`];
@@ -92,8 +95,12 @@ function noQuorumText(nodes: Observation["nodes"] = {}): string {
   return hadQuorum ? "the quorum is lost" : "it has no quorum";
 }
 
-const marginText = ({ margin, unproven }: Quorum): string =>
-  `It tolerates ${failures(Math.max(margin, 0))}${unproven === undefined ? "" : ` (${unproven} unproven)`}.`;
+function marginText({ margin, unproven, leaders }: Quorum, members: Observation["members"] = []): string {
+  const limit = leaders === undefined ? undefined : leaderLimitOf(members);
+  const doubt = unproven === undefined ? "" : ` (${unproven} unproven)`;
+  const why = limit === undefined ? "" : `, because ${leaderLimitText(limit)}`;
+  return `It tolerates ${failures(Math.max(margin, 0))}${doubt}${why}.`;
+}
 
 /** The content of the screen, for text and for HTML. */
 export function sectionsOf(

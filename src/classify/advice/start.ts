@@ -5,6 +5,7 @@
  * @module
  */
 import { causesIn } from "../../model/causes.ts";
+import { limitOnAll } from "../../model/eligible_leaders.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters } from "../../model/observation.ts";
 import type { Reason } from "../../model/reason.ts";
@@ -34,12 +35,22 @@ export function startAgain(
     missing.includes(facts.node) && displacedMember(facts) === undefined &&
     notAVoter(seen, facts.node, voters) !== undefined;
   // These members could vote once an operator has removed their obstacles.
-  const hindered = members.filter((facts) => !hasLostData(input, facts) && !hasNoVote(facts))
+  const allHindered = members.filter((facts) => !hasLostData(input, facts) && !hasNoVote(facts))
     .map((facts) => ({ node: facts.node, obstacles: obstaclesOf(seen, facts, missing.includes(facts.node)) }))
     .filter(({ obstacles }) => obstacles.length > 0);
-  const hinderedButRunning = hindered.filter(({ node }) => !missing.includes(node));
-  const votesNow = voters - missing.length - hinderedButRunning.length;
-  const votesToGain = needed - votesNow;
+  const hinderedButRunning = allHindered.filter(({ node }) => !missing.includes(node));
+  const missingVotes = needed - (voters - missing.length - hinderedButRunning.length);
+
+  // If none of the other members may lead, one that may has to be among those that return.
+  const voting = members.map(({ node }) => node).filter((node) =>
+    !missing.includes(node) && allHindered.every((member) => member.node !== node)
+  );
+  const mayLead = ({ node }: { readonly node: string }): boolean => !limitOnAll(seen.members, [node]);
+  const lacksLeader = limitOnAll(seen.members, voting) !== undefined;
+  if (lacksLeader && !allHindered.some(mayLead)) return undefined;
+  const needsOnlyLeader = lacksLeader && missingVotes <= 1;
+  const hindered = needsOnlyLeader ? allHindered.filter(mayLead) : allHindered;
+  const votesToGain = needsOnlyLeader ? 1 : missingVotes;
   if (hindered.length < votesToGain) return undefined;
 
   const obstacles = hindered.flatMap((member) => member.obstacles);

@@ -7,6 +7,7 @@ import type { Problem } from "../../model/problem.ts";
 import type { AuditFinding } from "../../model/audit.ts";
 import { preflightSubject } from "../../model/drill.ts";
 import { durationText } from "../../model/duration.ts";
+import { leaderLimitOf, leaderLimitText, toGainLeader } from "../../model/eligible_leaders.ts";
 import { memberOn, memberText, type Observation, voters } from "../../model/observation.ts";
 import { problemsIn } from "../../model/readiness.ts";
 import type { EmptyStart } from "../../playbook/contract/node_tests.ts";
@@ -37,6 +38,11 @@ export function withoutMargin(seen: Observation): AuditFinding {
   if (all.length < 3) {
     const size = all.length === 1 ? "there is only 1 voter" : "there are only 2 voters";
     return { ...trap, evidence: `the quorum is lost: ${size}`, unblock: "run at least 3 members" };
+  }
+  const limit = leaderLimitOf(seen.members);
+  if (limit !== undefined && seen.quorum.leaders === 1) {
+    const evidence = `the quorum would be lost with the leader, because ${leaderLimitText(limit)}`;
+    return { ...trap, evidence, unblock: toGainLeader(limit) };
   }
   if (all.some(({ health }) => health === "unhealthy")) {
     return { ...trap, evidence: "the quorum would be lost" };

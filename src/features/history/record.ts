@@ -24,7 +24,13 @@ const member = v.object({
 const cluster = v.object({
   state: v.picklist(["held", "lost", "unknown", "never-formed"]),
   quorum: v.optional(
-    v.object({ voters: v.number(), healthy: v.number(), needed: v.number(), margin: v.number() }),
+    v.object({
+      voters: v.number(),
+      healthy: v.number(),
+      needed: v.number(),
+      margin: v.number(),
+      leaders: v.exactOptional(v.number()),
+    }),
   ),
   /** The number of members in the config. */
   desired: v.number(),

@@ -171,9 +171,10 @@ class Replay {
    */
   #stateOf({ state, quorum, desired }: CheckRecord): QuorumSpan["state"] {
     if (state !== "held" || quorum === undefined) return state === "lost" ? "lost" : "unknown";
-    const { voters, margin, healthy } = quorum;
+    const { voters, margin, healthy, leaders = voters } = quorum;
+    const bestMargin = Math.min(quorumOf(voters, voters).margin, leaders - 1);
     const isShort = voters < desired && margin < this.#fullMargin;
-    if (healthy < voters || margin < quorumOf(voters, voters).margin || isShort) return "reduced";
+    if (healthy < voters || margin < bestMargin || isShort) return "reduced";
     this.#fullMargin = margin;
     return "full";
   }

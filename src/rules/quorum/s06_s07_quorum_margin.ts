@@ -12,6 +12,7 @@
  */
 import { advise } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
+import { leaderLimitOf, leaderLimitText, toGainLeader } from "../../model/eligible_leaders.ts";
 import { quorumOver } from "../../model/network.ts";
 import { type Member, memberText, type Observation, takesPart, voters } from "../../model/observation.ts";
 import type { Precondition } from "../../model/precondition.ts";
@@ -35,6 +36,19 @@ export function quorumOrMarginLoss(
   { text: what, ...about }: About,
   touched: readonly string[],
 ): Refusal | undefined {
+  const { voters: voterCount, healthy } = before.quorum;
+  const limit = leaderLimitOf(after.members);
+  if (limit !== undefined && after.quorum.leaders === 0) {
+    return {
+      rule: "S6",
+      evidence: `${what} would end the quorum, because no healthy voter could lead: ${
+        leaderLimitText(limit)
+      }`,
+      unblock: advise("first", toGainLeader(limit, touched)),
+      reason: { kind: "quorumAtRisk", ...about, voters: voterCount, healthy },
+      preconditions: [{ kind: "hostSetting", setting: limit.setting }],
+    };
+  }
   if (after.quorum.margin < 0) {
     const repairs = otherUnhealthyVoters(before, touched).map(({ id, node }): Precondition => ({
       kind: "serviceWorks",
@@ -49,12 +63,7 @@ export function quorumOrMarginLoss(
         { repair: "other members" },
         { note: "`quorate status` names the unhealthy ones" },
       ),
-      reason: {
-        kind: "quorumAtRisk",
-        ...about,
-        voters: before.quorum.voters,
-        healthy: before.quorum.healthy,
-      },
+      reason: { kind: "quorumAtRisk", ...about, voters: voterCount, healthy },
       // If all other voters are healthy, there is nothing to repair, and only adding a member helps.
       ...adviceOf([], repairs) ?? { preconditions: [{ kind: "freeNode" }] },
     };
@@ -109,13 +118,14 @@ function marginLoss(
   if (proven.to < proven.from) return { unhealthy, ...proven, isCertain: uncountedVotes === 0 };
 
   // A voter behind a blocked path may still vote over the connections that it opens, and an unproven voter may be
-  // healthy. So the step must not lower the best possible margin either.
+  // healthy. The voters that fail next may be those that cannot lead. So the step must not lower the best possible margin
+  // either.
   const possible = { from: bestMargin(before) + uncountedVotes, to: bestMargin(after) };
   return possible.to < possible.from ? { unhealthy, ...possible, isCertain: false } : undefined;
 }
 
 const bestMargin = ({ members }: Observation): number =>
-  quorumOver(members.map(({ unproven: _, ...member }) => member)).margin;
+  quorumOver(members.map(({ unproven: _, mayNotLead: _setting, ...member }) => member)).margin;
 
 /**
  * Refuses a restart in a cluster of one or two voters. The restart endangers no data, but clients get no service until the member

@@ -10,6 +10,7 @@ import { causesIn } from "../../model/causes.ts";
 import { toRenew } from "../../model/certificate_expiry.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { commandText, commandWords } from "../../model/command_line.ts";
+import { limitOnAll } from "../../model/eligible_leaders.ts";
 import { hasFailed, hasMoved, logsDamage, ownErrorOf } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -123,6 +124,8 @@ function majorityWithData(
       voters.includes(node) && (process !== "yes" || notAVoter(seen, node, voters.length) === undefined)
     );
     if (voters.length === 0 || holders.length < needed) continue;
+    // A majority elects no leader if none of its members may lead.
+    if (limitOnAll(seen.members, holders.map(({ node }) => node)) !== undefined) continue;
     // A shorter list of voters may date from before the cluster grew. It is considered possible until all its members
     // run and still find no leader.
     const mayBeCurrent = voters.length === allVoters.length ||

@@ -4,11 +4,11 @@
 # quorum may be a different one, so the command is then not sent.
 
 # MONITORS WORD…: sends a command to the cluster, with the key of a local monitor that is in the quorum. It times out after 8 s.
-# A new quorum, which the rules have not judged, takes at least 10 s to form.
-# The command `mon remove NAME [ELECTION]` first checks that the whole quorum answers. Ceph does not get ELECTION.
+# The command `mon remove NAME [ELECTION [SECONDS]]` first checks that the whole quorum answers. It must time out before a new quorum
+# forms, which the rules have not judged. With Ceph's defaults that takes 15 s; SECONDS is the limit for shorter leases.
 # Reads: ceph_election (from ceph_in_quorum).
 ceph_do() {
-	ceph_do_monitors=$1
+	ceph_do_monitors=$1 ceph_do_seconds=8
 	shift
 	for ceph_do_socket in /run/ceph/ceph-mon.*.asok; do
 		ceph_do_id=${ceph_do_socket#/run/ceph/ceph-mon.}
@@ -16,9 +16,10 @@ ceph_do() {
 		ceph_in_quorum "$ceph_do_id" || continue
 		if [ "$1 $2" = "mon remove" ]; then
 			ceph_all_answer "$ceph_do_id" "$ceph_do_monitors" "removes the monitor $3" "${4:-$ceph_election}" || return
+			ceph_do_seconds=${5:-8}
 			set -- mon remove "$3"
 		fi
-		ceph_ask "$ceph_do_id" "$ceph_do_monitors" 8 "$@"
+		ceph_ask "$ceph_do_id" "$ceph_do_monitors" "$ceph_do_seconds" "$@"
 		return
 	done
 	quorate_fail "the monitor here is in no quorum"

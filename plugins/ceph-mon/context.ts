@@ -43,6 +43,8 @@ export const layout = ({ service, options }: Context, node: HostNode): ServiceLa
 export const monitors = derived("monitors");
 /** The election epoch of the quorum that the rules have judged. A step fails if another election has followed. */
 export const election = derived("election");
+/** The names of the healthy monitors that may lead, separated by commas. */
+export const leaders = derived("leaders");
 
 /** Retries a command during an election. After a monitor has died, the others take 15 s to elect a leader. */
 export const duringElection = { forMs: 60_000, everyMs: 1_000, unserved: true } as const;

@@ -1,4 +1,5 @@
 import type { DetailsOf, PluginDetails } from "quorate";
+import type { MonmapEntry } from "./check/mon_status.ts";
 
 /** The facts that the node check reads about a monitor, besides its settings. */
 interface MonitorFacts {
@@ -8,6 +9,12 @@ interface MonitorFacts {
   readonly minRelease: number;
   /** The cluster is in stretch mode. */
   readonly stretched: true;
+  /** The name of the tiebreaker, in stretch mode. */
+  readonly tiebreaker: string;
+  /** By name: the entries of the monitor's map that have more than the defaults. */
+  readonly entries: Readonly<Record<string, MonmapEntry>>;
+  /** The entry of a removed monitor, which the next monitor on this node gets. */
+  readonly keptEntry: MonmapEntry;
   /** The path of a file of some storage cluster on the node; empty if there is none. */
   readonly trace: string;
   /** The host runs Proxmox VE. Only read while its monitor is stopped. */

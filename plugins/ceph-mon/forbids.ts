@@ -18,6 +18,7 @@ import type { CephMonOptions } from "./options.ts";
 import { tooOld, unverified } from "./versions/rules.ts";
 import { mayNotStartSecond } from "./second_monitor.ts";
 import { detailsOf } from "./details.ts";
+import { isTiebreaker, leaderCannotFollow } from "./settings/leaders.ts";
 import { noSuchNode } from "./settings/monitor_names.ts";
 import { cannotRenameOnProxmox } from "./settings/proxmox.ts";
 import { besideOsds } from "./recovery/osds.ts";
@@ -41,6 +42,7 @@ export function monitorForbids(
     case "add":
     case "replace":
       return allObjections([
+        change.case === "replace" ? isTiebreaker(change.member, seen) : undefined,
         hasNoLocation(change.node, seen),
         cannotJoin(change.node, seen, options, nodes),
         lacksAddress(change.node, seen),
@@ -66,14 +68,15 @@ export function monitorForbids(
       return noRoom(change.node, seen) ?? (fails ? hasMoved(change.node, seen, options) : undefined);
     }
     case "upgrade":
-      return noRoom(change.node, seen);
+      return leaderCannotFollow(change, seen) ?? noRoom(change.node, seen);
     case "repairConfig":
       return change.latchOnly ? undefined : noRoom(change.node, seen);
     case "restart":
       return mayNotStartSecond(change, seen);
     case "remove":
-      // The monitor would return under a new name, which Proxmox VE cannot manage.
-      return change.diskMayReturn && cannotRenameOnProxmox(change.member.node ?? "", seen);
+      // With `diskMayReturn`, the monitor would return under a new name, which Proxmox VE cannot manage.
+      return isTiebreaker(change.member, seen) ??
+        (change.diskMayReturn && cannotRenameOnProxmox(change.member.node ?? "", seen));
     case "task": {
       const { node, requested } = change;
       const getsNewName = requested?.do === "rename" && seen.members.every(({ id }) => id !== requested.name);

@@ -181,11 +181,11 @@ ceph_relatch() (
 	sed "/^store=/d;\$a store=$ceph_store" "$latch" | quorate_replace "$latch" 644
 )
 
-# SERVICE ID: finishes a join once the monitor is in the quorum. It enables the unit, and deletes its override and the mark `joining`.
+# SERVICE ID: finishes a join once the monitor is in the quorum. It enables the unit, and deletes its override and its marks.
 ceph_joined() (
 	service=$1 id=$2
 	[ -e "/var/lib/quorate/$service/joining" ] || exit 0
 	ceph_in_quorum "$id" || exit 0
 	ceph_end_override "$id" || exit
-	quorate_enable "ceph-mon@$id.service" && quorate_unmark "$service" joining
+	quorate_enable "ceph-mon@$id.service" && quorate_unmark "$service" entry joining
 )

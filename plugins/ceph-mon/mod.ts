@@ -32,6 +32,7 @@ import { monitorConsequences } from "./recovery/osd_maps.ts";
 import newClientShell from "./check/new_client.sh" with { type: "text" };
 import { clientConfig, newClient } from "./settings/mon_host.ts";
 import { newNameIn, renamingOf, withNewNames } from "./settings/new_name.ts";
+import { electionMs } from "./settings/timeouts.ts";
 
 export { cephMonPhases, cephMonTable } from "./operations.ts";
 export { default as cephMonPlaybook } from "./playbook.ts";
@@ -59,8 +60,7 @@ export const cephMon = definePlugin({
       dataPattern: /^store\.db\/(CURRENT|.*\.sst)$/,
       process: "ceph-mon",
       testsWrites: true,
-      // Monitors probe, and may then need two rounds of mon_election_timeout, whose default is 5 s.
-      electionMs: () => 15_000,
+      electionMs,
       launch: { openFile: "store.db/LOCK" },
       programs: [
         ...["perl", "ceph", "ceph-mon", "ceph-kvstore-tool", "monmaptool", "tar", "gzip"],
@@ -153,6 +153,10 @@ function bootstrapForbids(
 function derivedValue(key: string, seen: Observation): string | undefined {
   if (seen.state !== "held") return undefined;
   if (key === "election") return electionOf(seen);
+  if (key === "leaders") {
+    const leaders = seen.members.filter(({ health, mayNotLead }) => health === "healthy" && !mayNotLead);
+    return leaders.map(({ id }) => id).join();
+  }
   if (key !== "monitors") return undefined;
   const addresses = seen.members.map(({ clientUrls }) => clientUrls).filter((urls) => urls.length > 0);
   return addresses.map((urls) => `[${urls.join(",")}]`).join(",");

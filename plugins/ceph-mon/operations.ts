@@ -28,6 +28,9 @@ import {
 } from "./join_steps.ts";
 import { newStore } from "./recovery/steps.ts";
 import { firstMonitor, joinsAlone, mustBeNoMember, startSecond } from "./second_monitor.ts";
+import { healthyNodes } from "./settings/effective.ts";
+import { entryRemark, keepEntry, predecessorOf, restoreEntry } from "./settings/monmap_entry.ts";
+import { removalLimitS } from "./settings/timeouts.ts";
 import { latch, mustBeSpare, snapshot } from "./shared_steps.ts";
 import { endInterruptedUpgrade, monitorUpgrade } from "./upgrade/steps.ts";
 
@@ -39,20 +42,27 @@ const operations = {
 
   preflight: (host, context) => [preflight(host, context)],
   stage: (host, context, change) =>
-    change.case === "bootstrap"
-      ? [stage(host, context)]
-      : [stageToJoin(host, context), createStore(host, context)],
+    change.case === "bootstrap" ? [stage(host, context)] : [
+      ...keepEntry(host, predecessorOf(host, context), context),
+      stageToJoin(host, context),
+      createStore(host, context),
+    ],
   start: (host, context) => [start(host, context)],
-  catchUp: (host, context) => [waitJoined(host, context), enable(host, context)],
+  catchUp: (
+    host,
+    context,
+  ) => [waitJoined(host, context), ...restoreEntry(host, context), enable(host, context)],
   // The removed monitor exits automatically. Stopping it while it is in the monmap would block all writes for
   // 15 s.
-  remove: (member) => [
-    q.removeStep(member, sh`ceph_do ${monitors} mon remove ${member.id} ${election}`, {
-      title: `remove the monitor ${member.id}; writes pause for up to 5 s`,
+  remove(member, { seen }) {
+    const limitS = removalLimitS(healthyNodes(seen));
+    const limit = limitS === undefined ? sh`` : sh` ${limitS}`;
+    return [q.removeStep(member, sh`ceph_do ${monitors} mon remove ${member.id} ${election}${limit}`, {
+      title: `remove the monitor ${member.id}${entryRemark(member, seen)}; writes pause for up to 5 s`,
       elects: true,
       retry: duringElection,
-    }),
-  ],
+    })];
+  },
   rejoin: (host, context, { member }) => [
     stageToJoin(host, context),
     createStore(host, context, member),
@@ -89,6 +99,15 @@ export const cephMonPhases = {
   ...standard,
   ...q.upgradePhases(monitorUpgrade),
   ...q.recoveryPhases(layout, newStore),
+  /** A node may join again after its monitor has left, so it keeps the monitor's entry. */
+  leave(change: ChangeOf<"remove" | "replace" | "repairWiped">, context: Context) {
+    const leave = standard.leave(change, context);
+    if (change.case !== "remove" || change.node === undefined) return leave;
+    if (!context.seen.nodes[change.node.name]?.reached) return leave;
+    // A host that leaves for good may have a broken disk, which must not block the removal.
+    const optional = change.why === undefined;
+    return [...keepEntry(change.node, change.member, context, optional), ...leave];
+  },
   endRetries: (change: ChangeOf<"repairWiped">, context: Context) => endRetries(change.node, context),
   /** The quorum check is part of this phase, so that a custom playbook cannot omit it. */
   rejoin: (
@@ -107,7 +126,10 @@ export const cephMonPhases = {
     given(context.seen.nodes[host.name]?.process === "yes", () => [mustBeSpare(host, context)]),
   finishInterrupted: ({ node: host, member }: ChangeOf<"repairConfig">, context: Context) =>
     given(q.holdsItsData(context.seen, member), () => [
-      ...given(context.seen.nodes[host.name]?.joining, () => [enable(host, context)]),
+      ...given(
+        context.seen.nodes[host.name]?.joining,
+        () => [...restoreEntry(host, context), enable(host, context)],
+      ),
       ...endInterruptedUpgrade(host, context),
     ]),
 };

@@ -17,6 +17,7 @@ import position from "./check/position.sh" with { type: "text" };
 import proof from "./check/proof.sh" with { type: "text" };
 import settings from "./settings/effective.sh" with { type: "text" };
 import newName from "./settings/new_name.sh" with { type: "text" };
+import monmapEntry from "./settings/monmap_entry.sh" with { type: "text" };
 import commands from "./commands.sh" with { type: "text" };
 import firstStart from "./first_start.sh" with { type: "text" };
 import join from "./join.sh" with { type: "text" };
@@ -42,6 +43,7 @@ export const cephMonShell: string = [
   storeClone,
   archive,
   newName,
+  monmapEntry,
   isolatedMonitor,
   monitorCopy,
   preflight,

@@ -84,7 +84,8 @@ ceph_look() {
 	# reading and proving are the process ids of background jobs, which are awaited at the end.
 	ceph_patience=4 reading='' proving=''
 	[ -z "$pid" ] || ask status 0 ceph_socket "$1" mon_status version =public_network =public_bind_addr =auth_supported \
-		=auth_cluster_required =auth_service_required =ms_mon_cluster_mode
+		=auth_cluster_required =auth_service_required =ms_mon_cluster_mode =mon_lease =mon_lease_ack_timeout_factor \
+		=mon_accept_timeout_factor =mon_election_timeout
 	# $asked is the exit code of the last question. So the first branch is for a monitor that runs and has answered.
 	if [ -n "$pid" ] && [ "$asked" = 0 ]; then
 		# Empty if the monitor is outside the quorum.
@@ -113,7 +114,7 @@ ceph_look() {
 		ask program 3 ceph-mon --version
 	fi
 	ask joining 0 test -e "/var/lib/quorate/$service/joining"
-	for mark in former failed; do
+	for mark in former failed entry; do
 		[ ! -e "/var/lib/quorate/$service/$mark" ] || ask "$mark" 0 cat "/var/lib/quorate/$service/$mark"
 	done
 	! grep -qsx leveldb "$dir/kv_backend" || ask leveldb 0 ceph_engine "$dir"

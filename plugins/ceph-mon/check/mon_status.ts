@@ -16,6 +16,17 @@ export const fieldsOf = (value: unknown): Fields =>
 const listOf = (value: unknown): readonly unknown[] => Array.isArray(value) ? value : [];
 export const textOf = (value: unknown): string | undefined => typeof value === "string" ? value : undefined;
 
+/** What the monmap says of one monitor, besides its addresses. A field with the default value is omitted. */
+export interface MonmapEntry {
+  /** `yes` if it is in `disallowed_leaders`, and the election strategy uses that list. */
+  readonly disallowed?: string;
+  /** Clients prefer the monitors with the lowest priority, and choose among them by weight. */
+  readonly priority?: string;
+  readonly weight?: string;
+  /** Its CRUSH location, such as `datacenter=a rack=b`. */
+  readonly location?: string;
+}
+
 /** The monmap, as one monitor has it. */
 interface MonitorMap {
   /** See {@linkcode clusterOf}. */
@@ -27,6 +38,10 @@ interface MonitorMap {
   readonly lowestLeads: boolean;
   /** Whether the cluster is in stretch mode, in which every monitor needs a location to join. */
   readonly stretched: boolean;
+  /** The tiebreaker, in stretch mode. */
+  readonly tiebreaker: string | undefined;
+  /** By name: the monitors whose entry has more than the defaults. */
+  readonly entries: Readonly<Record<string, MonmapEntry>>;
   /** The lowest major version that may join. */
   readonly minRelease: number | undefined;
   /** The features that a monitor needs to join. A patch release can add a feature. */
@@ -90,18 +105,45 @@ export function readMap(value: unknown, quorum = fieldsOf(value).quorum): Monito
     const name = textOf(monitor.name);
     return name === undefined || name === "" ? [] : [{ ...monitor, name }];
   });
+  const lowestLeads = (map.election_strategy ?? CLASSIC_ELECTION_STRATEGY) === CLASSIC_ELECTION_STRATEGY;
+  const tiebreaker = map.stretch_mode === true ? textOf(map.tiebreaker_mon) : undefined;
+  // The classic strategy ignores the list. Before Ceph 20.2, its key ends in a colon and a space.
+  const disallowed = lowestLeads
+    ? []
+    : textOf(map.disallowed_leaders ?? map["disallowed_leaders: "])?.split(",");
+  const entries = monitors.map((monitor) => [monitor.name, entryOf(monitor, disallowed ?? [])] as const);
+  const limitOn = ({ name }: NamedMonitor): Pick<RecordedMember, "mayNotLead"> => {
+    if (disallowed?.includes(name)) return { mayNotLead: "disallowed_leaders" };
+    // The tiebreaker never leads, even if an operator has taken it off the list.
+    return name === tiebreaker ? { mayNotLead: "tiebreaker_mon" } : {};
+  };
   return {
     clusterId,
-    members: monitors.map(recordedOf),
+    members: monitors.map((monitor) => ({ ...recordedOf(monitor), ...limitOn(monitor) })),
     quorum: listOf(quorum).flatMap((rank) => monitors.find((monitor) => monitor.rank === rank)?.name ?? []),
-    lowestLeads: (map.election_strategy ?? CLASSIC_ELECTION_STRATEGY) === CLASSIC_ELECTION_STRATEGY,
+    lowestLeads,
     stretched: map.stretch_mode === true,
+    tiebreaker,
+    entries: Object.fromEntries(entries.filter(([, entry]) => Object.keys(entry).length > 0)),
     minRelease: typeof map.min_mon_release === "number" ? map.min_mon_release : undefined,
     features: Object.values(fieldsOf(map.features)).flatMap(listOf).flatMap((name) => textOf(name) ?? []),
   };
 }
 
 type NamedMonitor = Fields & { readonly name: string };
+
+function entryOf(monitor: NamedMonitor, disallowed: readonly string[]): MonmapEntry {
+  const { name, priority, weight, crush_location: place } = monitor;
+  // Ceph 20.2 prints a list of pairs, and earlier releases the text `{datacenter=a,rack=b}`.
+  const pairs = textOf(place)?.match(/[^{},]+/g) ??
+    listOf(place).map(fieldsOf).map(({ key, val }) => `${key}=${val}`);
+  return {
+    ...disallowed.includes(name) && { disallowed: "yes" },
+    ...Number(priority) > 0 && { priority: String(priority) },
+    ...Number(weight) > 0 && { weight: String(weight) },
+    ...pairs.length > 0 && { location: pairs.join(" ") },
+  };
+}
 
 /** Ceph identifies a monitor only by its name. */
 function recordedOf(monitor: NamedMonitor): RecordedMember {

@@ -21,6 +21,7 @@ import { skewNotices } from "./clock_skew.ts";
 import { damageIn, wrongBackendNotices } from "./damage.ts";
 import { staleAddressOf } from "../settings/public_network.ts";
 import { fsidNotices, hostsInMonHost, monHostNotices } from "../settings/mon_host.ts";
+import { entryIn } from "../settings/monmap_entry.ts";
 import { settingsIn } from "../settings/effective.ts";
 import {
   answersIn,
@@ -91,6 +92,9 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       state: status?.state,
       minRelease: status?.minRelease,
       stretched: status?.stretched || undefined,
+      tiebreaker: status?.tiebreaker,
+      entries: status?.entries,
+      keptEntry: entryIn(asks.entry),
       trace: outputOf(asks.trace)?.trim(),
       monHosts: hostsInMonHost(asks).join(" ") || undefined,
       keyRejected: isLoginRefused(asks.record) || undefined,

@@ -7,6 +7,7 @@
 import { type Asks, linesOf, type NodeFacts, type Observation, outputOf } from "quorate";
 import { fieldsOf, type MonitorStatus, parseJson, textOf } from "../check/mon_status.ts";
 import type { MonitorDetails } from "../details.ts";
+import { TIMEOUTS } from "./timeouts.ts";
 
 /** A line of ceph-conf, such as `public_network = 10.0.0.0/24`. */
 const SETTING_LINE = /^(\w+) = (.*)$/gm;
@@ -39,7 +40,8 @@ export function settingsIn(
   const initialMembers = ["mon_initial_members", itemsOf(get("mon_initial_members")).join(",")] as const;
   return {
     settings: Object.fromEntries(
-      [...auth, [LINK_MODE, get(LINK_MODE)], initialMembers].filter(([, value]) => value !== ""),
+      [...auth, ...[LINK_MODE, ...Object.keys(TIMEOUTS)].map((name) => [name, get(name)]), initialMembers]
+        .filter(([, value]) => value !== ""),
     ),
     details: {
       network: get("public_network") || undefined,

@@ -14,7 +14,8 @@ const NAME_IN_LATCH = /(?<=^memberId=).*/gm;
 /** Reads `/var/lib/ceph/mon/ceph-n3_gen2/store.db/CURRENT`. */
 const NAME_IN_STORE_PATH = /(?<=\/mon\/ceph-)[^/]+/g;
 
-const withoutGeneration = (name: string): string => name.replace(/_gen\d+$/, "");
+/** The name without a suffix such as `_gen2`. */
+export const withoutGeneration = (name: string): string => name.replace(/_gen\d+$/, "");
 
 /** The line of the node check that lists the monitor names on the node. */
 export const askNames = (name: string): string =>

@@ -21,6 +21,14 @@ export interface GivenSetting {
 /** By the names of the plugin's table. A setting that has its default is omitted, and a secret is hidden. */
 export type GivenSettings = Readonly<Record<string, GivenSetting>>;
 
+export const withoutSecrets = (given: GivenSettings): GivenSettings =>
+  Object.fromEntries(
+    Object.entries(given).map(([name, setting]) => [
+      name,
+      isSecret(name, setting.value) ? { ...setting, value: HIDDEN_VALUE } : setting,
+    ]),
+  );
+
 /** What a manager remembers of one key of the config; see "What the config orders" in docs/design/settings.md. */
 export interface ConfiguredSetting {
   readonly value: string;

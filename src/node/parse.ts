@@ -8,6 +8,7 @@ import type { AdviceText } from "../model/advice_text.ts";
 import { advise } from "../model/advise.ts";
 import type { Reply } from "../model/fleet.ts";
 import type { DataFacts, HostNode, Latch, NodeFacts, Notice, ServiceView, UnitFacts } from "../model/node.ts";
+import { withoutSecrets } from "../model/settings.ts";
 import { notTri, type Tri } from "../model/tri.ts";
 import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
@@ -341,6 +342,6 @@ function runningSettings(
   { settingsTable }: Partial<Pick<Service, "settingsTable">>,
   { running }: NodeReading,
 ): Pick<NodeFacts, "running" | "hasUnreadSettings"> {
-  if (running !== undefined) return { running };
+  if (running !== undefined) return { running: withoutSecrets(running) };
   return settingsTable === undefined ? {} : { hasUnreadSettings: true };
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { createHash } from "node:crypto";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Memory, type Observation } from "../../model/observation.ts";
 import {
@@ -12,6 +13,7 @@ import {
   HIDDEN_VALUE,
   isSecret,
 } from "../../model/settings.ts";
+import { namesIn } from "../../playbook/contract/capabilities/configuration.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { View } from "./view.ts";
 
@@ -52,13 +54,17 @@ function afterEdits(
 ): NodeRecord {
   const isApproved = target.policy.approved?.includes("settings") === true;
   const entries = Object.entries(service.configured?.(node) ?? {}).map(([name, text]) => {
-    const value = isSecret(name, text) ? HIDDEN_VALUE : text;
+    const value = isSecret(name, text) ? checksumOf(text) : text;
     const last = before?.[name];
     const isEdited = before !== undefined && last?.value !== value;
     return [name, { value, state: isEdited || isApproved ? "ordered" : last?.state ?? "found" }];
   });
   return Object.fromEntries(entries);
 }
+
+/** Stands for a secret in the record. It is long enough to show an edit, and too short to confirm a guess. */
+const checksumOf = (secret: string): string =>
+  `${HIDDEN_VALUE} ${createHash("sha256").update(secret).digest("hex").slice(0, 4)}`;
 
 function afterCheck({ service }: Pick<ServiceRun, "service">, node: HostNode, seen: Observation): NodeRecord {
   const record = seen.configured?.[node.name] ?? {};
@@ -67,13 +73,14 @@ function afterCheck({ service }: Pick<ServiceRun, "service">, node: HostNode, se
   const { settingsTable: table } = service;
   const running = facts?.running;
   if (!facts || !running || !table || member?.health !== "healthy") return record;
+  // The node hides the value of a secret, so that never counts as in effect.
   const differing = Object.entries(record)
     .filter(([name, { value }]) => !table.isSame(name, value, running[name]?.value))
     .map(([name]) => name);
-  const toApply = differing.length === 0 ? {} : service.drift(facts, node, member, seen).settings;
+  const toApply = differing.length === 0 ? [] : namesIn(service.drift(facts, node, member, seen));
   const stateOf = (name: string, { state }: ConfiguredSetting): ConfiguredSetting["state"] => {
     if (!differing.includes(name)) return "inEffect";
-    return name in toApply ? "ordered" : state;
+    return toApply.includes(name) ? "ordered" : state;
   };
   return Object.fromEntries(
     Object.entries(record).map(([name, last]) => [name, { ...last, state: stateOf(name, last) }]),

@@ -17,6 +17,7 @@ import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import { isSecret, mayBeSecret } from "../../model/secret.ts";
 import type { SettingsTable } from "../../model/settings_table.ts";
+import { namesIn } from "../../playbook/contract/capabilities/configuration.ts";
 import type { RuleInput } from "../rule.ts";
 
 /** All warnings about settings. Identical warnings of several nodes are not merged yet. */
@@ -50,8 +51,8 @@ function notInEffect({ judge, seen }: RuleInput, table: SettingsTable, node: Hos
     if (given !== undefined && isSecret(name, given)) return false;
     return !table.isSame(name, value, given);
   });
-  const toApply = differing.length === 0 ? {} : judge.drift(facts, node, member, seen).settings;
-  return differing.filter(([name]) => !(name in toApply)).map(([name, value]) => {
+  const toApply = differing.length === 0 ? [] : namesIn(judge.drift(facts, node, member, seen));
+  return differing.filter(([name]) => !toApply.includes(name)).map(([name, value]) => {
     const given = running[name];
     const actual = given === undefined
       ? "does not set it"
@@ -90,7 +91,7 @@ function isHeldBack(
       [node.name]: { ...record, [name]: { ...record[name], state: "ordered" } },
     },
   };
-  return name in judge.drift(facts, node, member, ordered).settings;
+  return namesIn(judge.drift(facts, node, member, ordered)).includes(name);
 }
 
 const shown = (name: string, value: string): string =>

@@ -312,3 +312,14 @@ Deno.test("an older difference is applied once its own key is edited, but not fo
   await ends(world, "converged");
   assert.equal(quotas(world), "6,6,6");
 });
+
+Deno.test("a secret counts as ordered once it is edited, and not because the member has one", async () => {
+  const world = new Hosts({ "peer.token": "(secret)" });
+  const stateWith = async (secret: string) => {
+    world.config = { "peer.token": secret };
+    await ends(world, "steady");
+    return world.memory.configured.n1["peer.token"].state;
+  };
+  assert.equal(await stateWith("first"), "found");
+  assert.equal(await stateWith("second"), "ordered");
+});

@@ -96,6 +96,8 @@ export interface NeededSettings extends Pick<Drift, "settings" | "mayStop" | "re
 /** What differs between a member's configuration on its node and what the config asks for. */
 export interface Drift {
   readonly settings: Readonly<Record<string, string>>;
+  /** The names of the table that `settings` changes, if they are not its keys. */
+  readonly tableNames?: readonly string[];
   /** The node's current values for those keys of `settings` that `NodeFacts.settings` does not have. */
   readonly found?: Settings;
   /** The peer URL that the member list should have for this member. */
@@ -114,3 +116,7 @@ export interface Drift {
    */
   readonly mayStop?: true;
 }
+
+/** The names of the table that a drift changes. */
+export const namesIn = ({ settings, tableNames }: Drift): readonly string[] =>
+  tableNames ?? Object.keys(settings);

@@ -1,6 +1,6 @@
 /**
  * Finds members that run but do not serve. Such a member is restarted after `policy.restartAfter`, unless it loads its data or
- * catches up. The rules allow that only while the other members hold the quorum without it (S6).
+ * catches up, or healthy members follow it. The rules allow that only while the other members hold the quorum without it (S6).
  *
  * @module
  */
@@ -22,6 +22,18 @@ import { backoff, due, dueUnless, type Finding, type Input, refused, wait } from
 import { nodeObjection, objectionsToRunning } from "./objections.ts";
 import { progressMark } from "./progress.ts";
 import { unprovenDamage } from "./rebuild.ts";
+
+/**
+ * Whether a healthy member names this running member as its leader. The member then works, even if it does not answer
+ * Quorate, and its successor might not answer either. A proven write fault outweighs that evidence.
+ */
+export function isFollowed({ members, nodes }: Observation, leader: Member): boolean {
+  if (leader.writeFault !== undefined || leader.diverged) return false;
+  if (nodes[leader.node ?? ""]?.process !== "yes") return false;
+  return members.some(({ id, health, node = "" }) =>
+    id !== leader.id && health === "healthy" && nodes[node]?.view?.leaderId === leader.id
+  );
+}
 
 /**
  * Whether this member runs or is starting, and may hang. A member that has diverged or has a full disk is excluded,
@@ -74,6 +86,7 @@ function isWatched(seen: Observation, facts: NodeFacts, wasWatched: boolean): bo
   // A member that goes from election to election may miss one check. That does not count as progress, so keep measuring
   // it.
   if (member.health === "unknown") return wasWatched;
+  if (isFollowed(seen, member)) return false;
   return mayBeStalled(member, facts);
 }
 
@@ -121,6 +134,10 @@ export function notServing(input: Input, member: Member, node: HostNode, facts: 
     return toHost === undefined ? rebuild(input, member, node) : refused(toHost);
   }
   if (restartAfterMs === undefined || readOnly !== undefined) return awaitHealth(node, diagnosis);
+  if (isFollowed(input.seen, member)) {
+    const note = "Quorate will not restart the member, because it is the leader of healthy members";
+    return awaitHealth(node, { ...diagnosis, unblock: advise(diagnosis.unblock, ".", { note }) });
+  }
 
   const restart = { case: "repairCrashed", member, node, stalled: true } as const;
   const key = caseKey("repairCrashed", node.name);

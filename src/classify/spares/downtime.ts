@@ -16,7 +16,7 @@ import { heldByPerson } from "../../rules/node_fit.ts";
 import { isDead } from "../../rules/s05_health.ts";
 import type { Input } from "../input.ts";
 import { cannotJoin } from "../join_objection.ts";
-import { isStalled } from "../stalled.ts";
+import { isFollowed, isStalled } from "../stalled.ts";
 
 type Policy = Target["policy"];
 type Downtime = NonNullable<Memory["down"]>[string];
@@ -44,14 +44,15 @@ const longestGapMs = (replaceAfterMs: number): number => Math.max(0.6 * replaceA
 
 /**
  * Whether the node counts as down: the members that hold the quorum report its member as dead (S4), or it has no member
- * and cannot get one. A member is not down if an operator has stopped it, or if it is loading its data, joining, or has
- * diverged.
+ * and cannot get one. A member is not down if an operator has stopped it, or if it is loading its data, joining,
+ * leading healthy members, or has diverged.
  */
 export function isDown(input: Input, node: HostNode): boolean {
   const member = memberOn(input.seen, node.name);
   const facts = input.seen.nodes[node.name];
   if (facts === undefined || !mayCount(input, node)) return false;
   if (member === undefined) return cannotJoin(input, node) !== undefined;
+  if (isFollowed(input.seen, member)) return false;
   const isLoading = isStarting(facts) && !keepsFailingToStart(facts) && !isStalled(input, node.name);
   return isDead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
 }

@@ -13,7 +13,7 @@ import { readActivity, repeatedError } from "../../../src/node/activity.ts";
 import { diskFault } from "../../../src/rules/node_fit.ts";
 import { restartPreflightRefusal } from "../../../src/rules/s12_restart_preflight.ts";
 import { isDown } from "../../../src/classify/spares/downtime.ts";
-import { cluster, host, input, sick, target } from "../core_samples.ts";
+import { cluster, host, idOf, input, sick, target, view } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";
 const MINUTE = 60_000;
@@ -64,6 +64,21 @@ Deno.test("a member that makes no progress is restarted after the grace period, 
   assert.ok(isRestart(found(running(), MINUTE)));
   const { restartAfterMs: _, ...policy } = wanted.policy;
   assert.equal(found(running(), MINUTE, { policy }).kind, "wait");
+});
+
+Deno.test("a member that healthy members follow is neither restarted nor replaced, unless it stores no write", () => {
+  const followed = (seen: Observation): Observation => {
+    const follower = { ...seen.nodes.n1!, view: { ...view(idOf(seen, "n1")), leaderId: idOf(seen, "n2") } };
+    return { ...seen, nodes: { ...seen.nodes, n1: follower } };
+  };
+  const finding = found(followed(running()), 10 * MINUTE);
+  assert.match(said(finding), /will not restart the member, because it is the leader of healthy members/);
+  assert.equal(countStalls({ attempts: {} }, followed(running()), 0, wanted.policy).stalled, undefined);
+  assert.equal(isDown(input(wanted, followed(running())), node), false);
+
+  const storesNothing = running({}, { writeFault: { why: "it stores no write" } });
+  assert.ok(isRestart(found(followed(storesNothing), MINUTE)));
+  assert.equal(isDown(input(wanted, followed(running({}, {}, { process: "no" }))), node), true);
 });
 
 Deno.test("loading data, a new process or a lost quorum starts the grace period again", () => {

@@ -14,10 +14,16 @@ interface Own {
   readonly unnamed: true;
   /** The node of a running server has no credentials that may reconfigure (`zk_with`). */
   readonly noSuperUser: true;
+  /** The super user's credentials on the node are a digest. */
+  readonly logsInByDigest: true;
+  /** The running server's login for the other servers has a password, and not a Kerberos principal. */
+  readonly hasPeerPassword: true;
   /** No server could start with zoo.cfg: it is gone, or names no data directory. */
   readonly noConfig: true;
   /** Why the login to the running server failed from its node (`zk_login`). */
   readonly loginError: string;
+  /** The server leads, and takes no clients (`leaderServes=no`). */
+  readonly takesNoClients: true;
   /** zoo.cfg has changed since the server started. */
   readonly restartDue: true;
   /**

@@ -28,6 +28,8 @@ import { numbersForbid } from "./settings/numbers.ts";
 import { switchedAtOnce } from "./settings/tls_sasl_switch.ts";
 import { failedLoginForbids, missingSuperUserForbids } from "./super_user.ts";
 import { beforeItsName, isUnnamed } from "./adopt/ensemble_name.ts";
+import { limitingSettingsForbid } from "./limiting_settings.ts";
+import { fipsModeForbids } from "./upgrade/fips_mode.ts";
 import { idsAreWritten, noId, plannedHighestId } from "./server_ids.ts";
 
 /** The refusal for ports that differ between servers. */
@@ -140,6 +142,8 @@ function serversForbid(
     listedTlsPortForbids(options, change, seen),
     joinSettingsForbid(options, nodes, change, seen),
     ownAddressForbids(options, nodes, change, seen),
+    limitingSettingsForbid(options, change, seen),
+    fipsModeForbids(options, change, seen),
   ]);
   if (unsupported !== undefined) return unsupported;
   if (change.case === "repairConfig" && change.peerUrl !== undefined) {

@@ -20,6 +20,7 @@ export function removal(input: Input, member: Member, why?: string, successor?: 
     member,
     ...node && { node },
     ...why !== undefined && { why },
+    ...input.target.desired.length === 1 && { towardsOne: true },
   });
 }
 

@@ -26,6 +26,8 @@ export interface Changes {
     readonly why?: string;
     /** The node was reinstalled, so a fence there does not keep the member's former disk from starting. */
     readonly diskMayReturn?: true;
+    /** The config has one member, so the removals go on until one voter is left. */
+    readonly towardsOne?: true;
   };
   /**
    * Replaces `member` with a member on `node`. A `dead` member is removed before the node joins, and a healthy member

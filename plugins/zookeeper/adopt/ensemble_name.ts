@@ -7,6 +7,7 @@ import {
   advise,
   adviseAll,
   adviseOn,
+  anyVoter,
   type Change,
   given,
   type HostNode,
@@ -126,7 +127,7 @@ export function nameAdoptedEnsemble(host: HostNode, context: Context) {
         {
           title:
             "write a name for the ensemble into the znode /quorate, unless the ensemble already has a name",
-          on: node(host),
+          on: detailsOf(context.seen.nodes[host.name]).takesNoClients ? anyVoter() : node(host),
           effect: nothing,
           idempotent: true,
         },

@@ -202,7 +202,7 @@ zk_read() {
 	if [ ! -s "$asking.bytes" ] && { [ "$zk_code" = 0 ] || grep -q 'reset by peer' -- "$asking.why"; }; then
 		case $(zk_word "$1" "$2" srvr 2>/dev/null) in
 		*'not currently serving'*) zk_code=0 ;;
-		*) zk_code=1 && echo "the server hung up without an answer: it may have reached maxClientCnxns, or rejected the certificate" >"$asking.why" ;;
+		*) zk_code=1 && echo "the server hung up without an answer: it may have reached maxClientCnxns or connection_throttle_tokens, or rejected the certificate" >"$asking.why" ;;
 		esac
 	fi
 	od -An -v -tx1 -- "$asking.bytes" | tr -d ' \n'
@@ -469,8 +469,11 @@ zk_look() {
 		ask taken 0 quorate_listening "$2" "$4" "$5"
 		zk_check_failure "$unit" "$dir" "$6"
 	else
-		ask super 0 test -r "${8:-/var/lib/quorate/$service/super}"
+		ask super 0 zk_super_scheme "${8:-/var/lib/quorate/$service/super}"
 		ask used 0 zk_used "$pid"
+		while read -r zk_one; do
+			case $zk_one in quorum.auth.learnerRequireSasl*) ask peer-password 0 zk_has_peer_password "$pid" config.out ;; esac
+		done <config.out
 		ask flags 0 zk_flags "$pid"
 		! zk_is_bound || zk_reader=$(zk_listener "$2")
 		zk_check_server "$zk_reader" "$2" "$4" "$7" && return
@@ -508,8 +511,12 @@ zk_check_server() {
 	ask srvr 0 zk_word "$1" "$2" srvr
 	zk_mode=''
 	while read -r line; do case $line in 'Mode: '*) zk_mode=$line ;; esac; done <srvr.out
+	case $zk_mode in
 	# See zk_read_member.
-	case $zk_mode in '' | 'Mode: standalone') return 1 ;; esac
+	'Mode: standalone') return 1 ;;
+	# Only a leader listens on the quorum port.
+	'') grep -q 'not currently serving' srvr.out && quorate_listening "$3" && zk_check_dedicated_leader "$2" "$3"; return ;;
+	esac
 	zk_position "$pid"
 	ask read 0 zk_read "$1" "$2"
 	[ ! -s read.out ] || [ ! -r "/proc/$pid/fd" ] || [ "$zk_mode" = 'Mode: observer' ] || ask logs 0 zk_has_logged "$pid" "$zk_position"

@@ -8,12 +8,16 @@
  * @module
  */
 import { type HostNode, quote, type RecordedMember } from "quorate";
+import { hostIn } from "../address.ts";
 import text from "./check.sh" with { type: "text" };
+import dedicatedLeader from "./dedicated_leader.sh" with { type: "text" };
+import { LEADER_SERVES, turnsClientsAway } from "./dedicated_leader.ts";
+import logins from "./logins.sh" with { type: "text" };
 import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
 import { askSample } from "./package_default.ts";
 
 /** The shell functions of the node check. Steps call some of them too. */
-export const checkShell: string = text;
+export const checkShell: string = `${text}\n${dedicatedLeader}\n${logins}`;
 
 /** Shell text of ZooKeeper's part of the check on a node. */
 export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): string {
@@ -51,6 +55,7 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   "zk_log_range",
   // This is needed only during an upgrade.
   "zk_age",
+  ...turnsClientsAway(options.settings[LEADER_SERVES]) ? [] : ["zk_check_dedicated_leader"],
   ...options.clientTls ? [] : ["zk_patience", "zk_reach_tls"],
   ...options.clientPortBound ? [] : ["zk_listener"],
 ];
@@ -69,13 +74,24 @@ export function givenName({ ensemble, unnamedData = {} }: ZooKeeperOptions, node
   return `zk_given=${quote(nameAndIds)}\n`;
 }
 
-/** Shell text that opens a session at each of these members, from the node of another member. */
+/** Captures the quorum port in `n1:2888:3888`. */
+const QUORUM_PORT = /:(\d+):\d+$/;
+
+/**
+ * Shell text that opens a session at each of these members, from the node of another member. It also tests whether that
+ * node's server follows the member, because a leader need not answer clients.
+ */
 export function zookeeperAskPeers(members: readonly RecordedMember[]): string {
   const asks = members.flatMap((member) => {
     const address = hostAndPort(member.clientUrls[0] ?? "");
     if (address === undefined) return [];
-    const question = `peer.${member.id}`;
-    return `ask ${quote(question)} 0 zk_read_member ${quote(address.host)} ${quote(address.port)} &`;
+    const ask = (name: string, ...words: readonly string[]): string =>
+      `ask ${quote(`${name}.${member.id}`)} 0 ${words.map((word) => quote(word)).join(" ")} &`;
+    const direct = ask("peer", "zk_read_member", address.host, address.port);
+    const [peerUrl = ""] = member.peerUrls;
+    const quorumPort = QUORUM_PORT.exec(peerUrl)?.[1];
+    if (quorumPort === undefined) return direct;
+    return [direct, ask("followed", "zk_is_followed", hostIn(peerUrl), quorumPort, address.port)];
   });
   return asks.length === 0 ? "" : `${asks.join("\n")}\nwait\n`;
 }

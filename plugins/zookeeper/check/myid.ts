@@ -108,7 +108,7 @@ function explainMismatch(ids: Ids, latched: string | undefined): ReturnType<type
 }
 
 /** The id of the only line with this node's address, or with a wildcard for it. */
-function listedId(asks: Asks, options: ZooKeeperOptions, node: HostNode): string | undefined {
+export function listedId(asks: Asks, options: ZooKeeperOptions, node: HostNode): string | undefined {
   const servers = listedIn(asks, options.clientPort) ?? [];
   const ownLines = servers.filter((server) =>
     hasWildcard(server) || server.peerUrls.includes(peerAddress(node, options))

@@ -41,6 +41,9 @@ export function troubleOf(
   const tlsError = OPENSSL_ERROR.exec(asks.srvr?.err ?? "")?.[1];
   if (modeOf(asks.srvr) === undefined) {
     if (tlsError !== undefined) return `no TLS connection to ZooKeeper: ${tlsError}`;
+    if (closesAtOnce(asks)) {
+      return "ZooKeeper closes new connections without an answer: it may have reached maxCnxns or maxClientCnxns";
+    }
     return asks.srvr?.code === "timedOut"
       ? "ZooKeeper did not answer in time"
       : `ZooKeeper did not answer srvr: ${
@@ -64,5 +67,9 @@ export function troubleOf(
       "letters and digits that no other ensemble has. The next apply stores it in /quorate"
     : '/quorate does not hold "NAME HIGHEST-ID", or not everybody may read it';
 }
+
+const closesAtOnce = ({ srvr }: Asks): boolean =>
+  srvr?.out === "" && (srvr.code === 0 || /reset by peer|Broken pipe/.test(srvr.err));
+
 export const lastLine = (text: string | undefined): string =>
   text?.trim().split("\n").at(-1)?.slice(0, MAX_QUOTED_LENGTH) ?? "";

@@ -22,6 +22,7 @@ import {
 import { hostIn } from "../address.ts";
 import { fingerprintsOf, newestLogIn, transactionsIn } from "./comparison.ts";
 import { failureOf, loggedDamage } from "./damage.ts";
+import { dedicatedLeaderIn, unlessFollowersAreSilent } from "./dedicated_leader.ts";
 import { knownErrorNotices } from "./known_errors.ts";
 import { staleAddress } from "../settings/address_change.ts";
 import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings/wildcard_address.ts";
@@ -55,12 +56,15 @@ const MEMBERSHIP_SECTION = /^membership: *\n([^]*)$/m;
 
 /** Reads the answers of the check on `node`. */
 export function readZooKeeper(
-  asks: Asks,
+  answers: Asks,
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   node?: HostNode,
 ): NodeReading {
-  const session = isStandalone(asks) ? undefined : readSession(outputOf(asks.read) ?? "");
+  const dedicatedLeader = dedicatedLeaderIn(answers, options, node);
+  const asks = dedicatedLeader?.asks ?? answers;
+  const ownSession = isStandalone(asks) ? undefined : readSession(outputOf(asks.read) ?? "");
+  const session = dedicatedLeader?.session ?? ownSession;
   const written = writtenDisk(asks);
   const name = nameOf(asks, session, written, options);
   const disk = readDisk(asks, session, written, name);
@@ -91,7 +95,7 @@ export function readZooKeeper(
   const lacksSuperUser = asks.super?.code === EXIT_NO && (session?.mayReconfigure ?? "no") === "no";
   const highestListedId = listed && String(Math.max(...listed.map((m) => Number(m.id))));
   return {
-    view,
+    view: unlessFollowersAreSilent(view, asks, options),
     disk,
     ...stored.length > 0 && { storedFingerprints: stored },
     ...!isStandalone(asks) && newestLogIn(asks),
@@ -109,7 +113,10 @@ export function readZooKeeper(
       nextCounts: settings.dataDir !== undefined && isStatic(options) ? votesIn(settings) : undefined,
       restartDue: asks.restart?.code === EXIT_YES || undefined,
       noSuperUser: lacksSuperUser || undefined,
+      ...outputOf(asks.super) === "digest\n" && { logsInByDigest: true },
+      ...asks["peer-password"]?.code === EXIT_YES && { hasPeerPassword: true },
       loginError: asks.read?.code === NO_LOGIN ? lastLine(asks.read.err) : undefined,
+      ...dedicatedLeader && { takesNoClients: true },
       listVersion: ensemble?.version,
       ...outputOf(asks.conf)?.includes("not in the whitelist") && { rejectsConf: true },
       ...outputOf(asks.flags) !== undefined && { flags: outputOf(asks.flags)?.match(/.+/g) ?? [] },
@@ -360,16 +367,19 @@ function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly No
 // ---- what the peers report about a member ----
 
 /**
- * Whether each server answers a healthy server (S4). "yes" needs a session with the server's own id. "no"
- * means that nothing answers or serves at its address. If the query failed on the asking side, the result is
- * unknown.
+ * Whether each server answers a healthy server (S4). "yes" needs a session with the server's own id, or one
+ * at a server that follows it. "no" means that nothing answers or serves at its address. If the query failed on
+ * the asking side, the result is unknown.
  */
 export const readPeers = (asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> =>
   Object.fromEntries(
-    members.map((member): [string, Tri] => [member.id, peerOf(asks[`peer.${member.id}`], member)]),
+    members.map((member): [string, Tri] => [member.id, peerOf(asks, member)]),
   );
 
-function peerOf(asked: Asked | undefined, member: RecordedMember): Tri {
+function peerOf(asks: Asks, member: RecordedMember): Tri {
+  const asked = asks[`peer.${member.id}`];
+  const opensNoSession = readSession(outputOf(asked) ?? "") === undefined;
+  if (opensNoSession && asks[`followed.${member.id}`]?.code === EXIT_YES) return "yes";
   if (asked === undefined) return "unknown";
   if (asked.code === "timedOut") return "no";
   // A package's default server has the member's address.

@@ -5,6 +5,7 @@
  */
 import { type Command, memberOn, type Need, type NodeFacts, sh, type TestOn } from "quorate";
 import classPath from "../adopt/class_path.sh" with { type: "text" };
+import { detailsOf } from "../details.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { usesTls } from "../settings/quorum_tls.ts";
 import tests from "./tests.sh" with { type: "text" };
@@ -47,6 +48,8 @@ export function memberNeeds(service: string, options: ZooKeeperOptions): TestOn<
     if (!isStatic(options)) {
       needs.push(need("config-folder", ["repair", "replace"], sh`zk_needs_folder ${configFolder}`));
     }
+    // Changes of the members go through a follower.
+    if (detailsOf(seen.nodes[name]).takesNoClients) return needs;
     const writeTest = sh`zk_near ${clientArguments} && zk_needs_write ${membersZnode}`;
     needs.push(need("write-permission", ["replace"], writeTest));
     return needs;

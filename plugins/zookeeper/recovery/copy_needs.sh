@@ -11,6 +11,8 @@ zk_copy_flags() (
 		# The copy can write none of the member's files, and must not reserve its whole heap.
 		case $flag in
 		-Xm[sxn]* | -XX:*HeapSize=* | -XX:+AlwaysPreTouch | -Xlog* | -XX:*HeapDump* | -D*.tmpdir=* | -D*.tempdir=* | -D*.logFile=*) ;;
+		# The copy is its own leader, and must answer Quorate.
+		-Dzookeeper.leaderServes=*) ;;
 		*) printf '%s ' "$flag" ;;
 		esac
 	done

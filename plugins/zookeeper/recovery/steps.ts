@@ -14,8 +14,11 @@ import {
   loadSnapshot,
   prepareNewCluster,
   putSnapshot,
+  type Settings,
   sh,
 } from "quorate";
+import { LEADER_SERVES, turnsClientsAway } from "../check/dedicated_leader.ts";
+import { valueForNewServer } from "../limiting_settings.ts";
 import { withConf, WORDS } from "../manual_advice.ts";
 import { firstSettings, ownSettings, wordsByFlag } from "../settings/drift.ts";
 import { boundSettings, isStatic, serverSpec } from "../options.ts";
@@ -40,7 +43,10 @@ const readyArguments = (
   const { unit, dataDir, config, java, classPath, jvm } = options;
   const server = serverSpec(node, "participant", options);
   const highestId = highestKnown(context);
-  const keys = settingWords({ ...placeSettings(options), ...bound, ...settings });
+  // The new server leads alone, so it has to take the clients itself.
+  const leaderServes = valueForNewServer(options, context.seen.nodes[node.name], LEADER_SERVES);
+  const serving: Settings = turnsClientsAway(leaderServes) ? { [LEADER_SERVES]: "yes" } : {};
+  const keys = settingWords({ ...placeSettings(options), ...bound, ...settings, ...serving });
   return sh`${context.service} ${unit} ${dataDir} ${config} ${java} ${classPath} ${jvm} ${server} ${token} ${highestId} ${keys}`;
 };
 

@@ -249,7 +249,7 @@ zk_name_static() {
 	zk_name "$static_ensemble" "$static_highest_id $(printf '%s' "$static_servers" | tr '\n' ' ')" "$static_acl"
 }
 
-# LINE: splits it into zk_id, zk_host and zk_client, the port of its clients; 1: it does not vote.
+# LINE: splits it into zk_id, zk_host, zk_quorum_port and zk_client, the port of its clients; 1: it does not vote.
 # Reads: zk_port (from zk_ask_others or zk_place).
 zk_server() {
 	zk_id=${1#server.}
@@ -259,6 +259,9 @@ zk_server() {
 	case $zk_host in *\;*) zk_client=${zk_host##*[;:]} zk_host=${zk_host%%;*} ;; esac
 	case $zk_host in *:observer) return 1 ;; esac
 	zk_host=${zk_host%%|*}
+	zk_quorum_port=${zk_host%:participant}
+	zk_quorum_port=${zk_quorum_port%:*}
+	zk_quorum_port=${zk_quorum_port##*:}
 	case $zk_host in \[*) zk_host=${zk_host#\[} zk_host=${zk_host%%\]*} ;; *) zk_host=${zk_host%%:*} ;; esac
 }
 
@@ -278,8 +281,9 @@ zk_running() {
 
 # ID LINE…: fails unless this node's server can be restarted with this new list. The other serving voters must be a majority of
 # the new list, and of the list that each remaining one uses now. The leader must be in the new list, or a restarted server would
-# not follow it. A server that does not report its list makes this fail.
-# Reads: zk_client, zk_host, zk_id (from zk_server); zk_here (from zk_near); zk_port (from the caller).
+# not follow it. A server that does not report its list makes this fail, except a leader that takes no clients. Quorate begins no
+# change of the list under such a leader, so it counts with the list of its follower.
+# Reads: zk_client, zk_host, zk_id, zk_quorum_port (from zk_server); zk_here (from zk_near); zk_port (from the caller).
 # shellcheck disable=SC2086 # Each server is a word.
 zk_spared() (
 	own=$1
@@ -287,12 +291,19 @@ zk_spared() (
 	old=$(zk_running "${zk_here:-localhost}" "$zk_port")
 	[ -n "$old" ] || { quorate_fail "server $own does not report its list of servers: not yet spared"; exit; }
 	# `up` collects the ids of the other serving voters, and `others` the lines of those that are also in the new list.
-	up=' ' others=''
+	up=' ' others='' dedicated=''
 	for line in $old "$@"; do
 		zk_server "$line" || continue
 		case $up in *" $zk_id "*) continue ;; esac
-		[ "$zk_id" != "$own" ] && [ "$(zk_serving "$zk_host" "$zk_client")" = "$zk_id" ] || continue
-		report=$(zk_word "$zk_host" "$zk_client" srvr)
+		[ "$zk_id" != "$own" ] || continue
+		if [ "$(zk_serving "$zk_host" "$zk_client")" = "$zk_id" ]; then
+			report=$(zk_word "$zk_host" "$zk_client" srvr)
+		elif zk_is_followed "$zk_host" "$zk_quorum_port" "$zk_port" &&
+			zk_word "$zk_host" "$zk_client" srvr | grep -q 'not currently serving'; then
+			report='Mode: leader' dedicated=$zk_id
+		else
+			continue
+		fi
 		# An observer has no vote, even if these lists give it one. A server that does not answer may be an observer.
 		case $report in *'Mode: follower'* | *'Mode: leader'*) ;; *) continue ;; esac
 		up="$up$zk_id "
@@ -301,7 +312,7 @@ zk_spared() (
 	done
 	for line in $others; do
 		zk_server "$line"
-		list=$(zk_running "$zk_host" "$zk_client")
+		if [ "$zk_id" = "$dedicated" ]; then list=$old; else list=$(zk_running "$zk_host" "$zk_client"); fi
 		[ -n "$list" ] || { quorate_fail "server $zk_id does not report its list of servers: not yet spared"; exit; }
 		zk_majority "$up" $list || { quorate_fail "server $own is not yet spared: without it serve$up"; exit; }
 	done
@@ -348,8 +359,26 @@ zk_majority() (
 # shellcheck disable=SC2086 # Each server is a word.
 zk_may_stop() {
 	zk_keeps_log || return
-	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in *'Mode: '*) zk_spared "$1" $2 ;; esac
+	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in
+	*'Mode: '*) zk_spared "$1" $2 ;;
+	*'not currently serving'*) zk_spared_if_followed "$1" $2 ;;
+	esac
 }
+
+# ID LINE…: `zk_spared` and `zk_alike` for a server that answers no client, if it leads all the same (leaderServes=no). The list of
+# a follower stands in for its own.
+# Reads: zk_id, zk_quorum_port (from zk_server); zk_port (from the caller).
+zk_spared_if_followed() (
+	for line; do
+		case $line in "server.$1="*) zk_server "$line" || exit 0 ;; *) continue ;; esac
+		zk_here=$(zk_find_follower "$zk_port" "$zk_quorum_port")
+		case $? in
+		0) zk_spared "$@" && zk_alike "$@" ;;
+		2) quorate_fail "server $zk_id may lead, and its followers do not answer on port $zk_port: not yet spared" ;;
+		esac
+		exit
+	done
+)
 
 # SERVICE UNIT ID SERVERS: restarts the server with its current zoo.cfg, if the quorum does not need it. A server that gives no
 # clear answer may be the leader, and is treated as one.
@@ -364,7 +393,7 @@ zk_reload() {
 	fi
 	zk_not_stopped "$reload_unit" || return
 	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in
-	*'not currently serving'*) ;;
+	*'not currently serving'*) zk_spared_if_followed "$reload_id" $reload_servers || return ;;
 	*'Connection refused'*)
 		# The server may listen on another address than localhost.
 		if quorate_listening "$zk_port"; then

@@ -208,8 +208,8 @@ Deno.test("the check looks for credentials where the steps do: in options.auth o
     const { out } = await host.sh(`${checkShell}\n${own}${zookeeperCheck(o, n1)}`);
     return /^super .*$/m.exec(out)?.[0].replace(host.path("state"), "STATE");
   };
-  assert.equal(await looked("/etc/zk super"), "super 0 test -r /etc/zk super");
-  assert.equal(await looked(), "super 0 test -r STATE/kv/super");
+  assert.equal(await looked("/etc/zk super"), "super 0 zk_super_scheme /etc/zk super");
+  assert.equal(await looked(), "super 0 zk_super_scheme STATE/kv/super");
 });
 
 Deno.test("adopted data gets the running server's identity if myid agrees", () => {

@@ -1,0 +1,185 @@
+/**
+ * Refuses the changes that one of ZooKeeper's settings would make fail, or after which no server would take clients (S22).
+ *
+ * @module
+ */
+import {
+  type AdviceText,
+  advise,
+  allObjections,
+  type Change,
+  type NodeFacts,
+  type Objection,
+  type Observation,
+  type Refusal,
+  voters,
+} from "quorate";
+import { LEADER_SERVES, turnsClientsAway } from "./check/dedicated_leader.ts";
+import { isTrue } from "./check/member_list.ts";
+import { detailsOf } from "./details.ts";
+import { isStatic, type ZooKeeperOptions } from "./options.ts";
+import { restartsByHand } from "./restart_advice.ts";
+import { flagValue } from "./settings/java_flags.ts";
+
+const STANDALONE = "standaloneEnabled";
+const DIGEST_LOGIN = "DigestAuthenticationProvider.enabled";
+
+export const limitingSettingsForbid = (
+  options: ZooKeeperOptions,
+  change: Change,
+  seen: Observation,
+): Objection | undefined =>
+  allObjections(
+    [lastServerForbids, unknownLeadersListForbids, standaloneForbids, digestForbids]
+      .map((forbids) => forbids(options, change, seen)),
+  );
+
+/** A setting of the server on a node. */
+export const valueOn = (facts: NodeFacts | undefined, key: string): string | undefined =>
+  facts?.running?.[key]?.value ?? facts?.settings?.[key];
+
+/** The value that a server gets if Quorate configures it on this node. */
+export const valueForNewServer = (
+  { settings, jvm }: ZooKeeperOptions,
+  facts: NodeFacts | undefined,
+  key: string,
+): string | undefined => settings[key] ?? valueOn(facts, key) ?? flagValue(jvm.split(" "), key);
+
+/** The refusal because of `setting` on `node`. */
+export const settingRefusal = (
+  node: string,
+  setting: string,
+  evidence: string,
+  advice: Pick<Refusal, "effect"> & { readonly unblock: AdviceText },
+): Refusal => ({
+  rule: "S22",
+  evidence,
+  ...advice,
+  reason: { kind: "unsupported", what: "peerSetting", node, setting },
+  preconditions: [{ kind: "hostSetting", node, setting }],
+});
+
+export const setInConfig = (key: string, value: string): AdviceText =>
+  advise({ add: [`${key}: "${value}"`, "options.settings"] });
+
+/** How the running servers get this value. */
+export function setOnMembers({ configureMembers }: ZooKeeperOptions, key: string, value: string) {
+  if (configureMembers) {
+    const note = "the next apply then restarts one server at a time";
+    return { unblock: advise(setInConfig(key, value), { note }) };
+  }
+  const unblock = advise({ set: `${key}=${value}`, in: "each zoo.cfg", which: "needs a restart" });
+  return { unblock, effect: restartsByHand() };
+}
+
+/** The nodes of the voters that run. One that only a plan expects has no id yet, and no settings. */
+const runningVoters = (seen: Observation): readonly NodeFacts[] =>
+  voters(seen).filter(({ id }) => /^\d+$/.test(id))
+    .flatMap(({ node = "" }) => seen.nodes[node] ?? [])
+    .filter(({ process, settings }) => process === "yes" && settings !== undefined);
+
+const removesVoter = (change: Change): change is Extract<Change, { readonly case: "remove" }> =>
+  change.case === "remove" && change.member.role === "voter";
+
+const joins = (change: Change): change is Extract<Change, { readonly case: "add" | "replace" }> =>
+  change.case === "add" || change.case === "replace";
+
+/** Whether the removal leaves one voter, or is a step on the way there. Two voters could not restart for a setting any more. */
+const shrinksToOne = (change: Change, seen: Observation): boolean =>
+  removesVoter(change) && (change.towardsOne === true || voters(seen).length === 2);
+
+const runsDedicated = (facts: NodeFacts): boolean =>
+  detailsOf(facts).takesNoClients === true || turnsClientsAway(valueOn(facts, LEADER_SERVES));
+
+const wouldRunDedicated = (options: ZooKeeperOptions, facts: NodeFacts | undefined): boolean =>
+  turnsClientsAway(valueForNewServer(options, facts, LEADER_SERVES));
+
+/** A single voter is always the leader, so with `leaderServes=no` nobody would serve. */
+function lastServerForbids(
+  options: ZooKeeperOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  const evidence = (node: string): string =>
+    `${node} would be the only server, and would take no clients, because of ${LEADER_SERVES}=no`;
+  if (shrinksToOne(change, seen)) {
+    const staying = runningVoters(seen).filter(({ node }) =>
+      change.case !== "remove" || node !== change.member.node
+    );
+    const node = staying.find(runsDedicated)?.node;
+    if (node === undefined) return undefined;
+    const text = `with ${LEADER_SERVES}=no, which ${node} has, the last server would take no clients`;
+    return settingRefusal(node, LEADER_SERVES, text, setOnMembers(options, LEADER_SERVES, "yes"));
+  }
+  const node = onlyServerAfter(change, seen);
+  if (node === undefined) return undefined;
+  const isDedicated = change.case === "repairConfig"
+    ? turnsClientsAway(change.settings[LEADER_SERVES])
+    : wouldRunDedicated(options, seen.nodes[node]);
+  if (!isDedicated) return undefined;
+  return settingRefusal(node, LEADER_SERVES, evidence(node), { unblock: setInConfig(LEADER_SERVES, "yes") });
+}
+
+/** The node that this change configures as the only voter. */
+function onlyServerAfter(change: Change, seen: Observation): string | undefined {
+  if (change.case === "bootstrap") return change.nodes.length === 1 ? change.nodes[0]?.name : undefined;
+  const configures = change.case === "repairConfig" || change.case === "replace";
+  return configures && voters(seen).length === 1 ? change.node.name : undefined;
+}
+
+/** Each restart of a static change is judged by the lists in use (static/server_list.ts), and any server may come to lead. */
+function unknownLeadersListForbids(
+  options: ZooKeeperOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  if (!isStatic(options) || !(joins(change) || removesVoter(change))) return undefined;
+  const member = runningVoters(seen).find(runsDedicated)?.node;
+  const isJoinerDedicated = joins(change) && wouldRunDedicated(options, seen.nodes[change.node.name]);
+  const node = member ?? (isJoinerDedicated ? change.node.name : undefined);
+  if (node === undefined) return undefined;
+  return settingRefusal(
+    node,
+    LEADER_SERVES,
+    `with ${LEADER_SERVES}=no, as on ${node}, the leader does not report its list of servers, ` +
+      "so the members of a static ensemble cannot change safely",
+    member === undefined
+      ? { unblock: setInConfig(LEADER_SERVES, "yes") }
+      : setOnMembers(options, LEADER_SERVES, "yes"),
+  );
+}
+
+/** With ZooKeeper's default, the leader rejects a list of one voter (`PrepRequestProcessor`). Any voter may lead by then. */
+function standaloneForbids(
+  options: ZooKeeperOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  if (isStatic(options) || !shrinksToOne(change, seen)) return undefined;
+  const node = runningVoters(seen).find((facts) => isTrue(valueOn(facts, STANDALONE) ?? "true"))?.node;
+  if (node === undefined) return undefined;
+  const advice = setOnMembers(options, STANDALONE, "false");
+  const canRestart = voters(seen).length >= 3;
+  return settingRefusal(
+    node,
+    STANDALONE,
+    `${node} runs without ${STANDALONE}=false, so ZooKeeper would reject a list of one voter`,
+    canRestart
+      ? advice
+      : { ...advice, unblock: advise({ addMember: "a third node" }, "then", advice.unblock) },
+  );
+}
+
+/** Without its digest provider, a server closes the session of a client that logs in with a digest. */
+function digestForbids(options: ZooKeeperOptions, change: Change, seen: Observation): Refusal | undefined {
+  if (!joins(change) && change.case !== "remove") return undefined;
+  const node = runningVoters(seen).find((facts) =>
+    detailsOf(facts).logsInByDigest && !isTrue(valueOn(facts, DIGEST_LOGIN) ?? "true")
+  )?.node;
+  return node === undefined ? undefined : settingRefusal(
+    node,
+    DIGEST_LOGIN,
+    `${node} has ${DIGEST_LOGIN}=false, so it rejects the digest login with which Quorate changes the members`,
+    setOnMembers(options, DIGEST_LOGIN, "true"),
+  );
+}

@@ -1,0 +1,106 @@
+/** Servers that work, although they open no session for the check: a leader without clients, and a full server. */
+import assert from "node:assert/strict";
+import { zookeeperAskPeers } from "../../../plugins/zookeeper/check/check.ts";
+import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
+import { detailsOf } from "../../../plugins/zookeeper/details.ts";
+import type { RecordedMember } from "../../../src/model/node.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
+import { answered, Host } from "../../unit/node/host.ts";
+import { cluster, nodes, options, recorded } from "../../unit/zookeeper/options.ts";
+import { run } from "./host.ts";
+import { LoginServer } from "./login_server.ts";
+
+const [follower, notServing] = await Promise.all([recorded("follower"), recorded("no-quorum")]);
+const session = follower.read ?? assert.fail("no session was recorded");
+const read = (asks: Asks) => readZooKeeper(asks, options, nodes, nodes[2]);
+
+/** Server 3 has leaderServes=no, and server 1 follows it in epoch 1. */
+const dedicated: Asks = {
+  ...notServing,
+  follower: answered("10.90.132.11\n"),
+  "follower-read": session,
+  "leader-epochs": answered("1 1\n"),
+  "open-jar": answered("3.8.0.jar\n"),
+  logs: answered(""),
+};
+
+Deno.test("a leader with leaderServes=no is healthy if its follower's session commits in its epoch", () => {
+  const { view, details } = read(dedicated);
+  assert.deepEqual(view?.identity, { clusterId: cluster, memberId: "3" });
+  assert.deepEqual(
+    [view.linearizable, view.local, view.durable, view.leaderless, view.leaderId, view.version, view.trouble],
+    ["yes", "yes", "yes", "no", "3", "3.8.0", undefined],
+  );
+  assert.equal(view.fingerprints, undefined, "the follower's data says nothing about the leader's");
+  assert.equal(detailsOf({ details }).takesNoClients, true);
+  assert.equal(read({ ...dedicated, logs: answered("", 1) }).view?.durable, "no");
+});
+
+Deno.test("a session of another epoch, or none, proves no leader", () => {
+  for (const more of [{ "leader-epochs": answered("2 0\n") }, { "follower-read": answered("") }]) {
+    const { view } = read({ ...dedicated, ...more });
+    assert.deepEqual([view?.identity, view?.linearizable, view?.leaderless], [undefined, "no", "yes"]);
+  }
+});
+
+Deno.test("a server whose followers cannot be queried does not count as leaderless", () => {
+  const { view } = read({ ...notServing, follower: answered("", 2) });
+  assert.deepEqual([view?.linearizable, view?.local, view?.leaderless], ["unknown", "unknown", "unknown"]);
+  assert.match(`${view?.trouble} ${view?.toQuery}`, /leaderServes=no.*open port 2181/);
+});
+
+const memberAt = (port: number): RecordedMember => ({
+  id: "3",
+  name: "server.3",
+  role: "voter",
+  peerUrls: ["127.0.0.1:2888:3888"],
+  clientUrls: [`127.0.0.1:${port}`],
+});
+
+Deno.test("a member that opens no session answers its peers if their own server follows it", () => {
+  const member = memberAt(2181);
+  const answer = (code: number) =>
+    readPeers({ "peer.3": answered(""), "followed.3": answered("", code) }, [member]);
+  assert.deepEqual([answer(0), answer(1)], [{ 3: "yes" }, { 3: "no" }]);
+  assert.match(zookeeperAskPeers([member]), /zk_is_followed'? '?127\.0\.0\.1'? '?2888'? '?2181/);
+});
+
+Deno.test("a follower is found by its connection to the quorum port, and its leader by name", async () => {
+  await using host = new Host();
+  using quorumPort = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const { port } = quorumPort.addr;
+  const find = (answer: string) => run(host, `zk_word() { echo ${answer}; }; zk_find_follower 1 ${port}`);
+  const isConnected = async (name: string) => (await run(host, `zk_is_connected ${name} ${port}`)).code === 0;
+  assert.deepEqual([(await find("Mode: follower")).code, await isConnected("localhost")], [1, false]);
+
+  using _follower = await Deno.connect({ hostname: "127.0.0.1", port });
+  assert.equal((await find("Mode: follower")).out, "127.0.0.1\n");
+  assert.equal((await find("Mode: observer")).code, 1);
+  assert.equal((await find("")).code, 2);
+  assert.deepEqual([await isConnected("localhost"), await isConnected("127.0.0.2")], [true, false]);
+});
+
+Deno.test("a server at maxCnxns or maxClientCnxns has unknown health on its node and for its peers", async () => {
+  await using host = new Host();
+  await using server = new LoginServer({ users: {}, open: true, full: true });
+  const ask = async (command: string) => {
+    const { code, out, err } = await run(host, `asking=${host.path("ask")}; ${command}`);
+    return answered(out, code, err);
+  };
+  const { view } = read({ ...notServing, srvr: await ask(`zk_word 127.0.0.1 ${server.port} srvr`) });
+  assert.deepEqual([view?.linearizable, view?.local], ["unknown", "unknown"]);
+  assert.match(view?.trouble ?? "", /maxCnxns or maxClientCnxns/);
+  const asks = { "peer.3": await ask(`zk_read_member 127.0.0.1 ${server.port}`) };
+  assert.deepEqual(readPeers(asks, [memberAt(server.port)]), { 3: "unknown" });
+});
+
+Deno.test("a server that drops sessions for connection_throttle_tokens has unknown health", async () => {
+  await using host = new Host();
+  const throttled = "zk_session() { :; }; zk_word() { echo Mode: follower; }";
+  const { code, out, err } = await run(host, `${throttled}; asking=${host.path("ask")}; zk_read host 1`);
+  const dropped = answered(out, code, err);
+  const { view } = read({ ...follower, read: dropped });
+  assert.deepEqual([view?.linearizable, view?.local], ["unknown", "yes"]);
+  assert.match(view?.trouble ?? "", /connection_throttle_tokens/);
+  assert.deepEqual(readPeers({ "peer.3": dropped }, [memberAt(1)]), { 3: "unknown" });
+});

@@ -1,0 +1,140 @@
+/** A change that a setting would make fail is refused before its first step, by the setting's name. */
+import assert from "node:assert/strict";
+import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
+import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
+import { classify } from "../../../src/classify/classify.ts";
+import type { Change } from "../../../src/model/change.ts";
+import type { Observation } from "../../../src/model/observation.ts";
+import { eachOf } from "../../../src/model/refusal.ts";
+import type { Settings } from "../../../src/model/settings.ts";
+import { cluster, input, target } from "../core_samples.ts";
+import * as lists from "./lists.ts";
+import {
+  add,
+  commandsOf,
+  detail,
+  memberOf,
+  node,
+  remove,
+  replace,
+  seenOf,
+  setting,
+  withNode,
+} from "./lists.ts";
+import { nodes, options as dynamic } from "./options.ts";
+
+const ensembleWith = (settings: Settings, ids = [1, 2, 3]): Observation =>
+  ids.reduce((seen, id) => setting(seen, `n${id}`, { dataDir: "/data", ...settings }), seenOf(ids));
+const dynamicWith = (settings: Settings, ids?: number[]): Observation =>
+  ensembleWith({ reconfigEnabled: "true", standaloneEnabled: "false", ...settings }, ids);
+
+/** The settings that the refusals of a change name. */
+const named = (change: Change, seen: Observation, options: ZooKeeperOptions = dynamic): readonly string[] =>
+  eachOf(zookeeperForbids(options, nodes, change, seen)).map(({ reason, evidence }) =>
+    reason?.kind === "unsupported" ? reason.setting ?? evidence : evidence
+  );
+
+const towardsOne = (seen: Observation): Change => ({
+  case: "remove",
+  member: memberOf(seen, 3),
+  node: node("n3"),
+  towardsOne: true,
+});
+
+Deno.test("a removal says whether the config has only one member left", () => {
+  const firstRemoval = (members: string) => {
+    const verdict = classify(input(target(members), cluster(target(members), "n1 n2 n3")));
+    assert.ok(verdict.kind === "change" && verdict.change.case === "remove", JSON.stringify(verdict));
+    return verdict.change.towardsOne;
+  };
+  assert.deepEqual([firstRemoval("n1"), firstRemoval("n1 n2")], [true, undefined]);
+});
+
+Deno.test("standaloneEnabled forbids the first removal on the way to one voter, also by its default", () => {
+  for (
+    const seen of [dynamicWith({ standaloneEnabled: "TRUE" }), ensembleWith({ reconfigEnabled: "true" })]
+  ) {
+    assert.deepEqual(named(towardsOne(seen), seen), ["standaloneEnabled"]);
+    assert.deepEqual(named(remove(seen, 3), seen), []);
+  }
+  const two = dynamicWith({ standaloneEnabled: "true" }, [1, 2]);
+  assert.deepEqual(named(remove(two, 2), two), ["standaloneEnabled"]);
+  assert.deepEqual(named(towardsOne(dynamicWith({})), dynamicWith({})), []);
+});
+
+Deno.test("leaderServes=no forbids only a single voter in a dynamic ensemble", () => {
+  const seen = dynamicWith({ leaderServes: "no" });
+  assert.deepEqual(named(towardsOne(seen), seen), ["leaderServes"]);
+  for (const change of [add("n4"), remove(seen, 3), replace(seen, 1, "n4", false)]) {
+    assert.deepEqual(named(change, seen), []);
+  }
+  const serving = dynamicWith({ leaderServes: "false" });
+  assert.deepEqual(named(towardsOne(serving), serving), []);
+
+  const one = dynamicWith({ leaderServes: "yes" }, [1]);
+  const member = memberOf(one, 1);
+  const settings = { leaderServes: "no" };
+  const restart = { case: "repairConfig", member, node: node("n1"), settings, latchOnly: false } as const;
+  assert.deepEqual(named(restart, one), ["leaderServes"]);
+  assert.deepEqual(named(add("n2"), one, { ...dynamic, settings }), []);
+});
+
+Deno.test("leaderServes=no forbids a change of a static list, but no repair", () => {
+  const seen = ensembleWith({ leaderServes: "no" });
+  assert.deepEqual(named(add("n4"), seen, lists.options), ["leaderServes"]);
+  assert.deepEqual(named(remove(seen, 3), seen, lists.options), ["leaderServes"]);
+  const byFlag = { ...lists.options, jvm: "-Dzookeeper.leaderServes=no" };
+  assert.deepEqual(named(add("n4"), ensembleWith({}), byFlag), ["leaderServes"]);
+
+  const down = withNode(lists.unwell(seen, "3"), "n3", { process: "no" });
+  for (const kind of ["repairCrashed", "repairWiped"] as const) {
+    assert.deepEqual(
+      named({ case: kind, member: memberOf(down, 3), node: node("n3") }, down, lists.options),
+      [],
+    );
+  }
+});
+
+Deno.test("a recovery starts its only server with leaderServes=yes", () => {
+  const recover = {
+    case: "recover",
+    node: node("n1"),
+    memberId: "1",
+    token: "name",
+    others: [],
+    former: [],
+  } as const;
+  assert.match(commandsOf(recover, dynamicWith({ leaderServes: "no" }), dynamic), /leaderServes=yes/);
+  assert.doesNotMatch(commandsOf(recover, dynamicWith({}), dynamic), /leaderServes/);
+});
+
+Deno.test("DigestAuthenticationProvider.enabled=false forbids a change of members only with a digest login", () => {
+  const key = "DigestAuthenticationProvider.enabled";
+  const seen = dynamicWith({ [key]: "false" });
+  assert.deepEqual(named(add("n4"), seen), []);
+  assert.deepEqual(named(add("n4"), detail(seen, "n2", { logsInByDigest: true })), [key]);
+  assert.deepEqual(named(add("n4"), detail(dynamicWith({}), "n2", { logsInByDigest: true })), []);
+});
+
+const SASL = { "quorum.auth.enableSasl": "true", "quorum.auth.learnerRequireSasl": "true" };
+const withPasswords = (settings: Settings): Observation =>
+  detail(dynamicWith({ ...SASL, ...settings }), "n1", { hasPeerPassword: true });
+
+Deno.test("fips-mode forbids an upgrade only to a release that rejects the servers' passwords", () => {
+  const upgrade = (seen: Observation, to: string) =>
+    named({ case: "upgrade", member: memberOf(seen, 2), node: node("n2"), from: "3.8.0", to }, seen);
+  assert.deepEqual(upgrade(withPasswords({}), "3.9.4"), ["fips-mode"]);
+  assert.deepEqual(upgrade(withPasswords({ "fips-mode": "true" }), "3.8.5"), ["fips-mode"]);
+  assert.deepEqual(upgrade(setting(withPasswords({}), "n2", { "fips-mode": "false" }), "3.9.6"), [
+    "fips-mode",
+  ]);
+  for (const release of ["3.8.6", "3.9.3"]) assert.deepEqual(upgrade(withPasswords({}), release), []);
+  assert.deepEqual(upgrade(withPasswords({ "fips-mode": "false" }), "3.9.6"), []);
+  assert.deepEqual(upgrade(dynamicWith(SASL), "3.9.6"), [], "Kerberos works in FIPS mode");
+});
+
+Deno.test("fips-mode forbids the join of such a release, unless the new server gets false", () => {
+  const seen = withNode(withPasswords({}), "n4", { installed: "3.9.6" });
+  assert.deepEqual(named(add("n4"), seen, { ...dynamic, settings: SASL }), ["fips-mode"]);
+  assert.deepEqual(named(add("n4"), seen, { ...dynamic, settings: { ...SASL, "fips-mode": "false" } }), []);
+});

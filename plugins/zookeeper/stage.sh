@@ -110,7 +110,7 @@ zk_version_2() {
 
 # DIR MYID ENSEMBLE: records the server's id and the ensemble's name in the data directory. ZooKeeper has no cluster id, so Quorate
 # gives each ensemble a name.
-# Reads: quorate_log_dir (from src/node/shell.ts).
+# Reads: quorate_log_dir (from src/node/shell.ts); zk_plain_number (from zk_parse_number).
 zk_is() (
 	dir=$1 myid=$2 ensemble=$3
 	log_dir=${quorate_log_dir-}
@@ -122,7 +122,8 @@ zk_is() (
 	printf '%s\n' "$ensemble" | quorate_replace "$dir/quorate-ensemble" 644 || exit
 	zk_give "$dir" quorate-ensemble || exit
 	# An installer may have written the same id in its own way, such as through a link. That file stays.
-	if [ "$(quorate_read "$dir/myid" 2>/dev/null)" != "$myid" ]; then
+	zk_parse_number "$(quorate_read "$dir/myid" 2>/dev/null)"
+	if [ "$zk_plain_number" != "$myid" ]; then
 		printf '%s\n' "$myid" | quorate_replace "$dir/myid" 644 || exit
 	fi
 	zk_give "$dir" myid || exit
@@ -141,14 +142,15 @@ zk_log_is() (
 )
 
 # DIR ENSEMBLE MYID: records the name of an adopted ensemble beside a server's existing data, unless a name is there already.
-# Reads: quorate_log_dir (from src/node/shell.ts).
+# Reads: quorate_log_dir (from src/node/shell.ts); zk_myid (from zk_read_id).
 zk_named() (
 	dir=$1 ensemble=$2 myid=$3
 	if [ -n "${quorate_log_dir-}" ]; then
 		zk_log_named "$ensemble" "$myid" || exit
 	fi
 	if [ -e "$dir/quorate-ensemble" ]; then exit 0; fi
-	if [ "$(cat -- "$dir/myid")" != "$myid" ]; then
+	zk_read_id "$dir/myid"
+	if [ "$zk_myid" != "$myid" ]; then
 		quorate_fail "$dir holds the data of another server than $myid"
 		exit
 	fi

@@ -20,7 +20,7 @@ import {
 import { type FoundServer, trimmed } from "./server.ts";
 import { WORDS } from "../manual_advice.ts";
 import { flagValue } from "../settings/java_flags.ts";
-import { isTrue, readProperties } from "../check/member_list.ts";
+import { isTrue, readMyid, readProperties } from "../check/member_list.ts";
 import { hasSynchronized } from "../check/myid.ts";
 import { readSession } from "../check/session.ts";
 import { STANDALONE } from "../check/standalone.ts";
@@ -121,13 +121,13 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundSe
     settings,
     // In a Java properties file, a space or a colon can replace the equals sign.
     list: linesOf(list).map((line) => line.trim().replace(/^(\w+\.\d+)\s*[=:]?\s*/, "$1=")),
-    myid: /^\d{1,3}$/.exec(answer("myid")?.trim() ?? "")?.[0],
+    myid: readMyid(answer("myid")),
     listedId: /^\d{1,3}$/.exec(answer("here")?.trim() ?? "")?.[0],
     hasEpochs: hasSynchronized(answer("epochs")),
     runsStandalone: asks[`session.${pid}`]?.code === STANDALONE,
     logOpen: pathIn(answer("used")),
     configuredLogDir: pathIn(answer("logs")),
-    ids: [...`${list}\n${former}`.matchAll(/^\s*server\.(\d{1,3})\b/gm)].map(([, id]) => Number(id)),
+    ids: [...`${list}\n${former}`.matchAll(/^\s*server\.0*(\d{1,3})\b/gm)].map(([, id]) => Number(id)),
     superUser: superUserOf(setting),
     property: setting,
     foreign: [answer("foreign"), answer("foreign-logs")].flatMap((names) => linesOf(names).slice(0, 1)),

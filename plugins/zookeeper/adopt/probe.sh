@@ -53,10 +53,10 @@ zk_config_path() {
 	if [ "${quorate_proc:-/proc}/$1/root" -ef / ]; then quorate_unversioned "$file"; else realpath -ms -- "$file"; fi
 }
 
-# PID: prints the servers in its config, a line "--", and the ids in the files of earlier lists.
+# PID: prints the servers in its config without zeros before their ids, a line "--", and the ids in the files of earlier lists.
 zk_lists() {
 	read -r file <"file.$1.out" && dynamic=$(zk_key dynamicConfigFile "config.$1.out") || return
-	cat -- "config.$1.out" ${dynamic:+"$dynamic"} | grep -E '^[[:space:]]*(server|group|weight)\.'
+	cat -- "config.$1.out" ${dynamic:+"$dynamic"} | sed -nE 's/^[[:space:]]*(server|group|weight)\.(0*([0-9]))?/\1.\3/p'
 	echo --
 	cat -- "$file"* ${dynamic:+"${dynamic%.*}"*} | grep -oE '^[[:space:]]*server\.[0-9]+' | sort -u
 }
@@ -113,7 +113,7 @@ zk_logins() (
 )
 
 # PID UNIT TRANSLATE: asks one server. TRANSLATE is a function that gives an answer the paths of the host.
-# Reads: quorate_proc (from zk_probe_stopped).
+# Reads: quorate_proc (from zk_probe_stopped); zk_myid (from zk_read_id).
 zk_probe_one() {
 	id=$1 unit=$2
 	# Each question stores its output in NAME.out, where later questions read it. First the process, then its files.
@@ -145,7 +145,8 @@ zk_probe_one() {
 	[ -n "$user" ] || read -r user <"owner.$id.out"
 	ask "folder.$id" 0 zk_may_write "${user:-root}" "${file%/*}"
 	ask "lists.$id" 0 zk_lists "$id"
-	[ ! -d "/proc/$id" ] || ! read -r myid <"myid.$id.out" || ask "session.$id" 0 zk_session_of "$id" "$myid"
+	zk_read_id "myid.$id.out"
+	[ ! -d "/proc/$id" ] || [ -z "$zk_myid" ] || ask "session.$id" 0 zk_session_of "$id" "$zk_myid"
 	# The remaining questions identify a server that did not answer.
 	[ ! -s "session.$id.out" ] || return 0
 	ask "here.$id" 0 zk_ids_here "$id"

@@ -55,7 +55,7 @@ function peerAddressOf(
   const [peer] = (member?.peerUrls ?? inOwnLine ?? []).flatMap((address) => parsePeer(address) ?? []);
   if (peer === undefined || zk === undefined || !hasOwnWildcard(zk)) return peer;
   // The server's own line has a wildcard, so only the other servers list its real address.
-  const id = String(Number(zk.myid));
+  const id = zk.myid ?? "";
   const [host = peer.host] = servers.flatMap((other) => addressesIn(other).get(id) ?? []);
   return { ...peer, host };
 }

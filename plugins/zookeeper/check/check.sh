@@ -360,12 +360,28 @@ zk_data_without_ids() {
 	return 4
 }
 
+# TEXT: sets zk_plain_number to the number as ZooKeeper reads it (`Long.parseLong`): 001 and +1 are 1. It is empty for other text.
+zk_parse_number() {
+	zk_plain_number=${1#+}
+	case $zk_plain_number in *[!0-9]*) zk_plain_number='' ;; esac
+	while :; do
+		case $zk_plain_number in 0?*) zk_plain_number=${zk_plain_number#0} ;; *) return 0 ;; esac
+	done
+}
+
+# FILE: sets zk_myid to the server id in its first line, or to nothing. Java also ends a line at a carriage return.
+zk_read_id() {
+	zk_myid=''
+	[ ! -e "$1" ] || read -r zk_myid <"$1"
+	zk_parse_number "${zk_myid%[[:cntrl:]]}"
+	zk_myid=$zk_plain_number
+}
+
 # DIR: what is written beside the data there. $zk_given is a name and server ids: their data has that name until one is written.
 zk_written_id() {
-	zk_ensemble='' zk_myid=''
+	zk_ensemble=''
 	[ ! -e "$1/quorate-ensemble" ] || read -r zk_ensemble <"$1/quorate-ensemble"
-	[ ! -e "$1/myid" ] || read -r zk_myid <"$1/myid"
-	case $zk_myid in *[!0-9]*) zk_myid='' ;; esac
+	zk_read_id "$1/myid"
 	case $zk_ensemble in *[!0-9A-Za-z]*) zk_ensemble='' ;; esac
 	[ -e "$1/quorate-ensemble" ] || case ${zk_given-} in
 	*" ${zk_myid:-none} "*) zk_is_latched "$1" || zk_ensemble=${zk_given%% *} ;;
@@ -448,8 +464,8 @@ zk_look() {
 	if [ -f "$dir/myid" ]; then ask myid 0 look_mark "$dir/myid"; else ask myid 0 cat -- "$dir/myid"; fi
 	ask disk 0 zk_disk_id "$dir"
 	ask list 0 zk_list_of "$3"
-	zk_myid='' zk_reader=$1
-	read -r zk_myid <myid.out
+	zk_reader=$1
+	zk_read_id myid.out
 	if zk_find_wildcard "${zk_myid:-none}" <list.out; then
 		# Only other hosts need to know its address.
 		zk_reader=localhost

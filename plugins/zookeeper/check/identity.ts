@@ -6,7 +6,7 @@
  */
 import { type Asked, type Asks, type Identity, type NodeReading, outputOf } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
-import { type EnsembleRecord, readName } from "./member_list.ts";
+import { type EnsembleRecord, readMyid, readName } from "./member_list.ts";
 import type { ClientSession } from "./session.ts";
 
 /** The answer of `zk_disk_id`, with the ensemble's name and the server id: `5f3c09a1 3`. */
@@ -100,7 +100,7 @@ export function readDisk(
 ): NodeReading["disk"] {
   if (!isUnnamed(asks, written)) return written;
   if (session !== undefined) {
-    const isServersData = outputOf(asks.myid)?.trim() === session.server;
+    const isServersData = readMyid(outputOf(asks.myid)) === session.server;
     return name !== undefined && isServersData
       ? { clusterId: name.ensemble, memberId: session.server }
       : written;

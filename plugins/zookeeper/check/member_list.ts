@@ -109,15 +109,23 @@ export function readName(text: string): EnsembleRecord | undefined {
 
 /**
  * Parses a file as `java.util.Properties` does. A line that ends in a backslash continues on the next line, a
- * backslash before any other character is dropped, and the last value of a key wins.
+ * backslash before any other character is dropped, and the last value of a key wins. Server ids
+ * lose their leading zeros.
  */
 export function readProperties(text: string): Readonly<Record<string, string>> {
   return Object.fromEntries(
     joinContinuedLines(text).flatMap((line) => {
       const [, key, value] = PROPERTY.exec(line) ?? [];
-      return key === undefined || value === undefined ? [] : [[unescaped(key), unescaped(value)]];
+      return key === undefined || value === undefined ? [] : [withPlainIds(unescaped(key), unescaped(value))];
     }),
   );
+}
+
+const withoutLeadingZeros = (text: string): string => text.replace(/\b0+(?=\d)/g, "");
+
+function withPlainIds(key: string, value: string): readonly [string, string] {
+  if (/^(group|weight)\.\d+$/.test(key)) return [withoutLeadingZeros(key), withoutLeadingZeros(value)];
+  return [/^server\.\d+$/.test(key) ? withoutLeadingZeros(key) : key, value];
 }
 
 function joinContinuedLines(text: string): readonly string[] {
@@ -136,6 +144,12 @@ function joinContinuedLines(text: string): readonly string[] {
 const unescaped = (text: string): string => text.replace(/\\(.)/g, "$1");
 /** A final backslash continues the line, unless it is escaped or in a comment. */
 const isContinued = (line: string): boolean => !/^\s*[#!]/.test(line) && /(?<!\\)(\\\\)*\\$/.test(line);
+
+/** Captures the digits that count in the first line of `myid`, such as `001`. */
+const MYID = /^[ \t]*\+?0*(\d{1,3})[ \t]*(?:[\r\n]|$)/;
+
+/** Reads the content of `myid` as ZooKeeper does (`Long.parseLong` of the first line). */
+export const readMyid = (text: string | undefined): string | undefined => MYID.exec(text ?? "")?.[1];
 
 /** Reads a boolean as ZooKeeper does, which ignores case (`QuorumPeerConfig.parseBoolean`). */
 export const isTrue = (value: string | undefined): boolean => value?.trim().toLowerCase() === "true";

@@ -42,7 +42,7 @@ zk_needs_file() {
 # Reads: dir, pid (from the caller); zk_changes, zk_config, zk_list (from zk_can_return).
 zk_can_be_reached() {
 	[ -z "$zk_changes" ] || [ -n "$zk_list" ] || return 0
-	zk_name=$(zk_list_of "$zk_config" | zk_own_loopback "$(cat -- "$dir/myid")" "$pid") || return 0
+	zk_name=$(zk_list_of "$zk_config" | zk_own_loopback "$(zk_number "$dir/myid")" "$pid") || return 0
 	case $(zk_next quorumListenOnAllIPs) in [Tt][Rr][Uu][Ee]) return 0 ;; esac
 	quorate_stays "/etc/hosts resolves its own name $zk_name to a loopback address, where the other servers cannot reach it" \
 		"set quorumListenOnAllIPs: \"true\" under options.settings, and run \`quorate apply\`; or correct /etc/hosts"

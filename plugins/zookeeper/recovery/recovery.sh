@@ -81,11 +81,10 @@ zk_list_version() {
 }
 
 # FILE: the number in it, or 0.
-zk_number() {
-	zk_digits=''
-	[ ! -e "$1" ] || read -r zk_digits <"$1"
-	case $zk_digits in '' | *[!0-9]*) echo 0 ;; *) echo "$zk_digits" ;; esac
-}
+zk_number() (
+	zk_read_id "$1"
+	echo "${zk_myid:-0}"
+)
 
 # SERVICE UNIT DIR CONFIG JAVA CLASSPATH JVM SPEC TOKEN KNOWN KEY=VALUE…: beside the data of this server lies then, ready to
 # take its place, all that ZooKeeper finds in it, as an ensemble of this server alone, with a name and an id of its own. The

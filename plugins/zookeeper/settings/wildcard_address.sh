@@ -5,14 +5,23 @@ zk_list_of() {
 	zk_dynamic=''
 	while read -r zk_one || [ -n "$zk_one" ]; do
 		case $zk_one in
-		server.[0-9]*) printf '%s\n' "$zk_one" ;;
+		server.[0-9]*) zk_with_plain_id "$zk_one" ;;
 		dynamicConfigFile[!A-Za-z]*/*) zk_dynamic=/${zk_one#*/} ;;
 		esac
 	done <"$1" || return
 	[ -n "$zk_dynamic" ] || return 0
 	while read -r zk_one || [ -n "$zk_one" ]; do
-		case $zk_one in server.[0-9]*) printf '%s\n' "$zk_one" ;; esac
+		case $zk_one in server.[0-9]*) zk_with_plain_id "$zk_one" ;; esac
 	done <"${zk_dynamic%%[[:space:]]*}"
+}
+
+# LINE: prints this server.N line without zeros before the id.
+# Reads: zk_plain_number (from zk_parse_number).
+zk_with_plain_id() {
+	set -- "${1#server.}"
+	set -- "${1%%[!0-9]*}" "$1"
+	zk_parse_number "$1"
+	printf 'server.%s%s\n' "$zk_plain_number" "${2#"$1"}"
 }
 
 # LINE: sets zk_any to the address of this server.N line. Returns 1 unless that is 0.0.0.0 or [::], in any spelling.

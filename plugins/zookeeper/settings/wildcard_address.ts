@@ -24,7 +24,7 @@ import { bracketed, hostIn, isWildcard, plainHost } from "../address.ts";
 import { hostAddresses, isLoopback } from "./address_change.ts";
 import { hasTlsPort } from "./listed_tls_port.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
-import { isTrue, readServers, serverLines } from "../check/member_list.ts";
+import { isTrue, readMyid, readServers, serverLines } from "../check/member_list.ts";
 import { readSession } from "../check/session.ts";
 import { restartsByHand } from "../restart_advice.ts";
 import { detailsOf, type ZooKeeperDetails } from "../details.ts";
@@ -63,8 +63,7 @@ export const listedIn = (
 ): Members | undefined => readServers(serverLines(outputOf(list) ?? ""), clientPort, isHost);
 
 /** The id in a node's `myid`. */
-export const ownId = ({ myid }: Asks): string | undefined =>
-  /^\s*0*(\d{1,3})\s*$/.exec(outputOf(myid) ?? "")?.[1];
+export const ownId = ({ myid }: Asks): string | undefined => readMyid(outputOf(myid));
 
 /**
  * Returns a function that replaces the wildcards in a list from this node by the addresses that the other servers use. `record` is

@@ -70,12 +70,14 @@ zk_lines_for() (
 	zk_add_lines "$@"
 )
 
-# LINE: sets key, value, and what surrounds the value (before, ending). 1: it names no server.
-# Reads: cr (from zk_lines_for).
+# LINE: sets key, value, and what surrounds the value (before, ending). spelled is the key as the line has it, such as server.001.
+# 1: it names no server.
+# Reads: cr (from zk_lines_for); zk_plain_number (from zk_parse_number).
 zk_split_line() {
 	key=${1#"${1%%[! 	]*}"}
-	case $key in server.[0-9]*) key=${key%%[!a-z0-9.]*} ;; *) return 1 ;; esac
-	value=${1#*"$key"} ending=''
+	case $key in server.[0-9]*) spelled=${key%%[!a-z0-9.]*} ;; *) return 1 ;; esac
+	zk_parse_number "${spelled#server.}"
+	key=server.$zk_plain_number value=${1#*"$spelled"} ending=''
 	value=${value#"${value%%[!= 	]*}"} before=${1%"$value"}
 	case $value in *"$cr") value=${value%"$cr"} ending=$cr ;; esac
 }
@@ -88,8 +90,8 @@ zk_add_lines() {
 	done
 }
 
-# MODEL LINE: prints LINE with the spacing of MODEL, and with a role and a client port only if MODEL has them.
-# Reads: before, ending, key, value (from zk_split_line).
+# MODEL LINE: prints LINE with the spacing and the leading zeros of MODEL, and with a role and a client port only if MODEL has them.
+# Reads: before, ending, spelled, value (from zk_split_line).
 zk_line_like() (
 	new=$(zk_plain "${2#*=}") client=''
 	zk_split_line "$1" || { printf '%s\n' "${2%%=*}=$new"; exit; }
@@ -98,7 +100,9 @@ zk_line_like() (
 	case ${value%%;*}/$new in */*:observer) ;; *:participant/*) new=$new:participant ;; esac
 	case $value/$2 in *\;*/*\;*) client=\;${2#*;} ;; esac
 	case ${value#*;}/$client in *:*/*) ;; */\;0.0.0.0:*) client=\;${client##*:} ;; esac
-	printf '%s\n' "${before%%"$key"*}${2%%=*}${before#*"$key"}$new$client$ending"
+	id=${2%%=*} digits=1
+	case $spelled in server.0?*) digits=$((${#spelled} - 7)) ;; esac
+	printf "%sserver.%0${digits}d%s\n" "${before%%"$spelled"*}" "${id#server.}" "${before#*"$spelled"}$new$client$ending"
 )
 
 # VALUE: prints a server in the short form of 3.4, without the client address and the default role.
@@ -417,7 +421,7 @@ zk_renew() {
 	renew_service=$1 renew_unit=$2 renew_config=$3
 	if quorate_is_first_call; then
 		zk_not_stopped "$renew_unit" || return
-		renew_written=$(sed -nE 's/^[[:blank:]]*(server\.[0-9]+)[[:blank:]=]+([^[:space:]]*).*/\1=\2/p' "$renew_config") || return
+		renew_written=$(sed -nE 's/^[[:blank:]]*server\.0*([0-9]+)[[:blank:]=]+([^[:space:]]*).*/server.\1=\2/p' "$renew_config") || return
 		renew_in_use=$(zk_running "${zk_here:-localhost}" "$zk_port")
 		if [ "$(zk_ids $renew_in_use)" = "$(zk_ids $renew_written)" ]; then
 			quorate_unmark "$renew_service" restart

@@ -34,6 +34,7 @@ Deno.test("a changed server list follows the format of the existing lines", asyn
     (id: number) => `server.${id}=10.0.0.${id}:2888:3888\n`,
     (id: number) => `\tserver.${id} = 10.0.0.${id}:2888:3888:participant;2181\r\n`,
     (id: number) => `server.${id}=10.0.0.${id}:2888:3888;0.0.0.0:2181\n`,
+    (id: number) => `server.00${id}=10.0.0.${id}:2888:3888\n`,
   ];
   for (const format of formats) {
     const file = (...ids: number[]) => `# Ansible managed\na=1\n${ids.map(format).join("")}\nb=2\n`;

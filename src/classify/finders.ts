@@ -27,6 +27,7 @@ import { findStrandedMembers } from "./stranded_members.ts";
 import { findTasks } from "./tasks.ts";
 import { findUnfinishedJoins } from "./unfinished_joins.ts";
 import { findUnfinishedStarts } from "./unfinished_starts.ts";
+import { findUnrecordedMembers } from "./unrecorded_members.ts";
 import { findUpgrades } from "./upgrades.ts";
 
 type Finder = (input: Input) => readonly Finding[];
@@ -82,7 +83,9 @@ export function findAll(input: Input): readonly Finding[] {
 
   const differences = findWith([...FINDERS, findLateData]);
   const isSettled = differences.length === 0;
-  return [...isSettled ? findSurplus(input) : differences, ...findTasks(input, isSettled)];
+  // A member without a record is reported, but holds back no other work.
+  const unrecorded = findUnrecordedMembers(input);
+  return [...isSettled ? findSurplus(input) : differences, ...findTasks(input, isSettled), ...unrecorded];
 }
 
 /**

@@ -241,6 +241,7 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
           host === undefined || isEmpty(truth, host) || disk(host)?.damage !== undefined
         );
     case "unreadable":
+      if (reason.what === "owner") return mark(at(reason.node), "latch", "memberId") === undefined;
       return reason.what === "data" && isUnproven(truth, at(reason.node));
     case "dataMissing":
       return isUnproven(truth, at(reason.node)) &&

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Refusal } from "../model/refusal.ts";
-import { joinersOf, needsNetwork } from "../rules/s28_network.ts";
+import { joinersOf, needsNetwork, stopsVoter } from "../rules/s28_network.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { afterOwnSteps, lackingFor } from "./facts/join_needs.ts";
 import { checksNetworkLate, type NextChange } from "./inspections.ts";
@@ -33,6 +33,12 @@ export async function stepChecksOf(
         ? refusedBy(await lackingFor(run, change, await view.see("all")))
         : undefined,
     publication: async ({ effect }) => refusedBy(await publishBefore?.(effect)),
+    networkRenewal: async ({ effect }) => {
+      if (effect.does === "removes" && stopsVoter(view.newest, effect)) {
+        await state.findings.renewNetwork(run, effect.member);
+      }
+      return undefined;
+    },
   };
 }
 

@@ -30,6 +30,7 @@ export type StepCheckName =
   | "lateNetwork"
   | "lateNeeds"
   | "publication"
+  | "networkRenewal"
   | "drainRecord";
 
 type Addition =
@@ -119,6 +120,10 @@ export const ADDITIONS: readonly Addition[] = [
   {
     beforeStep: "publication",
     text: "With `publish:`, it gives clients the new addresses before a healthy member leaves.",
+  },
+  {
+    beforeStep: "networkRenewal",
+    text: "Before a working voter is removed, it repeats a test of the network that is no longer recent.",
   },
   {
     beforeStep: "drainRecord",

@@ -25,6 +25,7 @@
  * - If your own steps precede a join, it tests the network of the new node after them.
  * - It also tests the binaries, files and free space of that node after them.
  * - With `publish:`, it gives clients the new addresses before a healthy member leaves.
+ * - Before a working voter is removed, it repeats a test of the network that is no longer recent.
  * - It drains one healthy member at a time, and postpones `afterStart` until its member is healthy.
  * - It repeats a preflight that is no longer recent when the member list changes.
  * - If the quorum is lost during a step, it starts the other stopped members.

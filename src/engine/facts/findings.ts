@@ -7,7 +7,7 @@
 import { disturbs } from "../../model/change.ts";
 import type { Happening } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import { memberById, type Observation } from "../../model/observation.ts";
 import type { Inspection } from "../../observe/observe.ts";
 import { isFirstLatch, needsComparison } from "../../rules/s27_diverged.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -24,10 +24,14 @@ import {
 } from "./data_and_network_checks.ts";
 import type { View } from "./view.ts";
 
+/** An older test of the network does not justify a removal. */
+const RECENT_NETWORK_MS = 10_000;
+
 export class Findings {
   /** Keys for the voters that the last data comparison covered, and for the nodes that the last network test covered. */
   #comparedVoters: string | undefined;
   #testedNetwork: string | undefined;
+  #networkTestedAt = -Infinity;
   #found: Inspection = {};
   #unprovenPaths: Observation["unprovenPaths"];
   /**
@@ -80,11 +84,27 @@ export class Findings {
     ]);
     if (network !== undefined) {
       this.#testedNetwork = key;
+      this.#networkTestedAt = run.outside.clock.now();
       if (beforeStop) this.#unprovenPaths = network.unprovenPaths;
       this.#include(network);
     }
     const finding = compared?.divergence ?? network?.blocked ?? network?.unprovenPaths;
     return { refusal: network?.refusal, hasNewFindings: finding !== undefined };
+  }
+
+  /**
+   * Tests the paths between the voters that stay, unless the last test is recent. A snapshot or a join may have taken minutes,
+   * and only a quorum could undo the removal. The rules of that step then judge the result.
+   */
+  async renewNetwork(run: ServiceRun, leavingId: string): Promise<void> {
+    if (run.outside.clock.now() - this.#networkTestedAt <= RECENT_NETWORK_MS) return;
+    const seen = this.view.newest;
+    const staying = { ...seen, members: seen.members.filter(({ id }) => id !== leavingId) };
+    const { blocked } = await checkNetwork(run, staying, [], false);
+    if (blocked === undefined) return;
+    const leaving = memberById(seen, leavingId)?.node;
+    const ofLeaving = this.#found.blocked?.filter(({ from, to }) => from === leaving || to === leaving) ?? [];
+    this.#include({ blocked: [...ofLeaving, ...blocked] });
   }
 
   /** Forgets the findings, because a change has made them obsolete. */

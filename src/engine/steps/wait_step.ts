@@ -105,7 +105,10 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
       : step.timeoutMs;
     // A slow check may report the state during an election. So a planned stop is undone only if a check that began
     // after the time limit still fails.
-    const isOverdue = (confirmsStop(until) ? checkStartedAt : clock.now()) - startedAt > limitMs;
+    const judgedAt = confirmsStop(until)
+      ? Math.max(checkStartedAt, oldestFactsAt(execution, seen))
+      : clock.now();
+    const isOverdue = judgedAt - startedAt > limitMs;
     checkStartedAt = clock.now();
 
     const exited = exitedNode(until, seen);
@@ -129,6 +132,12 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
   if (seen !== undefined && until.ask === "settled") execution.monitor?.settled(seen);
   execution.emit({ event: "stepDone", step: name, ms: clock.now() - startedAt });
   return { kind: "done" };
+}
+
+/** When the oldest check of a running member began. Slow nodes are checked twice for one observation. */
+function oldestFactsAt({ run, view }: Execution, { nodes }: Observation): number {
+  const running = Object.values(nodes).filter(({ process }) => process !== "no");
+  return Math.min(run.outside.clock.now(), ...running.map(({ node }) => view.checkBeganAt(node)));
 }
 
 /** The node of the stopped member, if this wait confirms that the cluster serves without that member. */

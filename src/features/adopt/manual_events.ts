@@ -37,6 +37,8 @@ interface OrdinaryEvent {
   readonly name: string;
   /** The facts of the member's node after the event. Omitted if nothing fails. */
   readonly failure?: (subject: Subject) => NodeFacts;
+  /** The node also loses its certificates. */
+  readonly losesFiles?: true;
   /** What `apply` would try. `member` is in its state after the event. */
   readonly findings: (input: Input, member: Member, newHost: HostNode) => readonly Finding[];
 }
@@ -57,7 +59,7 @@ const replace: OrdinaryEvent["findings"] = (input, member, newHost) => [replacem
 const EVENTS: readonly OrdinaryEvent[] = [
   { name: "a process crashes", failure: ({ facts }) => stopped(facts), findings: findRepairs },
   { name: "a member loses its data", failure: ({ facts }) => wiped(facts), findings: findRepairs },
-  { name: "a host is reinstalled", failure: reinstalled, findings: findRepairs },
+  { name: "a host is reinstalled", failure: reinstalled, losesFiles: true, findings: findRepairs },
   { name: "you replace a lost host", failure: ({ node }) => lostHost(node), findings: replace },
   { name: "you replace a healthy host", findings: replace },
   { name: "you add a member", findings: (_input, _member, node) => [due({ case: "add", node })] },
@@ -105,9 +107,20 @@ function judge(adopted: Input, event: OrdinaryEvent, subject: Subject): ManualEv
   const obstacles = verdict.kind === "refused" ? verdict.refusals.filter(isLasting) : [];
   // The first refusal may only describe the event, so prefer one that the config can lift.
   const obstacle = obstacles.find(setsConfig) ?? obstacles.at(-1);
-  if (obstacle === undefined) return undefined;
   const cost = event.failure === undefined ? "the change is refused" : degraded(seen);
-  return { events, cost, ...adviceOn(judgeAdvice(input, obstacle)) };
+  if (obstacle !== undefined) return { events, cost, ...adviceOn(judgeAdvice(input, obstacle)) };
+  const lost = event.losesFiles && lostCertificates(input);
+  return lost && { events, cost, ...lost };
+}
+
+/** Without a signer, Quorate cannot replace the certificates that a host has lost. */
+function lostCertificates({ judge: { certificates } }: Input): Pick<ManualEvents, "why" | "fix"> | undefined {
+  const [leaf] = certificates?.leaves ?? [];
+  if (leaf === undefined || certificates?.issue !== undefined) return undefined;
+  return {
+    why: `the host then lacks its certificates, such as ${leaf.cert}, and Quorate has no CA to issue them`,
+    fix: "let the tool that installs the host copy them, or let Quorate issue them (docs/certificates.md)",
+  };
 }
 
 /** Adds a host that has the same software as the member's, and neither data nor settings. */

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
+import { etcdCertificates } from "../../../../plugins/etcd/certs/files.ts";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../../plugins/zookeeper/options.ts";
 import type { Judge } from "../../../../src/classify/input.ts";
 import { manualEvents } from "../../../../src/features/adopt/manual_events.ts";
 import type { Observation } from "../../../../src/model/observation.ts";
 import { input, sick, target, view } from "../../core_samples.ts";
+import { options as etcdOptions } from "../../etcd/options.ts";
 import { changed, machine, unrecorded } from "../../machines/samples.ts";
 import * as lists from "../../zookeeper/lists.ts";
 import { nodes } from "../../zookeeper/options.ts";
@@ -23,6 +25,20 @@ Deno.test("manualEvents() finds nothing for three members of a service that give
 Deno.test("manualEvents() names a reinstallation without new ids, and advises no command for today", () => {
   const found = eventsOf(THREE, {});
   assert.deepEqual(found.map(({ events, fix }) => [events, fix]), [[["a host is reinstalled"], undefined]]);
+});
+
+Deno.test("manualEvents() names a reinstallation if Quorate cannot issue the host's certificates", () => {
+  const eventsWith = (more: object) => {
+    const tls = { ca: "/ca.crt", cert: "/n.crt", key: "/n.key", clientCertAuth: true, ...more };
+    return eventsOf(THREE, {
+      newIds: () => "always",
+      certificates: etcdCertificates({ ...etcdOptions, tls }),
+    });
+  };
+  const found = eventsWith({});
+  assert.deepEqual(found.map(({ events }) => events), [["a host is reinstalled"]]);
+  assert.match(found[0]?.why ?? "", /lacks its certificates, such as \/n\.crt/);
+  assert.deepEqual(eventsWith({ issue: { ca: "ca", lifetime: 1 } }), []);
 });
 
 Deno.test("manualEvents() says that any failure stops two members", () => {

@@ -5,7 +5,7 @@
  */
 import type { Change } from "../model/change.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
-import { generatedOn, generatedText } from "../model/owner.ts";
+import { type Generated, generatedOn, generatedText } from "../model/owner.ts";
 import { settingChanges } from "../model/settings.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
@@ -35,7 +35,9 @@ function editedLists(service: Service, change: Change, seen: Observation): reado
   const restoresList = change.case === "repairConfig" && restoresMembers(service, change, seen);
   if (!restoresList && !["add", "remove", "replace"].includes(change.case)) return [];
   const members = Object.values(seen.nodes).filter(({ node }) => memberOn(seen, node) !== undefined);
-  return generatedOn(members).map(([generated, nodes]) =>
+  const isListChanged = ([{ listsMembers }]: readonly [Generated, unknown]): boolean =>
+    listsMembers || change.case !== "repairConfig";
+  return generatedOn(members).filter(isListChanged).map(([generated, nodes]) =>
     `${generatedText(generated, nodes)}${
       generated.listsMembers ? ", and this change edits the list of servers in that file" : ""
     }. ` +

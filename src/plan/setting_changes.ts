@@ -19,8 +19,10 @@ export function plannedSettings(
   const { node, member } = change;
   const isDrift = change.case === "repairConfig";
   const written = service.writes?.(change, node, seen) ?? (isDrift ? change.settings : {});
+  const facts = seen.nodes[node.name];
+  const present = { ...facts?.settings, ...facts && service.drift(facts, node, member, seen).found };
   return [
-    ...settingChanges(seen.nodes[node.name]?.settings ?? {}, written, Object.keys(written)),
+    ...settingChanges(present, written, Object.keys(written)),
     ...isDrift && change.peerUrl !== undefined
       ? [{ key: "peer URL", from: member.peerUrls.join(","), to: change.peerUrl }]
       : [],

@@ -12,12 +12,11 @@ import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { leaderUrl } from "./etcdctl.ts";
 import { derive } from "./late_values.ts";
 import { lateShell, probeShell } from "./runbook.ts";
-import { etcdDrift } from "./settings/drift.ts";
+import { memberDrift } from "./settings/member_drift.ts";
 import { etcdForecast } from "./settings/forecast.ts";
 import { etcdNewClient } from "./check/new_client.ts";
 import { namedMembers } from "./adopt/named_members.ts";
 import { etcdEffective, etcdSettingsTest } from "./settings/inspection.ts";
-import { lostSettings } from "./settings/member_settings.ts";
 import { lacksPreVote } from "./settings/pre_vote.ts";
 import { etcdWrites } from "./settings/steps.ts";
 import { etcdFatalLine } from "./check/damage.ts";
@@ -148,10 +147,7 @@ export const etcd = definePlugin({
           { settingsFile: { path: options.envFile, variable: "etcd_config" } },
         drift: (facts, node, member, seen) => {
           const now = inTransition(options, seen);
-          const lost = lostSettings(node, { seen, nodes, options: now });
-          const drift = Object.keys(lost).length > 0
-            ? { settings: lost }
-            : etcdDrift(now, facts, node, member);
+          const drift = memberDrift(facts, node, member, { seen, nodes, options: now });
           const left = leftover(facts, member, seen);
           return Object.keys(left).length === 0
             ? drift

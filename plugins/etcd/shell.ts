@@ -9,6 +9,7 @@ import listeners from "./check/listeners.sh" with { type: "text" };
 import readSettings from "./check/read_settings.sh" with { type: "text" };
 import crl from "./versions/crl.sh" with { type: "text" };
 import damageTests from "./check/damage_tests.sh" with { type: "text" };
+import { configFileShell } from "./settings/config_file/shell.ts";
 import joinWrapper from "./settings/join_wrapper.sh" with { type: "text" };
 import sources from "./settings/sources.sh" with { type: "text" };
 import knownObstacles from "./preflight/known_obstacles.sh" with { type: "text" };
@@ -39,6 +40,7 @@ export const etcdShell: string = [
   crl,
   diskIdShell,
   sources,
+  configFileShell,
   joinWrapper,
   knownObstacles,
   peerTrust,

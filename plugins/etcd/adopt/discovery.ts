@@ -17,7 +17,7 @@ import {
   type Unitless,
   type Wishes,
 } from "quorate";
-import { settingsIn } from "../settings/config_file.ts";
+import { settingsIn } from "../settings/config_file/read.ts";
 import { type EtcdSettings, flagOf, keyOf } from "../settings/sources.ts";
 import { etcdOptions } from "../options_spec.ts";
 

@@ -39,7 +39,7 @@ export function etcdCheck(options: EtcdOptions, node: HostNode, version = "", ca
 ${tlsVariable}${call} ${quotedArguments}
 [ -n "$etcd_urls" ] || look_unconfigured=yes
 etcd_check_later ${quote(options.envFile)}
-quorate_mask_answers ${quote(comparedPattern)} env.out told.out next.out later-files.out
+quorate_mask_answers ${quote(comparedPattern)} env.out told.out next.out later-files.out config.out
 ${checkRevocationLists}${askCertificates(options)}`;
 }
 

@@ -40,10 +40,15 @@ etcd_effective() {
 }
 
 # With a config file etcd ignores all flags and variables.
-# Reads: dir, etcd_config (from the caller); etcd_force (from etcd_effective); pid (from etcd_nested).
+# Reads: dir, etcd_config, unit (from the caller); etcd_force (from etcd_effective); pid (from etcd_nested).
+# Reads: etcd_record (from etcd_has_start_record).
 etcd_from_config() {
 	etcd_file=$etcd_config
-	case $etcd_file in /*) ;; *) [ -z "$pid" ] || etcd_file=/proc/$pid/cwd/$etcd_file ;; esac
+	case $etcd_file in
+	*\$*) ;;
+	/*) tell config-file "$etcd_file" ;;
+	*) etcd_find_relative_config ;;
+	esac
 	ask config 0 etcd_config_told "$etcd_file"
 	etcd_effective <config.out
 	case $etcd_force in [tT][rR][uU][eE] | [yY][eE][sS] | [oO][nN] | [yY]) tell forced "$etcd_config" ;; esac
@@ -51,6 +56,19 @@ etcd_from_config() {
 	# The file may have been edited since the process was started (moves.ts).
 	if etcd_moved "$used" "$dir" "$dir/member/snap/db"; then tell moves "data-dir: $used" && used=''; fi
 	if etcd_moved "$wal" "$dir/member/wal" "$dir/member/wal"; then tell moves "wal-dir: $wal" && wal=''; fi
+	if etcd_has_start_record "$unit" "$pid"; then ask config 0 sed 1d -- "$etcd_record"; fi
+}
+
+# Sets etcd_file to the config file, whose path is relative. A script may change the directory, so the file of a stopped member
+# counts only if it exists.
+# Reads: etcd_config, unit (from the caller); pid (from etcd_nested).
+etcd_find_relative_config() {
+	if [ -n "$pid" ]; then
+		etcd_file=/proc/$pid/cwd/$etcd_config
+	else
+		etcd_file=$(sv_value "$unit" WorkingDirectory)/$etcd_config
+	fi
+	if [ -f "$etcd_file" ]; then tell config-file "$(readlink -f -- "$etcd_file")"; else etcd_file=$etcd_config; fi
 }
 
 # CONFIGURED EXPECTED OPEN: the config file names another directory than expected, although the process has OPEN open.

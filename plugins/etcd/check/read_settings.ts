@@ -5,7 +5,7 @@
  */
 import { type Asked, type Asks, environmentFilesOf, type NodeReading, outputOf } from "quorate";
 import { certificates } from "./check.ts";
-import { bySection } from "../settings/config_file.ts";
+import { printedSettings } from "../settings/config_file/read.ts";
 import { readEnvFile } from "../settings/envfile.ts";
 import { hasTrait } from "../settings/known_settings.ts";
 import { listOf, objectOf, parseJson, textOf } from "./json.ts";
@@ -13,6 +13,8 @@ import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
 import { versionInOutput } from "../versions/version.ts";
 import {
+  CONFIG_MISSING,
+  CONFIG_READ,
   flagOf,
   FORCE,
   FORCED,
@@ -73,7 +75,7 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
     ...[...next].filter(([key]) => key.startsWith("--") || key === "ETCD_CONFIG_FILE"),
     ...withPrefix(IN_UNIT, [...next].filter(isSetByUnit)),
     ...withPrefix(IN_LATER_FILE, Object.entries(laterFiles)),
-    ...withPrefix(IN_CONFIG, bySection(assignmentsIn(asks.config)).filter(([key]) => isJudged(key))),
+    ...withPrefix(IN_CONFIG, Object.entries(printedSettings(assignmentsIn(asks.config)))),
     ...findingsOf(asks, envFile, passed, isRunning ? movedDirectory(file, passed) : []),
   ]);
 }
@@ -94,6 +96,9 @@ function findingsOf(
   const { moves, crl, told, unit, forced, nested, guard } = asks;
   const findings: Pair[] = [];
   if (moves?.code === 0) findings.push([MOVES, moves.out]);
+  const configFile = outputOf(asks["config-file"]);
+  if (configFile && asks.config?.code === 0) findings.push([CONFIG_READ, configFile]);
+  if (configFile && asks.config?.err.includes("No such file")) findings.push([CONFIG_MISSING, configFile]);
   if (crl?.code === 0) findings.push([OLD_CRL, crl.out]);
   if (told?.code === 0 && hasNoListenSetting(passed)) findings.push([UNHEARD, "yes"]);
   const isFileReadLast = unit?.code === 0 && filesOf(unit.out).at(-1) === envFile;

@@ -3,12 +3,13 @@
 # UNIT FILE PEERS KEY=VALUE…: etcd would start here with these settings and join PEERS, the peer URLs of members: one of them
 # answers this node and trusts its certificate, and etcd serves when UNIT starts it once, alone.
 # Reads: quorate_cannot (from etcd_preflight_files); trial_shown (from quorate_unit_show); trial_why (from quorate_can_try).
+# Reads: etcd_node (from plugins/etcd/preflight/preflight.ts).
 etcd_try() (
 	unit=$1 file=$2 peers=$3 called=etcd client_cert='' peer_cert='' peer_key='' peer_ca=''
 	shift 3
 	for pair; do
 		case $pair in
-		ETCD_NAME=*) node=${pair#*=} name=${pair#*=} ;;
+		ETCD_NAME=*) node=${etcd_node:-${pair#*=}} name=${pair#*=} ;;
 		ETCD_DATA_DIR=*) dir=${pair#*=} ;;
 		ETCD_INITIAL_ADVERTISE_PEER_URLS=*) peer=${pair#*=} ;;
 		ETCD_ADVERTISE_CLIENT_URLS=*) client=${pair#*=} ;;
@@ -49,6 +50,7 @@ etcd_preflight_skipped() {
 # Reads: client, file, peer (from the caller); etcd_own_peers, unit (from etcd_try); value (from etcd_pick).
 # Reads: etcd_flags (from etcd_data_there or etcd_start_alone); etcd_mounts (from etcd_stand_in); nl (from etcd_read_unit).
 # Reads: quorate_host (from quorate_endpoint); trial_dir (from quorate_trial).
+# Reads: etcd_config_edits (from plugins/etcd/settings/config_file/edit.ts).
 etcd_preflight_files() {
 	quorate_trial_files || return
 	etcd_flagged=' ' etcd_changed=''
@@ -61,7 +63,11 @@ etcd_preflight_files() {
 	if [ -e "$file" ]; then (umask 077 && quorate_read "$file" >"$trial_env"); else : >"$trial_env"; fi || return
 	# Nobody else reads that copy. What is written may come from the file itself.
 	quorate_write() { etcd_text=$(cat) && printf '%s\n' "$etcd_text" >"$1"; }
-	case $etcd_flags in *"$nl--config-file="*) ;; *) etcd_write "$unit" "$trial_env" "$@" || return ;; esac
+	case $etcd_flags in
+	# The wrapper edits a copy of the config file. Its key `name` is a word in many errors.
+	*"$nl--config-file="*) etcd_changed=$(printf '%s\n' "${etcd_config_edits-}" | sed /^name=/d) ;;
+	*) etcd_write "$unit" "$trial_env" "$@" || return ;;
+	esac
 	etcd_hello='echo quorate-reached $$ >&2'
 	etcd_stand_in_alone "$@" || return
 	[ -x "$trial_dir/etcd" ] || { quorate_cannot="no program may run in /var/lib/quorate"; return 1; }
@@ -100,11 +106,12 @@ etcd_stand_in_alone() {
 
 # KEY KEY=VALUE…: with these changes, the next start has a value for KEY.
 # Reads: etcd_flags (from etcd_data_there or etcd_start_alone); value (from etcd_pick).
+# Reads: etcd_config_file (from plugins/etcd/settings/config_file/edit.ts).
 etcd_has_setting() (
 	key=$1
 	shift
 	if etcd_pick "$etcd_flags" --config-file; then
-		etcd_config_told "$value" 2>/dev/null | grep -q "^$key="
+		etcd_config_next "${etcd_config_file:-$value}" 2>/dev/null | grep -q "^$key="
 		exit
 	fi
 	case " $* " in *" $key="*) exit 0 ;; esac
@@ -114,11 +121,12 @@ etcd_has_setting() (
 
 # KEY=VALUE…: with these changes, the election timeout is at least five heartbeats and at most 50 s (embed.Config.Validate).
 # Reads: etcd_flags (from etcd_data_there or etcd_start_alone); nl (from etcd_read_unit); value (from etcd_pick).
+# Reads: etcd_config_file (from plugins/etcd/settings/config_file/edit.ts).
 etcd_has_valid_times() (
 	strongest=$nl
 	for pair; do strongest=$strongest$pair$nl; done
 	if etcd_pick "$etcd_flags" --config-file; then
-		strongest=$nl$(etcd_config_told "$value" 2>/dev/null)$nl assigned=''
+		strongest=$nl$(etcd_config_next "${etcd_config_file:-$value}" 2>/dev/null)$nl assigned=''
 	else
 		strongest=$strongest$etcd_flags
 	fi

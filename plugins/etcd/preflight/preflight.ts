@@ -35,6 +35,8 @@ import { inTransition } from "../settings/tls_transition.ts";
 import type { Context } from "../context.ts";
 import { writeUnit } from "../shared_steps.ts";
 import { initialSettings, settingWords } from "../settings/first_start.ts";
+import { editableConfigFile, testStartEdits } from "../settings/config_file/edit.ts";
+import { joinEdits } from "../settings/config_file/join.ts";
 import { ownSettings } from "../settings/desired_settings.ts";
 import { inEffect } from "../settings/effective.ts";
 import {
@@ -42,6 +44,7 @@ import {
   peerUrlsToJoin,
   type SettingsContext,
   settingsToJoin,
+  writableConfigFile,
 } from "../settings/member_settings.ts";
 import { versionToStart } from "../upgrade/version_to_install.ts";
 
@@ -78,7 +81,11 @@ export function preflight(node: HostNode, context: Context, change: Change) {
     ...settingWords(keptFiles(node, context)),
   ];
   const caller = callerVariables(node, context, settingsAtStart(node, context));
-  const command = sh`${caller}etcd_try ${options.unit} ${options.envFile} ${peers} ${settings}`;
+  const edits = testStartEdits(writableConfigFile(node, context), joinEdits(node, context, version));
+  // Messages name the node, whose member may have another name.
+  const named = nameToJoin(node, context) === node.name ? sh`` : sh`etcd_node=${node.name} `;
+  const command =
+    sh`${caller}${edits}${named}etcd_try ${options.unit} ${options.envFile} ${peers} ${settings}`;
   const test = given(peers !== "", () => [
     step(`try:${node.name}`, run(command), {
       title: `check that etcd can start on ${node.name}`,
@@ -105,5 +112,6 @@ export const restartPreflightOf = (options: EtcdOptions): TestOn<"restart"> => (
   const current = inTransition(options, seen);
   const identity = [memberName(node.name, options), peerUrl(node, current), clientUrl(node, current)];
   const changes = hasTestStart ? settingWords(settings) : [];
-  return sh`etcd_can_return ${binary} ${options.envFile} ${identity} ${changes}`;
+  const edits = testStartEdits(editableConfigFile(seen.nodes[node.name]?.settings, options), settings);
+  return sh`${edits}etcd_can_return ${binary} ${options.envFile} ${identity} ${changes}`;
 };

@@ -14,15 +14,17 @@ import {
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
+import { printedSettings } from "./config_file/read.ts";
 import { hasTrait } from "./known_settings.ts";
 import { flagOf, keyOf } from "./sources.ts";
 
 /** Flags are not compared, because each is also reported as a variable. */
 const FLAG = /^--/;
 
-/** With a config file, etcd ignores all flags and variables. The file may be in a container. */
+/** With a config file, etcd ignores all flags and variables. The file may be in a container. A first line marks its settings. */
 const PRINT_RUNNING_SETTINGS = `etcd_given=$(quorate_filter_process "$pid" etcd_told) || exit
 etcd_file=$(printf '%s\\n' "$etcd_given" | sed -n 's/^ETCD_CONFIG_FILE=//p' | tail -n 1)
+[ -z "$etcd_file" ] || echo ETCD_CONFIG_FILE=yes
 case $etcd_file in
 ('') printf '%s\\n' "$etcd_given" ;;
 (/*) etcd_config_told "/proc/$pid/root$etcd_file" ;;
@@ -32,7 +34,8 @@ esac`;
 export const etcdEffective: EffectiveSettingsReader = {
   ask: () => askSettings("running", PRINT_RUNNING_SETTINGS),
   read({ running }) {
-    const settings = settingsOf(running, FLAG);
+    const printed = settingsOf(running, FLAG);
+    const settings = printed?.ETCD_CONFIG_FILE ? printedSettings(Object.entries(printed)) : printed;
     // Normalize the settings: an upgrade drops the prefix of some variables, and `false` is etcd's default
     // for a switch.
     const normalized = Object.entries(settings ?? {})

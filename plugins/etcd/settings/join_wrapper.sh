@@ -26,14 +26,16 @@ etcd_stand_in() {
 }
 
 # DIR REAL_ETCD KEY=VALUE…: writes the script DIR/etcd, and an empty file REAL_ETCD on which the binary will be mounted.
-# The script appends the settings to etcd's flags, or to a copy of its config file if it has one: etcd uses the last of two equal
-# flags or keys. etcd exits if a flag also has a variable, so the script unsets those variables.
-# Reads: etcd_hello (from etcd_preflight_files).
+# The script appends the settings to etcd's flags, of which the last one counts, or edits a copy of its config file if it has one.
+# etcd exits if a flag also has a variable, so the script unsets those variables.
+# A test start also gets the edits that its change will make in the config file, which may not exist yet.
+# Reads: etcd_hello (from etcd_preflight_files); etcd_config_edits, etcd_config_file (from plugins/etcd/settings/config_file/edit.ts).
+# Reads: etcd_editor, etcd_parser (from plugins/etcd/settings/config_file/shell.ts); quorate_near (from quorate_near).
 etcd_write_wrapper() (
 	dir=$1 real_etcd=$2
 	shift 2
-	# Collect the settings in all four forms. The name of ETCD_DATA_DIR is data-dir as a flag, and in a config file.
-	variables='' flags='' yaml='' json=''
+	# Collect the settings in all three forms. The name of ETCD_DATA_DIR is data-dir as a flag, and in a config file.
+	variables='' flags='' edits=${etcd_config_edits-}
 	names=$(for pair; do printf '%s ' "${pair%%=*}"; done | tr A-Z_ a-z-)
 	for pair; do
 		key=${pair%%=*} value=${pair#*=}
@@ -46,16 +48,23 @@ etcd_write_wrapper() (
 			;;
 		esac
 		case $key in
-		ETCD_HEARTBEAT_INTERVAL | ETCD_ELECTION_TIMEOUT) typed_value=$value ;;
+		ETCD_HEARTBEAT_INTERVAL | ETCD_ELECTION_TIMEOUT | ETCD_ENABLE_LOG_ROTATION) typed_value=$value ;;
 		ETCD_LOG_OUTPUTS) typed_value="[\"$value\"]" ;;
 		*) typed_value="\"$value\"" ;;
 		esac
 		variables="$variables $key"
 		flags="$flags '--$name=$value'"
-		json="$json, \"$name\": $typed_value"
-		yaml="$yaml
-$name: $typed_value"
+		edits="$edits
+$name=$typed_value"
 	done
+	etcd_config_editor
+	# shellcheck disable=SC2016 # The wrapper expands it.
+	read_file='cat -- "$quorate_file"'
+	if [ -n "${etcd_config_file-}" ] && [ ! -e "$etcd_config_file" ]; then
+		# The file will be new, and etcd's user has to be able to enter its directory.
+		quorate_near "$etcd_config_file" || exit
+		read_file="ls -d -- $(quorate_script_word "$quorate_near/.") >/dev/null"
+	fi
 
 	# etcd's own user has to reach the script. In its text, \$ is expanded when the script runs, and $ now.
 	umask 022
@@ -73,11 +82,9 @@ $name: $typed_value"
 			esac
 		done
 		[ -n "\$quorate_file" ] || exec '$real_etcd' "\$@"$flags
-		quorate_text=\$(cat -- "\$quorate_file") || exit
-		case \$(printf '%s' "\$quorate_text" | tr -d ' \t\n' | head -c 1) in
-		'{') quorate_text=\${quorate_text%'}'*}'$json}' ;;
-		*) quorate_text=\$quorate_text'$yaml' ;;
-		esac
+		quorate_text=\$($read_file) || exit
+		quorate_text=\$(printf '%s\n' "\$quorate_text" | etcd_config_name=\$quorate_file etcd_config_edits=$(quorate_script_word "$edits") \\
+			LC_ALL=C awk $(quorate_script_word "$etcd_parser$etcd_editor")) || exit
 		exec '$real_etcd' "\$@" --config-file=/dev/fd/9 9<<quorate_end
 		\$quorate_text
 		quorate_end
@@ -123,8 +130,8 @@ etcd_join() (
 	case " $* " in *" ETCD_INITIAL_CLUSTER="*,*" ETCD_INITIAL_CLUSTER_STATE="*) etcd_tell_cluster "$unit" "$@" ;; esac
 )
 
-# UNIT FILE KEY=VALUE…: writes into FILE those settings for which the unit has no flag. It writes nothing if etcd has a config file,
-# because etcd then ignores variables. It fails if a flag names another data directory.
+# UNIT FILE KEY=VALUE…: writes into FILE those settings for which the unit has no flag. It writes nothing if etcd has a config file
+# (config_file/join.ts). It fails if a flag names another data directory.
 # Reads: etcd_flags (from etcd_unit_flags); nl (from etcd_read_unit); value (from etcd_pick).
 etcd_write_lasting() (
 	unit=$1 file=$2

@@ -1,6 +1,6 @@
 /**
  * Passes the cluster to join to etcd's first start, whatever its unit says. These settings matter for that one start, and
- * a unit can have them in any form: flags, `Environment=` lines, a config file, or a shell. So none of these is edited.
+ * a unit can have them in any form: flags, `Environment=` lines, a config file, or a shell. So they are written into none of these.
  *
  * - The settings go into a file of Quorate (own_files.ts), or into the environment file of a node that has none. If the unit would
  *   override them, a drop-in in `/run` mounts a wrapper over etcd's binary. The wrapper adds the settings, and executes etcd.

@@ -21,6 +21,9 @@ import { detailsOf } from "../details.ts";
 import { type EtcdOptions, hostIn, isIp, memberName, peerUrl, withScheme } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
 import { isVersioned, namedForVersion, otherName } from "../versions/settings.ts";
+import { orderedOf } from "./config_file/drift.ts";
+import { editableConfigFile } from "./config_file/edit.ts";
+import { sharedByConfigFiles } from "./config_file/from_peers.ts";
 import { ADVERTISE_CLIENT, LISTEN_CLIENT, LISTEN_PEER, ownSettings, sealed } from "./desired_settings.ts";
 import { inFile, keepingAddresses, sameSetting } from "./drift.ts";
 import { inEffect } from "./effective.ts";
@@ -33,7 +36,15 @@ import {
   urlsIn,
   urlsLikePeers,
 } from "./listen_like_peers.ts";
-import { configFileOf, type EtcdSettings, overriding, STALE, UNHEARD, UNREAD } from "./sources.ts";
+import {
+  CONFIG_MISSING,
+  configFileOf,
+  type EtcdSettings,
+  overriding,
+  STALE,
+  UNHEARD,
+  UNREAD,
+} from "./sources.ts";
 
 /** The facts about the service that a step or a check uses to derive settings. */
 export interface SettingsContext {
@@ -161,33 +172,96 @@ export function settingsToJoin(
     if (!options.configureMembers || isFixed || sameSetting(key, value, convention)) return [key, value];
     return [key, keepingAddresses(key, value, convention)];
   });
-  // Without `configureMembers`, the config is only for nodes that have no settings of a member.
-  const isKept = returns || detailsOf(facts).generated !== undefined;
-  const rest = isKept && isOwn && !options.configureMembers ? {} : wanted;
+  // A node without its config file gets the peers' settings even if it is new.
+  const lacksFile = !isOwn && (returns || configFileOf(nodeSettings) !== undefined);
   return {
-    ...returns && !isOwn ? lostWithFile(joiner, nodeSettings, wanted) : {},
-    ...rest,
+    ...lacksFile ? lostWithFile(joiner, nodeSettings, wanted, program) : {},
+    ...managedOnJoin(node, cluster, wanted),
     ...Object.fromEntries(urls),
   };
 }
 
+/** Without `configureMembers`, the config is only for nodes that have no settings of a member. */
+function keepsItsSettings(node: HostNode, cluster: SettingsContext): boolean {
+  const facts = cluster.seen.nodes[node.name];
+  const returns = (entryOf(node, cluster)?.name ?? "") !== "";
+  return !cluster.options.configureMembers && (returns || detailsOf(facts).generated !== undefined) &&
+    hasOwnSettings(node, facts?.settings ?? {}, cluster);
+}
+
+/** Those of the config's settings that a join writes. */
+function managedOnJoin(node: HostNode, cluster: SettingsContext, wanted: Settings): Settings {
+  if (keepsItsSettings(node, cluster)) return {};
+  const { seen } = cluster;
+  const { settings = {}, latch, aside = [] } = seen.nodes[node.name] ?? {};
+  const hasVoted = typeof latch === "object" || aside.some(({ clusterId }) => clusterId === seen.clusterId);
+  // A repair must not revert an operator's edit of the config file that a running member would keep.
+  const keepsEdits = hasVoted && configFileOf(settings) !== undefined &&
+    hasOwnSettings(node, settings, cluster);
+  return keepsEdits ? orderedOf(wanted, node, seen) : wanted;
+}
+
+/** The node's config file, if a join may edit or create it. */
+export function writableConfigFile(node: HostNode, cluster: SettingsContext): string | undefined {
+  const facts = cluster.seen.nodes[node.name];
+  if (detailsOf(facts).generated?.isMarked || keepsItsSettings(node, cluster)) return undefined;
+  return editableConfigFile(facts?.settings, cluster.options);
+}
+
+/** The node's config file, if it has one that a join leaves unchanged. */
+export const unwritableConfigFile = (node: HostNode, cluster: SettingsContext): string | undefined =>
+  writableConfigFile(node, cluster) === undefined
+    ? configFileOf(cluster.seen.nodes[node.name]?.settings ?? {})
+    : undefined;
+
 /**
- * The settings that all peers share, and that the config does not have. Version-specific settings and TLS
- * settings are not copied.
+ * The settings that all peers share, and that the config does not have. TLS settings are not copied, and version-specific
+ * settings only into a config file, where etcd ignores a key that it does not know.
  */
-function lostWithFile(joiner: JoiningNode, nodeSettings: EtcdSettings, wanted: Settings): Settings {
+function lostWithFile(
+  joiner: JoiningNode,
+  nodeSettings: EtcdSettings,
+  wanted: Settings,
+  program: string | undefined,
+): Settings {
+  const hasConfigFile = configFileOf(nodeSettings) !== undefined;
+  const isSet = (key: string): boolean =>
+    key in wanted || (hasConfigFile ? inEffect(nodeSettings, key) : nodeSettings[key]) !== undefined;
   const mayCopy = (key: string): boolean =>
-    new RegExp(etcdOptions.env.keys).test(key) && !isVersioned(key) &&
-    !hasTrait(key, "notCopied") &&
-    !((otherName(key) ?? key) in wanted) && nodeSettings[key] === undefined;
+    new RegExp(etcdOptions.env.keys).test(key) && (hasConfigFile || !isVersioned(key)) &&
+    !hasTrait(key, "notCopied") && !isSet(key) && !isSet(otherName(key) ?? key);
+  const ofFiles = Object.entries(namedForVersion(sharedByConfigFiles(joiner.peers), parseVersion(program)))
+    .filter(([key]) => mayCopy(key) && !hasTrait(key, "listener"));
   const listeners = settingsWith("listener").filter((key) =>
     mayCopy(key) && joiner.peers.every(({ settings }) => inEffect(settings, key) !== undefined)
   ).map((key) => [key, urlsLikePeers(joiner, key) ?? ""]).filter(([, value]) => value !== "");
-  return { ...sharedSettings(joiner.peers, mayCopy), ...Object.fromEntries(listeners) };
+  // A peer with a config file ignores its variables.
+  const usesVariables = joiner.peers.every(({ settings }) => configFileOf(settings) === undefined);
+  return {
+    ...usesVariables && sharedSettings(joiner.peers, mayCopy),
+    ...Object.fromEntries([...ofFiles, ...listeners]),
+  };
+}
+
+/** All that a node without settings needs in order to run as a member. They do not let it start on an empty disk. */
+export function completeSettings(
+  node: HostNode,
+  cluster: SettingsContext,
+  program: string | undefined,
+): Settings {
+  const { options } = cluster;
+  return {
+    ETCD_NAME: nameToJoin(node, cluster),
+    ETCD_DATA_DIR: options.dataDir,
+    ...options.walDir !== undefined && { ETCD_WAL_DIR: options.walDir },
+    [ADVERTISE_PEER]: peerUrlsToJoin(node, cluster).join(","),
+    ...settingsToJoin(node, cluster, program),
+    ...sealed(options, node),
+  };
 }
 
 /**
- * Returns all settings for a member that has its data but has lost its listen addresses, and nothing for any
+ * Returns all settings for a member that has its data but has lost its listen addresses or its config file, and nothing for any
  * other member. Without `configureMembers`, the peers must show that these settings belong in the environment
  * file.
  */
@@ -195,6 +269,11 @@ export function lostSettings(node: HostNode, cluster: SettingsContext): Settings
   const { seen, nodes, options } = cluster;
   const facts = seen.nodes[node.name];
   const nodeSettings = facts?.settings ?? {};
+  if (nodeSettings[CONFIG_MISSING] !== undefined) {
+    const isRestorable = entryOf(node, cluster) !== undefined &&
+      writableConfigFile(node, cluster) !== undefined;
+    return isRestorable ? completeSettings(node, cluster, facts?.installed) : {};
+  }
   if (
     nodeSettings[UNHEARD] === undefined || nodeSettings[UNREAD] !== undefined ||
     entryOf(node, cluster) === undefined
@@ -205,14 +284,7 @@ export function lostSettings(node: HostNode, cluster: SettingsContext): Settings
   const isInFile = options.configureMembers ||
     (peers.length > 0 && peers.every(({ settings }) => inFile(settings)));
   if (!isInFile || isLocalOnly([peerUrl(node, options)])) return {};
-  const all = {
-    ETCD_NAME: nameToJoin(node, cluster),
-    ETCD_DATA_DIR: options.dataDir,
-    ...options.walDir !== undefined && { ETCD_WAL_DIR: options.walDir },
-    [ADVERTISE_PEER]: peerUrlsToJoin(node, cluster).join(","),
-    ...settingsToJoin(node, cluster, facts?.installed),
-    ...sealed(options, node),
-  };
+  const all = completeSettings(node, cluster, facts?.installed);
   return Object.fromEntries(
     Object.entries(all).filter(([key]) => overriding(nodeSettings, key) === undefined),
   );

@@ -21,6 +21,8 @@ import {
   text,
 } from "quorate";
 import type { Context } from "../context.ts";
+import { editCommand } from "./config_file/edit.ts";
+import { joinEdits } from "./config_file/join.ts";
 import { sealed } from "./desired_settings.ts";
 import { isDefault, sameSetting } from "./drift.ts";
 import { inEffect } from "./effective.ts";
@@ -31,6 +33,7 @@ import {
   peerUrlsToJoin,
   type SettingsContext,
   settingsToJoin,
+  writableConfigFile,
 } from "./member_settings.ts";
 import { otherName } from "../versions/settings.ts";
 
@@ -74,6 +77,20 @@ function keepsItsName(node: HostNode, { seen, desired }: Context): boolean {
 
 /** Writes the settings with which a node joins `cluster`. `program` is the version that will start. */
 export function joinCommand(
+  node: HostNode,
+  context: Context,
+  cluster: Extract<Arg, { readonly late: string }>,
+  program: string | undefined,
+): Command {
+  const firstStart = firstStartCommand(node, context, cluster, program);
+  const file = writableConfigFile(node, context);
+  const edits = joinEdits(node, context, program);
+  if (file === undefined || Object.keys(edits).length === 0) return firstStart;
+  return sh`${editCommand(file, edits)} && ${firstStart}`;
+}
+
+/** Writes the variables of a join, and gives the first start its list of members. */
+function firstStartCommand(
   node: HostNode,
   context: Context,
   cluster: Extract<Arg, { readonly late: string }>,

@@ -1,4 +1,4 @@
-# Reads etcd's settings from flags, variables and config files, and writes its environment file; see sources.ts.
+# Reads etcd's settings from flags and variables, and writes its environment file; see sources.ts.
 
 # [FILE…]: reads words that end with NUL. Prints etcd's variables unchanged, and each flag twice: as `--data-dir=/x` and as
 # `ETCD_DATA_DIR=/x`. Every node check runs this, so it is one process: the words become lines of sed's pattern space, and D moves
@@ -117,39 +117,6 @@ etcd_check_later() {
 # Reads: assigned (from etcd_read_unit).
 etcd_unit_variables() {
 	printf %s "$assigned" | sed -nE '/^ETCD_DATA_DIR=/d;/^ETCD_[A-Z0-9_]*=./p'
-}
-
-# FILE: prints the settings of etcd's config file (YAML or JSON) as the variables with the same meaning. Sections are flattened,
-# but the headings of those for TLS are printed too (config_file.ts).
-# A value has to be on the line of its key. Passwords stay on the node.
-# sed first splits a line that has several pairs. For each (`pair`), it turns `key: value` into `key=value`, and strips quotes,
-# brackets and comments. It then converts the key (`name`), and continues with what the hold space has left of the line (`rest`).
-etcd_config_told() {
-	sed -nE 's/\r$//
-/^[[:space:]]*#/d
-s/[{,][[:space:]]*("[a-z][a-z0-9-]*"[[:space:]]*:|[a-z][a-z0-9-]*:[[:space:]])/\n\1/g
-s/(-security\S?\s*:)[^\n]*/\1 y/g
-:pair
-h
-s/\n.*//
-s/^[[:space:]]*["\x27]?([a-z][a-z0-9-]*)["\x27]?[[:space:]]*:[[:space:]]*/\1=/;t found
-:found
-/^[a-z][a-z0-9-]*=/!b rest
-/^[^=]*password/b rest
-s/^([^=]*=)\[?[[:space:]]*("([^"]*)"|\x27([^\x27]*)\x27).*/\1\3\4/;t name
-s/(=|[[:space:]])#.*/\1/
-s/[],}[:space:]]*$//
-s/=\[[[:space:]]*/=/
-/^[^=]*=([>|{~].*|null)$/b rest
-:name
-s/^([^=]*)-/\1_/;t name
-s/^[^=]*/ETCD_\U&/
-/^[^=]*=./p
-:rest
-x
-/\n/!d
-s/^[^\n]*\n//
-b pair' -- "$1"
 }
 
 # UNIT: prints the flag or the variable with which the next start removes all other members (force_new_cluster.ts). The unit counts, because

@@ -2,9 +2,9 @@
  * The sources of etcd's settings on a node. One setting can come as a flag, as an `ETCD_…` variable or from a config file:
  * - Flags are in the unit's command, in a variable that it names (`$DAEMON_ARGS`), or in a script that it starts.
  * - Variables come from environment files, else from the unit's `Environment=` lines.
- * - With a config file etcd ignores all flags and variables.
+ * - With a config file etcd ignores all flags and variables (config_file/).
  *
- * Quorate writes variables. etcd 3.4 and later exit at once where a setting comes as a flag **and** as a variable, even with
+ * Without a config file, Quorate writes variables. etcd 3.4 and later exit at once where a setting comes as a flag **and** as a variable, even with
  * equal values or an empty one (`verifyEnv` in pkg/flags/flag.go; tried on 3.4.23). So a variable is never written beside its
  * flag: plans leave it out by what the last check found, and `etcd_set_keys` (sources.sh) refuses by what is on the node.
  *
@@ -87,6 +87,12 @@ export const overriding = (settings: EtcdSettings, key: string): string | undefi
 
 /** Prefix of a setting of etcd's config file, named as its variable (effective.ts). */
 export const IN_CONFIG = "config:";
+
+/** The absolute path of the config file, if the check has read that file. */
+export const CONFIG_READ = "configRead";
+
+/** The absolute path of the config file, if that file does not exist. */
+export const CONFIG_MISSING = "configMissing";
 
 /** Whether a boolean setting is true, as Go's `strconv.ParseBool` reads it. */
 export const isOn = (value: string | undefined): boolean => /^(1|t|T|true|True|TRUE)$/.test(value ?? "");

@@ -6,6 +6,7 @@
 import {
   type Change,
   type Changes,
+  type Command,
   configures,
   given,
   type HostNode,
@@ -28,6 +29,9 @@ import { FORMER, removeLeftovers } from "../upgrade/leftovers.ts";
 import { rollBackFrom } from "../upgrade/rollback.ts";
 import { otherName } from "../versions/settings.ts";
 import { updateOwnAddress } from "./address_change.ts";
+import { editableConfigFile, editCommand } from "./config_file/edit.ts";
+import { joinEdits } from "./config_file/join.ts";
+import { configValues } from "./config_file/read.ts";
 import { lostSettings, type SettingsContext, settingsToJoin } from "./member_settings.ts";
 import { settingWords } from "./first_start.ts";
 import { unshadow } from "./flag_beside_variable.ts";
@@ -82,9 +86,14 @@ function undoSettings(
   const formerValue = (key: string): string =>
     present[key] ?? present[otherName(key) ?? ""] ?? present[IN_UNIT + key] ?? "";
   const former = settingWords(Object.fromEntries(keys.map((key) => [key, formerValue(key)])));
+  const file = editableConfigFile(present, options);
+  const bothNames = keys.flatMap((key) => [key, otherName(key) ?? key]);
+  const inFile = configValues(present);
   return {
     undo: {
-      command: sh`etcd_set_keys ${options.unit} ${options.envFile} ${former}`,
+      command: file === undefined
+        ? sh`etcd_set_keys ${options.unit} ${options.envFile} ${former}`
+        : editCommand(file, Object.fromEntries(bothNames.map((key) => [key, inFile[key] ?? ""]))),
       if: not(running(node)),
       effect: configures(node, "unchanged"),
     },
@@ -103,20 +112,22 @@ export function setForNextStart({ node, settings: drift }: Changes["repairConfig
   ];
 }
 
-function writeSettings(
-  host: HostNode,
-  { options }: Context,
-  settings: Readonly<Record<string, string>>,
-  when = "",
-) {
+function writeCommand(host: HostNode, { options, seen }: Context, settings: Settings): Command {
+  const file = editableConfigFile(seen.nodes[host.name]?.settings, options);
+  if (file !== undefined) {
+    return sh`etcd_record_start ${options.unit} ${options.dataDir} ${file} && ${editCommand(file, settings)}`;
+  }
   // An interrupted upgrade may have renamed a variable, and 3.6 does not start with both names.
   const names = Object.keys(settings).flatMap((key) => {
     const other = otherName(key);
     return other === undefined ? [] : [text`${other}=${key}`];
   });
   const rename = names.length === 0 ? sh`` : sh`etcd_rename ${options.envFile} ${names} && `;
-  const command = sh`${rename}etcd_set_keys ${options.unit} ${options.envFile} ${settingWords(settings)}`;
-  return step(`configure:${host.name}`, run(command), {
+  return sh`${rename}etcd_set_keys ${options.unit} ${options.envFile} ${settingWords(settings)}`;
+}
+
+function writeSettings(host: HostNode, context: Context, settings: Settings, when = "") {
+  return step(`configure:${host.name}`, run(writeCommand(host, context, settings)), {
     title: `set ${Object.keys(settings).join(", ") || "nothing"} on ${host.name}${when}`,
     on: node(host),
     effect: configures(host, "unchanged"),
@@ -131,7 +142,11 @@ export function etcdWrites(change: Change, node: HostNode, cluster: SettingsCont
     const { [FORMER]: _, ...settings } = change.settings;
     return settings;
   }
-  if (configFileOf(present) !== undefined) return {};
+  if (configFileOf(present) !== undefined) {
+    return change.case === "repairCrashed"
+      ? lostSettings(node, cluster)
+      : joinEdits(node, cluster, installed);
+  }
   const desired = change.case === "repairCrashed"
     ? lostSettings(node, cluster)
     : toWrite(node, cluster, settingsToJoin(node, cluster, installed));
@@ -148,14 +163,18 @@ export function repairSettings({ node: host }: Changes["repairCrashed"], context
   const { seen, options } = context;
   const facts = seen.nodes[host.name];
   // A host that was reinstalled may have kept the data and lost the settings.
-  const lost = settingWords(lostSettings(host, context));
+  const lost = lostSettings(host, context);
+  const file = editableConfigFile(facts?.settings, options);
+  const restore = file === undefined
+    ? sh`etcd_set_keys ${options.unit} ${options.envFile} ${settingWords(lost)}`
+    : editCommand(file, lost);
   return [
     // An earlier version of Quorate may have written a variable beside a flag.
     ...unshadow(host, facts?.settings, options),
     ...clearForceNewCluster(host, seen, options),
-    ...given(lost.length > 0, () => [
+    ...given(Object.keys(lost).length > 0, () => [
       ...writeUnit(host, context),
-      step(`configure:${host.name}`, run(sh`etcd_set_keys ${options.unit} ${options.envFile} ${lost}`), {
+      step(`configure:${host.name}`, run(restore), {
         title: `restore the lost settings of ${host.name}`,
         on: node(host),
         effect: configures(host, "formed"),

@@ -3,8 +3,8 @@
  * change begins: `replace` and `repairWiped` remove a member first, and would leave the cluster smaller.
  *
  * A member that joins an existing cluster can be configured in any form (join_wrapper.ts), and the preflight checks that
- * it starts. Members of a new cluster need the state `new` first and `existing` from then on, which no flag and no config
- * file can express.
+ * it starts. Members of a new cluster need the state `new` first and `existing` from then on, which Quorate writes only as
+ * variables.
  *
  * @module
  */

@@ -110,6 +110,7 @@ export class Host implements AsyncDisposable {
       .replaceAll(/(?<![\w/])(\/usr)?\/lib\/systemd\/system/g, this.path("vendor-units"))
       .replaceAll("/run/systemd/system", this.path("run"))
       .replaceAll("/run/quorate-replay", this.path("quorate-replay"))
+      .replaceAll("/run/quorate-etcd", this.path("quorate-etcd"))
       // The owner of the fake host is its root.
       .replaceAll("-O /proc/1 ] || tell", `-O ${this.root} ] || tell`)
       .replaceAll("/sys/fs/ext4", this.path("ext4"))

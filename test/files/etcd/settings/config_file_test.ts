@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { settingsIn } from "../../../../plugins/etcd/settings/config_file.ts";
+import { settingsIn } from "../../../../plugins/etcd/settings/config_file/read.ts";
 import { readYaml } from "../../../../src/features/adopt/yaml.ts";
 
 const readConfigFile = (text: string) => settingsIn(readYaml(text));

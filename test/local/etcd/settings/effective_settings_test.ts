@@ -8,7 +8,7 @@ import { ignoredBy, rejectedBy } from "../../../../plugins/etcd/versions/setting
 import type { Change } from "../../../../src/model/change.ts";
 import { n1 } from "../../../unit/node/host.ts";
 import { assignmentsIn } from "../../../../plugins/etcd/check/read_settings.ts";
-import { bySection } from "../../../../plugins/etcd/settings/config_file.ts";
+import { printedSettings } from "../../../../plugins/etcd/settings/config_file/read.ts";
 import { EtcdHost, recorded } from "../host.ts";
 import { options } from "../../../unit/etcd/options.ts";
 import { member, seeing } from "../../../unit/etcd/sample_member.ts";
@@ -63,7 +63,9 @@ Deno.test("the files for peers and for clients in a config file are distinguishe
     const { code, out, err } = await host.sh(
       `${etcdShell}\netcd_config_told ${host.write("etc/e.yaml", text)}\n`,
     );
-    const files = bySection(assignmentsIn({ code, out, err })).filter(([key]) => key.endsWith("_FILE"));
+    const files = Object.entries(printedSettings(assignmentsIn({ code, out, err }))).filter(([key]) =>
+      key.endsWith("_FILE")
+    );
     assert.deepEqual(Object.fromEntries(files), {
       ETCD_PEER_CERT_FILE: "/p",
       ETCD_PEER_CLIENT_CERT_FILE: "/c",

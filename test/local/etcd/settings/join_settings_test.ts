@@ -1,5 +1,6 @@
 /** Tests which settings etcd receives at the start with which it joins, for each form of unit. */
 import assert from "node:assert/strict";
+import { parse } from "yaml";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
 import { Host } from "../../../unit/node/host.ts";
@@ -116,22 +117,20 @@ Deno.test("a join overrides the unit's own variables for one start", async () =>
 
 Deno.test("a join overrides keys of etcd's config file without changing that file", async () => {
   const yaml = "name: n1\ninitial-cluster-state: new\nlog-outputs: [stderr]";
-  for (
-    const [config, end] of [
-      [yaml, `\nname: "n1"\ninitial-advertise-peer-urls: "http://a:2380"\n`],
-      [
-        '{\n  "name": "n1"\n}\n',
-        `  "name": "n1"\n, "name": "n1", "initial-advertise-peer-urls": "http://a:2380", `,
-      ],
-    ] as const
-  ) {
+  const json = JSON.stringify(parse(yaml), null, 2);
+  for (const config of [yaml, `${yaml}\n...\n`, json, `\ufeff# {a comment}\r\n${json} # }\r\n`]) {
     for (const words of [["--config-file", "FILE"], ["-config-file=FILE"]]) {
       const { written, heard } = await joins({ command: `ETCD ${words.join(" ")}`, config }, ...words);
       assert.equal(written, "");
       const [, read] = /--config-file=\/dev\/fd\/9\nETCD_QUOTA_BACKEND_BYTES=1\n([^]*)$/.exec(heard ?? "") ??
         [];
-      assert.ok(read?.includes(end), heard);
-      if (config !== yaml) assert.equal(JSON.parse(read ?? "")["initial-cluster-state"], "existing");
+      assert.deepEqual(parse(read ?? ""), {
+        "name": "n1",
+        "initial-cluster-state": "existing",
+        "log-outputs": ["stderr"],
+        "initial-advertise-peer-urls": "http://a:2380",
+        "initial-cluster": "n1=http://a:2380,n2=http://b:2380",
+      }, config);
     }
   }
 });

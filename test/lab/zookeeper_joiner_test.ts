@@ -8,6 +8,7 @@ import { furtherTest, releaseTest } from "./scope.ts";
 
 const FOLDER = "/etc/zookeeper/own";
 const DATA = "/var/lib/zookeeper/data";
+const AUTH = "/etc/zookeeper/login";
 const TTL = "-Dzookeeper.extendedTypesEnabled=true";
 const LARGE_ZNODES = "-Djute.maxbuffer=4194304";
 const DYNAMIC = ["reconfigEnabled=true", "standaloneEnabled=false", "skipACL=yes", "syncEnabled=false"];
@@ -59,7 +60,10 @@ async function adopt(site: TheirZooKeeper, hosts: readonly string[], keys: reado
   await Promise.all(hosts.map((host) => build(site, host, [...keys, ...servers], flags)));
   await serve(site, hosts);
   await site.shell("n1", 'create /kept "from the start"');
-  await site.exits(0, `init --from ${site.address("n1")}`);
+  // With skipACL, any login may change the members.
+  const all = site.lab.hosts.map(({ name }) => name);
+  await site.lab.each(all, `umask 077 && echo 'digest quorate:any' >${AUTH}`);
+  await site.exits(0, `init --from ${site.address("n1")} --option auth=${AUTH}`);
   await site.edit(...hosts);
   await site.apply();
 }

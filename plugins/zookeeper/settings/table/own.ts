@@ -42,7 +42,7 @@ export const OWN_ROWS: readonly Row[] = [
   },
   {
     names: [
-      ...forTls("keyStore.password trustStore.password"),
+      ...forTls("keyStore.password trustStore.password client.keyStore.password server.trustStore.password"),
       "DigestAuthenticationProvider.superDigest",
       "SASLAuthenticationProvider.superPassword",
     ],
@@ -53,7 +53,9 @@ export const OWN_ROWS: readonly Row[] = [
   {
     names: [
       ...forTls(`keyStore.location keyStore.passwordPath keyStore.type
-        trustStore.location trustStore.passwordPath trustStore.type`),
+        trustStore.location trustStore.passwordPath trustStore.type
+        client.keyStore.location client.keyStore.passwordPath client.keyStore.type
+        server.trustStore.location server.trustStore.passwordPath server.trustStore.type`),
       ...names("-Djava.security.auth.login.config sasl.serverconfig kinit"),
     ],
     kind: "own",
@@ -93,5 +95,10 @@ export const OWN_ROWS: readonly Row[] = [
     names: ["snapshot.trust.empty"],
     kind: "own",
     why: "it is for one start with the data of ZooKeeper 3.4",
+  },
+  {
+    names: ["testingonly.initialZxid", "test.allowDiscontinuousProposals"],
+    kind: "own",
+    why: "it is only for ZooKeeper's own tests",
   },
 ];

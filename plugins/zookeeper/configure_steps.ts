@@ -29,7 +29,7 @@ import { allowsConf, withConf, WORDS } from "./manual_advice.ts";
 import { boundSettings, isStatic, type ZooKeeperOptions } from "./options.ts";
 import { digestOf, placeSettings, settingWords, unitFile } from "./settings/first_start.ts";
 import { ownSettings } from "./settings/drift.ts";
-import { type Cluster, defaultsToJoin, optionsToJoin } from "./settings/joiner.ts";
+import { defaultsToJoin, type JoinContext, optionsToJoin } from "./settings/joiner.ts";
 import { returnsWithItsFile } from "./settings/like_peers.ts";
 import { toWrite, withoutVote } from "./settings/own_file.ts";
 import { usesTls } from "./settings/quorum_tls.ts";
@@ -129,12 +129,12 @@ function wildcardWords(node: HostNode, { seen, options }: Context): Command {
  */
 export function keysToJoin(
   node: HostNode,
-  cluster: Cluster,
+  context: JoinContext,
 ): { readonly own: Settings; readonly defaults: Settings } {
-  const { seen, options } = cluster;
+  const { seen, options } = context;
   const hasFile = returnsWithItsFile(node, seen);
   const present = seen.nodes[node.name]?.settings ?? {};
-  const joinOptions = optionsToJoin(node, cluster);
+  const joinOptions = optionsToJoin(node, context);
   const required = {
     ...placeSettings(joinOptions),
     ...ownSettings(joinOptions),
@@ -147,7 +147,7 @@ export function keysToJoin(
   const conf = lacksConf ? { [WORDS]: withConf([options.settings[WORDS] ?? words]) } : {};
   return {
     own: { ...toWrite(node, seen, joinOptions, required), ...conf },
-    defaults: defaultsToJoin(node, { ...cluster, options: joinOptions }),
+    defaults: defaultsToJoin(node, { ...context, options: joinOptions }),
   };
 }
 

@@ -49,6 +49,7 @@ zk_preflight_data() {
 }
 
 # Starts that unit, checks it, and stops it. The node refuses only if Java or ZooKeeper itself has exited with an error.
+# Reads: zk_added (from plugins/zookeeper/preflight/preflight.ts).
 zk_preflight_start() {
 	quorate_trial_start
 	zk_pid=$(sv_value "$trial_unit" MainPID) zk_tries=0
@@ -60,8 +61,10 @@ zk_preflight_start() {
 		sleep 0.25
 	done
 	if quorate_trial_tells 1 'exiting abnormally|^Error: (Could not|LinkageError)|^Error occurred during initialization of VM' && zk_by_itself; then
+		zk_fix="correct that on $node"
+		[ -z "${zk_added-}" ] || zk_fix="Quorate has added $zk_added from the config or from the other servers: correct those settings there, or else the cause on $node"
 		quorate_refuse "ZooKeeper does not start on $node when $unit starts it: $(zk_error)" \
-			"correct that on $node; no member was touched, and the next run tries again"
+			"$zk_fix; no member was touched, and the next run tries again"
 	else
 		zk_preflight_skipped "$trial_why"
 	fi

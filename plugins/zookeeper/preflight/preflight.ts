@@ -25,6 +25,7 @@ import { serverSpec, type ZooKeeperOptions } from "../options.ts";
 import { keysToJoin, stageStep, writeUnit } from "../configure_steps.ts";
 import { type Context, layout } from "../context.ts";
 import { settingWords } from "../settings/first_start.ts";
+import { optionsToJoin } from "../settings/joiner.ts";
 
 /** Captures the host and the election port of `10.0.0.11:2888:3888` or `[fd00::11]:2888:3888`. */
 const PEER_ADDRESS = /^\[?(.*?)\]?:\d+(:\d+)$/;
@@ -66,8 +67,12 @@ function testStart(host: HostNode, peers: string, context: Context) {
   const defaults = Object.entries(keys.defaults).map((pair) => pair.join("=")).join(" ");
   // Alone in its list, the server would otherwise run standalone.
   const settings = settingWords({ ...keys.own, standaloneEnabled: "false" });
+  const present = context.seen.nodes[host.name]?.settings ?? {};
+  const added = Object.entries(optionsToJoin(host, context).settings)
+    .filter(([key, value]) => present[key] !== value).map(([key]) => key).join(", ");
+  const addedWord = added === "" ? sh`` : sh`zk_added=${added} && `;
   const command =
-    sh`zk_try ${host.name} ${service} ${unit} ${dataDir} ${config} ${quorumPort} ${list} ${peers} ${defaults} ${settings}`;
+    sh`${addedWord}zk_try ${host.name} ${service} ${unit} ${dataDir} ${config} ${quorumPort} ${list} ${peers} ${defaults} ${settings}`;
   return step(`try:${host.name}`, run(command), {
     title: `check that ZooKeeper can start on ${host.name}`,
     on: node(host),

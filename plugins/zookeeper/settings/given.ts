@@ -13,7 +13,6 @@ import {
   askSettings,
   type DetailsOf,
   type GivenSettings,
-  mayBeSecret,
   type NodeFacts,
   type NodeReading,
   outputOf,
@@ -71,18 +70,8 @@ export function runningSettings(asks: Asks, { unit, config }: ZooKeeperOptions):
   const flags = flagsIn(asks);
   const keys = readProperties(outputOf(asks.config) ?? "");
   if (!isRunning(asks) || flags === undefined || keys.dataDir === undefined) return undefined;
-  return { ...givenBy(unit, flags), ...givenBy(config, withoutSecrets(keys)) };
+  return { ...givenBy(unit, flags), ...givenBy(config, keys) };
 }
-
-/** The check does not mask a secret that the config has too. */
-const withoutSecrets = (keys: Settings): Settings =>
-  Object.fromEntries(
-    Object.entries(keys).map(([key, value]) => {
-      const isHidden = zookeeperSettings.hasTrait(key, "secret") ||
-        (zookeeperSettings.rowOf(key) === undefined && mayBeSecret(key, value));
-      return [key, isHidden ? "(secret)" : value];
-    }),
-  );
 
 /** Adds the settings of the running server, or else those of its unit. */
 export function withGivenSettings(reading: NodeReading, asks: Asks, options: ZooKeeperOptions): NodeReading {

@@ -24,7 +24,7 @@ import { observerSettings } from "./observer.ts";
 import { toJoin } from "./quorum_tls.ts";
 import { zookeeperSettings } from "./table.ts";
 
-export type Cluster = Pick<Context, "seen" | "nodes" | "options">;
+export type JoinContext = Pick<Context, "seen" | "nodes" | "options">;
 
 const EQUAL = zookeeperSettings.rows.flatMap((row) => row.kind === "equal" ? row.names : []);
 const isFlagOnly = (name: string): boolean => name.startsWith("-D");
@@ -36,14 +36,14 @@ const valuesOf = (given: GivenSettings): Settings =>
   Object.fromEntries(Object.entries(given).map(([name, { value }]) => [name, value]));
 
 /** Whether Quorate writes only the keys that the ensemble's safety needs into this node's zoo.cfg. */
-function keepsOwnSettings(node: HostNode, { seen, options }: Cluster): boolean {
+function keepsOwnSettings(node: HostNode, { seen, options }: JoinContext): boolean {
   const { generated, listed } = detailsOf(seen.nodes[node.name]);
   const isGenerated = generated !== undefined && listed !== undefined;
   return (returnsWithItsFile(node, seen) || isGenerated) && !options.configureMembers;
 }
 
 /** The keys that a first start gets if zoo.cfg lacks them. */
-export function defaultsToJoin(node: HostNode, { seen, nodes, options }: Cluster): Settings {
+export function defaultsToJoin(node: HostNode, { seen, nodes, options }: JoinContext): Settings {
   const hasFile = returnsWithItsFile(node, seen);
   const present = seen.nodes[node.name]?.settings ?? {};
   // A server that has run without one of these keys keeps ZooKeeper's built-in default.
@@ -54,9 +54,9 @@ export function defaultsToJoin(node: HostNode, { seen, nodes, options }: Cluster
 }
 
 /** The settings with which this node would join. */
-export function zookeeperJoiner(node: HostNode, cluster: Cluster): Joiner {
-  const { seen, options } = cluster;
-  const isKept = keepsOwnSettings(node, cluster);
+export function zookeeperJoiner(node: HostNode, context: JoinContext): Joiner {
+  const { seen, options } = context;
+  const isKept = keepsOwnSettings(node, context);
   const ofConfig = isKept ? { ...options, settings: {} } : toJoin(options, node.name, seen);
   const { listed, noConfig } = detailsOf(seen.nodes[node.name]);
   const peers = runningPeers(node, seen);
@@ -65,7 +65,7 @@ export function zookeeperJoiner(node: HostNode, cluster: Cluster): Joiner {
     EQUAL.includes(name) &&
     (isFlagOnly(name) ? hasUnit(node, seen) : peers.some((peer) => !PLAIN.test(peer[name] ?? "")));
   // A variable in a unit is no evidence for a refusal. The process is compared before its promotion.
-  const flags = Object.entries(flagsToStart(node, cluster)).map(([name, value]) => {
+  const flags = Object.entries(flagsToStart(node, context)).map(([name, value]) => {
     const isUndecided = value.includes("$") && (isKept || isFixed(name));
     return [name, isUndecided ? peers[0]?.[name] ?? "" : value];
   });
@@ -73,7 +73,7 @@ export function zookeeperJoiner(node: HostNode, cluster: Cluster): Joiner {
   const found = Object.entries({
     ...givenBy(options.config, filtered(lacking, (name) => !isFlagOnly(name))),
     ...givenBy(options.unit, { ...filtered(lacking, isFlagOnly), ...Object.fromEntries(flags) }),
-    ...givenBy(options.config, defaultsToJoin(node, { ...cluster, options: ofConfig })),
+    ...givenBy(options.config, defaultsToJoin(node, { ...context, options: ofConfig })),
     ...givenBy(options.config, seen.nodes[node.name]?.settings ?? {}),
   }).map(([name, given]) => [name, isFixed(name) ? { ...given, isFixed: true } : given]);
   const joiner: Joiner = {
@@ -97,7 +97,7 @@ const hasUnit = ({ name }: HostNode, seen: Observation): boolean =>
   seen.nodes[name]?.unit.load !== "not-found";
 
 /** The settings that the next start gets from Java. */
-function flagsToStart(node: HostNode, { seen, options }: Cluster): Settings {
+function flagsToStart(node: HostNode, { seen, options }: JoinContext): Settings {
   if (!hasUnit(node, seen)) return flagSettings(options.jvm.split(" "));
   const facts = seen.nodes[node.name];
   const running = Object.entries(facts?.running ?? {}).filter(([, { source }]) => source === options.unit);
@@ -128,9 +128,9 @@ const ascending = (one: string, other: string): number =>
   Number(one) - Number(other) || one.localeCompare(other);
 
 /** The options with which this node joins: the config's, with the settings and the flags that make it like its peers. */
-export function optionsToJoin(node: HostNode, cluster: Cluster): ZooKeeperOptions {
-  const { seen, options } = cluster;
-  const joiner = zookeeperJoiner(node, cluster);
+export function optionsToJoin(node: HostNode, context: JoinContext): ZooKeeperOptions {
+  const { seen, options } = context;
+  const joiner = zookeeperJoiner(node, context);
   // A value that the node has already is written only if the config has it, too.
   const isNeeded = (name: string): boolean =>
     (name in options.settings && joiner.unwritable === undefined) ||

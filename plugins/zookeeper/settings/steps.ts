@@ -11,7 +11,6 @@ import {
   type HostNode,
   type Late,
   mayBeSecret,
-  memberOn,
   node,
   not,
   run,
@@ -24,11 +23,10 @@ import {
 import { configureRecorded, keysToJoin, stage, writeUnit } from "../configure_steps.ts";
 import type { Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
-import { isStatic, PLAIN } from "../options.ts";
-import { restart } from "../shared_steps.ts";
+import { PLAIN } from "../options.ts";
 import { NO_NEW_FOLDERS, ownSettings } from "./drift.ts";
 import { keysOf, settingWords } from "./first_start.ts";
-import { mayLackLog, OBSERVER_LOG } from "./observer.ts";
+import type { JoinContext } from "./joiner.ts";
 import { usesTls } from "./quorum_tls.ts";
 
 const STORES = ["ssl.quorum.keyStore.location", "ssl.quorum.trustStore.location"] as const;
@@ -103,7 +101,7 @@ export function setKeys(node: HostNode, context: Context, settings: Settings, li
 export function zookeeperWrites(
   change: Change,
   node: HostNode,
-  context: Pick<Context, "seen" | "nodes" | "options">,
+  context: JoinContext,
 ): Settings {
   const facts = context.seen.nodes[node.name];
   if (change.case === "repairConfig") return change.latchOnly ? {} : keysOf(change.settings);
@@ -115,24 +113,6 @@ export function zookeeperWrites(
     ...Object.fromEntries(Object.entries(defaults).filter(([key]) => facts?.settings?.[key] === undefined)),
     ...own,
   };
-}
-
-/**
- * Restarts a running observer that may not log its transactions, before it is promoted; see observer.ts. Its data on disk
- * is only outdated, so the leader sends it the rest.
- */
-export function restartWithLog(host: HostNode, context: Context) {
-  const facts = context.seen.nodes[host.name];
-  const isObserver = !isStatic(context.options) && memberOn(context.seen, host.name)?.role === "learner";
-  if (!isObserver || facts?.process !== "yes") return [];
-  if (!mayLackLog(facts) && !detailsOf(facts).restartDue) return [];
-  const write = step(`observer-log:${host.name}`, run(setKeys(host, context, OBSERVER_LOG)), {
-    title: `make the observer on ${host.name} log its transactions`,
-    on: node(host),
-    effect: configures(host, "unchanged"),
-    idempotent: true,
-  });
-  return [write, restart(host, context)];
 }
 
 export const writeSettings = (host: HostNode, context: Context, settings: Settings) =>

@@ -10,9 +10,9 @@ import { EQUAL_ROWS } from "./table/equal.ts";
 import { HANDLED_ROWS } from "./table/handled.ts";
 import { HARMLESS_ROWS } from "./table/harmless.ts";
 import { OWN_ROWS } from "./table/own.ts";
-import type { Trait } from "./table/row.ts";
+import type { ZooKeeperTrait } from "./table/row.ts";
 
-export const zookeeperSettings: SettingsTable<Trait> = settingsTable([
+export const zookeeperSettings: SettingsTable<ZooKeeperTrait> = settingsTable([
   ...HANDLED_ROWS,
   ...EQUAL_ROWS,
   ...OWN_ROWS,
@@ -20,7 +20,7 @@ export const zookeeperSettings: SettingsTable<Trait> = settingsTable([
 ]);
 
 /** The names and patterns of the rows with this trait. */
-export const namesWith = (trait: Trait): readonly string[] =>
+export const namesWith = (trait: ZooKeeperTrait): readonly string[] =>
   zookeeperSettings.rows.flatMap(({ names, traits }) => traits?.includes(trait) ? names : []);
 
 /** A regular expression for a name of the table. */

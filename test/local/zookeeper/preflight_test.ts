@@ -25,6 +25,8 @@ interface Node {
   readonly says?: string;
   readonly config?: string;
   readonly peer?: string;
+  /** The settings that Quorate has added to zoo.cfg. */
+  readonly added?: string;
   /** The unit's properties in `systemctl show`. */
   readonly shown?: Readonly<Record<string, string>>;
 }
@@ -41,9 +43,9 @@ async function tries(of: Node) {
   if (of.config !== undefined) host.write("etc/kv/zoo.cfg", of.config);
   const before = [host.list("state"), host.list("etc"), host.list("data")];
   const { code, out, err, bytes: stdout } = await host.sh(
-    `${nodeShell}\n${zookeeperShell}\nzk_try n1 kv kv.service ${host.path("data")} ${
-      host.path("etc/kv/zoo.cfg")
-    } 2888 'server.1=10.9.0.11:2888:3888:participant;0.0.0.0:2181' ${
+    `${nodeShell}\n${zookeeperShell}\nzk_added=${of.added ?? ""}\nzk_try n1 kv kv.service ${
+      host.path("data")
+    } ${host.path("etc/kv/zoo.cfg")} 2888 'server.1=10.9.0.11:2888:3888:participant;0.0.0.0:2181' ${
       of.peer ?? `127.0.0.1:${member.addr.port}`
     } 'tickTime=2000 initLimit=10' clientPort=2181\n`,
   );
@@ -57,6 +59,7 @@ async function tries(of: Node) {
   const read = (name: string) => host.list(".").includes(name) ? host.read(name) : undefined;
   return {
     no: no?.evidence.replaceAll(host.root, ""),
+    fix: no?.unblock,
     out: out.replaceAll(host.root, ""),
     tried: read("tried"),
     began: read("began"),
@@ -144,4 +147,10 @@ Deno.test("a test start exits on its own timeout, and only root can read its out
   const { began } = await tries({});
   assert.match(began ?? "", /^RuntimeMaxSec=60$/m);
   assert.match(began ?? "", /^log=600$/m);
+});
+
+Deno.test("zk_try names the settings that Quorate has added, if ZooKeeper exits", async () => {
+  const says = "Invalid config, exiting abnormally\n";
+  assert.match((await tries({ says })).fix ?? "", /^correct that on n1/);
+  assert.match((await tries({ says, added: "tickTime" })).fix ?? "", /^Quorate has added tickTime /);
 });

@@ -156,7 +156,9 @@ Deno.test("the test start of a static server has the settings of its real start"
     node: node("n4"),
     dead: true,
   } as const;
-  assert.match(commandsOf(change, seen, undefined, "try:n4"), /enforceQuota=true.* tickTime=6000/);
+  const command = commandsOf(change, seen, undefined, "try:n4");
+  assert.match(command, /enforceQuota=true.* tickTime=6000/);
+  assert.match(command, /^zk_added='enforceQuota, tickTime' /);
 });
 
 Deno.test("a wiped server with its own zoo.cfg gets no setting of its peers if the config leaves members alone", () => {
@@ -175,7 +177,7 @@ Deno.test("zoo.cfg overrides a flag, and a flag has no effect on a key that ZooK
   );
   const asks = {
     used: answer(""),
-    config: answer("dataDir=/data\nforceSync yes\njute.maxbuffer=1\nssl.keyStore.password=hunter2\n"),
+    config: answer("dataDir=/data\nforceSync yes\njute.maxbuffer=1\n"),
     properties: answer(flags.join("")),
   };
   assert.deepEqual(runningSettings(asks, dynamic), {
@@ -184,7 +186,6 @@ Deno.test("zoo.cfg overrides a flag, and a flag has no effect on a key that ZooK
       dataDir: "/data",
       forceSync: "yes",
       "jute.maxbuffer": "1",
-      "ssl.keyStore.password": "(secret)",
     }),
   });
   assert.equal(runningSettings({ ...asks, properties: { ...answer(""), code: 1 } }, dynamic), undefined);

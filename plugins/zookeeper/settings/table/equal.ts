@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { decoded, exactly, javaBoolean, type Row } from "./row.ts";
+import { decoded, exactly, javaBoolean, type ZooKeeperRow } from "./row.ts";
 
 const off = { kind: "equal", default: "false", type: javaBoolean } as const;
 const MAX_BUFFER = String(0xfffff);
 
-export const EQUAL_ROWS: readonly Row[] = [
+export const EQUAL_ROWS: readonly ZooKeeperRow[] = [
   // Data
   {
     names: ["extendedTypesEnabled"],

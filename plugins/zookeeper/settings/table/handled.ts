@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { exactly, javaBoolean, names, type Row } from "./row.ts";
+import { exactly, javaBoolean, names, type ZooKeeperRow } from "./row.ts";
 
 const JOINER = "test/unit/zookeeper/joiner_test.ts";
 const JOIN_SETTINGS = "test/unit/zookeeper/join_settings_test.ts";
@@ -11,7 +11,7 @@ const LIMITS = "test/unit/zookeeper/limiting_settings_test.ts";
 const FULL_SERVER = "test/local/zookeeper/unserved_probe_test.ts";
 const CONFIG_STEPS = "test/local/zookeeper/config_steps_test.ts";
 
-export const HANDLED_ROWS: readonly Row[] = [
+export const HANDLED_ROWS: readonly ZooKeeperRow[] = [
   // Members
   {
     names: ["server.*", "dynamicConfigFile"],

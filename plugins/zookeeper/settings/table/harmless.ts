@@ -4,9 +4,9 @@
  * @module
  */
 import { forTls } from "./own.ts";
-import { names, type Row } from "./row.ts";
+import { names, type ZooKeeperRow } from "./row.ts";
 
-export const HARMLESS_ROWS: readonly Row[] = [
+export const HARMLESS_ROWS: readonly ZooKeeperRow[] = [
   // Keys that ZooKeeper parses itself
   {
     names: ["connectToLearnerMasterLimit"],

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { names, type Row } from "./row.ts";
+import { names, type ZooKeeperRow } from "./row.ts";
 
 /** Each TLS setting exists for clients, and for the connections between servers. */
 export const forTls = (text: string): readonly string[] =>
   names(text).flatMap((name) => [`ssl.${name}`, `ssl.quorum.${name}`]);
 
-export const OWN_ROWS: readonly Row[] = [
+export const OWN_ROWS: readonly ZooKeeperRow[] = [
   {
     names: ["dataDir", "dataLogDir"],
     kind: "own",
@@ -47,7 +47,6 @@ export const OWN_ROWS: readonly Row[] = [
       "SASLAuthenticationProvider.superPassword",
     ],
     kind: "own",
-    traits: ["secret"],
     why: "it is a secret",
   },
   {

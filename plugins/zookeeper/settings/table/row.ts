@@ -5,7 +5,7 @@
  */
 import type { SettingRow } from "quorate";
 
-export type Trait =
+export type ZooKeeperTrait =
   /** `QuorumPeerConfig` parses this key itself, so a flag with its name has no effect. */
   | "onlyInFile"
   /** `options.settings` must not have it, because it follows from other options, or from the state of the ensemble. */
@@ -21,13 +21,12 @@ export type Trait =
   /** A joiner gets it if all peers have the same value in zoo.cfg. */
   | "listener"
   /** A joiner gets its own address if all peers have one. */
-  | "address"
-  | "secret";
+  | "address";
 
 export const UNITS = ["milliseconds", "ticks", "connections", "threads", "snapshots", "hours"] as const;
-export type Unit = typeof UNITS[number];
+type Unit = typeof UNITS[number];
 
-export type Row = SettingRow<Trait>;
+export type ZooKeeperRow = SettingRow<ZooKeeperTrait>;
 
 /** Splits a list of names at its blanks. */
 export const names = (text: string): readonly string[] => text.trim().split(/\s+/);

@@ -60,6 +60,8 @@ interface Own {
   readonly overridesAdvertised: true;
   /** The values with which the command line overrides the keys that decide who votes. */
   readonly votingOverrides: Readonly<Record<string, string>>;
+  /** The running controller reports that it has auto-join. */
+  readonly runsWithAutoJoin: true;
   readonly sample: UnusedSample;
   /** The value of authorizer.class.name in the properties file. */
   readonly authorizer: string;

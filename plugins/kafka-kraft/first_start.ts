@@ -8,8 +8,8 @@
  */
 import * as q from "quorate";
 import { type Arg, type HostNode, run, sh, step, text } from "quorate";
-import { withoutAutoJoin } from "./adopt/auto_join.ts";
 import { advertising } from "./advertised.ts";
+import { withoutAutoJoin } from "./auto_join/setting.ts";
 import { combinedOn, logDirsIn } from "./broker/broker.ts";
 import { hasBrokerData, markBroker, topicDirs, unlessStarted } from "./broker/steps.ts";
 import { type Context, layout } from "./context.ts";
@@ -87,7 +87,7 @@ export function propertiesToJoin(node: HostNode, cluster: PeersContext): q.Setti
   const current = facts?.settings ?? {};
   const common = {
     "node.id": nodeIdOf(node, cluster),
-    ...fromLines(withoutAutoJoin(node, seen)),
+    ...withoutAutoJoin(facts),
     // Empty controller.quorum.voters, because with that list and an empty log the controller would act as a
     // voter of a static quorum.
     ...current["controller.quorum.voters"] && { "controller.quorum.voters": "" },

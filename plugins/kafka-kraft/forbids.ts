@@ -14,8 +14,9 @@ import {
   type Objection,
   type Observation,
 } from "quorate";
-import { forbidsRemoval } from "./adopt/auto_join.ts";
 import { overridingJoin } from "./adopt/join_overrides.ts";
+import { forbidsRemoval } from "./auto_join/removal.ts";
+import { contestedId } from "./auto_join/succession.ts";
 import { combinedOn, isBroker } from "./broker/broker.ts";
 import { forbidsJoin, forbidsWithBrokers } from "./broker/forbids.ts";
 import { copiedListener } from "./copied_listener.ts";
@@ -44,7 +45,7 @@ export function controllerForbids(change: Change, cluster: PeersContext): Object
     differingLists(change, seen, options),
     ...startObjections(change, cluster),
     forbidsWithBrokers(change, seen, options),
-    forbidsRemoval(change, seen, options.config),
+    forbidsRemoval(change, seen, options),
     ...joinObjections(change, seen, options),
   ]);
   // The operator is asked to confirm a repair only when nothing else forbids it.
@@ -99,8 +100,13 @@ function joinObjections(
     const brokerObjection = forbidsBrokerAfterRecovery(node.name, seen) ??
       forbidsJoin(node, nodeId, seen, options);
     if (inheritedId !== undefined) return brokerObjection;
+    // A repaired voter stays on its host, so no other host has its id.
+    const isNew = change.case === "add" || change.case === "replace";
+    // A provision command would give the node the id of the member that it replaces.
+    const likelyId = nodeId ?? nodeIdIn(leaving?.id ?? "");
+    const contested = isNew ? contestedId(node, likelyId, leaving, seen) : undefined;
     return brokerObjection ?? allObjections([
-      badNodeId(node, joining, leaving, seen, options),
+      contested ?? badNodeId(node, joining, leaving, seen, options),
       copiedListener(node, leaving, seen, options),
     ]);
   });

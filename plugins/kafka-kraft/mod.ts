@@ -8,6 +8,8 @@ import { listedEndpoints } from "./advertised.ts";
 import { adoptControllers } from "./adopt/adopt.ts";
 import { namedControllers } from "./adopt/named_controllers.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
+import { restartBeforeRemoval } from "./auto_join/removal.ts";
+import { displacedByPredecessor, mayEvictSuccessor } from "./auto_join/succession.ts";
 import brokerShell from "./broker/broker.sh" with { type: "text" };
 import { judgeReplicas } from "./broker/replica_check.ts";
 import { stopCheck } from "./broker/steps.ts";
@@ -50,6 +52,7 @@ import { readsMetadata } from "./upgrade/features.ts";
 import installShell from "./upgrade/install.sh" with { type: "text" };
 import { upgradeOf } from "./upgrade/steps.ts";
 import usersShell from "./users.sh" with { type: "text" };
+import { AUTO_JOIN } from "./wire/requests.ts";
 import { wireShell } from "./wire/shell.ts";
 
 export { kafkaKraftPhases, kafkaKraftTable, kafkaKraftTasks } from "./operations.ts";
@@ -119,10 +122,15 @@ export const kafkaKraft = definePlugin({
       // A static quorum cannot remove a voter.
       newIds: (seen) => isStatic(seen) ? undefined : "always",
       diskId: "kafka_disk_id",
+      selfJoin: {
+        setting: AUTO_JOIN,
+        displaced: (node, seen) => displacedByPredecessor(node, seen, options),
+      },
       installerIds: {
         of: (member) => nodeIdIn(member.id),
         toJoin: ({ name }, seen, replaced) =>
-          replaced?.health === "unhealthy" && !Object.hasOwn(options.ids, name)
+          replaced?.health === "unhealthy" && !Object.hasOwn(options.ids, name) &&
+            (isStatic(seen) || !mayEvictSuccessor(replaced, seen))
             ? nodeIdIn(replaced.id)
             : nodeIdFor(name, options, seen),
       },
@@ -166,6 +174,7 @@ export const kafkaKraft = definePlugin({
     },
     configuration: {
       drift: (facts, _node, member, seen) => controllerDrift(facts, member, seen, options),
+      neededFirst: restartBeforeRemoval,
       writes: (change, node, seen) => controllerWrites(change, node, { seen, nodes, options }),
       effective: controllerEffective(options),
       settingsFile: { path: options.config },

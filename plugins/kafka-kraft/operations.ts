@@ -5,7 +5,7 @@
  */
 import * as q from "quorate";
 import { type ChangeOf, given, type Member, run, sh, step } from "quorate";
-import { checkAutoJoin } from "./adopt/auto_join.ts";
+import { checkAutoJoin, disableForNextStart } from "./auto_join/steps.ts";
 import { combinedOn } from "./broker/broker.ts";
 import { keepRole, lacksRole, restartBroker } from "./broker/role.ts";
 import { joinCheck, release, waitBroker } from "./broker/steps.ts";
@@ -130,7 +130,7 @@ const operations = {
       : removeVoter(member, context),
   resume,
   reconfigure,
-  latch: (node, context) => [latchStep(node, context)],
+  latch: (node, context) => [latchStep(node, context), ...disableForNextStart(node, context)],
 
   configureNew: (node, context, change) => [configureNew(node, context, change)],
   startNew: (node, context, change) => [startNew(node, context, change)],

@@ -33,6 +33,7 @@ kafka_with_quorum() {
 #
 # The fields that are read here only decide whom to ask and how long to wait. No conclusion is drawn from them.
 # If kafka_leader_to is exported, that file gets the endpoint of the leader.
+# If kafka_settings_request is exported, this controller gets it after the first answer, and the file .described gets its answer.
 # In the script, `read -t` on the idle connection is a pause that starts no process.
 kafka_quorum() {
 	kafka_with_quorum 7 '
@@ -47,6 +48,12 @@ kafka_quorum() {
 		connect "$1"
 		call "$fetchInEpochZero" "${2%.*}"
 		echo "$answer"
+		if [[ $kafka_settings_request ]]; then
+			fetched=$answer
+			call "$kafka_settings_request" "${4%%:*}"
+			echo "$answer" >.described
+			answer=$fetched
+		fi
 		has $leaderEndpoint || exit 0
 		string $leaderHost
 		number $leaderPortAfterHost $after

@@ -18,6 +18,7 @@ export interface Judge extends
     Service,
     | "newIds"
     | "renaming"
+    | "selfJoin"
     | "writes"
     | "neededFirst"
     | "settingsTable"

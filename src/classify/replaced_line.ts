@@ -25,7 +25,7 @@ interface LastListing {
 interface Situation {
   readonly target: Target;
   readonly seen: Observation;
-  readonly service: Pick<Service, "claims">;
+  readonly service: Pick<Service, "claims" | "selfJoin">;
 }
 
 /**
@@ -36,7 +36,10 @@ export function whyNotReplaced(situation: Situation, member: Member, last: LastL
   const { target, seen } = situation;
   // The same id can return after a removal: a retired Ceph monitor keeps its id when another manager adds it again.
   if (last.removed !== undefined) {
-    return "It has joined again since its removal, so the config may be outdated";
+    const setting = situation.service.selfJoin?.setting;
+    return setting === undefined
+      ? "It has joined again since its removal, so the config may be outdated"
+      : `It has joined again since its removal. Either it runs with ${setting}, or the config is outdated`;
   }
   const staying = [...target.desired, ...target.spares ?? []];
   const listed = last.isSpare ? staying : target.desired;

@@ -48,6 +48,8 @@ function retirementOf(input: Input, node: HostNode): Finding | undefined {
     if (facts.sharesProcess && facts.latch === "none") return undefined;
     const joining = foreignJoin(input, node);
     if (joining !== undefined) return joining;
+    // A successor is not retired for the return of the member that it has replaced.
+    if (isDesired(input, node.name)) refusal ??= input.judge.selfJoin?.displaced(node, seen);
     refusal ??= inMaintenance(node.name, facts) ?? stopsForGood(target, seen, node.name);
   }
   // A fenced node does no harm. If its data cannot be set aside, an early refusal lets other changes continue.

@@ -51,6 +51,12 @@ const CLUSTER = "theirOwnKafkaClusterAA";
  */
 const PATIENT = "controller.quorum.fetch.timeout.ms=8000\nlog.cleaner.dedupe.buffer.size=4194304\n";
 
+/** The adoption also turns auto-join off for the next start. */
+const WITH_AUTO_JOIN = {
+  effects: THREE.flatMap(() => ["latches", "configures"]),
+  written: /^(\/var\/lib\/quorate\/|\S+\/controller\.properties).*\n/gm,
+};
+
 class TheirKafka extends Theirs {
   readonly plugin = "kafka-kraft";
   protected readonly trace =
@@ -191,7 +197,7 @@ export async function liveKafka(
   });
   if (onlyAudit) return;
   const isAdopted = await step("the cluster is adopted unchanged", async () => {
-    const said = (await site.adopted()).replaceAll(/\s+/g, " ");
+    const said = (await site.adopted(fleet.autoJoin ? WITH_AUTO_JOIN : {})).replaceAll(/\s+/g, " ");
     for (const note of notes) assert.match(said, new RegExp(note));
     assert.doesNotMatch(await Deno.readTextFile(site.config), /2\.13-4\.4\.0|secret/);
     assert.match((await site.exits(0, "status -v")).out, /3 of 3 voters healthy[^]*\b4\.4\.0/);
@@ -249,13 +255,9 @@ export async function liveKafka(
     });
   }
   if (!fleet.autoJoin) return;
-  await step("a controller with auto-join is not removed until it runs without it", async () => {
-    assert.match(await lab.must("n1", `cat ${config}`), /^controller.quorum.auto.join.enable *= *false$/m);
-    await site.edit("n1", "n2");
-    assert.match((await site.exits(3, "apply")).err, /[Ss]et controller.quorum.auto.join.enable=false/);
-    await lab.must("n3", `sed -i /auto.join/d ${config}`);
-    assert.match((await site.exits(3, "apply")).err, /controller 3 still runs with auto-join/);
-    await lab.must("n3", `systemctl restart ${unit}`);
+  await step("a controller with auto-join is restarted without it, and then removed", async () => {
+    assert.match(await lab.must("n1", `cat ${config}`), /^controller.quorum.auto.join.enable *= *false\r?$/m);
+    await lab.must("n3", `sed -i /auto.join/s/false/true/ ${config} && systemctl restart ${unit}`);
     await site.mustBe(...THREE);
     await site.becomes("n1", "n2");
   });

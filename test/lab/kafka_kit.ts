@@ -38,6 +38,46 @@ export class Controllers extends Managed {
     return new Controllers(await labUp({ name, hosts, kafka }));
   }
 
+  /** The properties of a dedicated controller that finds its quorum at these hosts. */
+  ownProperties(host: string, voters: readonly string[]): readonly string[] {
+    return [
+      "process.roles=controller",
+      `node.id=${kafkaOptions.ids[host]}`,
+      "controller.listener.names=CONTROLLER",
+      `listeners=CONTROLLER://${this.address(host)}:9093`,
+      `log.dirs=${this.data}`,
+      `controller.quorum.bootstrap.servers=${voters.map((voter) => `${this.address(voter)}:9093`).join()}`,
+    ];
+  }
+
+  /** Writes a host's properties and its unit, as an operator would. `flags` follow the file on the command line. */
+  async install(host: string, lines: readonly string[], flags = ""): Promise<void> {
+    const unit = `[Service]\nSuccessExitStatus=143\nEnvironment=KAFKA_HEAP_OPTS=-Xmx192m
+ExecStart=/opt/kafka/bin/kafka-server-start.sh ${this.properties} ${flags}\n[Install]\nWantedBy=multi-user.target\n`;
+    await this.lab.must(host, `mkdir -p /etc/kafka; cat >${this.properties}`, {
+      stdin: `${lines.join("\n")}\n`,
+    });
+    const writeUnit = `cat >/etc/systemd/system/${this.unit}.service; systemctl daemon-reload`;
+    await this.lab.must(host, writeUnit, { stdin: unit });
+  }
+
+  /** Builds a dynamic quorum without Quorate. Each file also gets the lines `more`. */
+  async buildByHand(hosts: readonly string[], more: readonly string[]): Promise<void> {
+    const founders = hosts.map((host) =>
+      `${kafkaOptions.ids[host]}@${this.address(host)}:9093:directoryOfNode0000${host}A`
+    );
+    await Promise.all(hosts.map(async (host) => {
+      await this.install(host, [...this.ownProperties(host, hosts), ...more]);
+      const format = `kafka-storage.sh format -t quorumBuiltByOperatorA -c ${this.properties}`;
+      await this.lab.must(
+        host,
+        `${format} --initial-controllers ${founders.join()} && systemctl enable --now ${this.unit}`,
+        { timeoutMs: 180_000 },
+      );
+    }));
+    await this.mustBe(...hosts);
+  }
+
   meta(host: string, key: string): Promise<string> {
     return this.driver.meta(host, key);
   }

@@ -15,7 +15,7 @@
  * | a voter restarts with another port                        | here                                          |
  * | a static quorum removes nobody, and has no directory ids  | kafka_static_test.ts                          |
  * | its conversion leaves `controller.quorum.voters` behind   | kafka_static_test.ts                          |
- * | auto-join undoes a removal, or adds a wiped controller    | test/fleets/kafka-wrapper                     |
+ * | auto-join undoes a removal, or adds a wiped controller    | kafka_auto_join_test.ts, fleet kafka-wrapper  |
  * | a removed combined node is still a broker                 | kafka_combined_test.ts                        |
  * | a removed controller stays registered                     | kafka_settings_test.ts, kafka_static_test.ts  |
  * | a unit or a script formats before each start              | test/fleets/kafka-wrapper and kafka-daemon    |

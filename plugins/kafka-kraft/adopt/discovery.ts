@@ -5,10 +5,11 @@
  */
 import * as q from "quorate";
 import type { Asks, SetupProblem, Wishes } from "quorate";
+import { hasAutoJoin } from "../auto_join/setting.ts";
 import { listIn, metadataDirIn } from "../broker/broker.ts";
 import { settingsIn } from "../check/settings.ts";
 import { kafkaKraftOptions as spec } from "../options_spec.ts";
-import { DISABLE_AUTO_JOIN, hasAutoJoin } from "./auto_join.ts";
+import { AUTO_JOIN } from "../wire/requests.ts";
 import { emptyStart, formatIn } from "./start.ts";
 
 /** Captures the host of `n1:9093`, `1@n1:9093` or `CONTROLLER://[fd00::1]:9093`. */
@@ -132,11 +133,14 @@ function notesOf(host: string, asks: Asks, config: string, settings: q.Settings)
   const { does, why } = emptyStart(formatIn(asks), isStatic);
   if (does !== "exits") notes.push({ kind: "note", host, evidence: why, unblock: FORMAT_FIX });
   if (hasAutoJoin(settings)) {
-    const evidence = `${config} enables auto-join, so Quorate cannot remove this member`;
-    notes.push({ kind: "note", host, evidence, unblock: DISABLE_AUTO_JOIN, effect: { does: "restarts" } });
+    const evidence = `${config} enables auto-join, with which a replaced host makes itself a voter again`;
+    notes.push({ kind: "note", host, evidence, unblock: AUTO_JOIN_FIX });
   }
   return notes;
 }
+
+const AUTO_JOIN_FIX = `the first \`quorate apply\` sets ${AUTO_JOIN}=false there, without a restart. ` +
+  "If another tool generates the file, set it in that tool";
 
 const FORMAT_FIX =
   "the first `quorate apply` installs a start guard. Delete that command too, because a reinstalled host has no guard";

@@ -6,10 +6,11 @@
  */
 import * as q from "quorate";
 import { type HostNode, run, sh, step } from "quorate";
-import { withoutAutoJoin } from "../adopt/auto_join.ts";
+import { withoutAutoJoin } from "../auto_join/setting.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { endpointOf } from "../options.ts";
+import { toLines } from "../settings/lines.ts";
 import { isCombined, listIn } from "./broker.ts";
 import { dropOwnVote, hasBrokerData } from "./steps.ts";
 
@@ -32,7 +33,7 @@ function roleProperties(node: HostNode, { seen, options }: Context): readonly st
   if (advertised !== undefined) lines.push(`advertised.listeners=${withController(advertised)}`);
   // A controller does not start with a list of voters that lacks it, so the list is emptied.
   if ("controller.quorum.voters" in settings) lines.push("controller.quorum.voters=");
-  return [...lines, ...withoutAutoJoin(node, seen)];
+  return [...lines, ...toLines(withoutAutoJoin(seen.nodes[node.name]))];
 }
 
 /** A process younger than this may still be reading the log. */

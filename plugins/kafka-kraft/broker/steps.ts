@@ -9,7 +9,9 @@
 import * as q from "quorate";
 import { type Arg, type Command, type HostNode, type Observation, run, sh, step } from "quorate";
 import { advertising } from "../advertised.ts";
+import { withoutAutoJoin } from "../auto_join/setting.ts";
 import { joinsWithOwnList } from "../settings/bootstrap_servers.ts";
+import { toLines } from "../settings/lines.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { endpointOf } from "../options.ts";
@@ -125,13 +127,16 @@ export function markBroker(node: HostNode, context: Context) {
   const mark = sh`kafka_mark_joining ${context.service} ${context.options.dataDir}`;
   const facts = context.seen.nodes[node.name];
   const lines = isCombined(facts?.settings)
-    ? advertising(endpointOf(node, context.options), facts, context.options)
+    ? [
+      ...advertising(endpointOf(node, context.options), facts, context.options),
+      ...toLines(withoutAutoJoin(facts)),
+    ]
     : [];
-  const advertise = lines.length === 0 ? sh`` : sh`kafka_configure ${context.options.config} ${lines} && `;
+  const edit = lines.length === 0 ? sh`` : sh`kafka_configure ${context.options.config} ${lines} && `;
   return q.configureStep(
     node,
     layout(context),
-    sh`${dropOwnVote(context)} && ${servers}${advertise}${mark}`,
+    sh`${dropOwnVote(context)} && ${servers}${edit}${mark}`,
     {
       title: `mark the broker on ${node.name} as joining`,
     },

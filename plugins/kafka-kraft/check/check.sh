@@ -79,7 +79,8 @@ kafka_named_directories() {
 		sed -E 's/^[[:space:]]+|[[:space:]]+$//g; s/.*[][[:space:]*?\\].*/unreadable/' | grep . || echo /tmp/kafka-logs
 }
 
-# HOST:PORT CONFIG HOME: the answers that check/read.ts gets. The properties file may hold passwords, so only the needed keys leave the node.
+# HOST:PORT CONFIG HOME REQUEST: the answers that check/read.ts gets. REQUEST asks a controller for its settings.
+# The properties file may hold passwords, so only the needed keys leave the node.
 # Reads: dir, pid, service (from the caller).
 kafka_check() {
 	ask disk 0 kafka_ids "$dir"
@@ -92,7 +93,7 @@ kafka_check() {
 	done
 	kafka_check_start "$2"
 	# A controller is queried if it runs, and its ids could be read from the disk.
-	[ -z "$pid" ] || ! read -r kafka_cluster kafka_member _ <disk.out || kafka_check_quorum "$1"
+	[ -z "$pid" ] || ! read -r kafka_cluster kafka_member _ <disk.out || kafka_check_quorum "$1" "$4"
 	# Each `read` counts a line of quorum.out: the controller's own answer, and then two of its leader. If one is missing, the
 	# errors of the running process are collected.
 	[ -z "$pid" ] || { [ -s quorum.out ] && { read -r _ && read -r _ && read -r _; } <quorum.out; } || look_errors
@@ -113,17 +114,18 @@ kafka_check() {
 	ask user 0 kafka_sasl_user
 }
 
-# HOST:PORT: queries the controller there, or else where it really listens. If its leader does not answer, tests the path to that leader.
+# HOST:PORT REQUEST: queries the controller there, or else where it really listens. If its leader does not answer, tests the path to it.
 # Reads: kafka_cluster, kafka_member (from kafka_check); quorate_host, quorate_port (from quorate_endpoint).
 # Reads: quorate_real (from quorate_listens_elsewhere).
 kafka_check_quorum() {
-	export kafka_leader_to=.leader
+	export kafka_leader_to=.leader kafka_settings_request="$2"
 	ask quorum 0 kafka_quorum "$1" "$kafka_cluster" 12 "$kafka_member"
 	quorate_endpoint "$1"
 	# shellcheck disable=SC2046
 	if [ ! -s quorum.out ] && quorate_listens_elsewhere "$quorate_host" "$quorate_port" $(kafka_own_endpoints); then
 		ask quorum 0 kafka_quorum "$quorate_real" "$kafka_cluster" 4 "$kafka_member"
 	fi
+	[ ! -s .described ] || ! read -r kafka_value <.described || tell described "$kafka_value"
 	# Continues only if the controller has named a leader, and the second line, that leader's answer, is missing.
 	! { read -r _ && read -r _; } <quorum.out && read -r kafka_value <.leader || return 0
 	quorate_endpoint "$kafka_value"

@@ -17,6 +17,7 @@ import {
 import { votingOverridesIn } from "../adopt/join_overrides.ts";
 import { formatIn, overridesIn } from "../adopt/start.ts";
 import { advertisingAdvice } from "../advertised.ts";
+import { autoJoinNotices } from "../auto_join/setting.ts";
 import { isBroker, metadataDirIn } from "../broker/broker.ts";
 import type { ControllerDetails } from "../details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdIn } from "../options.ts";
@@ -28,6 +29,8 @@ import { listedVotersIn, otherListThanLeader } from "../static/differing_lists.t
 import { isStaticId } from "../static/ids.ts";
 import { missingList, successionIn } from "../static/voter_list.ts";
 import { featuresIn } from "../upgrade/features.ts";
+import { describedIn } from "../wire/configs.ts";
+import { AUTO_JOIN } from "../wire/requests.ts";
 import { answersIn } from "./answers.ts";
 import { storedPositions } from "./position.ts";
 import { fetchingObservers } from "./progress.ts";
@@ -69,8 +72,13 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
   const runsOnData = typeof disk === "object" && asks.quorum !== undefined;
   const hasStaticVoters = quorum === undefined ? asks.static !== undefined : isStatic;
   const listedVoters = hasStaticVoters ? listedVotersIn(settings) : undefined;
+  const described = describedIn(asks.described);
+  const runsWithAutoJoin = described?.get(AUTO_JOIN)?.value === "true";
+  const votingOverrides = votingOverridesIn(asks);
+  const isLatchedVoter = ownMember !== undefined && !isStatic && asks.latch?.code === 0;
   const obstacles = settings === undefined || !runsOnData ? [] : [
     ...coldStartNotices(asks, settings, (quorum?.voters ?? storedMembers)?.length, options),
+    ...isLatchedVoter ? autoJoinNotices({ ...settings, ...votingOverrides }, runsWithAutoJoin) : [],
     ...missingList(asks, settings, options),
     ...otherListThanLeader(listedVoters, quorum, options),
   ];
@@ -106,7 +114,8 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
       voterSince: succession?.since,
       registered: features.registered,
       overridesAdvertised: overridesIn(asks).has("advertised.listeners") || undefined,
-      votingOverrides: votingOverridesIn(asks),
+      votingOverrides,
+      runsWithAutoJoin: runsWithAutoJoin || undefined,
       sample,
       authorizer: authorizerIn(asks),
       listedVoters,

@@ -12,7 +12,7 @@
  */
 import * as q from "quorate";
 import { advise, type Change, type Changes, type Objection, type Observation, sh } from "quorate";
-import { hasAutoJoin } from "../adopt/auto_join.ts";
+import { hasAutoJoin } from "../auto_join/setting.ts";
 import { isBroker } from "../broker/broker.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";

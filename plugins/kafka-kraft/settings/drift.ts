@@ -4,6 +4,7 @@
  * @module
  */
 import { type Drift, type Member, type NodeFacts, type Observation, quote, type Settings } from "quorate";
+import { autoJoinAtLatch } from "../auto_join/steps.ts";
 import { detailsOf } from "../details.ts";
 import { type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 import { SERVERS } from "./bootstrap_servers.ts";
@@ -52,7 +53,11 @@ export function controllerDrift(
   const needsOnlyRestart = restartDue && differing.length === 0;
   return {
     settings: needsOnlyRestart ? { restart: "due" } : Object.fromEntries(differing),
-    firstStart: driftWithoutRestart(facts, member, options),
+    firstStart: {
+      // A latch is not renewed for this setting alone, because a start script may write the file again at each start.
+      ...facts.latch === "none" && autoJoinAtLatch({ name: facts.node }, seen),
+      ...driftWithoutRestart(facts, member, options),
+    },
   };
 }
 

@@ -5,6 +5,7 @@
  */
 import * as q from "quorate";
 import { type Command, type HostNode, run, type Settings, sh, step } from "quorate";
+import { autoJoinAtLatch, verifyDisabled } from "../auto_join/steps.ts";
 import { isBroker } from "../broker/broker.ts";
 import { waitBroker } from "../broker/steps.ts";
 import { type Context, layout } from "../context.ts";
@@ -21,21 +22,24 @@ import { isStatic } from "../static/ids.ts";
 import { propertiesToRejoin } from "../static/rejoin.ts";
 import { VOTERS } from "../static/voter_list.ts";
 import { rollback } from "../upgrade/steps.ts";
+import { AUTO_JOIN } from "../wire/requests.ts";
 
 const restoreFormerSettings = (context: Context): Command =>
   sh`kafka_take_back ${context.service} ${context.options.config}`;
 
 const managedSettings = (settings: Settings, { options }: PeersContext): Settings =>
   Object.fromEntries(
-    Object.entries(settings).filter(([key]) => key === VOTERS || Object.hasOwn(options.settings, key)),
+    Object.entries(settings).filter(([key]) =>
+      key === VOTERS || key === AUTO_JOIN || Object.hasOwn(options.settings, key)
+    ),
   );
 
 /**
  * Writes the changed properties, and restarts the controller. Quorate manages only the keys that the config
  * lists. So a wrong key is rolled back, or it would stay after the operator has deleted it from the config.
  */
-export function reconfigure(node: HostNode, context: Context, { settings }: q.ChangeOf<"repairConfig">) {
-  const changed = Object.entries(managedSettings(settings, context));
+export function reconfigure(node: HostNode, context: Context, change: q.ChangeOf<"repairConfig">) {
+  const changed = Object.entries(managedSettings(change.settings, context));
   const pairs = changed.map(([key, value]) => `${key}=${value}`);
   const effect = q.configures(node, "unchanged");
   return [
@@ -59,6 +63,7 @@ export function reconfigure(node: HostNode, context: Context, { settings }: q.Ch
       effect,
       idempotent: true,
     }),
+    ...verifyDisabled(change),
   ];
 }
 
@@ -115,7 +120,11 @@ const restoreId = (node: HostNode, { seen, options }: Context) =>
 export function controllerWrites(change: q.Change, node: HostNode, cluster: PeersContext): Settings {
   if (change.case === "repairConfig") {
     const id = change.settings[NODE_ID];
-    return { ...managedSettings(change.settings, cluster), ...id !== undefined && { [NODE_ID]: id } };
+    return {
+      ...autoJoinAtLatch(node, cluster.seen),
+      ...managedSettings(change.settings, cluster),
+      ...id !== undefined && { [NODE_ID]: id },
+    };
   }
   if (isStatic(cluster.seen) && (change.case === "repairWiped" || change.case === "replace")) {
     return propertiesToRejoin(change, cluster);

@@ -78,6 +78,22 @@ const describeConfigs = (type: number, names: readonly string[], key: string): s
 export const describeMinimums = (topics: readonly string[]): string =>
   describeConfigs(TOPIC_RESOURCE, topics.map(string), "min.insync.replicas");
 
+/**
+ * DescribeConfigs v4 for these keys of one controller, and for all dynamic settings of the cluster. The placeholder is the
+ * controller's node id.
+ */
+export const describeSettings = (keys: readonly string[]): string =>
+  request(
+    API_KEY.describeConfigs,
+    4,
+    array(
+      struct(int8(BROKER_RESOURCE), HOLE.string, array(...keys.map(string))),
+      struct(int8(BROKER_RESOURCE), string(""), NULL),
+    ),
+    FALSE,
+    FALSE,
+  );
+
 /** Each of these becomes a shell variable of the same name on the node. */
 export const requests = {
   /** Fetch v17 in epoch 0. Its placeholder is the cluster id. */

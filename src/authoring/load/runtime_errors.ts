@@ -203,6 +203,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       {
         installerIds: guard(service.installerIds, { of: () => "", toJoin: () => undefined }, "installerIds."),
       }),
+    ...(service.selfJoin &&
+      { selfJoin: guard(service.selfJoin, { displaced: () => undefined }, "selfJoin.") }),
     ...(service.renaming && {
       renaming: guard(
         service.renaming,

@@ -7,7 +7,6 @@ import type { Asked, Asks, Change, HostNode, NodeFacts } from "quorate";
 import { brokerListeners } from "../../../plugins/kafka-kraft/broker/broker.ts";
 import { answersIn } from "../../../plugins/kafka-kraft/check/answers.ts";
 import { detailsOf } from "../../../plugins/kafka-kraft/details.ts";
-import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import type { Context } from "../../../plugins/kafka-kraft/context.ts";
 import {
   joinsWithOwnList,
@@ -19,24 +18,14 @@ import { readCheck } from "../../../src/node/parse.ts";
 import { document } from "../node/document.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
-import { bound } from "../../../src/authoring/testing/subject.ts";
+import { factsOf, n1, n2, N3, n3, n4, serviceWith } from "./quorum.ts";
 import { SAMPLES } from "./samples.ts";
 import captured from "./asks-4.4.0.json" with { type: "json" };
 
-const host = (number: number): HostNode => ({
-  name: `n${number}`,
-  host: `n${number}`,
-  address: `10.90.186.1${number}`,
-  labels: {},
-});
-const [n1, n2, n3, n4] = [host(1), host(2), host(3), host(4)];
-const serviceWith = (ids: Readonly<Record<string, string>>) =>
-  bound({ plugin: kafkaKraft, options: { ids } }).service;
-const service = serviceWith({ n4: "3004" });
+const service = serviceWith({ ids: { n4: "3004" } });
 
 const N1 = "3001:3175be2f31f0000003001A";
 const N2 = "3002:3175be2f31f0000003002A";
-const N3 = "3003:VdTYIiHLEx592OXoUtaFHw";
 const STRANGER = "3004:BBBBBBBBBBBBBBBBBBBBBA";
 const ok = (out: string): Asked => ({ code: 0, out, err: "" });
 const diskOf = (member: string, rest = "") => ok(`adb9523478d80d2f3766eA ${member}${rest}\n`);
@@ -50,14 +39,6 @@ const answering = (...lines: readonly string[]): Asks => ({
   quorum: ok(`${lines.join("\n")}\n`),
 });
 
-function factsOf(node: HostNode, asks: Asks): NodeFacts {
-  const { view, disk, details, settings } = service.read(asks, node);
-  const empty = sampleNode(node.name);
-  const data = typeof disk === "object"
-    ? { ...empty.data, state: "present", identity: disk } as const
-    : empty.data;
-  return { ...empty, view, data, details, settings, process: view === undefined ? "no" : "yes" };
-}
 function observed(asks: { readonly n1?: Asks; readonly n4?: Asks } = {}) {
   const facts = {
     n1: factsOf(n1, asks.n1 ?? captured.follower),
@@ -177,15 +158,15 @@ Deno.test("a broker is never fenced, and one outside the quorum blocks no repair
 Deno.test("a node joins only with a node id that nobody else has", () => {
   const seen = observed();
   const add: Change = { case: "add", node: n4 };
-  assert.match(serviceWith({}).forbids(add, seen)?.evidence ?? "", /n4 has no node.id/);
-  assert.match(serviceWith({ n4: "3002" }).forbids(add, seen)?.evidence ?? "", /which n2 has too/);
+  assert.match(serviceWith({ ids: {} }).forbids(add, seen)?.evidence ?? "", /n4 has no node.id/);
+  assert.match(serviceWith({ ids: { n4: "3002" } }).forbids(add, seen)?.evidence ?? "", /which n2 has too/);
   const nodes = { ...seen.nodes, n3: { ...sampleNode("n3"), details: { observers: [STRANGER] } } };
   assert.match(service.forbids(add, { ...seen, nodes })?.evidence ?? "", /a running broker or observer/);
   const member = seen.members[2] ?? assert.fail();
   assert.equal(service.forbids({ case: "repairWiped", member, node: n3 }, seen), undefined);
   const bootstrap: Change = { case: "bootstrap", nodes: [n1, n4], token: "" };
   assert.match(
-    serviceWith({ n1: "7", n4: "7" }).forbids(bootstrap, { ...seen, members: [] })?.evidence ?? "",
+    serviceWith({ ids: { n1: "7", n4: "7" } }).forbids(bootstrap, { ...seen, members: [] })?.evidence ?? "",
     /n4 has too/,
   );
 });
@@ -274,7 +255,7 @@ Deno.test("the successor of a lost static voter needs its id, and a confirmation
   const change: Change = { case: "replace", member, oldNode: n3, node: n4, dead: true };
   assert.match(service.forbids(change, seen)?.evidence ?? "", /n4 needs the node\.id of n3/);
   assert.match(
-    serviceWith({}).forbids(change, seen)?.unblock ?? "",
+    serviceWith({ ids: {} }).forbids(change, seen)?.unblock ?? "",
     /rebuild \w+ n4 --yes.*never start Kafka again.*every broker.*3003@\S+:9093/,
   );
   assert.equal(replacementLimit({ seen, judge: service }, member, n3), undefined);
@@ -319,7 +300,7 @@ Deno.test("a node takes over the node.id of a dead voter after that voter's remo
   const seen = observed();
   const [alive, , dead] = seen.members;
   const replacing = (member: typeof dead, id: string) =>
-    serviceWith({ n4: id }).forbids(
+    serviceWith({ ids: { n4: id } }).forbids(
       { case: "replace", member: member ?? assert.fail(), node: n4, dead: member === dead },
       seen,
     );
@@ -421,7 +402,7 @@ Deno.test("each of Kafka's samples is read as a file without id, roles, addresse
     assert.equal(service.read(unusedHost(sample), n4).dataPath, undefined, name);
     assert.equal(service.forbids(ADD, seen), undefined, name);
     assert.deepEqual(service.writes?.(ADD, n4, seen), service.writes?.(ADD, n4, observed()), name);
-    assert.match(serviceWith({}).forbids(ADD, seen)?.evidence ?? "", /n4 has no node.id/, name);
+    assert.match(serviceWith({ ids: {} }).forbids(ADD, seen)?.evidence ?? "", /n4 has no node.id/, name);
   }
 });
 

@@ -87,6 +87,16 @@ for (const { edit, lines, seen = three, before = three, spares = [], removed, wh
   });
 }
 
+Deno.test("whyNotReplaced() names the setting with which a removed member may have added itself", () => {
+  const service = { claims: () => false, selfJoin: { setting: "auto.join", displaced: () => undefined } };
+  const last = { name: "n3", desired: [], members: [], removed: {} };
+  const member = memberOn(three, "n3") ?? assert.fail();
+  assert.match(
+    whyNotReplaced({ target: target(""), seen: three, service }, member, last) ?? "",
+    /auto\.join/,
+  );
+});
+
 Deno.test("classify() removes the member of a former host only with a join, or after it", () => {
   const listed = target("n1 n2 n4");
   const extended = { ...listed, nodes: [...listed.nodes, { ...host("n3"), formerName: "n3" }] };

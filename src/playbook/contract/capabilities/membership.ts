@@ -1,5 +1,6 @@
 import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../../../model/node.ts";
 import type { Member, Observation } from "../../../model/observation.ts";
+import type { Refusal } from "../../../model/refusal.ts";
 import type { Tri } from "../../../model/tri.ts";
 import type { Command } from "../../dsl/command.ts";
 import type { Asks } from "../asks.ts";
@@ -38,6 +39,13 @@ export interface MembershipCapability {
     command(node: HostNode, name: string, seen: Observation): Command;
     /** Gets the `newName` of each check, so that `placeOn` and the next check can use it. */
     follow(node: HostNode, newName: string | undefined): void;
+  };
+  /** For a service in which a removed member can add itself again (S17). */
+  readonly selfJoin?: {
+    /** The setting that allows this, for messages. */
+    readonly setting: string;
+    /** Refuses to fence a desired node that has lost its vote to such a member. */
+    displaced(node: HostNode, seen: Observation): Refusal | undefined;
   };
   /**
    * For a service that lists a member by only a part of the id on its disk: the complete id, from the facts of all nodes. Any other

@@ -1,4 +1,4 @@
-import type { AdviceText, DetailsOf, PluginDetails, Problem } from "quorate";
+import type { AdviceText, DetailsOf, GivenSettings, PluginDetails, Problem } from "quorate";
 
 /** A `format` that runs before each start. */
 export interface Format {
@@ -63,8 +63,8 @@ interface Own {
   /** The running controller reports that it has auto-join. */
   readonly runsWithAutoJoin: true;
   readonly sample: UnusedSample;
-  /** The value of authorizer.class.name in the properties file. */
-  readonly authorizer: string;
+  /** What the next start would get from the properties file and the command line. Secrets are hidden. */
+  readonly given: GivenSettings;
   /** The node ids in controller.quorum.voters, if that list decides who votes. */
   readonly listedVoters: readonly string[];
 }

@@ -16,6 +16,7 @@ import { type Context, layout } from "./context.ts";
 import { detailsOf } from "./details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdFor } from "./options.ts";
 import { joinsWithOwnList, SERVERS } from "./settings/bootstrap_servers.ts";
+import { propertiesLikePeers } from "./settings/joiner.ts";
 import { listenersLikePeers, lostWithFile, type PeersContext } from "./settings/like_peers.ts";
 import { fromLines, toLines } from "./settings/lines.ts";
 import { sampleDeletions } from "./settings/sample.ts";
@@ -92,6 +93,7 @@ export function propertiesToJoin(node: HostNode, cluster: PeersContext): q.Setti
     // voter of a static quorum.
     ...current["controller.quorum.voters"] && { "controller.quorum.voters": "" },
     ...options.settings,
+    ...propertiesLikePeers(node, seen, options),
   };
   // The check has compared an existing value with the options.
   const logDirs: q.Settings = logDirsIn(current).length === 0 ? { "log.dirs": options.dataDir } : {};

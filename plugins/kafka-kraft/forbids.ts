@@ -23,9 +23,9 @@ import { copiedListener } from "./copied_listener.ts";
 import { detailsOf } from "./details.ts";
 import { type KafkaKraftOptions, nodeIdFor, nodeIdIn } from "./options.ts";
 import { forbidsBrokerAfterRecovery, forbidsRecovery } from "./recovery/recovery.ts";
-import { missingAuthorizer } from "./security/authorizer.ts";
 import { cannotJoin } from "./security/security.ts";
 import type { PeersContext } from "./settings/like_peers.ts";
+import { missingRequired } from "./settings/required.ts";
 import { hasLostItsFile } from "./settings/steps.ts";
 import { differingLists } from "./static/differing_lists.ts";
 import { isStatic } from "./static/ids.ts";
@@ -46,7 +46,7 @@ export function controllerForbids(change: Change, cluster: PeersContext): Object
     ...startObjections(change, cluster),
     forbidsWithBrokers(change, seen, options),
     forbidsRemoval(change, seen, options),
-    ...joinObjections(change, seen, options),
+    ...joinObjections(change, cluster),
   ]);
   // The operator is asked to confirm a repair only when nothing else forbids it.
   return changeObjection ?? unconfirmedRepair(change, seen, options);
@@ -74,7 +74,7 @@ function startObjections(change: Change, cluster: PeersContext): readonly (Objec
   return (isStart ? changedNodes(change) : []).map((node): Objection | undefined => {
     const { name } = node;
     const isRestored = change.case === "repairCrashed" && hasLostItsFile(node, cluster);
-    if (isRestored) return missingAuthorizer(node, seen, options);
+    if (isRestored) return missingRequired(node, cluster);
     return detailsOf(seen.nodes[name]).sample && {
       rule: "S22",
       evidence: `${name} has its data, but ${options.config} there is Kafka's sample`,
@@ -87,9 +87,9 @@ function startObjections(change: Change, cluster: PeersContext): readonly (Objec
 
 function joinObjections(
   change: Change,
-  seen: Observation,
-  options: KafkaKraftOptions,
+  cluster: PeersContext,
 ): readonly (Objection | undefined)[] {
+  const { seen, options } = cluster;
   if (!["bootstrap", "add", "replace", "repairWiped"].includes(change.case)) return [];
   const joining = changedNodes(change);
   const leaving = change.case === "replace" ? change.member : undefined;
@@ -112,7 +112,7 @@ function joinObjections(
   });
   const settingObjections = change.case === "bootstrap" ? [] : joining.flatMap((node) => [
     overridingJoin(node, seen, options),
-    missingAuthorizer(node, seen, options),
+    missingRequired(node, cluster),
   ]);
   return [cannotJoin(joining, seen, options), ...nodeObjections, ...settingObjections];
 }

@@ -41,7 +41,10 @@ import { controllerDrift, settingsCheck } from "./settings/drift.ts";
 import { controllerEffective, controllerSettingsTest } from "./settings/inspection.ts";
 import propertiesShell from "./settings/properties.sh" with { type: "text" };
 import knownKeysShell from "./settings/known_keys.sh" with { type: "text" };
-import { shareableCheck, withShareable } from "./settings/like_peers.ts";
+import { joinerOn } from "./settings/joiner.ts";
+import { withShareable } from "./settings/like_peers.ts";
+import { givenCheck } from "./settings/running.ts";
+import { kafkaKraftSettings, keysShell } from "./settings/table.ts";
 import { controllerWrites } from "./settings/steps.ts";
 import settingsShell from "./settings/settings.sh" with { type: "text" };
 import { protocolIn, securityShell } from "./security/security.ts";
@@ -61,6 +64,7 @@ export type { KafkaKraftOptions } from "./options.ts";
 
 const shell = [
   brokerShell,
+  keysShell,
   checkShell,
   installationShell,
   protocolShell,
@@ -105,7 +109,7 @@ export const kafkaKraft = definePlugin({
       4 * Number(settings["controller.quorum.election.timeout.ms"] ?? 1000),
     launch,
     programs: ["bash", "gzip", "setpriv", "tar"],
-    check: (node) => settingsCheck(options) + shareableCheck(options) + controllerCheck(options, node),
+    check: (node) => settingsCheck(options) + givenCheck(options) + controllerCheck(options, node),
     shell: `${shell}\n${securityShell(options)}`,
     read: (asks, node) => withShareable(readController(asks, node, options), asks),
     claims: ({ peerUrls }, { address, host }) =>
@@ -174,6 +178,9 @@ export const kafkaKraft = definePlugin({
     },
     configuration: {
       drift: (facts, _node, member, seen) => controllerDrift(facts, member, seen, options),
+      settingsTable: kafkaKraftSettings,
+      configured: () => options.settings,
+      joiner: (node, seen) => joinerOn(node, seen, options),
       neededFirst: restartBeforeRemoval,
       writes: (change, node, seen) => controllerWrites(change, node, { seen, nodes, options }),
       effective: controllerEffective(options),

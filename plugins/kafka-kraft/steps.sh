@@ -51,6 +51,8 @@ kafka_format() (
 	cd -- "$work" || exit
 	kafka_properties "$file" "$@" "log.dirs=$work/data" "metadata.log.dir=$work/data" >properties || exit
 
+	edits=$(printf '%s\n' "$@")
+
 	# From here on, the arguments are the tool's flags for the voters.
 	case $voters in
 	static) set -- ;;
@@ -66,7 +68,12 @@ kafka_format() (
 	if [ "$status" != 0 ]; then
 		rm -rf -- "$work"
 		error=$(printf '%s\n' "$output" | grep -v '^[[:space:]]' | tail -n 1)
-		quorate_refuse "kafka-storage.sh format failed with exit code $status: $error" "check Java, Kafka (3.9 or later) and $file on that node"
+		if key=$(kafka_edit_named_in "$error" "$edits"); then
+			quorate_refuse "Kafka rejects $key, which Quorate would set for this join: $error" \
+				"correct $key in the config, or on the other controllers if the config does not have it"
+		else
+			quorate_refuse "kafka-storage.sh format failed with exit code $status: $error" "check Java, Kafka (3.9 or later) and $file on that node"
+		fi
 		exit
 	fi
 
@@ -74,6 +81,14 @@ kafka_format() (
 	quorate_reclaim "$work" || exit
 	quorate_give "$work" || exit
 	case $cluster in *.*) kafka_mark_recovery "$work/data" "${cluster#*.}" ;; esac
+)
+
+# ERROR EDITS: prints the key whose value this error of Kafka rejects, if one of these lines sets that key.
+kafka_edit_named_in() (
+	# The error is: Invalid value VALUE for configuration KEY: REASON.
+	key=${1#* for configuration }
+	key=${key%%:*}
+	printf '%s\n' "$2" | sed -n 's/=.*//p' | grep -xF -m 1 -- "$key"
 )
 
 # SERVICE UNIT DIR CLUSTER [blank]: moves the result of kafka_format into DIR, which must have no data.

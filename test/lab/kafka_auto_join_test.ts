@@ -41,7 +41,7 @@ releaseTest("a retired Kafka controller with auto-join does not displace its suc
     const sameId = configOf(MOVED, { n4: "3002" });
     await until(
       "the id is refused",
-      async () => /S22 .*auto\.join\.enable/.test(await screenOf(sameId, "apply")),
+      async () => /node\.id 3002 of n2.*auto\.join\.enable/.test(await screenOf(sameId, "apply")),
     );
     assert.equal((await site.driver.voters("n1")).length, 3);
   });
@@ -82,7 +82,6 @@ releaseTest("a retired Kafka controller with auto-join does not displace its suc
     await until("n1 votes again", async () => (await site.driver.voters("n2")).includes(retired), 120_000);
 
     const screen = await screenOf(config, "apply");
-    console.log(screen, "\n", (await site.quorate(config, "status")).out);
     assert.match(screen, /n5 has lost its vote to n1.*auto\.join\.enable/);
     assert.equal(await startOf("n5"), start);
 

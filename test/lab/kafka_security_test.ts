@@ -311,8 +311,10 @@ furtherTest("a node gets its vote only if it and every voter accept each other",
     await site.converges(three, ...THREE);
   });
 
-  await test.step("a node whose super.users lacks the voters stays an observer", async () => {
+  await test.step("a node whose generated super.users lacks the voters stays an observer", async () => {
     await write(site, "n4", linesOf("n4", "User:guest"));
+    // Quorate would add the voters' users to any other file.
+    await edit("n4", "1i # Ansible managed");
     await mustGetNoVote(/n\d could not ask the controller at \S+ for its vote: .*ClusterAction.*super.users/);
     await edit("n4", "s/^super.users=.*/super.users=User:node;User:guest/");
   });

@@ -9,6 +9,7 @@ import checkShell from "../check/check.sh" with { type: "text" };
 import { launch } from "../launch.ts";
 import { nodeIdIn } from "../options.ts";
 import { kafkaKraftOptions as spec } from "../options_spec.ts";
+import { keysShell } from "../settings/table.ts";
 import { controllerOn, hostIn, sought } from "./discovery.ts";
 import installationShell from "./installation.sh" with { type: "text" };
 import probeShell from "./probe.sh" with { type: "text" };
@@ -16,6 +17,7 @@ import probeShell from "./probe.sh" with { type: "text" };
 export const adoptControllers: Adopt = q.adoptWith({
   probe: [
     q.launchVariables({ process: "java", launch }, probeShell),
+    keysShell,
     checkShell,
     installationShell,
     probeShell,

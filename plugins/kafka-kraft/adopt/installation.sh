@@ -30,7 +30,7 @@ kafka_check_start() {
 }
 
 # PID: prints its jar kafka-clients, and Kafka's own arguments.
-# Reads: kafka_keys (from kafka_set_keys).
+# Reads: kafka_keys (from plugins/kafka-kraft/settings/table.ts).
 kafka_arguments() {
 	kafka_set_keys
 	# From the main class on, sed prints every argument. It removes the value of each KEY=VALUE whose key the check does not need.
@@ -59,7 +59,7 @@ kafka_start_text() {
 }
 
 # UNIT FILE: prints what adopt/start.ts reads of that text: `format` and its flags, overrides, FILE if it is named, and `other-file`.
-# Reads: kafka_keys (from kafka_set_keys).
+# Reads: kafka_equal_keys, kafka_keys (from plugins/kafka-kraft/settings/table.ts).
 kafka_start_words() (
 	text=$(kafka_start_text "$1") || exit
 	[ -n "$text" ] || exit 0
@@ -69,7 +69,7 @@ kafka_start_words() (
 	case $text in *"$2"*) printf '%s\n' "$2" ;; esac
 	printf '%s\n' "$text" |
 		sed -E '/storage[^ ]* +format /I{s/ -s\b/ --standalone/;s/ -I\b/ --initial-controllers/;s/ -N\b/ --no-initial-controllers/}' |
-		grep -oiE "^# .*|storage[[:alnum:]_.\"'}]* +format\b|--standalone|--(no-)?initial-controllers|--override[= ]+[\"']?($kafka_keys)=[^ \"']*|[[:alnum:]_./@+-]*\.properties" |
+		grep -oiE "^# .*|storage[[:alnum:]_.\"'}]* +format\b|--standalone|--(no-)?initial-controllers|--override[= ]+[\"']?($kafka_keys|$kafka_equal_keys)=[^ \"']*|[[:alnum:]_./@+-]*\.properties" |
 		while read -r word; do
 			case $word in
 			'# '* | --*) printf '%s\n' "$word" ;;

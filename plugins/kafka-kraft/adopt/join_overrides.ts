@@ -11,10 +11,7 @@ import { namesAllVoters } from "../static/differing_lists.ts";
 import { isStatic } from "../static/ids.ts";
 import { VOTERS } from "../static/voter_list.ts";
 import { AUTO_JOIN } from "../wire/requests.ts";
-import { overridesIn } from "./start.ts";
-
-/** A variable of a shell or of systemd, whose value is unknown. */
-const VARIABLE = /[$%]/;
+import { overridesIn, VARIABLE } from "./start.ts";
 
 /** Undefined if the command line overrides neither key. */
 export function votingOverridesIn(asks: Asks): Readonly<Record<string, string>> | undefined {

@@ -6,6 +6,10 @@
 import { advise, type Asks, type HostNode, NO_RESTART, outputOf } from "quorate";
 import type { Format, Unsupported } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
+import { kafkaKraftSettings as table } from "../settings/table.ts";
+
+/** A variable of a shell or of systemd, whose value is unknown. */
+export const VARIABLE = /[$%]/;
 
 /**
  * Finds the `format` command of a unit. A script may keep its flags in variables, so a flag counts anywhere
@@ -72,17 +76,14 @@ export function otherCommand(
       unblock: advise({ set: `\`config\` under \`options:\` to ${running ?? "its file"}` }),
     };
   }
-  // Stale bootstrap servers do no harm to a voter, and Quorate rewrites that line.
-  const [key, value] =
-    [...overridesIn(asks)].filter(([key]) => !key.endsWith(".bootstrap.servers")).find(([key, value]) =>
-      Object.hasOwn(options.settings, key) ||
-      (value !== undefined && !/[$%]/.test(value) && value !== settings[key])
-    ) ?? [];
+  const contradictsFile = ([key, value]: readonly [string, string | undefined]): boolean => {
+    const mustMatch = table.hasTrait(key, "checked") && !table.hasTrait(key, "overridable");
+    return mustMatch && value !== undefined && !VARIABLE.test(value) && value !== settings[key];
+  };
+  const [key, value] = [...overridesIn(asks)].find(contradictsFile) ?? [];
   return key === undefined ? undefined : {
     what: "commandLine",
     evidence: `${unit} starts Kafka with --override ${key}, but Quorate uses the value in ${options.config}`,
-    unblock: value === undefined
-      ? advise({ unset: [key, "the command line, or from `settings`"] })
-      : advise({ write: [`${key}=${value}`, "that file too"] }, NO_RESTART),
+    unblock: advise({ write: [`${key}=${value}`, "that file too"] }, NO_RESTART),
   };
 }

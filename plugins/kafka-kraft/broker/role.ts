@@ -10,15 +10,21 @@ import { withoutAutoJoin } from "../auto_join/setting.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { endpointOf } from "../options.ts";
+import { brokerCorrections } from "../settings/joiner.ts";
 import { toLines } from "../settings/lines.ts";
 import { isCombined, listIn } from "./broker.ts";
 import { dropOwnVote, hasBrokerData } from "./steps.ts";
 
-/** After an interrupted change, the file has the role and the process may not. */
+/**
+ * Whether a broker needs a restart with the role of a controller, or with its peers' settings. After an interrupted change, the file
+ * has them and the process may not.
+ */
 export function lacksRole(node: HostNode, context: Context): boolean {
+  if (!hasBrokerData(node, context)) return false;
   const facts = context.seen.nodes[node.name];
-  return hasBrokerData(node, context) &&
-    (!isCombined(facts?.settings) || detailsOf(facts).restartDue === true);
+  const runsUnlikePeers = facts?.process === "yes" &&
+    Object.keys(brokerCorrections(node, context.seen, context.options)).length > 0;
+  return !isCombined(facts?.settings) || detailsOf(facts).restartDue === true || runsUnlikePeers;
 }
 
 function roleProperties(node: HostNode, { seen, options }: Context): readonly string[] {
@@ -33,7 +39,10 @@ function roleProperties(node: HostNode, { seen, options }: Context): readonly st
   if (advertised !== undefined) lines.push(`advertised.listeners=${withController(advertised)}`);
   // A controller does not start with a list of voters that lacks it, so the list is emptied.
   if ("controller.quorum.voters" in settings) lines.push("controller.quorum.voters=");
-  return [...lines, ...toLines(withoutAutoJoin(seen.nodes[node.name]))];
+  return [
+    ...lines,
+    ...toLines({ ...withoutAutoJoin(seen.nodes[node.name]), ...brokerCorrections(node, seen, options) }),
+  ];
 }
 
 /** A process younger than this may still be reading the log. */
@@ -66,7 +75,7 @@ const gainRole = (node: HostNode, context: Context) =>
       `role:${node.name}`,
       run(sh`kafka_set_settings ${context.service} ${config} ${roleProperties(node, context)}`),
       {
-        title: `add the controller's role and listener to the broker on ${node.name}`,
+        title: `give the controller's role, listener and settings to the broker on ${node.name}`,
         on: q.node(node),
         effect: q.configures(node, "unchanged"),
         idempotent: true,

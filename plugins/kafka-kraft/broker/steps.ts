@@ -11,6 +11,7 @@ import { type Arg, type Command, type HostNode, type Observation, run, sh, step 
 import { advertising } from "../advertised.ts";
 import { withoutAutoJoin } from "../auto_join/setting.ts";
 import { joinsWithOwnList } from "../settings/bootstrap_servers.ts";
+import { brokerCorrections } from "../settings/joiner.ts";
 import { toLines } from "../settings/lines.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -126,10 +127,12 @@ export function markBroker(node: HostNode, context: Context) {
     : sh`kafka_bootstrap_servers ${context.options.config} ${q.derived("healthyEndpoints")} && `;
   const mark = sh`kafka_mark_joining ${context.service} ${context.options.dataDir}`;
   const facts = context.seen.nodes[node.name];
+  // A running broker gets these with its restart, which can be rolled back.
+  const corrections = facts?.process === "yes" ? {} : brokerCorrections(node, context.seen, context.options);
   const lines = isCombined(facts?.settings)
     ? [
       ...advertising(endpointOf(node, context.options), facts, context.options),
-      ...toLines(withoutAutoJoin(facts)),
+      ...toLines({ ...withoutAutoJoin(facts), ...corrections }),
     ]
     : [];
   const edit = lines.length === 0 ? sh`` : sh`kafka_configure ${context.options.config} ${lines} && `;

@@ -52,12 +52,8 @@ kafka_broker_file() {
 	return 1
 }
 
-# Sets kafka_keys to the properties that a check reads.
-kafka_set_keys() {
-	kafka_keys='process\.roles|(node|broker)\.id|(advertised\.)?listeners|controller\.listener\.names|listener\.security\.protocol\.map|inter\.broker\.listener\.name|security\.inter\.broker\.protocol|sasl\.mechanism\.controller\.protocol|log\.dirs?|metadata\.(log\.dir|max\.idle\.interval\.ms)|controller\.quorum\.(voters|bootstrap\.servers|auto\.join\.enable)|zookeeper\.connect'
-}
-
 # FILE [KEYS]: prints the lines of those keys. As in Java, a line with a final backslash continues, unless it is a comment.
+# Reads: kafka_keys (from plugins/kafka-kraft/settings/table.ts).
 kafka_settings() {
 	kafka_set_keys
 	kafka_keys=${2:-$kafka_keys}

@@ -5,12 +5,12 @@
  */
 import { type HostNode, quote, type RecordedMember } from "quorate";
 import { endpointOf, type KafkaKraftOptions } from "../options.ts";
+import { settingsRequest } from "../settings/running.ts";
 import { sampleCheck } from "../settings/sample.ts";
-import { AUTO_JOIN, describeSettings } from "../wire/requests.ts";
 
 /** The shell text that checks the controller on this node. read.ts decodes its answers. */
 export function controllerCheck(options: KafkaKraftOptions, node: HostNode): string {
-  const request = describeSettings([AUTO_JOIN]);
+  const request = settingsRequest(options);
   const checkArguments = [endpointOf(node, options), options.config, options.home, request].map(quote)
     .join(" ");
   return `kafka_check ${checkArguments}\n` + "ask other-disks 0 kafka_topic_disks settings.out\n" +

@@ -19,11 +19,12 @@ import { formatIn, overridesIn } from "../adopt/start.ts";
 import { advertisingAdvice } from "../advertised.ts";
 import { autoJoinNotices } from "../auto_join/setting.ts";
 import { isBroker, metadataDirIn } from "../broker/broker.ts";
+import { shutdownNotices } from "../broker/shutdown.ts";
 import type { ControllerDetails } from "../details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 import { logOf, votersOf } from "../recovery/survey.ts";
-import { authorizerIn } from "../security/authorizer.ts";
 import { coldStartNotices } from "../security/cold_start.ts";
+import { givenIn, runningIn } from "../settings/running.ts";
 import { sampleIn, withoutSample } from "../settings/sample.ts";
 import { listedVotersIn, otherListThanLeader } from "../static/differing_lists.ts";
 import { isStaticId } from "../static/ids.ts";
@@ -72,13 +73,14 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
   const runsOnData = typeof disk === "object" && asks.quorum !== undefined;
   const hasStaticVoters = quorum === undefined ? asks.static !== undefined : isStatic;
   const listedVoters = hasStaticVoters ? listedVotersIn(settings) : undefined;
-  const described = describedIn(asks.described);
-  const runsWithAutoJoin = described?.get(AUTO_JOIN)?.value === "true";
+  const running = runningIn(asks, features.finalized ?? {}, options);
+  const runsWithAutoJoin = describedIn(asks.described)?.get(AUTO_JOIN)?.value === "true";
   const votingOverrides = votingOverridesIn(asks);
   const isLatchedVoter = ownMember !== undefined && !isStatic && asks.latch?.code === 0;
   const obstacles = settings === undefined || !runsOnData ? [] : [
     ...coldStartNotices(asks, settings, (quorum?.voters ?? storedMembers)?.length, options),
     ...isLatchedVoter ? autoJoinNotices({ ...settings, ...votingOverrides }, runsWithAutoJoin) : [],
+    ...shutdownNotices(settings, running),
     ...missingList(asks, settings, options),
     ...otherListThanLeader(listedVoters, quorum, options),
   ];
@@ -102,6 +104,7 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
     sharesProcess: isBroker(settings),
     tookOver: succession && { from: succession.from, to: succession.to },
     settings,
+    running,
     details: {
       unsupported,
       observers: quorum && fetchingObservers(quorum),
@@ -117,7 +120,7 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
       votingOverrides,
       runsWithAutoJoin: runsWithAutoJoin || undefined,
       sample,
-      authorizer: authorizerIn(asks),
+      given: givenIn(asks, options),
       listedVoters,
       ...upgradeMarksIn(asks),
       restartDue: asks.restartDue === undefined ? undefined : true,

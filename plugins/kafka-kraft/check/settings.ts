@@ -4,7 +4,7 @@
  * @module
  */
 import { advise, type Asks, type HostNode, lastErrorOf, oneAtATime, outputOf } from "quorate";
-import { otherCommand, overridesIn } from "../adopt/start.ts";
+import { otherCommand, overridesIn, VARIABLE } from "../adopt/start.ts";
 import { isBroker, isCombined, listIn, metadataDirIn } from "../broker/broker.ts";
 import type { Unsupported } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
@@ -21,6 +21,7 @@ type Settings = Readonly<Record<string, string>>;
 
 /** The exit code of `grep` if the file has none of the keys. */
 const NO_MATCHING_LINE = 1;
+const IDLE_INTERVAL = "metadata.max.idle.interval.ms";
 const DEFAULT_IDLE_INTERVAL_MS = 500;
 const MAX_IDLE_INTERVAL_MS = 1_000;
 
@@ -77,7 +78,7 @@ export function unsupportedOn(
     };
   }
   return hiddenBroker(node, asks, settings) ?? otherCommand(node, asks, settings, options) ??
-    longIdleInterval(file, settings) ??
+    longIdleInterval(node, asks, settings, options) ??
     otherListener(node, file, settings, options) ?? otherDirectories(file, settings, options) ??
     withoutLogin(node, asks, options);
 }
@@ -112,15 +113,23 @@ function signOfBroker(asks: Asks, settings: Settings): string | undefined {
 }
 
 /** An idle leader appends a record at this interval, or never if it is 0. The node check waits for that record. */
-function longIdleInterval(file: string, settings: Settings): Unsupported | undefined {
-  const idle = Number(settings["metadata.max.idle.interval.ms"] ?? DEFAULT_IDLE_INTERVAL_MS);
+function longIdleInterval(
+  { name }: HostNode,
+  asks: Asks,
+  settings: Settings,
+  options: KafkaKraftOptions,
+): Unsupported | undefined {
+  const override = overridesIn(asks).get(IDLE_INTERVAL);
+  const isOverridden = override !== undefined && !VARIABLE.test(override);
+  const source = isOverridden ? options.unit : options.config;
+  const idle = Number(isOverridden ? override : settings[IDLE_INTERVAL] ?? DEFAULT_IDLE_INTERVAL_MS);
   if (idle > 0 && idle <= MAX_IDLE_INTERVAL_MS) return undefined;
   return {
     what: "idleInterval",
     evidence:
-      `${file} sets metadata.max.idle.interval.ms=${idle}, but Quorate needs a record each second to prove the quorum`,
+      `${source} on ${name} sets ${IDLE_INTERVAL}=${idle}, but Quorate needs a record each second to prove the quorum`,
     unblock: advise(
-      { unset: ["that line", "the file"] },
+      { unset: isOverridden ? ["that --override", "the unit"] : ["that line", "the file"] },
       "and",
       { restart: `that controller: ${oneAtATime()}` },
     ),

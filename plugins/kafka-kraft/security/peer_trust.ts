@@ -24,7 +24,7 @@ const stayingVoters = (joiner: HostNode, { seen }: Context, leaving: Member | un
   );
 
 const isSecured = ({ name }: HostNode, { seen, options }: Context): boolean =>
-  hasLogin(name, seen, options) || detailsOf(seen.nodes[name]).authorizer !== undefined;
+  hasLogin(name, seen, options) || detailsOf(seen.nodes[name]).given?.["authorizer.class.name"] !== undefined;
 
 /** The voters must accept a joining node's credentials before any member changes (S12). */
 export function testLogin(node: HostNode, context: Context, leaving: Member | undefined) {

@@ -15,13 +15,11 @@ import {
   type SettingsTest,
 } from "quorate";
 import type { KafkaKraftOptions } from "../options.ts";
+import { kafkaKraftSettings as table } from "./table.ts";
 
-/**
- * Matches the keys that are not compared. The voters are compared through the member list, and the
- * directories by the node check (S3). Start scripts add flags for logging.
- */
-const UNCOMPARED_KEYS =
-  /^(controller\.quorum\.(voters|bootstrap\.servers)|(node|broker)\.id|(metadata\.)?log\.dirs?|advertised\.listeners|-D(?!java\.security\.|javax\.).*)$/;
+/** Start scripts add Java properties for logging, so only those for credentials are compared. */
+const isCompared = (key: string): boolean =>
+  key.startsWith("-D") ? table.hasTrait(key, "credential") : !table.hasTrait(key, "uncompared");
 
 /** Prints the `KEY=VALUE` after each `--override` of the process, a line each. Values with a line break are left out. */
 const PRINT_OVERRIDES = `quorate_filter_words "$pid" sed -znE '/^--override$/{n;/\\n/!p}' | tr '\\000' '\\n'`;
@@ -29,12 +27,11 @@ const PRINT_OVERRIDES = `quorate_filter_words "$pid" sed -znE '/^--override$/{n;
 export const controllerEffective = (options: KafkaKraftOptions): EffectiveSettingsReader => ({
   ask: () =>
     askSettings("running", `${propertiesOf(options.config)} && echo && ${JAVA_FLAGS} && ${PRINT_OVERRIDES}`),
-  read: ({ running }) => settingsOf(running, UNCOMPARED_KEYS),
+  read({ running }) {
+    const settings = settingsOf(running);
+    return settings && Object.fromEntries(Object.entries(settings).filter(([key]) => isCompared(key)));
+  },
 });
-
-/** Kafka's own list lacks the keys of its authorizer, its internal keys, and the prefixes that it passes on to plugins. */
-const VALID_UNLISTED_KEYS =
-  /^(super\.users|allow\.everyone\.if\.no\.acl\.found|server\.max\.startup\.time\.ms|(unstable|config\.providers|rsm\.config|rlmm\.config|confluent)\..*)$/;
 
 export const controllerSettingsTest = (options: KafkaKraftOptions): SettingsTest => ({
   option: "options.settings",
@@ -52,7 +49,7 @@ export const controllerSettingsTest = (options: KafkaKraftOptions): SettingsTest
       return { untested: lastErrorOf(keys) ?? "Kafka does not list its properties" };
     }
     const isRead = (key: string): boolean =>
-      known.includes(key) || VALID_UNLISTED_KEYS.test(key) ||
+      known.includes(key) || table.hasTrait(key, "unlisted") || key.startsWith("confluent.") ||
       (key.startsWith("listener.name.") && known.some((knownKey) => key.endsWith(`.${knownKey}`)));
     return {
       ignored: Object.keys(settings).filter((key) => !isRead(key)),

@@ -5,40 +5,33 @@
  */
 import {
   type Asks,
-  askSettings,
   hostLike,
   type HostNode,
   isAnyAddress,
   memberOn,
   type NodeReading,
   peersOf,
-  propertiesOf,
-  quote,
   type Settings,
-  settingsOf,
   sharedSettings,
 } from "quorate";
 import { isBroker, listenersIn } from "../broker/broker.ts";
 import type { Context } from "../context.ts";
-import { endpoint, endpointOf, type KafkaKraftOptions } from "../options.ts";
+import { endpoint, endpointOf } from "../options.ts";
 import { kafkaKraftOptions } from "../options_spec.ts";
+import { inFile } from "./running.ts";
+import { kafkaKraftSettings as table } from "./table.ts";
 
 export type PeersContext = Pick<Context, "seen" | "nodes" | "options">;
 
-/** The part of the node check that reads the properties which a controller could share. Only plain words and numbers leave the node. */
-export function shareableCheck({ config }: KafkaKraftOptions): string {
-  const runsWithFile = `[ -n "$pid" ] && [ -e ${quote(config)} ]`;
-  // Keeps `num.io.threads=8`, but no value with a path, a URL or quotes.
-  const keepPlainValues = "sed -n '/^[^=]*=[A-Za-z0-9_*,.+ -]*$/p'";
-  const question = askSettings("shareable", `${propertiesOf(config)} | ${keepPlainValues}`);
-  return `if ${runsWithFile}; then\n${question}fi\n`;
-}
+/** A value such as `8`, but no path, URL or quoted text. */
+const PLAIN_VALUE = /^[\w*,.+ -]*$/;
 
-/** Adds the answer of `shareableCheck` to the settings that the rest of the check has read. */
-export const withShareable = (reading: NodeReading, { shareable }: Asks): NodeReading => ({
-  ...reading,
-  settings: reading.settings && { ...settingsOf(shareable), ...reading.settings },
-});
+/** Adds the properties that a running controller could share to those that the rest of the check has read. */
+export function withShareable(reading: NodeReading, asks: Asks): NodeReading {
+  if (reading.settings === undefined || asks.arguments === undefined) return reading;
+  const shareable = Object.entries(inFile(asks)).filter(([, value]) => PLAIN_VALUE.test(value));
+  return { ...reading, settings: { ...Object.fromEntries(shareable), ...reading.settings } };
+}
 
 const dedicatedPeers = (node: HostNode, { seen, nodes }: PeersContext) =>
   peersOf(node, seen, nodes).filter(({ settings }) => !isBroker(settings));
@@ -73,8 +66,8 @@ export function lostWithFile(node: HostNode, cluster: PeersContext): Settings {
   const isVoter = memberOn(cluster.seen, node.name)?.role === "voter";
   if (!isVoter || current?.["process.roles"] !== undefined) return {};
   const mayCopy = (key: string): boolean => {
-    // TLS and SASL need files and passwords, which only an operator can provide.
-    if (/ssl|sasl/.test(key)) return false;
+    // The settings that must be equal come from the running processes, and not from the files.
+    if (table.hasTrait(key, "credential") || table.rowOf(key)?.kind === "equal") return false;
     const isSet = Object.hasOwn(cluster.options.settings, key) || current?.[key] !== undefined;
     return !isSet && new RegExp(kafkaKraftOptions.settings.keys).test(key);
   };

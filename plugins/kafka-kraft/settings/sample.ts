@@ -11,26 +11,10 @@ import { settingsIn, unsupportedOn } from "../check/settings.ts";
 import { detailsOf, type UnusedSample } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { protocolIn } from "../security/security.ts";
+import { namesWith } from "./table.ts";
 
-/** `config/server.properties` of Kafka 3.9 is still a sample for ZooKeeper. */
-const ADDRESS_KEYS = [
-  "listeners",
-  "advertised.listeners",
-  "controller.quorum.voters",
-  "controller.quorum.bootstrap.servers",
-  "zookeeper.connect",
-];
-const PLACING_KEYS = [
-  ...ADDRESS_KEYS,
-  "process.roles",
-  "node.id",
-  "broker.id",
-  "controller.listener.names",
-  "inter.broker.listener.name",
-  "log.dir",
-  "log.dirs",
-  "metadata.log.dir",
-];
+const ADDRESS_KEYS = namesWith("address");
+const PLACING_KEYS = namesWith("placing");
 const PROTOCOL_MAP = "listener.security.protocol.map";
 /** An address without a host, such as `CONTROLLER://:9093`. */
 const WITHOUT_HOST = /:\/\/:\d+$/;

@@ -14,6 +14,7 @@ import { joinCheck, topicDirs, unlessStarted, waitBroker } from "../broker/steps
 import { type Context, layout } from "../context.ts";
 import { activate, format, FORMAT_MS, propertiesToJoin, stage, writeUnit } from "../first_start.ts";
 import { endpointOf, nodeIdIn } from "../options.ts";
+import { propertiesLikePeers } from "../settings/joiner.ts";
 import type { PeersContext } from "../settings/like_peers.ts";
 import { toLines } from "../settings/lines.ts";
 import { sampleDeletions } from "../settings/sample.ts";
@@ -47,12 +48,14 @@ function listToRejoin(change: Rejoin, cluster: PeersContext): string {
   return ownList && namesAllVoters(ownList, seen) ? ownList : leadersList;
 }
 
-/** The properties that the node lacks. A node that has kept its file needs no further properties. */
+/** The properties that the node lacks. A node that has kept its file needs only the config's and its peers' values. */
 export function propertiesToRejoin(change: Rejoin, cluster: PeersContext): Settings {
   const current = cluster.seen.nodes[change.node.name]?.settings ?? {};
   const hasFile = current["process.roles"] !== undefined && current[VOTERS] !== undefined;
   const wanted = {
-    ...hasFile ? cluster.options.settings : propertiesToJoin(change.node, cluster),
+    ...hasFile
+      ? { ...cluster.options.settings, ...propertiesLikePeers(change.node, cluster.seen, cluster.options) }
+      : propertiesToJoin(change.node, cluster),
     "node.id": nodeIdIn(change.member.id),
     [VOTERS]: listToRejoin(change, cluster),
   };

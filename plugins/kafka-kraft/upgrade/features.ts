@@ -40,27 +40,26 @@ export function readsMetadata([major, minor]: q.Version, seen: q.Observation): q
   return Math.max(...inForce) <= highest ? "yes" : "no";
 }
 
-/** ApiVersionsResponse v4: the levels of metadata.version that are supported at most, and in force. */
+/** ApiVersionsResponse v4: the levels of the features that are supported at most, and in force. */
 function levels(reader: Reader) {
   reader.int16(); // error
   reader.structs(() => reader.bytes(6)); // requests
   reader.int32(); // throttle time
   const tags = reader.tags();
   return {
-    supported: metadataLevelIn(tags.get(SUPPORTED_FEATURES_TAG)),
-    finalized: metadataLevelIn(tags.get(FINALIZED_FEATURES_TAG)),
+    supported: levelsIn(tags.get(SUPPORTED_FEATURES_TAG)),
+    finalized: levelsIn(tags.get(FINALIZED_FEATURES_TAG)),
   };
 }
 
 /**
- * Reads the highest level of metadata.version from a list of features. Each feature has a name and two
+ * Reads the highest level of each feature in a list. Each feature has a name and two
  * levels, whose order differs between the two lists.
  */
-function metadataLevelIn(features: Reader | undefined): number | undefined {
-  const byName = new Map(
+function levelsIn(features: Reader | undefined): ReadonlyMap<string, number> {
+  return new Map(
     features?.structs(() => [features.string(), Math.max(features.int16(), features.int16())]),
   );
-  return byName.get("metadata.version");
 }
 
 /** DescribeClusterResponse v1: the endpoints by node id. */
@@ -81,6 +80,8 @@ function registrations(reader: Reader): Readonly<Record<string, string>> {
 }
 
 interface Features extends Pick<ControllerDetails, "metadataLevel" | "featuresVia" | "registered"> {
+  /** The level of each feature that is in force. */
+  readonly finalized?: q.Settings;
   readonly notices: readonly q.Notice[];
 }
 
@@ -92,7 +93,9 @@ export function featuresIn(
   tools: Tools,
 ): Features {
   const [versions = "", cluster] = asks.quorum?.out.split("\n").slice(3) ?? [];
-  const { supported = 0, finalized } = decode(withHeaderTags(versions), levels) ?? {};
+  const all = decode(withHeaderTags(versions), levels);
+  const supported = all?.supported.get("metadata.version") ?? 0;
+  const finalized = all?.finalized.get("metadata.version");
   if (quorum === undefined || finalized === undefined) return { notices: [] };
   const featuresVia = finalized >= LEVEL_WITH_REGISTRATION
     ? `--bootstrap-controller ${address}`
@@ -121,7 +124,8 @@ export function featuresIn(
     );
   }
   const notices = texts.map((text): q.Notice => ({ code: "version", certainty: "proven", text }));
-  return { metadataLevel: finalized, featuresVia, registered, notices };
+  const inForce = Object.fromEntries([...all?.finalized ?? []].map(([name, level]) => [name, String(level)]));
+  return { metadataLevel: finalized, finalized: inForce, featuresVia, registered, notices };
 }
 
 /**

@@ -118,7 +118,7 @@ Deno.test("a unit must use the properties file, and may override only what Quora
   const running = (...words: readonly string[]) => ({ arguments: ok(`kafka.Kafka\0${words.join("\0")}\0`) });
   assert.equal(refused(running(CONFIG, "--override", "node.id=1", "--override=log.retention.ms")), undefined);
   assert.equal(refused(running(CONFIG, "--override=node.id=2")), "commandLine");
-  assert.equal(refused(running(CONFIG, "--override", "num.io.threads")), "commandLine");
+  assert.equal(refused(running(CONFIG, "--override", "num.io.threads")), undefined);
   assert.equal(refused(running(CONFIG), settings), "listener");
   assert.equal(
     refused(running(CONFIG, "--override", "advertised.listeners=CONTROLLER://n1:9093"), settings),

@@ -140,3 +140,12 @@ Deno.test("a log is recovered only if it names voters, and none of the last ones
     ] as const
   ) assert.match((await run(check, { dump: lines.join("\n") }))[1], expected);
 });
+
+Deno.test("a rejected value is attributed to Quorate only if the join would set its key", async () => {
+  const keyOf = (key: string) =>
+    run(
+      `kafka_edit_named_in 'Invalid value x for configuration ${key}: Not a number' 'a.b=x\nlisteners'`,
+      {},
+    );
+  assert.deepEqual([await keyOf("a.b"), await keyOf("listeners")], [[0, "a.b\n"], [1, ""]]);
+});

@@ -133,6 +133,12 @@ Deno.test("each unsupported set-up of a member is named, and forbids the changes
     ["listener", withLine(follower, "controller.listener.names=OTHER,CONTROLLER")],
     ["directories", withLine(follower, "metadata.log.dir=/elsewhere")],
     ["idleInterval", withLine(follower, "metadata.max.idle.interval.ms=0")],
+    ["idleInterval", { ...follower, arguments: ok(`${args}--override\0metadata.max.idle.interval.ms=0\0`) }],
+    [undefined, { ...follower, arguments: ok(`${args}--override\0metadata.max.idle.interval.ms=200\0`) }],
+    [undefined, {
+      ...follower,
+      arguments: ok(`${args}--override\0controller.quorum.auto.join.enable=true\0`),
+    }],
     ["commandLine", { ...follower, arguments: ok(`${args}--override\0process.roles=broker\0`) }],
     ["commandLine", { ...follower, arguments: ok(args.replace("controller.prop", "server.prop")) }],
     ["unreadable", withLine(follower, "process.roles=controller,\\")],
@@ -449,17 +455,4 @@ Deno.test("a node does not join if its command line decides who votes", () => {
   assert.match(refusalWith("controller.quorum.auto.join.enable=true"), /would add itself/);
   assert.equal(refusalWith("controller.quorum.voters="), "");
   assert.equal(refusalWith("controller.quorum.auto.join.enable=false"), "");
-});
-
-Deno.test("a node does not join without the authorizer that all healthy voters have", () => {
-  const seen = observed();
-  const refusalWith = (...secured: readonly string[]): string => {
-    const nodes = Object.values(seen.nodes).map((facts) =>
-      [facts.node, secured.includes(facts.node) ? { ...facts, details: { authorizer: "A" } } : facts] as const
-    );
-    return service.forbids(ADD, { ...seen, nodes: Object.fromEntries(nodes) })?.evidence ?? "";
-  };
-  assert.match(refusalWith("n1", "n2"), /authorizer.class.name on n1, n2, but not on n4/);
-  assert.equal(refusalWith("n1", "n2", "n4"), "");
-  assert.equal(refusalWith("n1"), "");
 });

@@ -1,0 +1,127 @@
+/**
+ * Gives a joining controller the settings with which its peers would lead (docs/design/settings.md).
+ *
+ * @module
+ */
+import {
+  type GivenSettings,
+  type HostNode,
+  type Joiner,
+  mayBeSecret,
+  type NodeFacts,
+  type Observation,
+  type Settings,
+  settingsLikePeers,
+  voters,
+} from "quorate";
+import { isBroker } from "../broker/broker.ts";
+import { detailsOf } from "../details.ts";
+import type { KafkaKraftOptions } from "../options.ts";
+import { CLUSTER_WIDE } from "./running.ts";
+import { EQUAL_NAMES, kafkaKraftSettings as table, namesWith } from "./table.ts";
+
+const SUPER_USERS = "super.users";
+/** A value such as `${env:TIMEOUT}`, whose config provider may be missing on another host. */
+const FROM_PROVIDER = /\$\{.*\}/;
+
+/** The facts of the other healthy voters whose settings were read. */
+export const runningPeers = ({ name }: HostNode, seen: Observation): readonly NodeFacts[] =>
+  voters(seen).flatMap(({ node = "", health }) => {
+    const facts = seen.nodes[node];
+    return health === "healthy" && node !== name && facts?.running !== undefined ? [facts] : [];
+  });
+
+/** The settings with which this node would join. */
+export function joinerOn(node: HostNode, seen: Observation, options: KafkaKraftOptions): Joiner {
+  const facts = seen.nodes[node.name];
+  const { given = {}, generated } = detailsOf(facts);
+  const peers = runningPeers(node, seen);
+  const hasOwnFile = facts?.settings?.["process.roles"] !== undefined;
+  const unwritable = hasOwnFile && generated !== undefined ? options.config : undefined;
+  const joinsAsBroker = isBroker(facts?.settings);
+
+  // The values of dedicated controllers say nothing about how a broker should treat its topics, so the broker keeps its own.
+  const keepsTopicSettings = joinsAsBroker && !peers.some(({ settings }) => isBroker(settings));
+  const kept = (keepsTopicSettings ? namesWith("alsoOfBroker") : []).map((
+    name,
+  ) => [name, valueIn(given, name)]);
+  const needingPlugins = (joinsAsBroker ? namesWith("needsPlugin") : [])
+    .map((name) => [name, { value: valueIn(given, name), source: options.config, isFixed: true }]);
+  // The join writes the config's settings even into a generated file.
+  const ofConfig = Object.entries(unwritable === undefined ? {} : options.settings)
+    .map(([name, value]) => [name, { value, source: options.config }]);
+  const clusterWide = Object.entries(peers[0]?.running ?? {}).filter(([, { source }]) =>
+    source === CLUSTER_WIDE
+  );
+  const isOfConfig = ([name]: readonly unknown[]): boolean => Object.hasOwn(options.settings, String(name));
+  return {
+    node,
+    configured: { ...Object.fromEntries(kept), ...options.settings },
+    found: {
+      ...given,
+      ...Object.fromEntries([
+        ...needingPlugins.filter((entry) => !isOfConfig(entry)),
+        ...ofConfig,
+        ...clusterWide,
+      ]),
+    },
+    hasOwnFile,
+    unwritable,
+  };
+}
+
+function valueIn(given: GivenSettings, name: string): string {
+  const row = table.rowOf(name);
+  return given[name]?.value ?? (row?.kind === "equal" ? row.default : "");
+}
+
+const isKnown = (name: string, value: string): boolean =>
+  !FROM_PROVIDER.test(value) && !mayBeSecret(name, value);
+
+/** The properties that make a joiner equal to its peers. They override those of the config. */
+export function propertiesLikePeers(node: HostNode, seen: Observation, options: KafkaKraftOptions): Settings {
+  const joiner = joinerOn(node, seen, options);
+  const wanted = { ...settingsLikePeers(table, joiner, seen), ...superUsersLikePeers(joiner, seen) };
+  return Object.fromEntries(Object.entries(wanted).filter(([name, value]) => isKnown(name, value)));
+}
+
+/**
+ * Adds the super users that all voters have. The joiner keeps its own, because the lists may differ by each host's principal.
+ */
+function superUsersLikePeers({ node, configured, found, unwritable }: Joiner, seen: Observation): Settings {
+  const own = found[SUPER_USERS];
+  if (SUPER_USERS in configured || unwritable !== undefined || own?.isFixed) return {};
+  const usersIn = (text = ""): readonly string[] =>
+    text.split(";").map((user) => user.trim()).filter(Boolean);
+  const ownUsers = usersIn(own?.value);
+  const [first = [], ...others] = runningPeers(node, seen).map(({ running }) =>
+    usersIn(running?.[SUPER_USERS]?.value)
+  );
+  const missing = first.filter((user) =>
+    !ownUsers.includes(user) && others.every((users) => users.includes(user))
+  );
+  return missing.length === 0 ? {} : { [SUPER_USERS]: [...ownUsers, ...missing].join(";") };
+}
+
+/**
+ * The properties that a broker with data needs before it votes, and does not have in its file or its process. The config's other
+ * settings follow after the join.
+ */
+export function brokerCorrections(node: HostNode, seen: Observation, options: KafkaKraftOptions): Settings {
+  const facts = seen.nodes[node.name];
+  const { found, configured, unwritable } = joinerOn(node, seen, options);
+  // The file may be right already, while the process still has an earlier value.
+  const inFile = unwritable === undefined ? EQUAL_NAMES : [];
+  const wanted = {
+    ...Object.fromEntries(inFile.map((name) => [name, valueIn(found, name)])),
+    ...Object.fromEntries(Object.entries(configured).filter(([name]) => EQUAL_NAMES.includes(name))),
+    ...propertiesLikePeers(node, seen, options),
+  };
+  const differs = (name: string, value: string): boolean =>
+    [found, facts?.running ?? found].some((settings) =>
+      !settings[name]?.isFixed && !table.isSame(name, value, settings[name]?.value)
+    );
+  return Object.fromEntries(
+    Object.entries(wanted).filter(([name, value]) => isKnown(name, value) && differs(name, value)),
+  );
+}

@@ -1,0 +1,120 @@
+/** The settings that a joining Kafka node gets from its peers, and those that it has to bring. */
+import assert from "node:assert/strict";
+import type { Change, GivenSettings, NodeFacts, Observation, Settings } from "quorate";
+import { brokerCorrections } from "../../../plugins/kafka-kraft/settings/joiner.ts";
+import { CLUSTER_WIDE } from "../../../plugins/kafka-kraft/settings/running.ts";
+import type { KafkaKraftOptions } from "../../../plugins/kafka-kraft/options.ts";
+import { n4, quorumOf, serviceWith, withFacts } from "./quorum.ts";
+
+const SESSION = "broker.session.timeout.ms";
+const ADD: Change = { case: "add", node: n4 };
+const service = serviceWith({ ids: { n4: "3004" } });
+const DEDICATED = { "process.roles": "controller" };
+const COMBINED = { "process.roles": "broker,controller" };
+
+const given = (settings: Settings, more = {}): GivenSettings =>
+  Object.fromEntries(
+    Object.entries(settings).map(([name, value]) => [name, { value, source: "file", ...more }]),
+  );
+const withFile = (settings: Settings, details = {}): Partial<NodeFacts> => ({
+  settings: { "process.roles": settings["process.roles"] ?? "controller" },
+  details: { given: given(settings), ...details },
+});
+const clusterOf = (peers: Partial<NodeFacts>, joiner: Partial<NodeFacts> = {}): Observation =>
+  withFacts(quorumOf(), { n1: peers, n2: peers, n4: joiner });
+
+/** What the join writes, besides the node's id, roles, addresses and directories. */
+function writesIn(seen: Observation): Settings {
+  const placing = service.writes?.(
+    ADD,
+    n4,
+    withFacts(seen, { n1: { running: {} }, n2: { running: {} }, n4: { details: {} } }),
+  );
+  const all = Object.entries(service.writes?.(ADD, n4, seen) ?? {});
+  return Object.fromEntries(all.filter(([name]) => placing?.[name] === undefined));
+}
+
+Deno.test("a new controller gets only those of its peers' values that must be equal", () => {
+  const running = given({
+    [SESSION]: "18000",
+    "num.io.threads": "2",
+    "broker.rack": "a",
+    "num.partitions": "1",
+  });
+  assert.deepEqual(writesIn(clusterOf({ running })), { [SESSION]: "18000" });
+});
+
+Deno.test("a controller's own value is corrected, unless another tool generates its file", () => {
+  const own = { "unclean.leader.election.enable": "true" };
+  assert.deepEqual(writesIn(clusterOf({ running: {} }, withFile(own))), {
+    "unclean.leader.election.enable": "false",
+  });
+  assert.deepEqual(writesIn(clusterOf({ running: {} }, withFile(own, { generated: { by: "Chef" } }))), {});
+});
+
+Deno.test("a value that is hidden, or that a config provider supplies, is not copied to a joiner", () => {
+  const running = given({ [SESSION]: "${env:SESSION}", "super.users": "(secret)" });
+  assert.deepEqual(writesIn(clusterOf({ running })), {});
+});
+
+Deno.test("a cluster-wide dynamic setting is not copied into a joiner's file", () => {
+  const running = given({ "min.insync.replicas": "2" }, { source: CLUSTER_WIDE, isFixed: true });
+  assert.deepEqual(writesIn(clusterOf({ running })), {});
+});
+
+Deno.test("a broker gets the topic settings of combined peers, and keeps its own beside dedicated ones", () => {
+  const broker = withFile({ ...COMBINED, "min.insync.replicas": "2" });
+  const running = given({ [SESSION]: "18000", "remote.log.storage.system.enable": "true" });
+  assert.deepEqual(writesIn(clusterOf({ running, settings: DEDICATED }, broker)), { [SESSION]: "18000" });
+  assert.deepEqual(writesIn(clusterOf({ running, settings: COMBINED }, broker)), {
+    [SESSION]: "18000",
+    "min.insync.replicas": "1",
+  });
+});
+
+Deno.test("a running broker needs a correction if its file or its process differs from its peers", () => {
+  const right = { [SESSION]: "18000" };
+  const options = { config: "file", settings: {} } as KafkaKraftOptions;
+  const correctionsOf = (file: Settings, running: GivenSettings) => {
+    const peers = { running: given(right), settings: COMBINED };
+    return brokerCorrections(
+      n4,
+      clusterOf(peers, { ...withFile({ ...COMBINED, ...file }), running }),
+      options,
+    );
+  };
+  assert.deepEqual(correctionsOf(right, given(right)), {});
+  assert.deepEqual(correctionsOf(right, {}), right);
+  assert.deepEqual(correctionsOf({}, given(right)), right);
+});
+
+Deno.test("a joiner keeps its super.users, and gets those that all voters have", () => {
+  const seen = withFacts(clusterOf({}, withFile({ "super.users": "User:n4" })), {
+    n1: { running: given({ "super.users": "User:CN=broker,O=a; User:n1" }) },
+    n2: { running: given({ "super.users": "User:n2;User:CN=broker,O=a" }) },
+  });
+  assert.deepEqual(writesIn(seen), { "super.users": "User:n4;User:CN=broker,O=a" });
+});
+
+Deno.test("a node does not join without a class or a secret that all healthy voters have", () => {
+  const required = {
+    "authorizer.class.name": "a.A",
+    "create.topic.policy.class.name": "a.B",
+    "alter.config.policy.class.name": "a.C",
+    "principal.builder.class": "a.D",
+    "delegation.token.secret.key": "(secret)",
+    "delegation.token.master.key": "(secret)",
+    "zookeeper.metadata.migration.enable": "true",
+  };
+  const refusalIn = (seen: Observation): string => service.forbids(ADD, seen)?.evidence ?? "";
+  for (const [name, value] of Object.entries(required)) {
+    const peers = { running: given({ [name]: value }) };
+    assert.ok(refusalIn(clusterOf(peers)).includes(`${name} on n1, n2, but not on n4`), name);
+    assert.equal(refusalIn(clusterOf(peers, withFile({ [name]: value }))), "");
+    assert.equal(refusalIn(withFacts(clusterOf(peers), { n2: { running: {} } })), "");
+  }
+  assert.equal(
+    refusalIn(clusterOf({ running: given({ "zookeeper.metadata.migration.enable": "false" }) })),
+    "",
+  );
+});

@@ -35,8 +35,6 @@ interface Own {
   readonly servers: string;
   /** The server has answered that the word `conf` is not allowed. */
   readonly rejectsConf: true;
-  /** Those Java flags of the running server that select its four-letter words, or how it verifies certificates. */
-  readonly flags: readonly string[];
   /** How the running server counts votes: `KEY=VALUE` words; "" with plain majorities. */
   readonly counts: string;
   /**

@@ -19,6 +19,7 @@ import { isTrue } from "./check/member_list.ts";
 import { detailsOf } from "./details.ts";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
 import { restartsByHand } from "./restart_advice.ts";
+import { valueOn } from "./settings/given.ts";
 import { flagValue } from "./settings/java_flags.ts";
 
 const STANDALONE = "standaloneEnabled";
@@ -33,10 +34,6 @@ export const limitingSettingsForbid = (
     [lastServerForbids, unknownLeadersListForbids, standaloneForbids, digestForbids]
       .map((forbids) => forbids(options, change, seen)),
   );
-
-/** A setting of the server on a node. */
-export const valueOn = (facts: NodeFacts | undefined, key: string): string | undefined =>
-  facts?.running?.[key]?.value ?? facts?.settings?.[key];
 
 /** The value that a server gets if Quorate configures it on this node. */
 export const valueForNewServer = (

@@ -13,6 +13,8 @@ import {
   type Tri,
 } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
+import { runningSettings } from "../settings/given.ts";
+import { isTrue, readProperties } from "./member_list.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
 
 /** Exit codes of the shell. */
@@ -43,7 +45,8 @@ const setAdvice = (option: string, value: string): AdviceText =>
   advise({ set: `options.${option} to ${value} (with --from: --option ${option}=${value})` });
 
 /** What the operator must do so that Quorate can query the server. Undefined if the server answers, or may hang. */
-function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptions): AdviceText | undefined {
+function toQueryOf(asks: Asks, options: ZooKeeperOptions): AdviceText | undefined {
+  const { clientTls, clientSasl, config } = options;
   const { srvr, read } = asks;
   const port = otherPortIn(asks);
   if (port !== undefined) return setAdvice("clientPort", port);
@@ -59,7 +62,7 @@ function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptio
   }
   const settings = outputOf(asks.config) ?? "";
   const hasAnswered = read !== undefined && read.code !== "timedOut";
-  if (hasAnswered && clientSasl === undefined && NEEDS_LOGIN.test(settings)) {
+  if (hasAnswered && clientSasl === undefined && needsLogin(asks, options)) {
     return advise(
       { give: ["each host", "a JAAS file with a Client section"] },
       "and",
@@ -87,5 +90,10 @@ function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptio
     : undefined;
 }
 
-/** A line of zoo.cfg such as `sessionRequireClientSASLAuth=true`. */
-const NEEDS_LOGIN = /^\s*(sessionRequireClientSASLAuth|enforce\.auth\.enabled)[\s=:]+true/im;
+function needsLogin(asks: Asks, options: ZooKeeperOptions): boolean {
+  const running = runningSettings(asks, options);
+  const keys = readProperties(outputOf(asks.config) ?? "");
+  return ["sessionRequireClientSASLAuth", "enforce.auth.enabled"].some((key) =>
+    isTrue(running?.[key]?.value ?? keys[key])
+  );
+}

@@ -490,7 +490,6 @@ zk_look() {
 		while read -r zk_one; do
 			case $zk_one in quorum.auth.learnerRequireSasl*) ask peer-password 0 zk_has_peer_password "$pid" config.out ;; esac
 		done <config.out
-		ask flags 0 zk_flags "$pid"
 		! zk_is_bound || zk_reader=$(zk_listener "$2")
 		zk_check_server "$zk_reader" "$2" "$4" "$7" && return
 		[ -s srvr.out ] || ! zk_check_elsewhere "$zk_reader" "$2" "$4" "$7" || return 0
@@ -505,12 +504,6 @@ zk_look() {
 	ask sessions 0 zk_last_sessions "$dir"
 	# The host may have lost the address in the server's own line.
 	[ ! -s list.out ] || ask addresses 0 zk_host_addresses
-}
-
-# PID: prints the flags for `flags` in details.ts, from variables such as JDK_JAVA_OPTIONS and then from the command. None is secret.
-zk_flags() {
-	quorate_filter_process "$1" grep -ahoE -e '-Dzookeeper\.4lw\.commands\.whitelist=[a-z*]+(, *[a-z*]+)*' \
-		-e '-Dzookeeper\.(fips-mode|ssl\.quorum\.(\w*Verification|allowReverseDnsLookup|clientAuth))=\w+'
 }
 
 # CONFIG: prints it. check.ts masks the secrets in the answer.

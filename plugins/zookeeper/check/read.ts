@@ -119,7 +119,6 @@ export function readZooKeeper(
       ...dedicatedLeader && { takesNoClients: true },
       listVersion: ensemble?.version,
       ...outputOf(asks.conf)?.includes("not in the whitelist") && { rejectsConf: true },
-      ...outputOf(asks.flags) !== undefined && { flags: outputOf(asks.flags)?.match(/.+/g) ?? [] },
       ...(name && (name.given ? { unnamed: true } : { highest: String(name.highest) })),
       ...lists?.details,
       ...ownLineDetails(asks),

@@ -5,14 +5,18 @@
  */
 import type { NodeFacts, Outlook } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
+import { valueOn } from "../settings/given.ts";
 import { flagValue } from "../settings/java_flags.ts";
 import { usesTls } from "../settings/quorum_tls.ts";
 
-export function zookeeperOutlook(options: ZooKeeperOptions, { settings }: NodeFacts): Outlook {
+export function zookeeperOutlook(options: ZooKeeperOptions, facts: NodeFacts): Outlook {
+  const { settings } = facts;
   const tls = options.clientTls === true || usesTls(settings ?? options.settings) ||
     settings?.secureClientPort !== undefined;
   if (settings === undefined) return { usesTls: tls };
-  const value = (key: string): string | undefined => settings[key] ?? flagValue(options.jvm.split(" "), key);
+  // A running process has only its own flags.
+  const flags = facts.running === undefined ? options.jvm.split(" ") : [];
+  const value = (key: string): string | undefined => valueOn(facts, key) ?? flagValue(flags, key);
   const isOff = (key: string): boolean => value(key)?.toLowerCase() === "false";
   return {
     usesTls: tls,

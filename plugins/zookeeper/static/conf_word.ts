@@ -22,7 +22,7 @@ import { detailsOf } from "../details.ts";
 import { allowsConf, withConf, WORDS } from "../manual_advice.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { firstSettings, wordsByFlag } from "../settings/drift.ts";
-import { flagValue } from "../settings/java_flags.ts";
+import { valueOn } from "../settings/given.ts";
 import { hasNoneToSpare } from "./pause.ts";
 import { growsAgain, listText } from "./server_list.ts";
 
@@ -52,8 +52,7 @@ function votersToRestart(options: ZooKeeperOptions, change: Change, seen: Observ
 /** The words that the server allows now, and `conf`. A line in zoo.cfg overrides a flag of Java, so it gets the flag's words. */
 function wordsFor(options: ZooKeeperOptions, facts: NodeFacts | undefined): string {
   const isConfigured = options.settings[WORDS] !== undefined;
-  const own = facts?.settings?.[WORDS] ?? flagValue(detailsOf(facts).flags ?? [], WORDS) ??
-    wordsByFlag(options);
+  const own = valueOn(facts, WORDS) ?? wordsByFlag(options);
   return withConf([isConfigured || own === undefined ? firstSettings(options)[WORDS] : own]);
 }
 

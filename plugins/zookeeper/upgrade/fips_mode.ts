@@ -11,10 +11,10 @@ import {
   setInConfig,
   setOnMembers,
   settingRefusal,
-  valueForNewServer,
-  valueOn,
+  valueForNewServer
 } from "../limiting_settings.ts";
 import type { ZooKeeperOptions } from "../options.ts";
+import { valueOn } from "../settings/given.ts";
 
 const FIPS_MODE = "fips-mode";
 

@@ -128,9 +128,8 @@ zk_is() (
 	fi
 	zk_give "$dir" myid || exit
 
-	if [ -n "$log_dir" ]; then
-		zk_version_2 "$dir" && zk_log_is "$log_dir" "$ensemble" "$myid"
-	fi
+	zk_version_2 "$dir" || exit
+	if [ -n "$log_dir" ]; then zk_log_is "$log_dir" "$ensemble" "$myid"; fi
 )
 
 # LOG_DIR ENSEMBLE MYID: records the ensemble's name and the server's id in a separate log directory.

@@ -38,7 +38,12 @@ Deno.test("a first start deletes the lists of an earlier membership, and keeps o
   );
   assert.equal(host.read("etc/zoo.cfg.dynamic"), "server.1=a\nserver.4=b\n");
   assert.deepEqual(host.list("etc").filter((name) => name.includes("100000009")), []);
-  assert.deepEqual(host.list("data"), ["myid", "quorate-ensemble"], "nobody without data may vote");
+  assert.deepEqual(
+    host.list("data"),
+    ["myid", "quorate-ensemble", "version-2"],
+    "nobody without data may vote",
+  );
+  assert.deepEqual(host.list("data/version-2"), [], "datadir.autocreate=false needs that directory");
   assert.deepEqual([host.read("data/myid"), host.read("data/quorate-ensemble")], ["4\n", "abc\n"]);
 });
 

@@ -31,7 +31,7 @@ printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMA
   SuccessExitStatus=143 '[Install]' WantedBy=multi-user.target >/etc/systemd/system/zookeeper.service
 systemctl daemon-reload
 [ ${index} -lt 3 ] || exit 0
-echo ${zeros}${index + 1} >/srv/zk/myid
+echo ${zeros}${index + 1} >/srv/zk/myid; mkdir /srv/zk/version-2
 printf '%s\\n' dataDir=/srv/zk clientPort=2181 tickTime=1000 initLimit=20 syncLimit=10 preAllocSize=64 \\
   admin.enableServer=false 4lw.commands.whitelist=srvr,conf,hash ${
         [...keys, ...list].join(" ")
@@ -92,7 +92,7 @@ releaseTest(
   "a static ensemble with leaderServes=no and ids such as 001 is adopted and repaired",
   async (test) => {
     await using site = await TheirZooKeeper.up("zkstat", 4, BY_NAME);
-    await build(site, { keys: ["leaderServes=no"], zeros: "00" });
+    await build(site, { keys: ["leaderServes=no", "datadir.autocreate=false"], zeros: "00" });
 
     await test.step("the leader is healthy, and is not restarted", async () => {
       const before = await processes(site);
@@ -140,7 +140,16 @@ releaseTest(
   "a dynamic ensemble with the flag leaderServes=no changes its members, and is recovered",
   async (test) => {
     await using site = await TheirZooKeeper.up("zkdyn", 4, BY_NAME);
-    await build(site, { keys: ["reconfigEnabled=true"], flags: "-Dzookeeper.leaderServes=no" });
+    // Each of these keys could keep a joining server from voting.
+    const ofObservers = [
+      "observerMasterPort=2191",
+      "observer.election.DelayMs=3600000",
+      "observer.reconnectDelayMs=3600000",
+    ];
+    await build(site, {
+      keys: ["reconfigEnabled=true", ...ofObservers],
+      flags: "-Dzookeeper.leaderServes=no",
+    });
     const { followers } = await rolesOf(site, THREE);
     await adopt(site, followers[0] ?? "");
     const members = [...followers, "n4"];
@@ -172,7 +181,13 @@ furtherTest("settings that limit clients, logins or the list are named, and do n
   await using site = await TheirZooKeeper.up("zklim", 3, BY_NAME);
   const sasl = ["enable", "learnerRequire", "serverRequire"].map((key) => `quorum.auth.${key}Sasl=true`);
   await build(site, {
-    keys: ["reconfigEnabled=true", "maxCnxns=20", "nio.sessionlessCnxnTimeout=600000", ...sasl],
+    keys: [
+      "reconfigEnabled=true",
+      "leaderServes=no",
+      "maxCnxns=20",
+      "nio.sessionlessCnxnTimeout=600000",
+      ...sasl,
+    ],
     flags: `-Djava.security.auth.login.config=${JAAS}`,
   });
   await adopt(site, "n1");
@@ -204,13 +219,18 @@ furtherTest("settings that limit clients, logins or the list are named, and do n
     await mustRefuse(site, "fips-mode");
     setKeys(site, { "fips-mode": "false", "DigestAuthenticationProvider.enabled": "false" });
     await site.apply();
-    for (const host of THREE) assert.ok((await zkWord(site.lab, host, "srvr")).includes(version), host);
+    const { followers } = await mustServe(site, THREE);
+    for (const host of followers) assert.ok((await zkWord(site.lab, host, "srvr")).includes(version), host);
   });
 
   await test.step("shrinking to one voter works with the settings that the refusal advises", async () => {
     setMembers(site, ["n1"]);
     await mustRefuse(site, "standaloneEnabled", "DigestAuthenticationProvider.enabled");
-    setKeys(site, { standaloneEnabled: "false", "DigestAuthenticationProvider.enabled": "true" });
+    setKeys(site, {
+      standaloneEnabled: "false",
+      leaderServes: "yes",
+      "DigestAuthenticationProvider.enabled": "true",
+    });
     await site.exits(0, "apply --allow remove");
     await site.mustBe("n1");
   });

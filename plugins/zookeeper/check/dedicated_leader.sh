@@ -24,7 +24,7 @@ zk_find_follower() (
 )
 
 # PORT QUORUMPORT: opens the session of the check at a follower. 1: this node's server is not shown to lead.
-# Reads: dir, pid (from the caller); zk_position (from zk_position).
+# Reads: dir, main, pid, service (from the caller); zk_position (from zk_position).
 zk_check_dedicated_leader() {
 	ask follower 0 zk_find_follower "$1" "$2"
 	read -r zk_follower <follower.out || return 1
@@ -32,20 +32,22 @@ zk_check_dedicated_leader() {
 	ask follower-read 0 zk_read "$zk_follower" "$1"
 	[ -s follower-read.out ] && zk_learners "$2" | grep -qxF -- "$zk_follower" || return 1
 	ask leader-epochs 0 zk_epochs "$dir"
-	ask open-jar 0 zk_open_version "$pid"
+	ask leader-version 0 zk_process_version "$service" "${main:-$pid}" "$pid"
 	[ ! -r "/proc/$pid/fd" ] || ask logs 0 zk_has_logged "$pid" "$zk_position"
 	return 0
 }
 
-# PID: prints the version of ZooKeeper's jar that the process has open.
-zk_open_version() (
+# SERVICE MAINPID PID: prints the version that the process runs, by the jar that it has open. If an upgrade has replaced that jar,
+# its mark has the version.
+zk_process_version() (
+	mark=/var/lib/quorate/$1/former
+	if grep -qsxF "process=$(zk_process "$2")" "$mark"; then exec sed -n 's/^version=//p' "$mark"; fi
 	# shellcheck disable=SC2012 # One process reads all links.
-	jar=$(QUOTING_STYLE=literal ls -l "/proc/$1/fd" | sed -nE 's#^[^>]*> (/.*/zookeeper(-[0-9][^/]*)?\.jar( \(deleted\))?)$#\1#;T;p;q')
+	jar=$(QUOTING_STYLE=literal ls -l "/proc/$3/fd" | sed -nE 's#^[^>]*> (/.*/zookeeper(-[0-9][^/]*)?\.jar( \(deleted\))?)$#\1#;T;p;q')
 	case ${jar##*/} in
 	zookeeper-*) printf '%s\n' "${jar##*/zookeeper-}" ;;
 	zookeeper.jar) zk_installed "$jar" ;;
-	*) exit 1 ;;
-	esac
+	esac | grep -oE '^[0-9]+\.[0-9]+\.[0-9]+'
 )
 
 # HOST QUORUMPORT: this host is connected to that port. A server connects only to the quorum port of its leader.

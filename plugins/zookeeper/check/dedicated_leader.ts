@@ -44,7 +44,7 @@ export function dedicatedLeaderIn(
   // The followers find their leader by its line in the list, and `myid` may have changed since the start.
   const server = (node && listedId(asks, options, node)) ?? ownId(asks);
   if (server === undefined || server === session.server) return undefined;
-  const out = `Zookeeper version: ${outputOf(asks["open-jar"])?.trim() ?? "unknown"}\nMode: leader\n`;
+  const out = `Zookeeper version: ${outputOf(asks["leader-version"])?.trim() ?? "unknown"}\nMode: leader\n`;
   return { session: { ...session, server }, asks: { ...asks, srvr: { code: 0, out, err: "" } } };
 }
 

@@ -7,12 +7,7 @@
 import { below, type Change, type Observation, parseVersion, type Refusal, voters } from "quorate";
 import { isTrue } from "../check/member_list.ts";
 import { detailsOf } from "../details.ts";
-import {
-  setInConfig,
-  setOnMembers,
-  settingRefusal,
-  valueForNewServer
-} from "../limiting_settings.ts";
+import { setInConfig, setOnMembers, settingRefusal, valueForNewServer } from "../limiting_settings.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import { valueOn } from "../settings/given.ts";
 

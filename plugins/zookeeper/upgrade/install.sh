@@ -126,6 +126,8 @@ zk_settle() (
 		# A crash since the last check would have started the other version, whose data VERSION may not be able to read.
 		running_version=''
 		if pid=$(sv_value "$unit" MainPID); then running_version=$(zk_runs "$address"); fi
+		# A leader that takes no clients does not report its version.
+		[ -n "$running_version" ] || running_version=$(zk_process_version "$service" "$pid" "$pid" 2>/dev/null)
 		if [ "$running_version" != "$version" ]; then
 			quorate_fail "the server runs ZooKeeper ${running_version:-of an unknown version}, not $version any more: the next run looks again"
 			exit

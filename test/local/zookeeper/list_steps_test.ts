@@ -89,7 +89,11 @@ Deno.test("a static server's first start gets a complete zoo.cfg that includes i
     host.read("etc/zk/zoo.cfg"),
     "server.1=10.0.0.1:2888:3888\nserver.2=10.0.0.2:2888:3888\nclientPort=2181\n",
   );
-  assert.deepEqual(host.list("data"), ["myid", "quorate-ensemble"], "nobody without data may vote");
+  assert.deepEqual(
+    host.list("data"),
+    ["myid", "quorate-ensemble", "version-2"],
+    "nobody without data may vote",
+  );
 });
 
 // ---- which server may be restarted ----
@@ -102,6 +106,8 @@ interface Told {
   readonly observer?: number;
   /** The server that does not report its mode. */
   readonly silent?: number;
+  /** The server that answers every word with "not currently serving". */
+  readonly notServing?: number;
   /** The leader after this node's server has stopped. @default the current leader */
   readonly heir?: number;
   /** The answer of this node's server to `srvr`. @default its mode */
@@ -115,8 +121,18 @@ interface Told {
 }
 /** Runs the restart of server 1, which is on this node, in an ensemble whose servers give these answers. */
 async function spared(
-  { serve, leads, observer = 0, silent = 0, heir = leads, srvr, listens = false, lists = {}, config = {} }:
-    Told,
+  {
+    serve,
+    leads,
+    observer = 0,
+    silent = 0,
+    notServing = 0,
+    heir = leads,
+    srvr,
+    listens = false,
+    lists = {},
+    config = {},
+  }: Told,
   own: number,
   next: string,
   command = `zk_reload kv kv.service ${own} '${next}'`,
@@ -143,7 +159,9 @@ ${sessions.join("\n")}
 zk_serving() { [ "$1" != localhost ] || set -- 10.0.0.${own}; case " ${
     serve.map((id) => `10.0.0.${id}`).join(" ")
   } " in *" $1 "*) echo "\${1##*.}" ;; *) return 1 ;; esac; }
-zk_word() { at=$1; [ "$at" != localhost ] || at=10.0.0.${own}; case $3 in
+zk_word() { at=$1; [ "$at" != localhost ] || at=10.0.0.${own}
+[ "$at" != 10.0.0.${notServing} ] || { echo is not currently serving requests; return; }
+case $3 in
 conf) case $at in ${confs.join("\n")} esac ;;
 *) ${
     srvr === undefined ? "" : `[ "$1" != localhost ] || { ${srvr}; return; }; `
@@ -163,6 +181,20 @@ Deno.test("a server is restarted with a new list only if the others have a major
   const one = await spared({ serve: [1, 2, 3], leads: 2 }, 1, list(1, 2, 3));
   assert.deepEqual([one.code, one.out], [1, ""]);
   assert.match(one.err, /not yet spared: without it serve 2 3/);
+});
+
+Deno.test("a leader that takes no clients counts for a restart, and is restarted only if it can be spared", async () => {
+  const three = { 1: [1, 2, 3], 2: [1, 2, 3], 3: [1, 2, 3] };
+  const reload = (own: number, serve: readonly number[], isFollowed = true) => {
+    const dedicated = `zk_is_followed() { ${isFollowed} && [ "$1 $2" = "10.0.0.2 2888" ]; }
+zk_find_follower() { [ "$2" = 2888 ] && echo 10.0.0.1; }`;
+    const command = `${dedicated}\nzk_reload kv kv.service ${own} '${list(1, 2, 3)}'`;
+    return spared({ serve, leads: 0, notServing: 2, lists: three }, own, "", command);
+  };
+  assert.equal((await reload(1, [1, 3])).out, "restart");
+  assert.match((await reload(1, [1, 3], false)).err, /without it serve 3\s*$/m);
+  assert.equal((await reload(2, [1, 3])).out, "restart");
+  assert.match((await reload(2, [1])).err, /without it serve 1\s*$/m);
 });
 
 Deno.test("a server that runs as an observer does not count toward the majority that a restart needs", async () => {

@@ -20,7 +20,7 @@ const dedicated: Asks = {
   follower: answered("10.90.132.11\n"),
   "follower-read": session,
   "leader-epochs": answered("1 1\n"),
-  "open-jar": answered("3.8.0.jar\n"),
+  "leader-version": answered("3.8.0\n"),
   logs: answered(""),
 };
 
@@ -47,6 +47,18 @@ Deno.test("a server whose followers cannot be queried does not count as leaderle
   const { view } = read({ ...notServing, follower: answered("", 2) });
   assert.deepEqual([view?.linearizable, view?.local, view?.leaderless], ["unknown", "unknown", "unknown"]);
   assert.match(`${view?.trouble} ${view?.toQuery}`, /leaderServes=no.*open port 2181/);
+});
+
+Deno.test("the version of such a leader is that of its open jar, or of the mark of an upgrade", async () => {
+  await using host = new Host();
+  const version = async (jar: string, before = ":") =>
+    (await run(host, `exec 7<${host.write(jar, "")}; ${before}; zk_process_version kv $$ $$`)).out;
+  assert.equal(await version("lib/zookeeper-3.9.6.jar"), "3.9.6\n");
+  assert.equal(await version("lib/zookeeper-jute-3.9.6.jar"), "");
+  const link = `ln -s zookeeper.jar ${host.path("java/zookeeper-3.8.0.jar")}`;
+  assert.equal(await version("java/zookeeper.jar", link), "3.8.0\n");
+  const upgrade = 'quorate_mark kv former version=3.8.0 "process=$(zk_process $$)"';
+  assert.equal(await version("lib/zookeeper-3.9.6.jar", upgrade), "3.8.0\n");
 });
 
 const memberAt = (port: number): RecordedMember => ({

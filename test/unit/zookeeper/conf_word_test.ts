@@ -62,7 +62,9 @@ Deno.test("a change of the members begins with conf on a follower, and needs no 
 Deno.test("a server keeps the words that its zoo.cfg or a Java flag allows", () => {
   const byFile = setting(three, "n2", { [WORDS]: "mntr, ruok" });
   assert.equal(correctionIn(verdictOn(add("n4"), byFile)).words, "mntr,ruok,srvr,conf");
-  const byFlag = withNode(three, "n2", { running: { [WORDS]: { value: "stat", source: "zookeeper.service" } } });
+  const byFlag = withNode(three, "n2", {
+    running: { [WORDS]: { value: "stat", source: "zookeeper.service" } },
+  });
   assert.equal(correctionIn(verdictOn(add("n4"), byFlag)).words, "stat,srvr,conf");
 });
 

@@ -16,6 +16,7 @@ import { staleSettings } from "./settings/address_change.ts";
 import { movesToMissingAddress } from "./settings/missing_address.ts";
 import { wouldLeave } from "./settings/force_new_cluster.ts";
 import { unreadableLearner } from "./settings/learner_auth.ts";
+import { otherTokenKind } from "./settings/token_kind.ts";
 import { wouldMove } from "./settings/data_dir_moved.ts";
 import { unwritableSettings } from "./settings/unwritable_settings.ts";
 import { unmovableData } from "./settings/nested_data.ts";
@@ -58,6 +59,7 @@ export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, 
       rejectedSettingsForbid(options, change, afterInstall),
       unreadableCrl(change, afterInstall),
       unreadableLearner(options, change, afterInstall),
+      otherTokenKind(change, { seen: afterInstall, nodes: bound.nodes, options }),
       wouldLeave(options, change, afterInstall),
       wouldMove(options, change, afterInstall),
       unwritableSettings(options, change, afterInstall),

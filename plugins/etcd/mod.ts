@@ -17,6 +17,11 @@ import { etcdForecast } from "./settings/forecast.ts";
 import { etcdNewClient } from "./check/new_client.ts";
 import { namedMembers } from "./adopt/named_members.ts";
 import { etcdEffective, etcdSettingsTest } from "./settings/inspection.ts";
+import { nextStartOf } from "./settings/member_settings.ts";
+import { configuredSettings } from "./settings/given.ts";
+import { etcdJoiner, keepingLikePeers } from "./settings/like_peers.ts";
+import { etcdSettings } from "./settings/table.ts";
+import { versionToStart } from "./upgrade/version_to_install.ts";
 import { lacksPreVote } from "./settings/pre_vote.ts";
 import { etcdWrites } from "./settings/steps.ts";
 import { etcdFatalLine } from "./check/damage.ts";
@@ -143,15 +148,22 @@ export const etcd = definePlugin({
         writes: (change, node, seen) =>
           etcdWrites(change, node, { seen, nodes, options: inTransition(options, seen) }),
         effective: etcdEffective,
+        settingsTable: etcdSettings,
+        configured: () => configuredSettings(options),
+        joiner: (node, seen) => {
+          const cluster = { seen, nodes, options: inTransition(options, seen) };
+          return etcdJoiner(nextStartOf(node, cluster, versionToStart(node, cluster)), seen, options);
+        },
         ...options.manifest === undefined &&
           { settingsFile: { path: options.envFile, variable: "etcd_config" } },
         drift: (facts, node, member, seen) => {
           const now = inTransition(options, seen);
           const drift = memberDrift(facts, node, member, { seen, nodes, options: now });
           const left = leftover(facts, member, seen);
+          const toApply = keepingLikePeers(drift, node, seen);
           return Object.keys(left).length === 0
-            ? drift
-            : { ...drift, firstStart: { ...drift.firstStart, ...left } };
+            ? toApply
+            : { ...toApply, firstStart: { ...toApply.firstStart, ...left } };
         },
       },
       inspection: {

@@ -4,7 +4,7 @@
  * @module
  */
 import { containerOption, issueOption, type OptionsSpec } from "quorate";
-import { patternWithout } from "./settings/known_settings.ts";
+import { patternWithout } from "./settings/table.ts";
 
 const VERSION = "^v?3\\.[0-9]+\\.[0-9]+$";
 /** Lines of sha256sum: one release archive, or packages. */
@@ -183,7 +183,7 @@ export const etcdOptions = {
   env: {
     kind: "map",
     doc: "More ETCD_* variables to keep in envFile.",
-    keys: patternWithout("own"),
+    keys: patternWithout("computed"),
     example: "ETCD_QUOTA_BACKEND_BYTES; a variable is not allowed here if another option sets it",
     default: {},
   },

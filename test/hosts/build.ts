@@ -68,7 +68,7 @@ export async function etcdArchive(version: string, folder: string): Promise<stri
  * Returns this machine's Go if it is new enough, or else the Go of a later Debian, which is unpacked but not
  * installed.
  */
-async function findGo(): Promise<string> {
+export async function findGo(): Promise<string> {
   const { stdout } = await run(["sh", "-c", "go version || true"]);
   const [, major, minor] = /^go version go(\d+)\.(\d+)/.exec(stdout) ?? [];
   if (Number(major) === GO.major && Number(minor) >= GO.minor) return "go";

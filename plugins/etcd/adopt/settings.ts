@@ -7,7 +7,7 @@ import { type HostNode, mayBeSecret, type SetupProblem, type WrittenOptions } fr
 import { type EtcdOptions, peerUrl } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
 import { etcdDrift } from "../settings/drift.ts";
-import { hasTrait } from "../settings/known_settings.ts";
+import { hasTrait } from "../settings/table.ts";
 import type { HostWithEtcd } from "./discovery.ts";
 import type { MemberHost } from "./host_options.ts";
 import type { Tls } from "./tls.ts";

@@ -47,6 +47,7 @@ import { lacksLogin, toQueryOf } from "./access.ts";
 import { leaderlessOf } from "./leader.ts";
 import { committedPosition, storedPositions } from "./position.ts";
 import { otherScheme, troubleOf } from "./query_errors.ts";
+import { readRunning } from "./running.ts";
 import { hasUnusedSample } from "./sample.ts";
 import { DATA_DAMAGED, NO_DATA, NOT_ALWAYS_ALONE, NOT_LISTENING } from "./exit_codes.ts";
 
@@ -90,6 +91,7 @@ export function readEtcd(
     dataPath: usedPath?.startsWith("/") && !isSample ? usedPath : undefined,
     ...(options.walDir === undefined ? {} : { logPath: logInUse(settings ?? {}, view, options) }),
     settings,
+    running: readRunning(asks, settings, options, view?.version ?? installed),
     details,
     installed,
     notices: [

@@ -7,7 +7,7 @@ import { type Asked, type Asks, environmentFilesOf, type NodeReading, outputOf }
 import { certificates } from "./check.ts";
 import { printedSettings } from "../settings/config_file/read.ts";
 import { readEnvFile } from "../settings/envfile.ts";
-import { hasTrait } from "../settings/known_settings.ts";
+import { etcdSettings, hasTrait } from "../settings/table.ts";
 import { listOf, objectOf, parseJson, textOf } from "./json.ts";
 import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
@@ -136,8 +136,11 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
   passwords: hasPasswords(asks) || undefined,
 });
 
-/** Settings that some rule judges, wherever they are set. */
-const isJudged = (key: string): boolean => isVersioned(key) || hasTrait(key, "judged");
+/** Settings that some rule judges or compares, wherever they are set. */
+function isJudged(key: string): boolean {
+  const kind = etcdSettings.rowOf(key)?.kind;
+  return isVersioned(key) || hasTrait(key, "judged") || (kind !== undefined && kind !== "own");
+}
 
 /** `--data-dir=/var/lib/etcd` or `ETCD_DATA_DIR=/var/lib/etcd` */
 const ASSIGNMENT = /^(--[a-z][a-z0-9-]*|ETCD_[A-Z0-9_]+)=(.*)$/;

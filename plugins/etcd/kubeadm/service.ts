@@ -7,6 +7,8 @@ import {
   type Binding,
   type Described,
   type Drift,
+  type HostNode,
+  type Joiner,
   type NodeFacts,
   type Observation,
   podBinaries,
@@ -18,6 +20,9 @@ import type { Bound } from "../context.ts";
 import { etcdLoad, etcdSurvey } from "../recovery/survey.ts";
 import checkShell from "./check.sh" with { type: "text" };
 import { etcdEffective } from "../settings/inspection.ts";
+import { configuredSettings } from "../settings/given.ts";
+import { etcdJoiner } from "../settings/like_peers.ts";
+import { etcdSettings } from "../settings/table.ts";
 import { NO_UPGRADE, podForbids } from "./forbids.ts";
 import manifestShell from "./manifest.sh" with { type: "text" };
 import { isSealed } from "./manifest.ts";
@@ -67,6 +72,9 @@ export const orStaticPod = (describe: Describe): Describe => (binding) => {
       drift: (facts, _node, _member, seen) => driftOf(options, facts, seen),
       writes: () => ({}),
       effective: etcdEffective,
+      settingsTable: etcdSettings,
+      configured: () => configuredSettings(options),
+      joiner: (node, seen) => podJoiner(node, seen, options),
     },
     nodeTests: (underSystemd.nodeTests ?? []).filter(({ when }) => when !== "settings"),
     upgrade: { upgrades: () => NO_UPGRADE },
@@ -83,6 +91,15 @@ export const orStaticPod = (describe: Describe): Describe => (binding) => {
     },
   };
 };
+
+/** Only kubeadm writes the flags of a manifest. A node without a manifest cannot join, and `podForbids` says why. */
+function podJoiner(node: HostNode, seen: Observation, options: EtcdOptions): Joiner {
+  const manifest = podOf(seen.nodes[node.name])?.manifest;
+  const hasOwnFile = manifest !== undefined;
+  const unwritable = hasOwnFile ? options.manifest : undefined;
+  const start = { node, settings: manifest?.flags ?? {}, program: manifest?.version, hasOwnFile, unwritable };
+  return etcdJoiner(start, seen, options);
+}
 
 /** Shell text to run before `command`. The host has no etcd binaries, so those that it calls are copied out of the image. */
 function provideTools(command: string, binary: string): string {

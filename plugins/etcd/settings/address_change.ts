@@ -31,7 +31,7 @@ import {
 } from "quorate";
 import { type EtcdOptions, hostIn, isIp } from "../options.ts";
 import { inEffect, placeOf, type Setting } from "./effective.ts";
-import { settingsWith } from "./known_settings.ts";
+import { settingsWith } from "./table.ts";
 import { type EtcdSettings, OVERRULED, RESOLVED, STALE, UNREAD } from "./sources.ts";
 import { startOf } from "../versions/rules.ts";
 

@@ -19,7 +19,7 @@ import {
   UNREAD,
 } from "./sources.ts";
 import { FORCE_OFF, isWritable } from "./force_new_cluster.ts";
-import { hasTrait } from "./known_settings.ts";
+import { hasTrait } from "./table.ts";
 import { namedForVersion, otherName } from "../versions/settings.ts";
 import {
   ADVERTISE_CLIENT,

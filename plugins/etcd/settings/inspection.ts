@@ -15,7 +15,7 @@ import {
 import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
 import { printedSettings } from "./config_file/read.ts";
-import { hasTrait } from "./known_settings.ts";
+import { hasTrait } from "./table.ts";
 import { flagOf, keyOf } from "./sources.ts";
 
 /** Flags are not compared, because each is also reported as a variable. */
@@ -48,9 +48,6 @@ export const etcdEffective: EffectiveSettingsReader = {
     return settings && Object.fromEntries(normalized);
   },
 };
-
-/** etcd reads these variables itself, without a flag. */
-const WITHOUT_FLAG = ["ETCD_UNSUPPORTED_ARCH", "ETCD_VERIFY", "ETCD_CLIENT_DEBUG"];
 
 /** `invalid value "x" for flag -snapshot-count: parse error` */
 const BAD_VALUE = /^invalid (boolean )?value /;
@@ -92,7 +89,7 @@ export const etcdSettingsTest = (options: EtcdOptions, version: string | undefin
     const isUsedByUnit = (key: string): boolean =>
       new RegExp(`\\$\\{?${key}\\b`).test(outputOf(asks.command) ?? "");
     const isReadElsewhere = (key: string): boolean =>
-      WITHOUT_FLAG.includes(key) || isUsedByUnit(key) ||
+      hasTrait(key, "withoutFlag") || isUsedByUnit(key) ||
       (version !== undefined && isVersioned(key));
     const keys = Object.keys(settings);
     const bad = keys.find((key) => BAD_VALUE.test(errorOf(key)));

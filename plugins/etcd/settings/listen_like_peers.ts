@@ -11,6 +11,7 @@ import {
   isLoopbackAddress,
   type NodeFacts,
   type Peer,
+  type Settings,
 } from "quorate";
 import { clientUrl, type EtcdOptions, hostIn, isIp, peerUrl } from "../options.ts";
 import { ADVERTISE_CLIENT, LISTEN_PEER } from "./desired_settings.ts";
@@ -74,6 +75,14 @@ export function urlsLikePeers(joiner: JoiningNode, key: string): string | undefi
     return `${scheme}://${urlHost}:${ports.get(port) ?? port}`;
   });
   return urls.length === 0 ? undefined : [...new Set(urls)].join(",");
+}
+
+/** If all peers serve HTTP on a separate port, clients expect that port on a new member too. So does the check of a learner. */
+export function httpUrlsLikePeers(joiner: JoiningNode): Settings {
+  const key = "ETCD_LISTEN_CLIENT_HTTP_URLS";
+  const isUsual = joiner.peers.every((peer) => valueOf(peer, key) !== undefined);
+  const urls = isUsual ? urlsLikePeers(joiner, key) : undefined;
+  return urls === undefined ? {} : { [key]: urls };
 }
 
 /** The joining node's counterpart of `host`, which `peer` has in the setting `key`. */

@@ -27,9 +27,11 @@ import { sharedByConfigFiles } from "./config_file/from_peers.ts";
 import { ADVERTISE_CLIENT, LISTEN_CLIENT, LISTEN_PEER, ownSettings, sealed } from "./desired_settings.ts";
 import { inFile, keepingAddresses, sameSetting } from "./drift.ts";
 import { inEffect } from "./effective.ts";
-import { hasTrait, settingsWith } from "./known_settings.ts";
+import { hasTrait, settingsWith } from "./table.ts";
+import { likePeers, type NextStart } from "./like_peers.ts";
 import {
   arePeersNarrow,
+  httpUrlsLikePeers,
   isLocalOnly,
   isWide,
   type JoiningNode,
@@ -174,11 +176,42 @@ export function settingsToJoin(
   });
   // A node without its config file gets the peers' settings even if it is new.
   const lacksFile = !isOwn && (returns || configFileOf(nodeSettings) !== undefined);
-  return {
+  const written = {
     ...lacksFile ? lostWithFile(joiner, nodeSettings, wanted, program) : {},
+    ...isOwn ? {} : httpUrlsLikePeers(joiner),
     ...managedOnJoin(node, cluster, wanted),
     ...Object.fromEntries(urls),
   };
+  return { ...written, ...likePeers(nextStartOf(node, cluster, program), written, seen, options) };
+}
+
+/** How a node would start if it joined with this version. */
+export function nextStartOf(
+  node: HostNode,
+  cluster: SettingsContext,
+  program: string | undefined,
+): NextStart {
+  const facts = cluster.seen.nodes[node.name];
+  const settings = facts?.settings ?? {};
+  return {
+    node,
+    settings,
+    program: program ?? facts?.installed,
+    hasOwnFile: hasOwnSettings(node, settings, cluster),
+    unwritable: unwritablePlace(node, settings, cluster),
+  };
+}
+
+/** Where the node has its settings, if a join can change none of them. */
+function unwritablePlace(
+  node: HostNode,
+  settings: EtcdSettings,
+  cluster: SettingsContext,
+): string | undefined {
+  if (configFileOf(settings) !== undefined) return unwritableConfigFile(node, cluster);
+  // If not even a listen address is known, a script may supply the settings, and only the process will show them.
+  if (settings[UNREAD] !== undefined && settings[UNHEARD] === undefined) return cluster.options.unit;
+  return keepsItsSettings(node, cluster) ? cluster.options.envFile : undefined;
 }
 
 /** Without `configureMembers`, the config is only for nodes that have no settings of a member. */

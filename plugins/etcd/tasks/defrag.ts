@@ -34,6 +34,7 @@ import { ownEndpoint } from "../etcdctl.ts";
 import { podOf } from "../kubeadm/reading.ts";
 import { clientUrl } from "../options.ts";
 import type { Bound } from "../context.ts";
+import { nanoseconds } from "../settings/value_types.ts";
 import { clientText } from "./client.ts";
 import { MIB, mib, type Space, spaceDetails } from "./space.ts";
 
@@ -200,7 +201,19 @@ const clientOf = (
   { options: { etcd }, seen }: Pick<Facts, "options" | "seen">,
   member: Member,
   host: HostNode,
-): string => clientText(etcd, ownEndpoint(member, host, etcd, seen) ?? clientUrl(host, etcd));
+): string =>
+  slowerPings(seen.nodes[host.name]) +
+  clientText(etcd, ownEndpoint(member, host, etcd, seen) ?? clientUrl(host, etcd));
+
+/** gRPC lets etcdctl ping at most this often. */
+const PING_SECONDS = 10n;
+
+/** etcd closes the connection after three pings that come sooner than it allows, and a defragmentation sends nothing meanwhile. */
+function slowerPings(facts: NodeFacts | undefined): string {
+  const allowed = nanoseconds(facts?.running?.ETCD_GRPC_KEEPALIVE_MIN_TIME?.value ?? "") ?? 0n;
+  const seconds = allowed / 1_000_000_000n + 1n;
+  return seconds > PING_SECONDS ? `export ETCDCTL_KEEPALIVE_TIME=${seconds}s; ` : "";
+}
 
 /** A step on one node that does not interrupt its member. */
 const onNode = (id: string, title: string, host: HostNode, command: Command): Step =>

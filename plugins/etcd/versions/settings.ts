@@ -16,49 +16,29 @@ import {
 } from "quorate";
 import { inEffect, type Setting } from "../settings/effective.ts";
 import { type EtcdSettings, flagged, flagOf, isOn } from "../settings/sources.ts";
+import { namedRows } from "../settings/table.ts";
+import { FORMER_NAMES, gateIn } from "../settings/table_names.ts";
 
-/** Sources: the upgrade guides of 3.5, 3.6 and 3.7, and etcd's server/embed and server/etcdmain of those tags. */
+/** The table of settings says which versions know each one. */
 interface VersionedSetting {
   /** The variable. */
   readonly key: string;
   readonly since: string;
   /** The replacement, if there is one. */
-  readonly instead?: string;
+  readonly instead?: string | undefined;
 }
 
-/** The `ETCD_EXPERIMENTAL_…` variables that lost their prefix in 3.6. etcd 3.7 removed the old names. */
-const RENAMED = [
-  "BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES",
-  "COMPACT_HASH_CHECK_TIME",
-  "COMPACTION_BATCH_LIMIT",
-  "COMPACTION_SLEEP_INTERVAL",
-  "CORRUPT_CHECK_TIME",
-  "DISTRIBUTED_TRACING_ADDRESS",
-  "DISTRIBUTED_TRACING_INSTANCE_ID",
-  "DISTRIBUTED_TRACING_SAMPLING_RATE",
-  "DISTRIBUTED_TRACING_SERVICE_NAME",
-  "DOWNGRADE_CHECK_TIME",
-  "ENABLE_DISTRIBUTED_TRACING",
-  "MEMORY_MLOCK",
-  "PEER_SKIP_CLIENT_SAN_VERIFICATION",
-  "SNAPSHOT_CATCHUP_ENTRIES",
-  "WARNING_APPLY_DURATION",
-  "WARNING_UNARY_REQUEST_DURATION",
-  "WATCH_PROGRESS_NOTIFY_INTERVAL",
-];
-
-/** The `ETCD_EXPERIMENTAL_…` variables that became feature gates in `ETCD_FEATURE_GATES`. */
-const GATES: Readonly<Record<string, string>> = {
-  COMPACT_HASH_CHECK_ENABLED: "CompactHashCheck",
-  ENABLE_LEASE_CHECKPOINT: "LeaseCheckpoint",
-  ENABLE_LEASE_CHECKPOINT_PERSIST: "LeaseCheckpointPersist",
-  INITIAL_CORRUPT_CHECK: "InitialCorruptCheck",
-  STOP_GRPC_SERVICE_ON_DEFRAG: "StopGRPCServiceOnDefrag",
-  TXN_MODE_WRITE_WITH_SHARED_BUFFER: "TxnModeWriteWithSharedBuffer",
-};
-
 /** The variables that were renamed in 3.6. etcd 3.7 removed the old names. */
-const renamed = RENAMED.map((name) => ({ old: `ETCD_EXPERIMENTAL_${name}`, now: `ETCD_${name}` }));
+const renamed = [...FORMER_NAMES].filter(([name]) => gateIn(name) === undefined).map(([now, old]) => ({
+  old,
+  now,
+}));
+
+/** The variables that became feature gates in `ETCD_FEATURE_GATES`. */
+const gated = [...FORMER_NAMES].flatMap(([name, old]) => {
+  const gate = gateIn(name);
+  return gate === undefined ? [] : [{ old, gate }];
+});
 
 /**
  * The name of a variable in this version. 3.6 accepts both names but exits if both are set, so the name in
@@ -90,49 +70,27 @@ export const otherName = (key: string): string | undefined => {
   return names?.old === key ? names.now : names?.old;
 };
 
+const variables = namedRows.filter(({ name }) => gateIn(name) === undefined);
+
 const REMOVED: readonly VersionedSetting[] = [
-  { key: "ETCD_DEBUG", since: "3.5.0", instead: "ETCD_LOG_LEVEL=debug" },
-  { key: "ETCD_NEXT_CLUSTER_VERSION_COMPATIBLE", since: "3.5.0" },
-  { key: "ETCD_LOG_OUTPUT", since: "3.5.0", instead: "ETCD_LOG_OUTPUTS" },
-  { key: "ETCD_LOG_PACKAGE_LEVELS", since: "3.5.0", instead: "ETCD_LOG_LEVEL" },
-  {
-    key: "ETCD_EXPERIMENTAL_BACKEND_BBOLT_FREELIST_TYPE",
-    since: "3.5.0",
-    instead: "ETCD_BACKEND_BBOLT_FREELIST_TYPE",
-  },
-  { key: "ETCD_ENABLE_V2", since: "3.6.0" },
-  { key: "ETCD_EXPERIMENTAL_ENABLE_V2V3", since: "3.6.0" },
-  ...["", "_FAILURE_WAIT", "_REFRESH_INTERVAL", "_DIAL_TIMEOUT", "_WRITE_TIMEOUT", "_READ_TIMEOUT"]
-    .map((rest) => ({ key: `ETCD_PROXY${rest}`, since: "3.6.0" })),
-  ...renamed.map(({ old, now }): VersionedSetting => ({ key: old, since: "3.7.0", instead: now })),
-  ...Object.entries(GATES).map(([name, gate]): VersionedSetting => ({
-    key: `ETCD_EXPERIMENTAL_${name}`,
-    since: "3.7.0",
-    instead: `${gate}=… in ETCD_FEATURE_GATES`,
-  })),
-  // Only the first start of a cluster needed the discovery settings.
-  { key: "ETCD_DISCOVERY", since: "3.7.0" },
-  { key: "ETCD_DISCOVERY_PROXY", since: "3.7.0" },
+  ...variables.flatMap(({ name, removedIn, instead }) =>
+    removedIn ? [{ key: name, since: removedIn, instead }] : []
+  ),
+  ...renamed.map(({ old, now }) => ({ key: old, since: "3.7.0", instead: now })),
+  ...gated.map(({ old, gate }) => ({ key: old, since: "3.7.0", instead: `${gate}=… in ETCD_FEATURE_GATES` })),
 ];
 
-/** etcd 3.5 has this setting under neither its experimental name nor its final name. */
-const UNARY = "ETCD_EXPERIMENTAL_WARNING_UNARY_REQUEST_DURATION";
-
-/** Settings that earlier versions do not know (downgrade guides). */
-const ADDED: readonly VersionedSetting[] = [
-  { key: "ETCD_FEATURE_GATES", since: "3.6.0", instead: "ETCD_EXPERIMENTAL_… for each feature" },
-  { key: "ETCD_LOG_FORMAT", since: "3.6.0" },
-  { key: "ETCD_MAX_LEARNERS", since: "3.6.0" },
-  ...(
-    "TOKEN ENDPOINTS DIAL_TIMEOUT REQUEST_TIMEOUT KEEPALIVE_TIME KEEPALIVE_TIMEOUT INSECURE_TRANSPORT " +
-    "INSECURE_SKIP_TLS_VERIFY CERT KEY CACERT USER PASSWORD"
-  ).split(" ").map((rest): VersionedSetting => ({ key: `ETCD_DISCOVERY_${rest}`, since: "3.6.0" })),
-  ...renamed.flatMap(({ old, now }) => old === UNARY ? [] : { key: now, since: "3.6.0", instead: old }),
-  ...[UNARY, "ETCD_WARNING_UNARY_REQUEST_DURATION"].map((key): VersionedSetting => ({ key, since: "3.6.0" })),
-];
+/** Settings that earlier versions do not know. A renamed setting with a first version had neither name before it. */
+const ADDED: readonly VersionedSetting[] = variables.flatMap(({ name, since, instead }) => {
+  const former = FORMER_NAMES.get(name);
+  if (since === undefined) {
+    return former === undefined ? [] : [{ key: name, since: "3.6.0", instead: former }];
+  }
+  return [former ?? [], name].flat().map((key) => ({ key, since, instead }));
+});
 
 /** The feature gates that were added in 3.7. etcd 3.6 exits on a gate that it does not know. */
-const LATER_GATES = ["FastLeaseKeepAlive", "PriorityRequest"];
+const LATER_GATES = namedRows.flatMap(({ name, since }) => since === undefined ? [] : gateIn(name) ?? []);
 
 /** Values with which etcd exits. */
 const FATAL_VALUES = [
@@ -204,8 +162,8 @@ function rejectedBy36(name: string, settings: EtcdSettings): readonly SettingPro
   const gates = inEffect(settings, "ETCD_FEATURE_GATES");
   const hasGate = (gate: string): boolean => new RegExp(`\\b${gate}=`).test(gates?.value ?? "");
   const both = [
-    ...Object.entries(GATES).filter(([, gate]) => hasGate(gate)).map(([old, gate]) => ({
-      old: `ETCD_EXPERIMENTAL_${old}`,
+    ...gated.filter(({ gate }) => hasGate(gate)).map(({ old, gate }) => ({
+      old,
       also: `ETCD_FEATURE_GATES also sets ${gate}`,
     })),
     ...renamed.filter(({ now }) => inEffect(settings, now) !== undefined).map(({ old, now }) => ({

@@ -8,6 +8,7 @@ import { DEFRAG_DEFAULTS, type DefragPolicy } from "../../../src/model/defrag_th
 import { sampleCluster } from "../../../src/plan/sample.ts";
 import type { ServiceTask } from "../../../src/playbook/dsl/task.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
+import { options } from "./options.ts";
 
 /** Sizes are in MiB, and the same on all members. */
 const USUAL = {
@@ -114,4 +115,18 @@ Deno.test("a routine defragmentation that the kubelet may interrupt is refused",
   assert.match(due({ ...large, manifest: probes(40) }), /are unused$/);
   assert.match(due(large, { compact: true }, "defrag-full"), /are unused$/);
   assert.equal(due(large, { requestedMs: 1 }), "an operator asked for it");
+});
+
+Deno.test("etcdctl pings no more often than ETCD_GRPC_KEEPALIVE_MIN_TIME allows during a defragmentation", () => {
+  const { target } = bound({ plugin: etcd });
+  const sample = sampleCluster(target, target.desired);
+  const stepsWith = (value: string): string => {
+    const running = { ETCD_GRPC_KEEPALIVE_MIN_TIME: { value, source: "" } };
+    const seen = { ...sample, nodes: { ...sample.nodes, n1: { ...sample.nodes.n1!, running } } };
+    const task = defragTasks(DEFRAG_DEFAULTS).find(({ name }) => name === "defrag");
+    const facts = { options: { etcd: options }, seen, member: seen.members[0], node: target.desired[0] };
+    return JSON.stringify(task?.steps(facts as never));
+  };
+  assert.match(stepsWith("1m"), /export ETCDCTL_KEEPALIVE_TIME=61s; /);
+  assert.doesNotMatch(stepsWith("5s"), /KEEPALIVE/);
 });

@@ -16,19 +16,29 @@ import {
   type Settings,
 } from "quorate";
 import type { EtcdOptions } from "../../options.ts";
-import { namedForVersion, otherName } from "../../versions/settings.ts";
+import { namedForVersion } from "../../versions/settings.ts";
 import { ownSettings } from "../desired_settings.ts";
+import { FEATURE_GATES } from "../rows/row.ts";
 import { CONFIG_READ } from "../sources.ts";
+import { etcdSettings } from "../table.ts";
+import { settingsOfVariable } from "../table_names.ts";
 import { editableConfigFile, missingInFile } from "./edit.ts";
 import { configValues } from "./read.ts";
 
-/** Those of the `wanted` settings that the config orders on this node, under either of their names. */
-export const orderedOf = (wanted: Settings, node: HostNode, seen: Observation): Settings =>
-  Object.fromEntries(
-    Object.entries(wanted).filter(([key]) =>
-      [key, otherName(key) ?? key].some((name) => isOrdered(seen, node.name, name))
-    ),
-  );
+/** Those of the `wanted` settings that the config orders on this node. */
+export function orderedOf(wanted: Settings, node: HostNode, seen: Observation): Settings {
+  const running = seen.nodes[node.name]?.running;
+  function isDue(key: string, text: string): boolean {
+    const settings = settingsOfVariable(key, text);
+    const differs = settings.some(([name, value]) =>
+      !etcdSettings.isSame(name, value, running?.[name]?.value)
+    );
+    // An operator may have added further gates to the file. They are no reason for a restart.
+    if (key === FEATURE_GATES && !differs) return false;
+    return settings.every(([name]) => isOrdered(seen, node.name, name));
+  }
+  return Object.fromEntries(Object.entries(wanted).filter(([key, text]) => isDue(key, text)));
+}
 
 export function configFileDrift(
   options: EtcdOptions,

@@ -167,6 +167,8 @@ Deno.test("a PEM revocation list on any member refuses the upgrade to 3.6", asyn
   };
   assert.match(refusal("3.6.17")?.evidence ?? "", /crl on n2 is in PEM format/);
   assert.equal(refusal("3.5.34"), undefined);
+  host.write("etc/env", `ETCD_CLIENT_CRL_FILE=${crl}\n`);
+  assert.equal((await host.look()).settings?.oldCrl, `pem ${crl}`);
   for (
     const [start, found] of [["3081b7305f020101", undefined], ["30820234 3082011c 020101", undefined], [
       "3081a3304a300a",

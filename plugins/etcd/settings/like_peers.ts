@@ -1,0 +1,146 @@
+/**
+ * Gives a joining node the values with which its peers run now, on the rows of the table that must be equal.
+ *
+ * @module
+ */
+import {
+  type Drift,
+  type GivenSetting,
+  type GivenSettings,
+  type HostNode,
+  isOrdered,
+  type Joiner,
+  minorOf,
+  type NodeFacts,
+  type Observation,
+  parseVersion,
+  type Settings,
+  settingsLikePeers,
+  type Version,
+  voters,
+} from "quorate";
+import type { EtcdOptions } from "../options.ts";
+import { ETCD_3_5 } from "../versions/minors.ts";
+import { namedForVersion } from "../versions/settings.ts";
+import { inEffect, placeOf } from "./effective.ts";
+import { givenSettings } from "./given.ts";
+import { FEATURE_GATES } from "./rows/row.ts";
+import { configFileOf, type EtcdSettings, IN_LATER_FILE, keyOf, overriding, UNREAD } from "./sources.ts";
+import { etcdSettings, namedRows } from "./table.ts";
+import { asVariables, byTableName, gateIn } from "./table_names.ts";
+
+const PRE_VOTE = "ETCD_PRE_VOTE";
+
+/** A node as it would start. `settings` are those that it has now. */
+export interface NextStart extends Pick<Joiner, "node" | "hasOwnFile" | "unwritable"> {
+  readonly settings: EtcdSettings;
+  readonly program: string | undefined;
+}
+
+const peersOf = (node: HostNode, seen: Observation): readonly NodeFacts[] =>
+  voters(seen).filter((member) => member.health === "healthy" && member.node !== node.name)
+    .flatMap((member) => seen.nodes[member.node ?? ""] ?? []);
+
+/** The variables that the next start gets, from any source. */
+function variablesOf(
+  settings: EtcdSettings,
+  options: EtcdOptions,
+): readonly (readonly [string, GivenSetting])[] {
+  const keys = Object.keys(settings).map((name) =>
+    name.startsWith("--") ? keyOf(name) : name.replace(/^\w+:/, "")
+  );
+  const hasConfigFile = configFileOf(settings) !== undefined;
+  return [...new Set(keys)].flatMap((key) => {
+    const own = inEffect(settings, key);
+    const fixed = hasConfigFile ? undefined : overriding(settings, key);
+    const value = fixed ?? own?.value;
+    if (!key.startsWith("ETCD_") || value === undefined) return [];
+    const by = own?.by !== "flag" && IN_LATER_FILE + key in settings && !hasConfigFile ? "unit" : own?.by;
+    const source = options.manifest ?? placeOf({ by: by ?? "unit" }, settings, options);
+    // The `--env` of a container overrides its `--env-file`.
+    const isFixed = fixed !== undefined || (options.container === true && by === "unit");
+    return [[key, { value, source, ...isFixed && { isFixed } }] as const];
+  });
+}
+
+function foundOn(
+  start: NextStart,
+  version: Version | undefined,
+  seen: Observation,
+  options: EtcdOptions,
+): GivenSettings {
+  const variables = variablesOf(start.settings, options);
+  const implied: Record<string, GivenSetting> = {};
+  // Quorate cannot add a gate to a flag.
+  const gates = new Map(variables).get(FEATURE_GATES);
+  for (const row of namedRows) {
+    if (
+      !gates?.isFixed || gates.value.includes("$") || row.kind !== "equal" || gateIn(row.name) === undefined
+    ) continue;
+    implied[row.name] = { ...gates, value: row.default };
+  }
+  // The table has the default of 3.5 and later, so that members without the setting agree during an upgrade.
+  const peers = peersOf(start.node, seen);
+  const hasExplicitPreVote = peers.some(({ running }) => running?.[PRE_VOTE] !== undefined);
+  if (version !== undefined && minorOf(version) < ETCD_3_5 && hasExplicitPreVote) {
+    implied[PRE_VOTE] = { value: "false", source: start.unwritable ?? options.envFile };
+  }
+  // A value that a shell fills in is unknown until the process runs. It is compared then, before the promotion.
+  const given = Object.entries(givenSettings(variables, version)).map(([name, setting]) => {
+    const isUnknown = setting.value.includes("$");
+    return [name, isUnknown ? { ...setting, value: peers[0]?.running?.[name]?.value ?? "" } : setting];
+  });
+  return { ...implied, ...Object.fromEntries(given) };
+}
+
+/** Describes a joining node for the comparison with its peers. Quorate writes no variables for a static pod. */
+export function etcdJoiner(start: NextStart, seen: Observation, options: EtcdOptions): Joiner {
+  const { node, hasOwnFile, unwritable } = start;
+  const version = parseVersion(start.program);
+  const env = options.manifest === undefined ? namedForVersion(options.env, version) : {};
+  const found = foundOn(start, version, seen, options);
+  return { node, hasOwnFile, unwritable, configured: byTableName(env, version), found };
+}
+
+/** The variables to write on top of `written`, the other settings of the join. */
+export function likePeers(
+  start: NextStart,
+  written: Settings,
+  seen: Observation,
+  options: EtcdOptions,
+): Settings {
+  const corrections = settingsLikePeers(etcdSettings, etcdJoiner(start, seen, options), seen);
+  const own = variablesOf(start.settings, options).map(([key, { value }]) => [key, value]);
+  return asVariables(corrections, parseVersion(start.program), { ...Object.fromEntries(own), ...written });
+}
+
+/**
+ * The drift of a member, without the settings that would make it unlike a peer which Quorate cannot change. Otherwise a member that
+ * has joined with its peers' value would get the config's outdated value right afterwards. An edit of the config is still applied.
+ */
+export function keepingLikePeers(drift: Drift, node: HostNode, seen: Observation): Drift {
+  const own = seen.nodes[node.name]?.running;
+  if (own === undefined) return withTableNames(drift);
+  const keepsValue = ({ node: peer, settings = {} }: NodeFacts, key: string, name: string): boolean =>
+    configFileOf(settings) === undefined
+      ? overriding(settings, key) !== undefined || settings[UNREAD] !== undefined
+      : !isOrdered(seen, peer, name);
+  const isOutdated = (key: string, name: string, value: string): boolean => {
+    const isEdited = seen.configured?.[node.name]?.[name]?.state === "ordered";
+    const isChanged = !etcdSettings.isSame(name, value, own[name]?.value);
+    if (etcdSettings.rowOf(name)?.kind !== "equal" || isEdited || !isChanged) return false;
+    return peersOf(node, seen).some((peer) =>
+      peer.running !== undefined && keepsValue(peer, key, name) &&
+      etcdSettings.isSame(name, peer.running[name]?.value, own[name]?.value)
+    );
+  };
+  const settings = Object.entries(drift.settings).filter(([key, text]) =>
+    !Object.entries(byTableName({ [key]: text })).some(([name, value]) => isOutdated(key, name, value))
+  );
+  return withTableNames({ ...drift, settings: Object.fromEntries(settings) });
+}
+
+function withTableNames(drift: Drift): Drift {
+  const tableNames = Object.keys(byTableName(drift.settings));
+  return tableNames.every((name) => name in drift.settings) ? drift : { ...drift, tableNames };
+}

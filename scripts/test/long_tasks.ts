@@ -65,6 +65,11 @@ export const searchingOnHosts: Tasks = {
     (numbers) => `task explore --seed ${SEED} --bystander --numbers ${numbers}`,
   ),
   "explore/bystander-kafka": `task explore --seed ${SEED} --bystander --only kafka-kraft --numbers 1-10`,
+  ...each(
+    "explore/settings",
+    "etcd zookeeper ceph-mon kafka-kraft",
+    (name) => `task explore:settings ${name} --seed ${SEED}`,
+  ),
   watch: "task chaos:watch",
   frozen: "task frozen",
 };

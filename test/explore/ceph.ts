@@ -9,7 +9,7 @@ import { type Lab, labUp, until } from "../hosts/mod.ts";
 import { CephDriver } from "../drivers/ceph.ts";
 import { THREE } from "../drivers/driver.ts";
 import { write } from "../fleets/files.ts";
-import type { Cluster, Scenario, Service } from "./types.ts";
+import type { Answer, Cluster, Scenario, Service } from "./types.ts";
 
 /** Lines of ceph.conf. */
 const SECURITY: Readonly<Record<string, readonly string[]>> = {
@@ -77,6 +77,12 @@ class Monitors extends CephDriver implements Cluster {
       await until(`${host} is in the quorum`, async () => await this.ask(host) !== undefined, 180_000);
     }
     await lab.flush(...hosts);
+  }
+
+  /** A query for a host without a monitor would wait for its timeout. */
+  override async ask(host: string): Promise<Answer | undefined> {
+    const search = await this.lab.on(host, "pgrep -x ceph-mon").catch(() => undefined);
+    return search?.code === 1 ? undefined : await super.ask(host);
   }
 
   protected override login(): Promise<readonly [string, string]> {

@@ -21,6 +21,14 @@ const DANGEROUS = {
   "blind-wait": true,
   /** With a broken view, Quorate has stated something false, given harmful advice, or stopped a healthy member. */
   "blinded": true,
+  /** A member that was healthy, and that the change did not concern, has been killed or restarted. */
+  "healthy-stopped": true,
+  /** A new member runs with another value than its peers, of a setting that must be equal. */
+  "unlike-peers": true,
+  /** Quorate has begun a change, and then refused the rest of it. */
+  "late-refusal": false,
+  /** The same step fails in every run. */
+  "failing-step": false,
   /** Runs keep ending without a change, a failure or a refusal. */
   "no-progress": false,
   /** The faults are gone and all remedies were followed, but the cluster is not healthy. */

@@ -25,7 +25,7 @@ const DEAD_END_S = 30;
 const CONVERGE_S = 180;
 const LEAST_RUNS = 5;
 
-const isWell = ({ outcome }: RunEnd): boolean => outcome === "steady" || outcome === "converged";
+export const isWell = ({ outcome }: RunEnd): boolean => outcome === "steady" || outcome === "converged";
 /** A later run continues without an operator. */
 const continues = (end: RunEnd): boolean =>
   !isWell(end) && end.outcome !== "quorumLost" && !end.refusals.some(needsOperator);
@@ -125,7 +125,7 @@ async function start(stage: Stage): Promise<void> {
 }
 
 /** `init --from` with one host after the other until it writes a config, and a policy with short waits. */
-async function init(stage: Stage, hosts: readonly string[]): Promise<void> {
+export async function init(stage: Stage, hosts: readonly string[]): Promise<void> {
   const { cluster, manager, scenario } = stage;
   let notes = "";
   for (const host of hosts) {

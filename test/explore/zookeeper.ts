@@ -77,11 +77,32 @@ class Ensemble extends ZooKeeperDriver implements Cluster {
 
   /** A static server that does not allow `conf` reports its list nowhere, so the list is read from its files. */
   protected override async describe(host: string): Promise<string | undefined> {
-    const description = await super.describe(host);
+    const description = await super.describe(host) ?? await this.#describeSilentLeader(host);
     if (description === undefined || /server\.\d+=/.test(description)) return description;
     const { config } = this.places;
     const read = `cat ${config} $(sed -n 's/^dynamicConfigFile=//p' ${config})`;
     return `${description}\n${(await this.lab.on(host, read).catch(() => undefined))?.stdout ?? ""}`;
+  }
+
+  /** The hosts of the followers, if this host has a leader that takes no clients (`leaderServes=no`). */
+  async #followersOfSilentLeader(host: string): Promise<readonly string[]> {
+    const script =
+      `pid=$(pgrep -xo java) && grep -qa leaderServes=no ${this.places.config} /proc/$pid/cmdline \
+      /proc/$pid/environ && ss -Htn state established 'sport = :2888'`;
+    const connections = (await this.lab.on(host, script).catch(() => undefined))?.stdout ?? "";
+    return this.lab.hosts.filter(({ name, address }) => name !== host && connections.match(`${address}\\b`))
+      .map(({ name }) => name);
+  }
+
+  /** Such a leader counts as serving while one of its followers serves. */
+  async #describeSilentLeader(host: string): Promise<string | undefined> {
+    const [follower] = await this.#followersOfSilentLeader(host);
+    return follower && (await super.describe(follower))?.replace(/^Mode: \w+/, "Mode: leader");
+  }
+
+  override async keys(host: string): Promise<ReadonlySet<string> | undefined> {
+    const [follower = host] = await this.#followersOfSilentLeader(host);
+    return await super.keys(follower);
   }
 
   upgrade(): Promise<readonly Setting[]> {

@@ -126,9 +126,17 @@ export interface Places extends Layout {
   readonly disks: readonly string[];
 }
 
-export function placesOf(setUp: SetUp): Places {
+/** The path of a set-up's zoo.cfg. */
+export const configOf = (setUp: SetUp): string => layoutOf(setUp).config;
+
+function layoutOf(setUp: SetUp): Layout {
   const layout = LAYOUTS[setUp.layout ?? ""];
   if (layout === undefined) throw new TypeError(`ZooKeeper has no layout "${setUp.layout}"`);
+  return layout;
+}
+
+export function placesOf(setUp: SetUp): Places {
+  const layout = layoutOf(setUp);
   const described: ZooKeeperFleet = readFleet(layout.fleet);
   const inContainer = described.container !== undefined;
   const logDisk = inContainer ? "/srv/zookeeper/log" : "/srv/txnlog";

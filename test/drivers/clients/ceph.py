@@ -4,6 +4,7 @@
 """
 
 import json
+import socket
 import sys
 import threading
 import time
@@ -33,6 +34,14 @@ def connect(address, seconds):
     return cluster
 
 
+def refuses(address, port):
+    try:
+        socket.create_connection((address, port), 1).close()
+    except OSError as error:
+        return isinstance(error, ConnectionRefusedError)
+    return False
+
+
 def command(cluster, prefix, **arguments):
     code, output, why = cluster.mon_command(json.dumps({"prefix": prefix, "format": "json", **arguments}), b"")
     if code != 0:
@@ -46,6 +55,9 @@ def write(pause_ms, *addresses):
         for address in addresses:
             cluster = None
             try:
+                # The library would wait for its timeout at each host that has no monitor.
+                if refuses(address, 3300) and refuses(address, 6789):
+                    raise rados.Error("no monitor listens")
                 cluster = connect(address, 3)
                 while True:
                     command(cluster, "config-key set", key=f"writer/{number}", val="x")

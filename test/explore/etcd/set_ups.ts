@@ -166,7 +166,7 @@ export function merged(setUp: Scenario["setUp"]): Entry & { readonly settings: S
   return { ...all, settings: Object.assign({}, ...added.map((one) => one.settings)) };
 }
 
-const variable = (flag: string): string => `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`;
+export const variable = (flag: string): string => `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`;
 
 /** Formats settings for etcd's config file, in which the TLS settings are grouped in sections. */
 function yaml(settings: Settings): string {

@@ -178,9 +178,9 @@ for (const [etcd, register] of [["3.7", releaseTest], ["3.4", furtherTest]] as c
     });
 
     await test.step("a new node with a copy of another member's file is corrected in it", async () => {
-      const stdin = configOf(site, "n1").replace(`${GIB}`, "5").replace(/listen-metrics.*\n/, "");
+      const stdin = configOf(site, "n1").replace(`${GIB}`, "5");
       await site.lab.must("n4", `install -m 640 -g etcd /dev/stdin ${FILE}`, { stdin });
-      await site.applied(site.config([...THREE, "n4"]));
+      await site.reaches(site.config([...THREE, "n4"]), ...THREE, "n4");
       assert.equal(await site.get("n4", "witness"), "kept");
       assert.equal(await quotaOn(site, "n4"), 1);
       assert.match(await site.lab.must("n4", `cat ${FILE}`), /^# Written by hand[^]*# ask the platform team/);

@@ -1,10 +1,10 @@
 /**
  * Warns if the unit does not read the environment file, and etcd therefore lacks a setting of the config. A unit that passes
- * all those settings itself needs no such file.
+ * all those settings itself needs no such file. Also warns if the config file of a running member cannot be read.
  *
  * @module
  */
-import { type Asks, type HostNode, type Notice, outputOf } from "quorate";
+import { type Asks, type HostNode, lastErrorOf, type Notice, outputOf } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { LISTEN_CLIENT, LISTEN_PEER, ownSettings } from "../settings/desired_settings.ts";
 import { isDefault, sameSetting } from "../settings/drift.ts";
@@ -18,9 +18,8 @@ export function unreadFileNotices(
   node: HostNode,
   options: EtcdOptions,
 ): readonly Notice[] {
-  if (configFileOf(settings) !== undefined || !isUnread(outputOf(asks.unit) ?? "", options.envFile)) {
-    return [];
-  }
+  if (configFileOf(settings) !== undefined) return configFileNotices(asks);
+  if (!isUnread(outputOf(asks.unit) ?? "", options.envFile)) return [];
   if (asks.told?.code !== 0) return [];
   const keys = missingKeys(new Map(assignmentsIn(asks.told)), node, options);
   return keys.length === 0 ? [] : [{
@@ -30,6 +29,19 @@ export function unreadFileNotices(
     text: `${options.unit} does not read ${options.envFile}, so Quorate cannot set ${keys.join(", ")}. ` +
       `A new node without a unit gets these settings, so the members would then differ. ` +
       `Add EnvironmentFile=-${options.envFile} to the unit, or pass these settings in the unit`,
+  }];
+}
+
+/** A stopped member's own error says the same, and a joining node may lack the file. */
+function configFileNotices({ config, told }: Asks): readonly Notice[] {
+  const isRunning = outputOf(told)?.startsWith("process\n") === true;
+  if (!isRunning || config === undefined || config.code === 0) return [];
+  return [{
+    code: "unit",
+    certainty: "probable",
+    text: `the config file of the running member cannot be read, so its next start may fail: ${
+      lastErrorOf(config)
+    }`,
   }];
 }
 

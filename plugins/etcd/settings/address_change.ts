@@ -3,8 +3,8 @@
  * it cannot start. The other members also know it by the old address, which only a quorum or a recovery can
  * change.
  *
- * Quorate replaces the old address in the environment file. It edits no unit and no config file. For those, a
- * refusal names the place and the new values.
+ * Quorate replaces the old address in the environment file, and in the config file of a joining node. For any
+ * other place, a refusal names that place and the new values.
  *
  * @module
  */
@@ -25,12 +25,14 @@ import {
   type RecordedMember,
   type Refusal,
   run,
+  type Settings,
   sh,
   step,
   text,
 } from "quorate";
 import { type EtcdOptions, hostIn, isIp } from "../options.ts";
 import { inEffect, placeOf, type Setting } from "./effective.ts";
+import { writableConfigFile } from "./member_settings.ts";
 import { settingsWith } from "./table.ts";
 import { type EtcdSettings, OVERRULED, RESOLVED, STALE, UNREAD } from "./sources.ts";
 import { startOf } from "../versions/rules.ts";
@@ -131,6 +133,12 @@ function correctionsOf(settings: EtcdSettings, node: HostNode, options: EtcdOpti
   });
 }
 
+/** The new values of those settings, as far as they are known. */
+export const withNewAddress = (settings: EtcdSettings, node: HostNode, options: EtcdOptions): Settings =>
+  Object.fromEntries(
+    correctionsOf(settings, node, options).flatMap(({ key, wanted }) => wanted ? [[key, wanted]] : []),
+  );
+
 const isWritable = ({ by, wanted }: Correction, settings: EtcdSettings): boolean =>
   wanted !== undefined && settings[UNREAD] === undefined && settings[OVERRULED] === undefined &&
   (by === "envFile" || by === "unit");
@@ -196,7 +204,11 @@ export const updateOwnAddress = (node: HostNode, seen: Observation, options: Etc
 export function staleSettings(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const nodes = nodesToStart(change).map((node) => {
     const settings = seen.nodes[node.name]?.settings ?? {};
-    return { node, settings, corrections: manualCorrections(settings, node, options) };
+    const isRewritten = startOf(change)?.how === "join" &&
+      writableConfigFile(node, { seen, nodes: [node], options }) !== undefined;
+    const corrections = manualCorrections(settings, node, options)
+      .filter(({ wanted }) => !isRewritten || wanted === undefined);
+    return { node, settings, corrections };
   });
   const [first] = nodes;
   if (first === undefined || first.corrections.length === 0) return undefined;

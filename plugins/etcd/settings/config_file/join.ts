@@ -7,6 +7,7 @@
  * @module
  */
 import type { HostNode, Settings } from "quorate";
+import { withNewAddress } from "../address_change.ts";
 import { sameSetting } from "../drift.ts";
 import {
   completeSettings,
@@ -24,7 +25,9 @@ export function joinEdits(node: HostNode, cluster: SettingsContext, program: str
   const facts = cluster.seen.nodes[node.name];
   const nodeSettings = facts?.settings ?? {};
   if (!hasOwnSettings(node, nodeSettings, cluster)) {
-    return missingInFile(completeSettings(node, cluster, program), facts, program);
+    // The file may be a copy of another host's, with further listeners on that host's address.
+    const moved = withNewAddress(nodeSettings, node, cluster.options);
+    return missingInFile({ ...moved, ...completeSettings(node, cluster, program) }, facts, program);
   }
   // The node's own file keeps its identity, and its spelling of a value.
   const present = configValues(nodeSettings);

@@ -192,6 +192,14 @@ Deno.test("the secrets of a config file stay on the node", async () => {
   assert.doesNotMatch(JSON.stringify(answers), /hunter2/);
 });
 
+Deno.test("the check warns if the config file of a running member is broken", async () => {
+  await using host = new EtcdHost(await recorded("3.5.30-healthy"));
+  const file = host.write("etc/etcd.yml", "name: n1\nmax-wals 5\n");
+  await host.start({ ETCD_CONFIG_FILE: file, ETCD_DATA_DIR: host.path("data") });
+  const { notices } = await host.look();
+  assert.match(notices.map(({ text }) => text).join("\n"), /next start may fail: line 2 of \S+ is neither/);
+});
+
 Deno.test("after an edit, the check reports what the process has read until it is restarted", async () => {
   await using host = new EtcdHost(await recorded("3.5.30-healthy"));
   const file = host.write("etc/etcd.yml", "max-wals: 5\n");

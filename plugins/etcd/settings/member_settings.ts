@@ -21,13 +21,14 @@ import { detailsOf } from "../details.ts";
 import { type EtcdOptions, hostIn, isIp, memberName, peerUrl, withScheme } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
 import { isVersioned, namedForVersion, otherName } from "../versions/settings.ts";
-import { orderedOf } from "./config_file/drift.ts";
+import { orderedChanges } from "./config_file/drift.ts";
 import { editableConfigFile } from "./config_file/edit.ts";
 import { sharedByConfigFiles } from "./config_file/from_peers.ts";
 import { ADVERTISE_CLIENT, LISTEN_CLIENT, LISTEN_PEER, ownSettings, sealed } from "./desired_settings.ts";
 import { inFile, keepingAddresses, sameSetting } from "./drift.ts";
 import { inEffect } from "./effective.ts";
-import { hasTrait, settingsWith } from "./table.ts";
+import { etcdSettings, hasTrait, settingsWith } from "./table.ts";
+import { tableNameOf } from "./table_names.ts";
 import { likePeers, type NextStart } from "./like_peers.ts";
 import {
   arePeersNarrow,
@@ -179,7 +180,7 @@ export function settingsToJoin(
   const written = {
     ...lacksFile ? lostWithFile(joiner, nodeSettings, wanted, program) : {},
     ...isOwn ? {} : httpUrlsLikePeers(joiner),
-    ...managedOnJoin(node, cluster, wanted),
+    ...managedOnJoin(node, cluster, wanted, program),
     ...Object.fromEntries(urls),
   };
   return { ...written, ...likePeers(nextStartOf(node, cluster, program), written, seen, options) };
@@ -223,7 +224,12 @@ function keepsItsSettings(node: HostNode, cluster: SettingsContext): boolean {
 }
 
 /** Those of the config's settings that a join writes. */
-function managedOnJoin(node: HostNode, cluster: SettingsContext, wanted: Settings): Settings {
+function managedOnJoin(
+  node: HostNode,
+  cluster: SettingsContext,
+  wanted: Settings,
+  program: string | undefined,
+): Settings {
   if (keepsItsSettings(node, cluster)) return {};
   const { seen } = cluster;
   const { settings = {}, latch, aside = [] } = seen.nodes[node.name] ?? {};
@@ -231,7 +237,7 @@ function managedOnJoin(node: HostNode, cluster: SettingsContext, wanted: Setting
   // A repair must not revert an operator's edit of the config file that a running member would keep.
   const keepsEdits = hasVoted && configFileOf(settings) !== undefined &&
     hasOwnSettings(node, settings, cluster);
-  return keepsEdits ? orderedOf(wanted, node, seen) : wanted;
+  return keepsEdits ? orderedChanges(cluster.options, seen.nodes[node.name], node, seen, program) : wanted;
 }
 
 /** The node's config file, if a join may edit or create it. */
@@ -246,6 +252,9 @@ export const unwritableConfigFile = (node: HostNode, cluster: SettingsContext): 
   writableConfigFile(node, cluster) === undefined
     ? configFileOf(cluster.seen.nodes[node.name]?.settings ?? {})
     : undefined;
+
+const isOfOneMember = (key: string): boolean =>
+  etcdSettings.rowOf(tableNameOf(key))?.kind === "own" || hasTrait(key, "listener");
 
 /**
  * The settings that all peers share, and that the config does not have. TLS settings are not copied, and version-specific
@@ -264,7 +273,7 @@ function lostWithFile(
     new RegExp(etcdOptions.env.keys).test(key) && (hasConfigFile || !isVersioned(key)) &&
     !hasTrait(key, "notCopied") && !isSet(key) && !isSet(otherName(key) ?? key);
   const ofFiles = Object.entries(namedForVersion(sharedByConfigFiles(joiner.peers), parseVersion(program)))
-    .filter(([key]) => mayCopy(key) && !hasTrait(key, "listener"));
+    .filter(([key]) => mayCopy(key) && !isOfOneMember(key));
   const listeners = settingsWith("listener").filter((key) =>
     mayCopy(key) && joiner.peers.every(({ settings }) => inEffect(settings, key) !== undefined)
   ).map((key) => [key, urlsLikePeers(joiner, key) ?? ""]).filter(([, value]) => value !== "");

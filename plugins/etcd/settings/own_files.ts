@@ -35,6 +35,8 @@ import {
   settingsToJoin,
   writableConfigFile,
 } from "./member_settings.ts";
+import { etcdSettings } from "./table.ts";
+import { tableNameOf } from "./table_names.ts";
 import { otherName } from "../versions/settings.ts";
 
 const ADVERTISE_PEER = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
@@ -59,7 +61,8 @@ export function toWrite(node: HostNode, cluster: SettingsContext, settings: Sett
     if (current?.by === "flag") return true;
     if (current !== undefined) return !sameSetting(key, current.value, wanted);
     const isSetUnderOtherName = inEffect(present, otherName(key) ?? "")?.value === wanted;
-    return !isDefault(wanted) && !isSetUnderOtherName;
+    const isOnByDefault = wanted === "false" && etcdSettings.isSame(tableNameOf(key), "true", undefined);
+    return (isOnByDefault || !isDefault(wanted)) && !isSetUnderOtherName;
   }
   return Object.fromEntries(Object.entries(settings).filter(([key, wanted]) => mustWrite(key, wanted)));
 }

@@ -16,28 +16,35 @@ import {
   type Settings,
 } from "quorate";
 import type { EtcdOptions } from "../../options.ts";
-import { namedForVersion } from "../../versions/settings.ts";
 import { ownSettings } from "../desired_settings.ts";
-import { FEATURE_GATES } from "../rows/row.ts";
 import { CONFIG_READ } from "../sources.ts";
 import { etcdSettings } from "../table.ts";
-import { settingsOfVariable } from "../table_names.ts";
+import { asVariables, byTableName } from "../table_names.ts";
 import { editableConfigFile, missingInFile } from "./edit.ts";
 import { configValues } from "./read.ts";
 
-/** Those of the `wanted` settings that the config orders on this node. */
-export function orderedOf(wanted: Settings, node: HostNode, seen: Observation): Settings {
-  const running = seen.nodes[node.name]?.running;
-  function isDue(key: string, text: string): boolean {
-    const settings = settingsOfVariable(key, text);
-    const differs = settings.some(([name, value]) =>
-      !etcdSettings.isSame(name, value, running?.[name]?.value)
-    );
-    // An operator may have added further gates to the file. They are no reason for a restart.
-    if (key === FEATURE_GATES && !differs) return false;
-    return settings.every(([name]) => isOrdered(seen, node.name, name));
-  }
-  return Object.fromEntries(Object.entries(wanted).filter(([key, text]) => isDue(key, text)));
+/**
+ * The variables that the config orders on this node, and that its file lacks. Each feature gate counts separately, and the other
+ * gates of the file stay. `program` is the version that reads the file.
+ */
+export function orderedChanges(
+  options: EtcdOptions,
+  facts: NodeFacts | undefined,
+  node: HostNode,
+  seen: Observation,
+  program: string | undefined,
+): Settings {
+  const version = parseVersion(program);
+  const inFile = configValues(facts?.settings ?? {});
+  const present = byTableName(inFile, version);
+  // The check hides the secrets of the process, but keeps those of the file that the config has too.
+  const valueOf = (name: string): string | undefined => present[name] ?? facts?.running?.[name]?.value;
+  const configured = Object.entries(ownSettings(options, node)).filter(([key]) => key in options.env);
+  const changes = Object.entries(byTableName(Object.fromEntries(configured))).filter(([name, value]) =>
+    isOrdered(seen, node.name, name) &&
+    !etcdSettings.isSame(name, value, valueOf(name))
+  );
+  return missingInFile(asVariables(Object.fromEntries(changes), version, inFile), facts, program);
 }
 
 export function configFileDrift(
@@ -47,15 +54,11 @@ export function configFileDrift(
   seen: Observation,
 ): Drift {
   const present = facts.settings ?? {};
-  const found = configValues(present);
   const isManaged = options.configureMembers && present[CONFIG_READ] !== undefined &&
     editableConfigFile(present, options) !== undefined;
-  if (!isManaged) return { settings: {}, found };
-  const version = facts.view?.version ?? facts.installed;
-  const env = namedForVersion(options.env, parseVersion(version), found);
-  const wanted = Object.entries(ownSettings({ ...options, env }, node)).filter(([key]) => key in env);
+  const program = facts.view?.version ?? facts.installed;
   return {
-    settings: missingInFile(orderedOf(Object.fromEntries(wanted), node, seen), facts, version),
-    found,
+    settings: isManaged ? orderedChanges(options, facts, node, seen, program) : {},
+    found: configValues(present),
   };
 }

@@ -34,8 +34,7 @@ export function missingInFile(
   const present = configValues(facts?.settings ?? {});
   return Object.fromEntries(
     Object.entries(wanted).filter(([key, value]) => {
-      // A renamed key counts under its old name. Otherwise every member would restart after a manual upgrade.
-      const current = present[key] ?? present[otherName(key) ?? ""] ?? "";
+      const current = present[key] ?? "";
       return pathOf(key, parseVersion(version)) !== undefined && !isSameInFile(key, current, value);
     }),
   );

@@ -1,12 +1,14 @@
 /**
- * The keys of etcd's config file, and the types of their values. Quorate names a setting after its variable, and writes its value
+ * The keys of etcd's config file, and how it writes their values. Quorate names a setting after its variable, and writes its value
  * as a flag takes it. Source: `configYAML` in etcd's embed/config.go, at 3.4.45, 3.5.33, 3.6.14 and 3.7.1.
  *
  * @module
  */
 import { below, parseVersion, type Version } from "quorate";
 import { flagOf, keyOf } from "../sources.ts";
-import { durationText, nanoseconds } from "./duration.ts";
+import { etcdSettings, flagTypeOf } from "../table.ts";
+import { tableNameOf } from "../table_names.ts";
+import { DURATION_UNITS, integerOf, nanoseconds } from "../value_types.ts";
 
 const CLIENT = "client-transport-security";
 const PEER = "peer-transport-security";
@@ -77,43 +79,22 @@ export function variableOf(path: string): string | undefined {
   return pathOf(keyOf(flag)) === path ? keyOf(flag) : undefined;
 }
 
-/** The types of the keys, by the names of their flags without the prefix `experimental-`. */
-const TYPES = {
-  boolean:
-    `(peer-)?auto-tls (peer-)?client-cert-auth compact-hash-check-enabled debug enable-(?!v2v3).* force-new-cluster
-    initial-corrupt-check initial-election-tick-advance memory-mlock next-cluster-version-compatible
-    peer-skip-client-san-verification pre-vote socket-reuse-.* stop-grpc-service-on-defrag strict-reconfig-check
-    txn-mode-write-with-shared-buffer unsafe-no-fsync`,
-  integer:
-    `auth-token-ttl backend-batch-limit bcrypt-cost bootstrap-defrag-threshold-megabytes compaction-batch-limit
-    distributed-tracing-sampling-rate election-timeout heartbeat-interval max-.* proxy-.* quota-backend-bytes
-    self-signed-cert-validity snapshot-catchup-entries snapshot-count`,
-  // The file takes only a number of nanoseconds, and a flag only a number with a unit.
-  duration:
-    `backend-batch-interval compact-hash-check-time compaction-sleep-interval corrupt-check-time downgrade-check-time
-    grpc-keepalive-.* warning-apply-duration warning-unary-request-duration watch-progress-notify-interval`,
-  // URLs are not lists, but text with commas.
-  list: "cipher-suites (client|peer)-cert-allowed-.* discovery-endpoints log-outputs?",
-  // Text that may look like a number.
-  text: "(.*-)?name .*-(id|token) auto-compaction-retention",
-};
+/** URLs are not lists, but text with commas. */
+const LIST = /^ETCD_(CIPHER_SUITES|(CLIENT|PEER)_CERT_ALLOWED_\w+|DISCOVERY_ENDPOINTS|LOG_OUTPUTS?)$/;
 
-const typePatterns = Object.entries(TYPES).map(([type, names]) => ({
-  type,
-  pattern: new RegExp(`^--(experimental-)?(${names.split(/\s+/).join("|")})$`),
-}));
+const typeOf = (variable: string) => LIST.test(variable) ? "list" : flagTypeOf(tableNameOf(variable));
 
-const typeOf = (variable: string): string | undefined =>
-  typePatterns.find(({ pattern }) => pattern.test(flagOf(variable)))?.type;
+/** YAML 1.1 reads integers as Go's flags do, and also has `8e9`. */
+function numberOf(text: string): bigint | undefined {
+  const isFloat = /^\d[\d.]*(e\+?\d+)?$/i.test(text) && Number.isSafeInteger(Number(text));
+  return integerOf(text) ?? (isFloat ? BigInt(Number(text)) : undefined);
+}
 
-/** Go's flags and YAML 1.1 read integers alike: with underscores, `0x` for hexadecimal, and a leading zero for octal. */
-function integerOf(text: string): bigint | undefined {
-  const [, sign, digits] = /^([+-]?)(\d+|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.exec(text.replaceAll("_", "")) ?? [];
-  if (digits !== undefined) return BigInt(digits.replace(/^0(?=[0-7]+$)/, "0o")) * (sign === "-" ? -1n : 1n);
-  // YAML also has `8e9`.
-  return /^\d[\d.]*(e\+?\d+)?$/i.test(text) && Number.isSafeInteger(Number(text))
-    ? BigInt(Number(text))
-    : undefined;
+/** Nanoseconds in the largest unit that divides them. The file takes only the number, and a flag only a unit. */
+function durationText(duration: bigint): string {
+  if (duration === 0n) return "0s";
+  const [unit, size] = [...DURATION_UNITS].find(([, size]) => duration % size === 0n) ?? ["ns", 1n];
+  return `${duration / size}${unit}`;
 }
 
 /** The spellings of Go's flags and of YAML 1.1. */
@@ -126,7 +107,7 @@ function booleanOf(text: string): boolean | undefined {
 export function flagValue(variable: string, text: string): string {
   const type = typeOf(variable);
   if (type === "boolean") return String(booleanOf(text) ?? text);
-  const integer = type === "integer" || type === "duration" ? integerOf(text) : undefined;
+  const integer = type === "integer" || type === "duration" ? numberOf(text) : undefined;
   if (integer === undefined) return text;
   return type === "duration" ? durationText(integer) : String(integer);
 }
@@ -141,5 +122,6 @@ export function jsonValue(variable: string, text: string): string {
   if (type === "duration") return String(nanoseconds(text) ?? integerOf(text) ?? quoted);
   if (type === "list") return `[${text.split(",").map((item) => JSON.stringify(item.trim())).join(", ")}]`;
   // The key may be one of a later release.
-  return type === undefined && /^(true|false|0|[1-9]\d*)$/.test(text) ? text : quoted;
+  const isUnknown = etcdSettings.rowOf(tableNameOf(variable)) === undefined;
+  return isUnknown && /^(true|false|0|[1-9]\d*)$/.test(text) ? text : quoted;
 }

@@ -9,6 +9,7 @@ import {
 } from "../../../../plugins/etcd/settings/config_file/keys.ts";
 import { memberDrift } from "../../../../plugins/etcd/settings/member_drift.ts";
 import { lostSettings, unwritableConfigFile } from "../../../../plugins/etcd/settings/member_settings.ts";
+import { byTableName } from "../../../../plugins/etcd/settings/table_names.ts";
 import type { HostNode, NodeFacts } from "../../../../src/model/node.ts";
 import type { Member, Observation } from "../../../../src/model/observation.ts";
 import type { ConfiguredSetting, Settings } from "../../../../src/model/settings.ts";
@@ -102,7 +103,7 @@ function cluster({ facts, options: more, state = "found", ofPeer, isNew }: Situa
     installed: "3.6.17",
     ...index === 3 ? facts : { settings: withFile({ ...own(index), ...ofPeer?.(index) }) },
   });
-  const record = Object.entries(more?.env ?? {}).map(([key, value]) => [key, { value, state }]);
+  const record = Object.entries(byTableName(more?.env ?? {})).map(([key, value]) => [key, { value, state }]);
   const seen: Observation = {
     ...seeing({}),
     members: (isNew ? [1, 2] : [1, 2, 3]).map(entry),
@@ -148,6 +149,22 @@ Deno.test("no member is restarted for another spelling of a key or a value", () 
     const env = { ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME: time, ETCD_PRE_VOTE: "1" };
     assert.deepEqual(driftIn({ facts, options: { env }, state: "ordered" }), {});
   }
+});
+
+Deno.test("no member is restarted for a default that its file omits, or for another order", () => {
+  const facts = { settings: withFile({ ...own(3), ETCD_FEATURE_GATES: "B=true,A=true" }) };
+  const env = { ETCD_QUOTA_BACKEND_BYTES: "2147483648", ETCD_FEATURE_GATES: "A=true" };
+  assert.deepEqual(driftIn({ facts, options: { env }, state: "inEffect" }), {});
+});
+
+Deno.test("an ordered feature gate leaves the other gates of the file unchanged", () => {
+  const facts = { settings: withFile({ ...own(3), ETCD_FEATURE_GATES: "B=true,A=true" }) };
+  assert.deepEqual(
+    driftIn({ facts, options: { env: { ETCD_FEATURE_GATES: "A=false" } }, state: "ordered" }),
+    {
+      ETCD_FEATURE_GATES: "B=true,A=false",
+    },
+  );
 });
 
 const sealed = { ETCD_INITIAL_CLUSTER: "n3=http://10.0.0.3:2380", ETCD_INITIAL_CLUSTER_STATE: "existing" };

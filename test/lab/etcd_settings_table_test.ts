@@ -57,6 +57,11 @@ async function sourceOf(module: string, version: string): Promise<(path: string)
 const keysOf = (source: string, type: string): readonly string[] =>
   all(new RegExp(`^type ${type} struct \\{$(.*?)^\\}`, "ms").exec(source)?.[1] ?? "", /json:"([a-z][^",]*)/g);
 
+/** Both sections for TLS have the same keys, but these have no flag for clients. Quorate neither reads nor writes them. */
+const UNREPORTED = ["allowed-cn", "skip-client-san-verification"].map((key) =>
+  `client-transport-security.${key}`
+);
+
 const TYPE_OF_FLAG: Readonly<Record<string, string>> = {
   Bool: "boolean",
   Duration: "duration",
@@ -85,18 +90,20 @@ for (const minor of ["3.4", "3.5", "3.6", "3.7"] as const) {
     const ignored = /ignored = \[\]string\{(.*?)\}/s.exec(config)?.[1] ?? "";
     mustHaveRows("ignored flags", all(ignored, /"([a-z-]+)"/g).map(keyOf), 10);
 
-    const inSections = keysOf(config, "securityConfig").flatMap((key) =>
-      ["client", "peer"].map((side) => `${side}-transport-security.${key}`)
-    );
-    const keys = [
-      ...["Config", "configJSON", "configProxy"].flatMap((type) => keysOf(config, type)),
-      ...inSections,
-    ];
+    const client = await sourceOf("client", version);
+    const shared = await sourceOf("client/pkg", version);
+    const code = await server("*.go") + await client("*.go") + await shared("*.go");
+    const sections: Readonly<Record<string, readonly string[]>> = {
+      "client-transport-security": keysOf(config, "securityConfig"),
+      "peer-transport-security": keysOf(config, "securityConfig"),
+      "socket-options": keysOf(code, "SocketOpts"),
+    };
+    const keys = ["Config", "configJSON", "configProxy"].flatMap((type) => keysOf(config, type))
+      .flatMap((key) => sections[key]?.map((inner) => `${key}.${inner}`) ?? key);
+    const unnamed = keys.filter((key) => variableOf(key) === undefined && !UNREPORTED.includes(key));
+    assert.deepEqual(unnamed, [], "keys of the config file without a name");
     mustHaveRows("keys of the config file", keys.flatMap((key) => variableOf(key) ?? []), 80);
 
-    const client = await sourceOf("client", version);
-    const code = await server("*.go") + await client("*.go") +
-      await (await sourceOf("client/pkg", version))("*.go");
     mustHaveRows("variables", all(code, /"(ETCD_[A-Z_]+)"/g), 4);
     mustHaveRows(
       "buckets",
@@ -105,7 +112,9 @@ for (const minor of ["3.4", "3.5", "3.6", "3.7"] as const) {
       ),
       10,
     );
-    const gates = all(code, /featuregate\.Feature = "(\w+)"/g).concat(all(help, /^\s*(\w+)=true\|false/gm));
+    const gates = all(code, /^\s*\w+ featuregate\.Feature = "(\w+)"/gm).concat(
+      all(help, /^\s*(\w+)=true\|false/gm),
+    );
     mustHaveRows("feature gates", gates.map(gate), minor === "3.5" ? 0 : 7);
   });
 }

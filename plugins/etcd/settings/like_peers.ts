@@ -22,6 +22,7 @@ import {
 import type { EtcdOptions } from "../options.ts";
 import { ETCD_3_5 } from "../versions/minors.ts";
 import { namedForVersion } from "../versions/settings.ts";
+import { pathOf } from "./config_file/keys.ts";
 import { inEffect, placeOf } from "./effective.ts";
 import { givenSettings } from "./given.ts";
 import { FEATURE_GATES } from "./rows/row.ts";
@@ -30,6 +31,7 @@ import { etcdSettings, namedRows } from "./table.ts";
 import { asVariables, byTableName, gateIn } from "./table_names.ts";
 
 const PRE_VOTE = "ETCD_PRE_VOTE";
+const SKIP_SAN = "ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION";
 
 /** A node as it would start. `settings` are those that it has now. */
 export interface NextStart extends Pick<Joiner, "node" | "hasOwnFile" | "unwritable"> {
@@ -78,6 +80,11 @@ function foundOn(
       !gates?.isFixed || gates.value.includes("$") || row.kind !== "equal" || gateIn(row.name) === undefined
     ) continue;
     implied[row.name] = { ...gates, value: row.default };
+  }
+  // Before 3.6, a config file has no key for this setting.
+  const file = configFileOf(start.settings);
+  if (file !== undefined && pathOf(SKIP_SAN, version) === undefined) {
+    implied[SKIP_SAN] = { value: "false", source: file, isFixed: true };
   }
   // The table has the default of 3.5 and later, so that members without the setting agree during an upgrade.
   const peers = peersOf(start.node, seen);

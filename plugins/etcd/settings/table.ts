@@ -10,7 +10,7 @@ import { FORBIDS, HANDLED } from "./rows/handled.ts";
 import { HARMLESS } from "./rows/harmless.ts";
 import { OWN } from "./rows/own.ts";
 import type { EtcdRow, EtcdTrait } from "./rows/row.ts";
-import { boolean, duration, integer, quota } from "./value_types.ts";
+import { boolean, duration, integer, onByDefault, quota } from "./value_types.ts";
 
 const rows: readonly EtcdRow[] = [...OWN, ...FORBIDS, ...HANDLED, ...EQUAL, ...HARMLESS];
 
@@ -30,6 +30,7 @@ const FLAG_TYPES = new Map<EtcdRow["type"], "integer" | "boolean" | "duration">(
   [integer, "integer"],
   [quota, "integer"],
   [boolean, "boolean"],
+  [onByDefault, "boolean"],
   [duration, "duration"],
 ]);
 

@@ -36,11 +36,13 @@ export function nanoseconds(text: string): bigint | undefined {
 
 export const integer = (text: string): string => String(integerOf(text) ?? text);
 
-/** As `strconv.ParseBool`. */
-export function boolean(text: string): string {
-  if (/^(1|t|true)$/i.test(text)) return "true";
-  return /^(0|f|false)$/i.test(text) ? "false" : text;
-}
+/** A switch that is off by default, as `strconv.ParseBool` reads it. The default equals a switch that is not set. */
+export const boolean = (text: string): string =>
+  /^(0|f|false)$/i.test(text) ? "" : text.replace(/^(1|t|true)$/i, "true");
+
+/** The same for a switch that is on by default. */
+export const onByDefault = (text: string): string =>
+  /^(1|t|true)$/i.test(text) ? "" : text.replace(/^(0|f|false)$/i, "false");
 
 /** A config file has a number of nanoseconds. */
 export const duration = (text: string): string => String(nanoseconds(text) ?? text);

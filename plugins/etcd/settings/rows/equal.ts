@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { boolean, DEFAULT_QUOTA, duration, integer, quota, retention } from "../value_types.ts";
+import { boolean, DEFAULT_QUOTA, duration, integer, onByDefault, quota, retention } from "../value_types.ts";
 import { type EtcdRow, gate } from "./row.ts";
 
 const OFF = { kind: "equal", default: "false", type: boolean } as const;
@@ -51,7 +51,7 @@ export const EQUAL: readonly EtcdRow[] = [
     names: ["ETCD_PRE_VOTE"],
     kind: "equal",
     default: "true",
-    type: boolean,
+    type: onByDefault,
     why: "a member without pre-vote deposes the leader each time that it returns from a partition",
   },
   {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { boolean, duration, urls } from "../value_types.ts";
+import { boolean, duration, onByDefault, urls } from "../value_types.ts";
 import { type EtcdRow, FEATURE_GATES, gate, OF_FIRST_START } from "./row.ts";
 
 const GATEWAY_TEST = "test/lab/etcd_learner_access_test.ts";
@@ -46,7 +46,7 @@ export const FORBIDS: readonly EtcdRow[] = [
     kind: "forbids",
     changes: "joins and repairs with passwords on 3.6 or later, if it is off on the joiner or on all voters",
     why: "only the gateway reports the status of such a learner",
-    type: boolean,
+    type: onByDefault,
     test: "test/local/etcd/settings/effective_settings_test.ts",
   },
   {

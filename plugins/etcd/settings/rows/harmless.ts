@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { boolean, duration, integer } from "../value_types.ts";
+import { boolean, duration, integer, onByDefault } from "../value_types.ts";
 import { type EtcdRow, gate } from "./row.ts";
 
 /** Makes the rows for one reason. */
@@ -59,7 +59,7 @@ export const HARMLESS: readonly EtcdRow[] = [
   storage(["ETCD_COMPACTION_SLEEP_INTERVAL"], { ...RENAMED, type: duration }),
   storage(["ETCD_MEMORY_MLOCK"], { ...RENAMED, type: boolean }),
   storage([gate("TxnModeWriteWithSharedBuffer")], {
-    type: boolean,
+    type: onByDefault,
     formerly: "ETCD_EXPERIMENTAL_TXN_MODE_WRITE_WITH_SHARED_BUFFER",
   }),
 
@@ -70,7 +70,7 @@ export const HARMLESS: readonly EtcdRow[] = [
     "ETCD_GRPC_KEEPALIVE_TIMEOUT",
   ], { type: duration }),
   timing(["ETCD_COMPACT_HASH_CHECK_TIME", "ETCD_DOWNGRADE_CHECK_TIME"], { ...RENAMED, type: duration }),
-  timing(["ETCD_INITIAL_ELECTION_TICK_ADVANCE"], { type: boolean, traits: ["firstStart"] }),
+  timing(["ETCD_INITIAL_ELECTION_TICK_ADVANCE"], { type: onByDefault, traits: ["firstStart"] }),
 
   clients(["ETCD_CORS"], { type: "set" }),
   clients(["ETCD_AUTH_TOKEN_TTL", "ETCD_BCRYPT_COST", "ETCD_MAX_CONCURRENT_STREAMS"], { type: integer }),
@@ -79,7 +79,8 @@ export const HARMLESS: readonly EtcdRow[] = [
     type: boolean,
     formerly: "ETCD_EXPERIMENTAL_STOP_GRPC_SERVICE_ON_DEFRAG",
   }),
-  clients([gate("FastLeaseKeepAlive"), gate("PriorityRequest")], { type: boolean, since: "3.7.0" }),
+  clients([gate("FastLeaseKeepAlive")], { type: onByDefault, since: "3.7.0" }),
+  clients([gate("PriorityRequest")], { type: boolean, since: "3.7.0" }),
   because("the gates that it sets are harmless")([gate("AllBeta")], { type: boolean }),
 
   start(["ETCD_BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES"], { ...RENAMED, type: integer }),
@@ -95,7 +96,7 @@ export const HARMLESS: readonly EtcdRow[] = [
     { type: boolean },
   ),
   because("Quorate's own rules for a change of members are stricter")(["ETCD_STRICT_RECONFIG_CHECK"], {
-    type: boolean,
+    type: onByDefault,
   }),
 
   because("only a program that embeds etcd can give it a value")(["ETCD_GRPC_ADDITIONAL_SERVER_OPTIONS"]),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { boolean, duration, integer, urls } from "../value_types.ts";
+import { boolean, duration, integer, onByDefault, urls } from "../value_types.ts";
 import { type EtcdRow, type EtcdTrait, OF_FIRST_START } from "./row.ts";
 
 const own = (why: string, traits: readonly EtcdTrait[], ...names: readonly string[]): EtcdRow => ({
@@ -59,7 +59,8 @@ export const OWN: readonly EtcdRow[] = [
     ...ofDiscovery("DIAL_TIMEOUT", "REQUEST_TIMEOUT", "KEEPALIVE_TIME", "KEEPALIVE_TIMEOUT"),
     type: duration,
   },
-  { ...ofDiscovery("INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY"), type: boolean },
+  { ...ofDiscovery("INSECURE_TRANSPORT"), type: onByDefault },
+  { ...ofDiscovery("INSECURE_SKIP_TLS_VERIFY"), type: boolean },
   own(DISCOVERY, OF_DISCOVERY, "ETCD_DISCOVERY_SRV_NAME", "ETCD_DISCOVERY_CONFIG", "ETCD_DISCOVERY*"),
   {
     ...own(

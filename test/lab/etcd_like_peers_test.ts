@@ -1,5 +1,6 @@
 /** The members' settings are changed by hand after the adoption, and each kind of join gives the new member their values. */
 import assert from "node:assert/strict";
+import { installContainers } from "../hosts/containers.ts";
 import {
   adopt,
   ENV_FILE,
@@ -12,7 +13,7 @@ import {
   writeVariables,
 } from "./etcd_by_hand.ts";
 import { THREE } from "./etcd_field_kit.ts";
-import { Site } from "./kit.ts";
+import { DATA, Site } from "./kit.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 
 const QUOTA = "ETCD_QUOTA_BACKEND_BYTES";
@@ -127,4 +128,33 @@ furtherTest("a joiner gets the variables of its peers, whose files Quorate leave
   const given = await givenTo(site, "n4");
   assert.match(given, /^ETCD_AUTO_COMPACTION_RETENTION=8$/m);
   assert.ok(given.includes(`ETCD_LISTEN_CLIENT_HTTP_URLS=http://${site.address("n4")}:2382`), given);
+});
+
+furtherTest("a joiner in a container gets the flag that its peer was given after the adoption", async () => {
+  await using site = await Site.up("etcd-peers", { hosts: 2, etcd: "3.5" });
+  await installContainers(site.lab, "podman", "etcd");
+  const writeUnit = (host: string, flags = "") =>
+    site.lab.must(
+      host,
+      `mkdir -p ${DATA} && cat >/etc/systemd/system/etcd.service && systemctl daemon-reload`,
+      {
+        stdin:
+          `[Service]\nExecStart=/usr/bin/podman run --rm --name etcd --network host --env-file ${ENV_FILE} ` +
+          `-v ${DATA}:${DATA} lab.invalid/etcd:1 etcd ${flags}\n[Install]\nWantedBy=multi-user.target\n`,
+      },
+    );
+  for (const host of ["n1", "n2"]) {
+    await writeVariables(site, host, usualSettings(site, host, [host]));
+    await writeUnit(host);
+  }
+  await startMembers(site, ["n1"]);
+  await adopt(site);
+  assert.doesNotMatch(
+    await site.prints(await site.formed(["n1"]), 0, "status -v"),
+    /will not change|does not know/,
+  );
+  await writeUnit("n1", "--max-txn-ops=500");
+  await restart(site, "n1");
+  await site.converges(site.config(["n1", "n2"]), "n1", "n2");
+  assert.match(await givenTo(site, "n2"), /^ETCD_MAX_TXN_OPS=500$/m);
 });

@@ -108,6 +108,17 @@ export const stages: Stages = {
     assert.match((await site.apply()).err, /rebuild n3[^]*repairWiped n3/);
   },
 
+  async "manifests with different quotas are reported, and block no repair"(site) {
+    const flag = "    - --quota-backend-bytes=4294967296";
+    await site.whileStopped("n1", `sed -i '/--data-dir=/a\\${flag}' ${MANIFEST}`);
+    await until("n1 serves", () => site.plane.serves("n1"), 120_000);
+    await site.says(0, /disagree on ETCD_QUOTA_BACKEND_BYTES \(.*4294967296 on n1/, "status");
+    await site.wipe("n2");
+    await site.converges();
+    await site.whileStopped("n1", `sed -i /--quota-backend-bytes/d ${MANIFEST}`);
+    await until("n1 serves", () => site.plane.serves("n1"), 120_000);
+  },
+
   async "a member is killed while its kubelet is down, and in a crash loop"(site) {
     const { lab } = site;
     await lab.must("n2", "systemctl stop kubelet; kill -9 $(pgrep -x etcd)");

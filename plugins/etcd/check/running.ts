@@ -3,10 +3,11 @@
  *
  * @module
  */
-import { type Asks, type GivenSettings, outputOf, parseVersion } from "quorate";
+import { type Asked, type Asks, type GivenSettings, outputOf, parseVersion } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { configValues } from "../settings/config_file/read.ts";
-import { givenSettings } from "../settings/given.ts";
+import { givenSettings, type Variable } from "../settings/given.ts";
+import { lacksPreVote, PRE_VOTE } from "../settings/pre_vote.ts";
 import { FEATURE_GATES } from "../settings/rows/row.ts";
 import { configFileOf, type EtcdSettings, flagOf } from "../settings/sources.ts";
 import { assignmentsIn } from "./read_settings.ts";
@@ -19,21 +20,36 @@ export function readRunning(
   program: string | undefined,
 ): GivenSettings | undefined {
   if (settings === undefined || outputOf(told)?.split("\n")[0] !== "process") return undefined;
-  const version = parseVersion(program);
   const file = configFileOf(settings);
-  if (file !== undefined) {
-    if (config?.code !== 0) return undefined;
-    const values = Object.entries(configValues(settings));
-    return givenSettings(values.map(([key, value]) => [key, { value, source: file }]), version);
-  }
+  if (file !== undefined && config?.code !== 0) return undefined;
+  const variables = file === undefined
+    ? ofProcess(told, settings, options)
+    : Object.entries(configValues(settings)).map(([key, value]): Variable => [key, { value, source: file }]);
+  // The table has the default of 3.5 and later. That of 3.4 must not pass for the config's value.
+  const hasOtherDefault = PRE_VOTE in options.env && lacksPreVote(program ?? "");
+  const defaults: readonly Variable[] = hasOtherDefault
+    ? [[PRE_VOTE, { value: "false", source: "etcd's default" }]]
+    : [];
+  return givenSettings([...defaults, ...variables], parseVersion(program));
+}
+
+function ofProcess(
+  told: Asked | undefined,
+  settings: EtcdSettings,
+  options: EtcdOptions,
+): readonly Variable[] {
   const pairs = assignmentsIn(told);
   const passed = new Map(pairs);
   // A repeated flag for the feature gates adds to the earlier ones. For any other flag, the last one counts.
-  const gates = pairs.filter(([key]) => key === FEATURE_GATES).map(([, value]) => value).join(",");
-  const sourceOf = (key: string): string => {
+  passed.set(
+    FEATURE_GATES,
+    pairs.filter(([key]) => key === FEATURE_GATES).map(([, value]) => value).join(","),
+  );
+  function sourceOf(key: string): string {
     const isFromFile = !passed.has(flagOf(key)) && settings[key] !== undefined;
     return options.manifest ?? (isFromFile ? options.envFile : options.unit);
-  };
-  const variables = [...passed, [FEATURE_GATES, gates] as const].filter(([key]) => key.startsWith("ETCD_"));
-  return givenSettings(variables.map(([key, value]) => [key, { value, source: sourceOf(key) }]), version);
+  }
+  return [...passed].filter(([key]) => key.startsWith("ETCD_")).map((
+    [key, value],
+  ) => [key, { value, source: sourceOf(key) }]);
 }

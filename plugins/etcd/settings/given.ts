@@ -7,9 +7,11 @@ import type { GivenSetting, GivenSettings, Settings, Version } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { byTableName, settingsOfVariable } from "./table_names.ts";
 
+export type Variable = readonly [key: string, given: GivenSetting];
+
 /** These variables as this version reads them. etcd ignores an empty one. */
 export const givenSettings = (
-  variables: readonly (readonly [string, GivenSetting])[],
+  variables: readonly Variable[],
   version: Version | undefined,
 ): GivenSettings =>
   Object.fromEntries(

@@ -10,7 +10,6 @@ import {
   type HostNode,
   isOrdered,
   type Joiner,
-  minorOf,
   type NodeFacts,
   type Observation,
   parseVersion,
@@ -20,17 +19,16 @@ import {
   voters,
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
-import { ETCD_3_5 } from "../versions/minors.ts";
 import { namedForVersion } from "../versions/settings.ts";
 import { pathOf } from "./config_file/keys.ts";
 import { inEffect, placeOf } from "./effective.ts";
-import { givenSettings } from "./given.ts";
+import { givenSettings, type Variable } from "./given.ts";
+import { lacksPreVote, PRE_VOTE } from "./pre_vote.ts";
 import { FEATURE_GATES } from "./rows/row.ts";
 import { configFileOf, type EtcdSettings, IN_LATER_FILE, keyOf, overriding, UNREAD } from "./sources.ts";
 import { etcdSettings, namedRows } from "./table.ts";
 import { asVariables, byTableName, gateIn } from "./table_names.ts";
 
-const PRE_VOTE = "ETCD_PRE_VOTE";
 const SKIP_SAN = "ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION";
 
 /** A node as it would start. `settings` are those that it has now. */
@@ -47,7 +45,7 @@ const peersOf = (node: HostNode, seen: Observation): readonly NodeFacts[] =>
 function variablesOf(
   settings: EtcdSettings,
   options: EtcdOptions,
-): readonly (readonly [string, GivenSetting])[] {
+): readonly Variable[] {
   const keys = Object.keys(settings).map((name) =>
     name.startsWith("--") ? keyOf(name) : name.replace(/^\w+:/, "")
   );
@@ -89,7 +87,7 @@ function foundOn(
   // The table has the default of 3.5 and later, so that members without the setting agree during an upgrade.
   const peers = peersOf(start.node, seen);
   const hasExplicitPreVote = peers.some(({ running }) => running?.[PRE_VOTE] !== undefined);
-  if (version !== undefined && minorOf(version) < ETCD_3_5 && hasExplicitPreVote) {
+  if (lacksPreVote(start.program ?? "") && hasExplicitPreVote) {
     implied[PRE_VOTE] = { value: "false", source: start.unwritable ?? options.envFile };
   }
   // A value that a shell fills in is unknown until the process runs. It is compared then, before the promotion.

@@ -6,8 +6,10 @@
 import { inEffect } from "./effective.ts";
 import { type EtcdSettings, isOn } from "./sources.ts";
 
+export const PRE_VOTE = "ETCD_PRE_VOTE";
+
 /** Pre-vote is the default since 3.5. */
 export function lacksPreVote(version: string, settings: EtcdSettings = {}): boolean {
-  const configured = inEffect(settings, "ETCD_PRE_VOTE");
+  const configured = inEffect(settings, PRE_VOTE);
   return configured === undefined ? /^3\.[0-4]\./.test(version) : !isOn(configured.value);
 }

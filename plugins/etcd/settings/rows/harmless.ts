@@ -73,6 +73,9 @@ export const HARMLESS: readonly EtcdRow[] = [
   timing(["ETCD_INITIAL_ELECTION_TICK_ADVANCE"], { type: onByDefault, traits: ["firstStart"] }),
 
   clients(["ETCD_CORS"], { type: "set" }),
+  // Only a config file has these two keys. A joining node tests in any case that a voter accepts its certificate.
+  clients(["ETCD_CLIENT_CERT_ALLOWED_CN"], { type: "set", traits: ["notAdopted"] }),
+  clients(["ETCD_CLIENT_SKIP_CLIENT_SAN_VERIFICATION"], { type: boolean, traits: ["notAdopted"] }),
   clients(["ETCD_AUTH_TOKEN_TTL", "ETCD_BCRYPT_COST", "ETCD_MAX_CONCURRENT_STREAMS"], { type: integer }),
   clients(["ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL"], { ...RENAMED, type: duration }),
   clients([gate("StopGRPCServiceOnDefrag")], {

@@ -210,3 +210,14 @@ Deno.test("a new member is refused if its ETCD_AUTH_TOKEN has another kind than 
   assert.match(refusal({})?.evidence ?? "", /n3 would start with simple tokens \(ETCD_AUTH_TOKEN\).* jwt/);
   assert.equal(refusal(jwt), undefined);
 });
+
+Deno.test("pre-vote in the config is not in effect on 3.4 unless the process has it", () => {
+  const options = { ...usual, env: { ETCD_PRE_VOTE: "true" } };
+  const preVote = (version: string, line = "") =>
+    readRunning({ told: answered(`process\n${line}`) }, {}, options, version)?.ETCD_PRE_VOTE?.value;
+  assert.deepEqual([preVote("3.4.23"), preVote("3.4.23", "ETCD_PRE_VOTE=1"), preVote("3.5.30")], [
+    "false",
+    "1",
+    undefined,
+  ]);
+});

@@ -30,7 +30,7 @@ kafka_check_start() {
 }
 
 # PID: prints its jar kafka-clients, and Kafka's own arguments.
-# Reads: kafka_keys (from plugins/kafka-kraft/settings/table.ts).
+# Reads: kafka_keys (from kafka_set_keys).
 kafka_arguments() {
 	kafka_set_keys
 	# From the main class on, sed prints every argument. It removes the value of each KEY=VALUE whose key the check does not need.
@@ -59,7 +59,7 @@ kafka_start_text() {
 }
 
 # UNIT FILE: prints what adopt/start.ts reads of that text: `format` and its flags, overrides, FILE if it is named, and `other-file`.
-# Reads: kafka_equal_keys, kafka_keys (from plugins/kafka-kraft/settings/table.ts).
+# Reads: kafka_equal_keys (from plugins/kafka-kraft/settings/table.ts); kafka_keys (from kafka_set_keys).
 kafka_start_words() (
 	text=$(kafka_start_text "$1") || exit
 	[ -n "$text" ] || exit 0

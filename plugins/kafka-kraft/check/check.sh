@@ -52,8 +52,14 @@ kafka_broker_file() {
 	return 1
 }
 
+# Sets kafka_keys to the properties that a check reads.
+# Reads: kafka_checked_keys (from plugins/kafka-kraft/settings/table.ts).
+kafka_set_keys() {
+	kafka_table_keys
+	kafka_keys=$kafka_checked_keys
+}
+
 # FILE [KEYS]: prints the lines of those keys. As in Java, a line with a final backslash continues, unless it is a comment.
-# Reads: kafka_keys (from plugins/kafka-kraft/settings/table.ts).
 kafka_settings() {
 	kafka_set_keys
 	kafka_keys=${2:-$kafka_keys}

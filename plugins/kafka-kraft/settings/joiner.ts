@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  type GivenSetting,
   type GivenSettings,
   type HostNode,
   type Joiner,
@@ -39,32 +40,28 @@ export function joinerOn(node: HostNode, seen: Observation, options: KafkaKraftO
   const hasOwnFile = facts?.settings?.["process.roles"] !== undefined;
   const unwritable = hasOwnFile && generated !== undefined ? options.config : undefined;
   const joinsAsBroker = isBroker(facts?.settings);
+  const inFile = (value: string): GivenSetting => ({ value, source: options.config });
 
-  // The values of dedicated controllers say nothing about how a broker should treat its topics, so the broker keeps its own.
+  // A cluster-wide value overrides whatever the joiner has, but a learner may not have loaded it yet.
+  const clusterWide = peers.flatMap(({ running = {} }) => Object.entries(running))
+    .filter(([name, { source }]) => source === CLUSTER_WIDE && EQUAL_NAMES.includes(name));
+  // The values of dedicated controllers say nothing about how a broker should treat its topics.
   const keepsTopicSettings = joinsAsBroker && !peers.some(({ settings }) => isBroker(settings));
-  const kept = (keepsTopicSettings ? namesWith("alsoOfBroker") : []).map((
-    name,
-  ) => [name, valueIn(given, name)]);
+  const kept = [...clusterWide.map(([name]) => name), ...keepsTopicSettings ? namesWith("alsoOfBroker") : []];
+
   const needingPlugins = (joinsAsBroker ? namesWith("needsPlugin") : [])
-    .map((name) => [name, { value: valueIn(given, name), source: options.config, isFixed: true }]);
+    .filter((name) => !Object.hasOwn(options.settings, name))
+    .map((name) => [name, { ...inFile(valueIn(given, name)), isFixed: true }] as const);
   // The join writes the config's settings even into a generated file.
   const ofConfig = Object.entries(unwritable === undefined ? {} : options.settings)
-    .map(([name, value]) => [name, { value, source: options.config }]);
-  const clusterWide = Object.entries(peers[0]?.running ?? {}).filter(([, { source }]) =>
-    source === CLUSTER_WIDE
-  );
-  const isOfConfig = ([name]: readonly unknown[]): boolean => Object.hasOwn(options.settings, String(name));
+    .map(([name, value]) => [name, inFile(value)] as const);
   return {
     node,
-    configured: { ...Object.fromEntries(kept), ...options.settings },
-    found: {
-      ...given,
-      ...Object.fromEntries([
-        ...needingPlugins.filter((entry) => !isOfConfig(entry)),
-        ...ofConfig,
-        ...clusterWide,
-      ]),
+    configured: {
+      ...Object.fromEntries(kept.map((name) => [name, valueIn(given, name)])),
+      ...options.settings,
     },
+    found: { ...given, ...Object.fromEntries([...needingPlugins, ...ofConfig, ...clusterWide]) },
     hasOwnFile,
     unwritable,
   };

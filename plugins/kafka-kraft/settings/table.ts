@@ -9,14 +9,14 @@
 import { settingsTable } from "quorate";
 import { activeControllerRows } from "./rows/active_controller.ts";
 import { brokerRows } from "./rows/broker.ts";
-import { processRows } from "./rows/process.ts";
+import { serverRows } from "./rows/server.ts";
 import { quorumRows } from "./rows/quorum.ts";
 import type { Trait } from "./rows/row.ts";
 
 export const kafkaKraftSettings = settingsTable<Trait>([
   ...quorumRows,
   ...activeControllerRows,
-  ...processRows,
+  ...serverRows,
   ...brokerRows,
 ]);
 
@@ -30,8 +30,8 @@ export const EQUAL_NAMES: readonly string[] = kafkaKraftSettings.rows
 const patternOf = (names: readonly string[]): string => names.join("|").replaceAll(".", "\\.");
 
 /** The shell function that gives the node two of these lists, as regular expressions. */
-export const keysShell = `kafka_set_keys() {
-\tkafka_keys='${patternOf(namesWith("checked"))}'
+export const keysShell = `kafka_table_keys() {
+\tkafka_checked_keys='${patternOf(namesWith("checked"))}'
 \tkafka_equal_keys='${patternOf(EQUAL_NAMES)}'
 }
 `;

@@ -16,7 +16,7 @@ export interface DescribedSetting {
   readonly source: typeof SOURCES[keyof typeof SOURCES] | undefined;
 }
 
-export type DescribedSettings = ReadonlyMap<string, DescribedSetting>;
+type DescribedSettings = ReadonlyMap<string, DescribedSetting>;
 
 /** The answer to `describeSettings`. Undefined if there is none, or if the controller has rejected the request. */
 export const describedIn = (asked: Asked | undefined): DescribedSettings | undefined =>

@@ -1,6 +1,7 @@
 /** The node's exchanges with a controller. The requests are those that Kafka 3.9 and 4.4 accept, and the quorum's answers are real. */
 import assert from "node:assert/strict";
 import { votersOf } from "../../../plugins/kafka-kraft/recovery/survey.ts";
+import { describeSettings } from "../../../plugins/kafka-kraft/wire/requests.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";
 import captured from "../../unit/kafka-kraft/asks-4.4.0.json" with { type: "json" };
 import { hexOf, intOf, mockKafka, onNode } from "./mock_kafka.ts";
@@ -46,6 +47,19 @@ Deno.test("a check follows the leader, and waits until a new record has reached 
   }0101`;
   assert.deepEqual(own.requests, [`00010011${HEADER}${fetch}010017${CLUSTER_HEX}`]);
   assert.deepEqual(leader.requests, [DESCRIBE, DESCRIBE, DESCRIBE]);
+});
+
+Deno.test("a check asks its own controller for the settings, and still follows the leader", async () => {
+  using folder = tempFolder({});
+  await using leader = answering(FIRST, LAST);
+  await using own = following(leader.port);
+  const { out } = await onNode(
+    `cd ${folder.path} && export kafka_settings_request='${describeSettings(["a"])}' && ` +
+      `kafka_quorum ${own.address} ${CLUSTER} 12 ${N1}`,
+  );
+  assert.deepEqual(out.split("\n").slice(1), [FIRST, LAST, ""]);
+  assert.match(Deno.readTextFileSync(`${folder.path}/.described`), /^[0-9a-f]+\n$/);
+  assert.equal(own.requests[1], `00200004${HEADER}030405${hexOf("3001")}0202610004010000000000`);
 });
 
 Deno.test("a check waits its full time for a dead member, and asks only the leader's node for more", async () => {

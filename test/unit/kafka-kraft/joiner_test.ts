@@ -4,6 +4,7 @@ import type { Change, GivenSettings, NodeFacts, Observation, Settings } from "qu
 import { brokerCorrections } from "../../../plugins/kafka-kraft/settings/joiner.ts";
 import { CLUSTER_WIDE } from "../../../plugins/kafka-kraft/settings/running.ts";
 import type { KafkaKraftOptions } from "../../../plugins/kafka-kraft/options.ts";
+import { runsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
 import { n4, quorumOf, serviceWith, withFacts } from "./quorum.ts";
 
 const SESSION = "broker.session.timeout.ms";
@@ -60,6 +61,18 @@ Deno.test("a value that is hidden, or that a config provider supplies, is not co
 Deno.test("a cluster-wide dynamic setting is not copied into a joiner's file", () => {
   const running = given({ "min.insync.replicas": "2" }, { source: CLUSTER_WIDE, isFixed: true });
   assert.deepEqual(writesIn(clusterOf({ running })), {});
+});
+
+Deno.test("a learner that has not loaded a cluster-wide setting yet may vote, unlike one with another own value", () => {
+  const refusalWith = (more: object) => {
+    const seen = clusterOf({ running: given({ "min.insync.replicas": "2" }, more) }, {
+      ...withFile({}),
+      running: {},
+    });
+    return runsUnlikePeers(service, n4, seen)?.evidence ?? "";
+  };
+  assert.equal(refusalWith({ source: CLUSTER_WIDE, isFixed: true }), "");
+  assert.match(refusalWith({}), /min\.insync\.replicas is not set in the running process of n4/);
 });
 
 Deno.test("a broker gets the topic settings of combined peers, and keeps its own beside dedicated ones", () => {

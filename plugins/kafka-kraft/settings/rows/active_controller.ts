@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Row } from "./row.ts";
+import type { KafkaRow } from "./row.ts";
 
 const REQUIRED = {
   kind: "forbids",
@@ -13,7 +13,7 @@ const REQUIRED = {
   traits: ["required"],
 } as const;
 
-export const activeControllerRows: readonly Row[] = [
+export const activeControllerRows: readonly KafkaRow[] = [
   {
     names: ["broker.session.timeout.ms"],
     kind: "equal",
@@ -140,7 +140,7 @@ export const activeControllerRows: readonly Row[] = [
       "unclean.leader.election.interval.ms",
       "delegation.token.expiry.check.interval.ms",
       "broker.heartbeat.interval.ms",
-      "controller.performance.*",
+      "controller.performance*",
       "controller.quota.window.*",
     ],
     kind: "harmless",

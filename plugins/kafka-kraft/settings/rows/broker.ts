@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Row } from "./row.ts";
+import type { KafkaRow } from "./row.ts";
 
-export const brokerRows: readonly Row[] = [
+export const brokerRows: readonly KafkaRow[] = [
   {
     names: ["controlled.shutdown.enable"],
     kind: "handled",

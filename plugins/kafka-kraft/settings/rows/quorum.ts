@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Row } from "./row.ts";
+import type { KafkaRow } from "./row.ts";
 
 const READ_TEST = "test/unit/kafka-kraft/read_test.ts";
 
-export const quorumRows: readonly Row[] = [
+export const quorumRows: readonly KafkaRow[] = [
   {
     names: ["node.id", "broker.id"],
     kind: "own",

@@ -23,4 +23,4 @@ export type Trait =
   /** It cannot be copied, so a node does not join without it if all voters have it. */
   | "required";
 
-export type Row = SettingRow<Trait>;
+export type KafkaRow = SettingRow<Trait>;

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Row } from "./row.ts";
+import type { KafkaRow } from "./row.ts";
 
-export const processRows: readonly Row[] = [
+export const serverRows: readonly KafkaRow[] = [
   {
     names: ["listener.security.protocol.map"],
     kind: "forbids",

@@ -28,6 +28,7 @@ import {
   type Purpose,
   replicaVerdict,
 } from "./replica_verdict.ts";
+import { shutdownWarning } from "./shutdown.ts";
 
 /** The state of the check, which is carried from one of its commands to the next. */
 interface Question {
@@ -37,6 +38,8 @@ interface Question {
   readonly self: number;
   readonly running: readonly number[];
   readonly dirs: readonly string[];
+  /** What the operator has to know if the check passes. */
+  readonly warning?: string | undefined;
   /** `LISTENER://HOST:PORT` of the running brokers, in the order in which they are asked for the partitions. */
   readonly addresses: readonly string[];
   /** The index of the address that is asked, and the number of attempts before this one. */
@@ -95,6 +98,7 @@ export function checkReplicas(
     self: Number(nodeId),
     running: running.flatMap(({ facts }) => facts?.settings?.["node.id"] ?? []).map(Number),
     dirs: logDirsIn(seen.nodes[node.name]?.settings),
+    ...purpose === "stop" && { warning: shutdownWarning(seen.nodes[node.name]) },
     addresses,
     at: 0,
     attempt: 0,
@@ -154,7 +158,9 @@ function afterMinimums(question: Question, { brokers, partitions }: Metadata, ou
     minimums: answering.flatMap(({ answers }) => answers.flatMap((broker) => broker ?? [])),
     folders: linesOf("folder "),
   });
-  return finding === undefined ? { is: "passed" } : judgementOf(finding, question);
+  if (finding !== undefined) return judgementOf(finding, question);
+  const { warning } = question;
+  return { is: "passed", ...warning !== undefined && { warning } };
 }
 
 const MAX_NAMED_PARTITIONS = 8;

@@ -80,7 +80,7 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
   const obstacles = settings === undefined || !runsOnData ? [] : [
     ...coldStartNotices(asks, settings, (quorum?.voters ?? storedMembers)?.length, options),
     ...isLatchedVoter ? autoJoinNotices({ ...settings, ...votingOverrides }, runsWithAutoJoin) : [],
-    ...shutdownNotices(settings, running),
+    ...shutdownNotices({ settings, running }),
     ...missingList(asks, settings, options),
     ...otherListThanLeader(listedVoters, quorum, options),
   ];

@@ -1,6 +1,6 @@
 /** The check before a broker stops, from the plugin's command through the node's shell to brokers on loopback. */
 import assert from "node:assert/strict";
-import type { Command, HostNode, Judgement } from "quorate";
+import type { Command, GivenSettings, HostNode, Judgement } from "quorate";
 import { checkReplicas } from "../../../plugins/kafka-kraft/broker/replica_check.ts";
 import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
@@ -21,6 +21,7 @@ interface Faults {
   /** Topics with one partition, and its replicas. */
   readonly topics?: Readonly<Record<string, readonly number[]>>;
   readonly folders?: readonly string[];
+  readonly running?: GivenSettings;
   /** The id of a broker that belongs to another cluster. */
   readonly foreign?: number;
   /** Whether the broker closes the connection, instead of answering this request. */
@@ -28,7 +29,7 @@ interface Faults {
 }
 
 /** Checks whether broker 1 of two may stop. Returns the verdict, and the sleeps that the test skipped. */
-async function judgeStop({ topics = { t: [1, 2] }, folders = [], foreign, closes }: Faults) {
+async function judgeStop({ topics = { t: [1, 2] }, folders = [], running = {}, foreign, closes }: Faults) {
   const metadata = (clusterId: string): string =>
     ANSWER +
     list(brokers.map(({ port }, i) => `${intOf(4, i + 1)}${text("127.0.0.1")}${intOf(4, port)}0000`)) +
@@ -75,7 +76,7 @@ async function judgeStop({ topics = { t: [1, 2] }, folders = [], foreign, closes
       listeners: `PLAINTEXT://${address}`,
       "log.dirs": data.path,
     };
-    return [`n${index + 1}`, { ...sampleNode(`n${index + 1}`), process: "yes", settings }] as const;
+    return [`n${index + 1}`, { ...sampleNode(`n${index + 1}`), process: "yes", settings, running }] as const;
   });
   const { service } = bound({ plugin: kafkaKraft });
   const seen = { ...cluster(target("n1 n2"), "n1 n2"), nodes: Object.fromEntries(facts) };
@@ -101,6 +102,11 @@ const topicsOn = (...replicas: readonly number[]) => Object.fromEntries(MANY.map
 Deno.test("a broker may stop if another one has each of its partitions", async () => {
   const topics = { ...topicsOn(1, 2), ["long".repeat(50)]: [1, 2] };
   assert.deepEqual(await judgeStop({ topics, folders: ["t0-0"] }), { said: "passed", pauses: [] });
+});
+
+Deno.test("a broker without controlled shutdown may stop, with a warning", async () => {
+  const running = { "controlled.shutdown.enable": { value: "false", source: "file" } };
+  assert.match((await judgeStop({ running })).said, /^passed: controlled\.shutdown\.enable is false/);
 });
 
 Deno.test("the refusal to stop a broker names the first affected partitions", async () => {

@@ -111,6 +111,7 @@ export const quorumRows: readonly KafkaRow[] = [
       "controller.quorum.fetch.snapshot.max.bytes",
       "controller.quorum.request.timeout.ms",
       "controller.quorum.retry.backoff.ms",
+      "internal.metadata.max.fetch.size.in.bytes",
     ],
     kind: "harmless",
     why: "it only changes the speed of the replication, which Quorate waits for",

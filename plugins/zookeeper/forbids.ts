@@ -29,6 +29,7 @@ import { switchedAtOnce } from "./settings/tls_sasl_switch.ts";
 import { failedLoginForbids, missingSuperUserForbids } from "./super_user.ts";
 import { beforeItsName, isUnnamed } from "./adopt/ensemble_name.ts";
 import { limitingSettingsForbid } from "./limiting_settings.ts";
+import { standaloneForbids } from "./standalone_mode.ts";
 import { fipsModeForbids } from "./upgrade/fips_mode.ts";
 import { idsAreWritten, noId, plannedHighestId } from "./server_ids.ts";
 
@@ -143,6 +144,7 @@ function serversForbid(
     joinSettingsForbid(options, nodes, change, seen),
     ownAddressForbids(options, nodes, change, seen),
     limitingSettingsForbid(options, change, seen),
+    standaloneForbids(options, change, seen),
     fipsModeForbids(options, change, seen),
   ]);
   if (unsupported !== undefined) return unsupported;

@@ -22,7 +22,6 @@ import { restartsByHand } from "./restart_advice.ts";
 import { valueOn } from "./settings/given.ts";
 import { flagValue } from "./settings/java_flags.ts";
 
-const STANDALONE = "standaloneEnabled";
 const DIGEST_LOGIN = "DigestAuthenticationProvider.enabled";
 
 export const limitingSettingsForbid = (
@@ -31,16 +30,20 @@ export const limitingSettingsForbid = (
   seen: Observation,
 ): Objection | undefined =>
   allObjections(
-    [lastServerForbids, unknownLeadersListForbids, standaloneForbids, digestForbids]
+    [lastServerForbids, unknownLeadersListForbids, digestForbids]
       .map((forbids) => forbids(options, change, seen)),
   );
+
+/** A setting of a server. A plan predicts only its zoo.cfg, which overrides the flags. */
+export const currentValue = (facts: NodeFacts | undefined, key: string): string | undefined =>
+  facts?.settings?.[key] ?? valueOn(facts, key);
 
 /** The value that a server gets if Quorate configures it on this node. */
 export const valueForNewServer = (
   { settings, jvm }: ZooKeeperOptions,
   facts: NodeFacts | undefined,
   key: string,
-): string | undefined => settings[key] ?? valueOn(facts, key) ?? flagValue(jvm.split(" "), key);
+): string | undefined => settings[key] ?? currentValue(facts, key) ?? flagValue(jvm.split(" "), key);
 
 /** The refusal because of `setting` on `node`. */
 export const settingRefusal = (
@@ -61,16 +64,18 @@ export const setInConfig = (key: string, value: string): AdviceText =>
 
 /** How the running servers get this value. */
 export function setOnMembers({ configureMembers }: ZooKeeperOptions, key: string, value: string) {
-  if (configureMembers) {
-    const note = "the next apply then restarts one server at a time";
-    return { unblock: advise(setInConfig(key, value), { note }) };
-  }
-  const unblock = advise({ set: `${key}=${value}`, in: "each zoo.cfg", which: "needs a restart" });
-  return { unblock, effect: restartsByHand() };
+  if (!configureMembers) return setInEachFile(key, value);
+  const note = "the next apply then restarts one server at a time";
+  return { unblock: advise(setInConfig(key, value), { note }) };
 }
 
+export const setInEachFile = (key: string, value: string) => ({
+  unblock: advise({ set: `${key}=${value}`, in: "each zoo.cfg", which: "needs a restart" }),
+  effect: restartsByHand(),
+});
+
 /** The nodes of the voters that run. One that only a plan expects has no id yet, and no settings. */
-const runningVoters = (seen: Observation): readonly NodeFacts[] =>
+export const runningVoters = (seen: Observation): readonly NodeFacts[] =>
   voters(seen).filter(({ id }) => /^\d+$/.test(id))
     .flatMap(({ node = "" }) => seen.nodes[node] ?? [])
     .filter(({ process, settings }) => process === "yes" && settings !== undefined);
@@ -81,12 +86,12 @@ const removesVoter = (change: Change): change is Extract<Change, { readonly case
 const joins = (change: Change): change is Extract<Change, { readonly case: "add" | "replace" }> =>
   change.case === "add" || change.case === "replace";
 
-/** Whether the removal leaves one voter, or is a step on the way there. Two voters could not restart for a setting any more. */
-const shrinksToOne = (change: Change, seen: Observation): boolean =>
+/** Whether the removal leaves one voter, or is a step on the way there. Two voters could not be restarted for a setting. */
+export const shrinksToOne = (change: Change, seen: Observation): boolean =>
   removesVoter(change) && (change.towardsOne === true || voters(seen).length === 2);
 
 const runsDedicated = (facts: NodeFacts): boolean =>
-  detailsOf(facts).takesNoClients === true || turnsClientsAway(valueOn(facts, LEADER_SERVES));
+  detailsOf(facts).takesNoClients === true || turnsClientsAway(currentValue(facts, LEADER_SERVES));
 
 const wouldRunDedicated = (options: ZooKeeperOptions, facts: NodeFacts | undefined): boolean =>
   turnsClientsAway(valueForNewServer(options, facts, LEADER_SERVES));
@@ -146,32 +151,11 @@ function unknownLeadersListForbids(
   );
 }
 
-/** With ZooKeeper's default, the leader rejects a list of one voter (`PrepRequestProcessor`). Any voter may lead by then. */
-function standaloneForbids(
-  options: ZooKeeperOptions,
-  change: Change,
-  seen: Observation,
-): Refusal | undefined {
-  if (isStatic(options) || !shrinksToOne(change, seen)) return undefined;
-  const node = runningVoters(seen).find((facts) => isTrue(valueOn(facts, STANDALONE) ?? "true"))?.node;
-  if (node === undefined) return undefined;
-  const advice = setOnMembers(options, STANDALONE, "false");
-  const canRestart = voters(seen).length >= 3;
-  return settingRefusal(
-    node,
-    STANDALONE,
-    `${node} runs without ${STANDALONE}=false, so ZooKeeper would reject a list of one voter`,
-    canRestart
-      ? advice
-      : { ...advice, unblock: advise({ addMember: "a third node" }, "then", advice.unblock) },
-  );
-}
-
 /** Without its digest provider, a server closes the session of a client that logs in with a digest. */
 function digestForbids(options: ZooKeeperOptions, change: Change, seen: Observation): Refusal | undefined {
   if (!joins(change) && change.case !== "remove") return undefined;
   const node = runningVoters(seen).find((facts) =>
-    detailsOf(facts).logsInByDigest && !isTrue(valueOn(facts, DIGEST_LOGIN) ?? "true")
+    detailsOf(facts).logsInByDigest && !isTrue(currentValue(facts, DIGEST_LOGIN) ?? "true")
   )?.node;
   return node === undefined ? undefined : settingRefusal(
     node,

@@ -15,7 +15,13 @@ import { listedAddresses } from "./address.ts";
 import { adoptZooKeeper } from "./adopt/adopt.ts";
 import { zookeeperCertificates } from "./certs/files.ts";
 import { namesOfMember, namesToJoin, namesToRestart } from "./certs/name_tests.ts";
-import { givenName, rareFunctions, zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
+import {
+  givenName,
+  quorumPortShell,
+  rareFunctions,
+  zookeeperAskPeers,
+  zookeeperCheck,
+} from "./check/check.ts";
 import { zookeeperComparison } from "./check/comparison.ts";
 import { fatalLine } from "./check/damage.ts";
 import { derive, idToJoin } from "./late_values.ts";
@@ -41,6 +47,7 @@ import { withPackageDefault } from "./check/package_default.ts";
 import { logSearch } from "./check/position.ts";
 import { restartPreflightOf } from "./preflight/preflight.ts";
 import { confNeededBy } from "./static/conf_word.ts";
+import { standaloneOffNeededBy } from "./standalone_mode.ts";
 import { withPause } from "./static/pause.ts";
 import { listText, listToJoin } from "./static/server_list.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
@@ -125,7 +132,7 @@ export const zookeeper = definePlugin({
       ...(options.clientTls ? ["openssl"] : []),
       ...(options.clientSasl === undefined ? [] : ["awk", "dd", "md5sum", "mkfifo"]),
     ],
-    shell: `${shellOf(options)}\n${backupShell}\n${readinessShell}`,
+    shell: `${shellOf(options)}\n${backupShell}\n${readinessShell}\n${quorumPortShell(options)}`,
     ...givenName(options) !== "" && { prelude: () => givenName(options) },
     rareFunctions: [...rareFunctions(options), "zk_unit_properties"],
     check: (node) => zookeeperCheck(options, node) + askFlags(options),
@@ -195,7 +202,10 @@ export const zookeeper = definePlugin({
           ...(isElsewhere(options, nodes, node, member) ? { peerUrl: peerAddress(node, options) } : {}),
         };
       },
-      neededFirst: (change, seen) => confNeededBy(options, change, seen),
+      neededFirst: (
+        change,
+        seen,
+      ) => [...confNeededBy(options, change, seen), ...standaloneOffNeededBy(options, change, seen)],
       outdated: (facts) => isStatic(options) && detailsOf(facts).restartDue !== undefined,
     },
     inspection: {

@@ -153,10 +153,20 @@ zk_role() {
 	zk_config_text | sed -n "s/.*server\\.$1=[^;]*:\\([a-z]*\\).*/\\1/p"
 }
 
+# The same through a follower, if this node's server has become a leader that takes no clients. Only this read goes there, so the
+# super user's credentials stay on the node.
+# Reads: zk_port (from zk_near).
+zk_record_at_follower() {
+	zk_own_host=$zk_host
+	zk_host=$(zk_find_follower "$zk_port" "$(zk_own_quorum_port)") && zk_record
+	zk_was_read=$? zk_host=$zk_own_host
+	return "$zk_was_read"
+}
+
 # Reads the member list and /quorate into zk_text. The read is retried, because a change of the members can cause an election.
 zk_await_record() {
 	zk_tries=0
-	until zk_record; do
+	until zk_record || zk_record_at_follower; do
 		zk_tries=$((zk_tries + 1))
 		if [ "$zk_tries" -ge 60 ]; then
 			quorate_fail "the record cannot be read back"

@@ -157,7 +157,7 @@ releaseTest(
 
     await test.step("shrinking to one voter is refused before the first removal", async () => {
       setMembers(site, [survivor]);
-      await mustRefuse(site, "standaloneEnabled", "leaderServes");
+      await mustRefuse(site, "leaderServes");
     });
 
     await test.step("the leader is replaced", async () => {
@@ -223,14 +223,14 @@ furtherTest("settings that limit clients, logins or the list are named, and do n
     for (const host of followers) assert.ok((await zkWord(site.lab, host, "srvr")).includes(version), host);
   });
 
-  await test.step("shrinking to one voter works with the settings that the refusal advises", async () => {
+  await test.step("the ensemble shrinks to one voter, although standaloneEnabled is on", async () => {
     setMembers(site, ["n1"]);
-    await mustRefuse(site, "standaloneEnabled", "DigestAuthenticationProvider.enabled");
+    await mustRefuse(site, "DigestAuthenticationProvider.enabled");
     setKeys(site, {
-      standaloneEnabled: "false",
       leaderServes: "yes",
       "DigestAuthenticationProvider.enabled": "true",
     });
+    await site.exits(0, "plan --allow remove");
     await site.exits(0, "apply --allow remove");
     await site.mustBe("n1");
   });

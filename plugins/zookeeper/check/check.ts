@@ -19,6 +19,10 @@ import { askSample } from "./package_default.ts";
 /** The shell functions of the node check. Steps call some of them too. */
 export const checkShell: string = `${text}\n${dedicatedLeader}\n${logins}`;
 
+/** Overrides the default port of `zk_own_quorum_port`. */
+export const quorumPortShell = ({ quorumPort }: ZooKeeperOptions): string =>
+  `zk_own_quorum_port() {\n\techo ${quorumPort}\n}\n`;
+
 /** Shell text of ZooKeeper's part of the check on a node. */
 export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): string {
   const checkArguments = [

@@ -1,5 +1,10 @@
 # Checks a leader that takes no clients (leaderServes=no); dedicated_leader.ts has the argument.
 
+# Prints the quorum port of this node's server; see `quorumPortShell`.
+zk_own_quorum_port() {
+	echo 2888
+}
+
 # QUORUMPORT: prints the addresses of the servers that are connected to this host at that port.
 zk_learners() (
 	sed -nE "s/^ *[0-9]+: [0-9A-F]+:$(printf %04X "$1") ([0-9A-F]+):[0-9A-F]{4} 01 .*/\1/p" /proc/net/tcp /proc/net/tcp6 2>/dev/null |

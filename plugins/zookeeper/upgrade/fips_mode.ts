@@ -7,9 +7,14 @@
 import { below, type Change, type Observation, parseVersion, type Refusal, voters } from "quorate";
 import { isTrue } from "../check/member_list.ts";
 import { detailsOf } from "../details.ts";
-import { setInConfig, setOnMembers, settingRefusal, valueForNewServer } from "../limiting_settings.ts";
+import {
+  currentValue,
+  setInConfig,
+  setOnMembers,
+  settingRefusal,
+  valueForNewServer,
+} from "../limiting_settings.ts";
 import type { ZooKeeperOptions } from "../options.ts";
-import { valueOn } from "../settings/given.ts";
 
 const FIPS_MODE = "fips-mode";
 
@@ -27,7 +32,7 @@ export function fipsModeForbids(
   const running = voters(seen).flatMap(({ node = "" }) => seen.nodes[node] ?? [])
     .filter(({ process }) => process === "yes");
   const usesPasswords = running.some((facts) =>
-    detailsOf(facts).hasPeerPassword && isTrue(valueOn(facts, "quorum.auth.learnerRequireSasl"))
+    detailsOf(facts).hasPeerPassword && isTrue(currentValue(facts, "quorum.auth.learnerRequireSasl"))
   );
   if (!usesPasswords) return undefined;
   const evidence = (node: string, release: string | undefined): string =>
@@ -36,7 +41,7 @@ export function fipsModeForbids(
 
   if (change.case === "upgrade") {
     // Judge all servers, so that no upgrade begins that could not finish.
-    const node = running.find((facts) => rejectsPasswords(change.to, valueOn(facts, FIPS_MODE)))?.node;
+    const node = running.find((facts) => rejectsPasswords(change.to, currentValue(facts, FIPS_MODE)))?.node;
     if (node === undefined) return undefined;
     return settingRefusal(
       node,

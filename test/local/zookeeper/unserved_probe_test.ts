@@ -1,6 +1,6 @@
 /** Servers that work, although they open no session for the check: a leader without clients, and a full server. */
 import assert from "node:assert/strict";
-import { zookeeperAskPeers } from "../../../plugins/zookeeper/check/check.ts";
+import { quorumPortShell, zookeeperAskPeers } from "../../../plugins/zookeeper/check/check.ts";
 import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { detailsOf } from "../../../plugins/zookeeper/details.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
@@ -59,6 +59,15 @@ Deno.test("the version of such a leader is that of its open jar, or of the mark 
   assert.equal(await version("java/zookeeper.jar", link), "3.8.0\n");
   const upgrade = 'quorate_mark kv former version=3.8.0 "process=$(zk_process $$)"';
   assert.equal(await version("lib/zookeeper-3.9.6.jar", upgrade), "3.8.0\n");
+});
+
+Deno.test("a step whose server has become such a leader reads the list back at a follower", async () => {
+  await using host = new Host();
+  const servers = `zk_find_follower() { [ "$2" = 2999 ] && echo follower; }
+zk_session() { [ "$1" = follower ] && printf 'server.1=a:2999:3999:participant;2181\\nversion=1\\n'; }`;
+  const port = quorumPortShell({ ...options, quorumPort: 2999 });
+  const step = 'zk_near kv 2181 java /zk.jar && zk_role 1 && echo "$zk_host"';
+  assert.equal((await run(host, `${port}\n${servers}\n${step}`)).out, "participant\nlocalhost\n");
 });
 
 const memberAt = (port: number): RecordedMember => ({

@@ -1,6 +1,7 @@
 /** A change that a setting would make fail is refused before its first step, by the setting's name. */
 import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
+import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Change } from "../../../src/model/change.ts";
@@ -50,16 +51,36 @@ Deno.test("a removal says whether the config has only one member left", () => {
   assert.deepEqual([firstRemoval("n1"), firstRemoval("n1 n2")], [true, undefined]);
 });
 
-Deno.test("standaloneEnabled forbids the first removal on the way to one voter, also by its default", () => {
+/** The nodes that are restarted before a change, each with its new settings. */
+const restartedFor = (change: Change, seen: Observation) =>
+  zookeeper.bind({ name: "kv", options: dynamic, nodes }).neededFirst?.(change, seen)
+    .map(({ member, settings }) => [member.node, settings]);
+
+Deno.test("standaloneEnabled is turned off before the first removal on the way to one voter", () => {
+  const off = { standaloneEnabled: "false" };
   for (
     const seen of [dynamicWith({ standaloneEnabled: "TRUE" }), ensembleWith({ reconfigEnabled: "true" })]
   ) {
-    assert.deepEqual(named(towardsOne(seen), seen), ["standaloneEnabled"]);
-    assert.deepEqual(named(remove(seen, 3), seen), []);
+    assert.deepEqual(named(towardsOne(seen), seen), []);
+    assert.deepEqual(restartedFor(towardsOne(seen), seen), [["n1", off], ["n2", off], ["n3", off]]);
+    assert.deepEqual(restartedFor(remove(seen, 3), seen), []);
   }
-  const two = dynamicWith({ standaloneEnabled: "true" }, [1, 2]);
+  assert.deepEqual(restartedFor(towardsOne(dynamicWith({})), dynamicWith({})), []);
+  const interrupted = detail(dynamicWith({}), "n2", { restartDue: true });
+  assert.deepEqual(restartedFor(towardsOne(interrupted), interrupted), [["n2", off]]);
+});
+
+Deno.test("standaloneEnabled forbids that removal if Quorate cannot restart the servers", () => {
+  const on = { standaloneEnabled: "true" };
+  const two = dynamicWith(on, [1, 2]);
   assert.deepEqual(named(remove(two, 2), two), ["standaloneEnabled"]);
-  assert.deepEqual(named(towardsOne(dynamicWith({})), dynamicWith({})), []);
+  const oneDown = lists.unwell(dynamicWith(on), "3");
+  assert.deepEqual(named(towardsOne(oneDown), oneDown), ["standaloneEnabled"]);
+  assert.deepEqual(named(remove(oneDown, 3), oneDown), []);
+  const three = dynamicWith(on);
+  assert.deepEqual(named(towardsOne(three), three, { ...dynamic, configureMembers: false }), [
+    "standaloneEnabled",
+  ]);
 });
 
 Deno.test("leaderServes=no forbids only a single voter in a dynamic ensemble", () => {
@@ -103,6 +124,7 @@ Deno.test("a recovery starts its only server with leaderServes=yes", () => {
     token: "name",
     others: [],
     former: [],
+    decided: false,
   } as const;
   assert.match(commandsOf(recover, dynamicWith({ leaderServes: "no" }), dynamic), /leaderServes=yes/);
   assert.doesNotMatch(commandsOf(recover, dynamicWith({}), dynamic), /leaderServes/);

@@ -102,11 +102,11 @@ releaseTest("a change of settings edits etcd's config file, and is rolled back",
     await site.killApplyAt(config, /"stepDone".*"configure:n\d"/);
     await site.applied(config);
     assert.deepEqual(await quotas(site), [2, 2, 2]);
-    assert.deepEqual(await onEach(site, `stat -c %U:%G:%a ${FILE}`), Array(3).fill("root:etcd:640\n"));
+    assert.deepEqual(await onEach(site, `stat -c %U:%G:%a ${FILE}`), Array(3).fill("root:etcd:640"));
     assert.equal(
       await site.lab.must("n1", `cat ${FILE}`),
       configOf(site, "n1").replace(`${GIB}`, `${2 * GIB}`).replace("4000000000", "7000000000") +
-        "socket-options:\n  reuse-address: true\n",
+        "socket-options:\n  reuse-address: true",
     );
     await site.mustBeSteady(config, ...THREE);
   });
@@ -122,10 +122,7 @@ releaseTest("a change of settings edits etcd's config file, and is rolled back",
     const before = await onEach(site, `cat ${FILE}`);
     // The test start logs to standard error, so only the real start opens this file.
     const bad = withEnv(site, { ...env, ETCD_LOG_OUTPUTS: "stderr,/missing/etcd.log", ETCD_MAX_WALS: "9" });
-    const { code, out, err } = await site.quorate(bad, "apply", "-v");
-    console.log(code, out, err);
-    assert.notEqual(code, 0);
-    assert.match(out + err, /undone|undid/);
+    assert.match(await site.prints(bad, 1, "apply"), /undid configure/);
     assert.deepEqual(
       (await onEach(site, `cat ${FILE}`)).map((text) => parse(text)),
       before.map((text) => parse(text)),

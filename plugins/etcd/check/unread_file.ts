@@ -1,11 +1,14 @@
 /**
- * Warns if the unit does not read the environment file, and etcd therefore lacks a setting of the config. A unit that passes
- * all those settings itself needs no such file. Also warns if the config file of a running member cannot be read.
+ * Warns about settings that Quorate cannot give to etcd:
+ * - The unit does not read the environment file. A unit that passes all settings of the config itself needs no such file.
+ * - A running member's config file cannot be read, or does not have the TLS settings of the config.
  *
  * @module
  */
 import { type Asks, type HostNode, lastErrorOf, type Notice, outputOf } from "quorate";
 import type { EtcdOptions } from "../options.ts";
+import { pathOf } from "../settings/config_file/keys.ts";
+import { configValues } from "../settings/config_file/read.ts";
 import { LISTEN_CLIENT, LISTEN_PEER, ownSettings } from "../settings/desired_settings.ts";
 import { isDefault, sameSetting } from "../settings/drift.ts";
 import { configFileOf, type EtcdSettings, flagOf } from "../settings/sources.ts";
@@ -18,7 +21,7 @@ export function unreadFileNotices(
   node: HostNode,
   options: EtcdOptions,
 ): readonly Notice[] {
-  if (configFileOf(settings) !== undefined) return configFileNotices(asks);
+  if (configFileOf(settings) !== undefined) return configFileNotices(asks, settings, node, options);
   if (!isUnread(outputOf(asks.unit) ?? "", options.envFile)) return [];
   if (asks.told?.code !== 0) return [];
   const keys = missingKeys(new Map(assignmentsIn(asks.told)), node, options);
@@ -32,17 +35,52 @@ export function unreadFileNotices(
   }];
 }
 
-/** A stopped member's own error says the same, and a joining node may lack the file. */
-function configFileNotices({ config, told }: Asks): readonly Notice[] {
+function configFileNotices(
+  { config, told }: Asks,
+  settings: EtcdSettings,
+  node: HostNode,
+  options: EtcdOptions,
+): readonly Notice[] {
+  // A stopped member's own error says more, and a joining node may lack the file.
   const isRunning = outputOf(told)?.startsWith("process\n") === true;
-  if (!isRunning || config === undefined || config.code === 0) return [];
-  return [{
-    code: "unit",
-    certainty: "probable",
-    text: `the config file of the running member cannot be read, so its next start may fail: ${
-      lastErrorOf(config)
-    }`,
+  if (!isRunning || config === undefined) return [];
+  if (config.code !== 0) {
+    const error = lastErrorOf(config);
+    return [{
+      code: "unit",
+      certainty: "probable",
+      text: `the config file of the running member cannot be read, so its next start may fail: ${error}`,
+    }];
+  }
+  const keys = missingTlsKeys(settings, node, options);
+  return keys.length === 0 ? [] : [{
+    code: "notInEffect",
+    certainty: "proven",
+    text: `options.tls is not in effect, because ${keys.join(", ")} in etcd's config file ` +
+      `${
+        keys.length === 1 ? "differs" : "differ"
+      }, and Quorate does not change the TLS settings of a member there. ` +
+      "Edit that file, and then run `quorate restart`, or correct the config",
   }];
+}
+
+/** The keys of the config file that differ from `options.tls`. */
+function missingTlsKeys(settings: EtcdSettings, node: HostNode, options: EtcdOptions): readonly string[] {
+  if (!options.configureMembers || options.container) return [];
+  const inFile = configValues(settings);
+  const given = new Map(Object.entries(inFile));
+  // With a trusted CA, etcd asks for a certificate whatever the switch says.
+  const isImplied = (key: string): boolean =>
+    key.endsWith("_CLIENT_CERT_AUTH") && !given.has(key) &&
+    given.has(key.replace("_CLIENT_CERT_AUTH", "_TRUSTED_CA_FILE"));
+  // A relative path depends on the unit's working directory.
+  const isRelative = (key: string): boolean =>
+    key.endsWith("_FILE") && inFile[key]?.startsWith("/") === false;
+  const isAboutTls = (key: string): boolean =>
+    !key.endsWith("_URLS") || ownSettings(options, node)[key]?.startsWith("https:") === true;
+  return missingKeys(given, node, { ...options, env: {} })
+    .filter((key) => !(key in options.env) && isAboutTls(key) && !isImplied(key) && !isRelative(key))
+    .flatMap((key) => pathOf(key) ?? []);
 }
 
 /** `given` has the flags and variables that etcd gets. A flag overrides the file anyway, and warnings.ts reports that. */

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { unreadFileNotices } from "../../../../plugins/etcd/check/unread_file.ts";
 import type { EtcdOptions } from "../../../../plugins/etcd/options.ts";
 import { joinEdits } from "../../../../plugins/etcd/settings/config_file/join.ts";
 import {
@@ -164,6 +165,28 @@ Deno.test("an ordered feature gate leaves the other gates of the file unchanged"
     {
       ETCD_FEATURE_GATES: "B=true,A=false",
     },
+  );
+});
+
+Deno.test("the check reports a TLS option of the config that a member's config file lacks", () => {
+  const asks = { told: { code: 0, out: "process\n", err: "" }, config: { code: 0, out: "", err: "" } };
+  const tls = { ca: "/ca", cert: "/crt", key: "/key", clientCertAuth: true, only: "peers" } as const;
+  const textFor = (values: Settings, more: Partial<EtcdOptions>): string =>
+    unreadFileNotices(asks, withFile(values), n3, { ...options, configureMembers: true, ...more })
+      .map(({ text }) => text).join();
+  const secure = {
+    ...own(3),
+    ETCD_LISTEN_PEER_URLS: "https://0.0.0.0:2380",
+    ETCD_PEER_CERT_FILE: "/crt",
+    ETCD_PEER_KEY_FILE: "/key",
+    ETCD_PEER_TRUSTED_CA_FILE: "/ca",
+  };
+  assert.equal(textFor({}, { env }), "");
+  assert.equal(textFor(secure, { tls }), "");
+  assert.match(textFor(own(3), { tls }), /because listen-peer-urls, peer-transport-security\.cert-file, /);
+  assert.match(
+    textFor(secure, { tls: { ...tls, key: "/new" } }),
+    /because peer-transport-security\.key-file in/,
   );
 });
 

@@ -134,7 +134,7 @@ releaseTest(
 releaseTest(
   "the successor of a static server gets the settings of its peers before its first start",
   async () => {
-    await using site = await TheirZooKeeper.up("zk-joiner-static", 4);
+    await using site = await TheirZooKeeper.up("zk-successor", 4);
     const hosts = ["n1", "n2", "n4"];
     await adopt(site, THREE, []);
     await enableByFlags(site);
@@ -153,7 +153,7 @@ releaseTest(
 furtherTest(
   "one server with observerMasterPort grows, and an observer without a log becomes a voter",
   async () => {
-    await using site = await TheirZooKeeper.up("zk-joiner-observer", 3);
+    await using site = await TheirZooKeeper.up("zk-observer", 3);
     await adopt(
       site,
       ["n1"],

@@ -83,7 +83,8 @@ export function zookeeperJoiner(node: HostNode, context: JoinContext): Joiner {
     hasOwnFile: !noConfig && listed !== undefined,
     unwritable: isKept ? options.config : undefined,
   };
-  return { ...joiner, configured: { ...chosenAmong(peers, joiner), ...joiner.configured } };
+  const kept = returnsWithItsFile(node, seen) ? toleratedValues(joiner) : {};
+  return { ...joiner, configured: { ...chosenAmong(peers, joiner), ...kept, ...joiner.configured } };
 }
 
 const runningPeers = ({ name }: HostNode, seen: Observation): readonly Settings[] =>
@@ -104,17 +105,27 @@ function flagsToStart(node: HostNode, { seen, options }: JoinContext): Settings 
   return { ...unitSettingsOf(facts), ...valuesOf(Object.fromEntries(running)) };
 }
 
+/** The settings that may differ, with their defaults. */
+const TOLERATED = zookeeperSettings.rows.flatMap((row) =>
+  row.kind === "equal" && row.traits?.includes("highest")
+    ? row.names.map((name) => ({ name, byDefault: row.default }))
+    : []
+);
+
+/** A repaired member keeps the values with which it has voted, such as a timeout that an operator has raised. */
+const toleratedValues = ({ found }: Joiner): Settings =>
+  Object.fromEntries(
+    TOLERATED.filter(({ name }) => !isFlagOnly(name))
+      .map(({ name, byDefault }) => [name, found[name]?.value ?? byDefault]),
+  );
+
 /**
  * Decides the settings on which the peers disagree, where the highest value is safe. A server that has its own
  * settings keeps a value that one of its peers has too.
  */
 function chosenAmong(peers: readonly Settings[], { found, hasOwnFile }: Joiner): Settings {
-  const choices = zookeeperSettings.rows.flatMap((row) =>
-    row.kind === "equal" && row.traits?.includes("highest")
-      ? row.names.map((name) => ({ name, values: peers.map((peer) => peer[name] || row.default) }))
-      : []
-  );
-  return Object.fromEntries(choices.flatMap(({ name, values }) => {
+  return Object.fromEntries(TOLERATED.flatMap(({ name, byDefault }) => {
+    const values = peers.map((peer) => peer[name] || byDefault);
     if (values.every((value) => zookeeperSettings.isSame(name, value, values[0]))) return [];
     const own = hasOwnFile || found[name]?.isFixed
       ? values.find((value) => zookeeperSettings.isSame(name, value, found[name]?.value))
@@ -131,12 +142,13 @@ const ascending = (one: string, other: string): number =>
 export function optionsToJoin(node: HostNode, context: JoinContext): ZooKeeperOptions {
   const { seen, options } = context;
   const joiner = zookeeperJoiner(node, context);
-  // A value that the node has already is written only if the config has it, too.
+  const differs = (name: string): boolean =>
+    !zookeeperSettings.isSame(name, joiner.configured[name], joiner.found[name]?.value);
+  // The search in a unit can be wrong, and that would cost znodes. So the key for TTLs is written even if it was found there.
   const isNeeded = (name: string): boolean =>
-    (name in options.settings && joiner.unwritable === undefined) ||
-    !zookeeperSettings.isSame(name, joiner.configured[name], joiner.found[name]?.value) ||
-    // The search in a unit can be wrong, and that would cost znodes.
-    (name === TTL && joiner.unwritable === undefined);
+    joiner.unwritable === undefined
+      ? name in options.settings || name === TTL || differs(name)
+      : (name === TTL || isFlagOnly(name)) && differs(name);
   const wanted = {
     ...filtered(joiner.configured, isNeeded),
     ...settingsLikePeers(zookeeperSettings, joiner, seen),

@@ -162,12 +162,24 @@ Deno.test("the test start of a static server has the settings of its real start"
 });
 
 Deno.test("a wiped server with its own zoo.cfg gets no setting of its peers if the config leaves members alone", () => {
-  const wiped = withNode(unwell(ensembleWith({ enforceQuota: "true" }), "3"), "n3", {
+  const wiped = withNode(unwell(ensembleWith({ emulate353TTLNodes: "true" }), "3"), "n3", {
     running: undefined,
     details: { listed: "3" },
   });
-  assert.equal(written(wiped, {}, "n3").enforceQuota, "true");
-  assert.equal(written(wiped, { configureMembers: false }, "n3").enforceQuota, undefined);
+  assert.equal(written(wiped, {}, "n3").emulate353TTLNodes, "true");
+  assert.equal(written(wiped, { configureMembers: false }, "n3").emulate353TTLNodes, undefined);
+});
+
+Deno.test("a wiped server keeps the timeouts in its own zoo.cfg", () => {
+  const wiped = withNode(unwell(ensembleWith({}), "3"), "n3", {
+    running: undefined,
+    settings: { ...MEMBER, initLimit: "100" },
+    details: { listed: "3" },
+  });
+  for (const seen of [wiped, runningWith(wiped, "n2", { initLimit: "20" })]) {
+    const { own } = keysToJoin(node("n3"), { seen, nodes, options: dynamic });
+    assert.equal(own.initLimit, undefined);
+  }
 });
 
 Deno.test("zoo.cfg overrides a flag, and a flag has no effect on a key that ZooKeeper parses itself", () => {

@@ -33,7 +33,8 @@ function detailsAfter(
   { facts, change, before, after }: PlannedStart,
 ): ZooKeeperDetails {
   // After its start, the server has a zoo.cfg and runs with it.
-  const { restartDue: _restartDue, noConfig: _noConfig, ...details } = detailsOf(facts);
+  const { restartDue: _restartDue, noConfig: _noConfig, takesNoClients: _takesNoClients, ...details } =
+    detailsOf(facts);
   if (!isStatic(options)) return details;
 
   const list = listText(after.members);

@@ -62,7 +62,7 @@ export const zookeeperSettingsTest = (options: ZooKeeperOptions): SettingsTest =
         untested: keys ? lastErrorOf(keys) ?? "its jars could not be read" : "it runs in a container",
       };
     }
-    const known = [...new Set([...READ_DIRECTLY, ...found])];
+    const known = [...new Set([...READ_DIRECTLY, ...namesWith("beforeUpgrade"), ...found])];
     return { ignored: others.filter((key) => !known.includes(key)), known };
   },
 });

@@ -5,6 +5,7 @@ import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { givenBy, runningSettings } from "../../../plugins/zookeeper/settings/given.ts";
+import { zookeeperSettingsTest } from "../../../plugins/zookeeper/settings/inspection.ts";
 import { zookeeperSettings } from "../../../plugins/zookeeper/settings/table.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";
@@ -211,4 +212,11 @@ Deno.test("numbers in system properties can be octal, and those that ZooKeeper p
     assert.ok(zookeeperSettings.isSame("-Djute.maxbuffer", invalid, undefined), invalid);
   }
   assert.ok(zookeeperSettings.isSame("forceSync", "No", "yes"));
+});
+
+Deno.test("fips-mode may be set on a release that does not read it yet", () => {
+  const settings = { "fips-mode": "false", noSuchKey: "1" };
+  const asks = { keys: { code: 0, out: "snapCount\n", err: "" } };
+  const result = zookeeperSettingsTest(dynamic).read(asks, settings);
+  assert.deepEqual("ignored" in result && result.ignored, ["noSuchKey"]);
 });

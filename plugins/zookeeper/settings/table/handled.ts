@@ -49,7 +49,8 @@ export const HANDLED_ROWS: readonly ZooKeeperRow[] = [
     kind: "forbids",
     type: "boolean",
     traits: ["onlyInFile", "derived"],
-    changes: "shrinking a dynamic ensemble to one voter, unless it is false",
+    changes:
+      "shrinking a dynamic ensemble to one voter, if Quorate cannot restart the servers with `false` first",
     why: "the leader rejects such a list",
     test: LIMITS,
   },
@@ -167,6 +168,7 @@ export const HANDLED_ROWS: readonly ZooKeeperRow[] = [
     names: ["fips-mode"],
     kind: "forbids",
     type: javaBoolean,
+    traits: ["beforeUpgrade"],
     changes:
       "with SASL passwords between servers: a join or an upgrade with 3.9.4 or later, unless it is false",
     why: "FIPS mode rejects DIGEST-MD5",

@@ -16,6 +16,8 @@ export type ZooKeeperTrait =
   | Unit
   /** Its last part is freely chosen, so no jar has its full name. */
   | "openEnded"
+  /** Older releases ignore it, but it has to be in place before their upgrade. */
+  | "beforeUpgrade"
   /** If the peers disagree, the highest of their values is safe for a joiner. */
   | "highest"
   /** A joiner gets it if all peers have the same value in zoo.cfg. */

@@ -140,3 +140,7 @@ export const groupsText = (name: string, groups: Requirement["groups"]): string 
   groups.map((group) =>
     `${valueText(group[0]?.running[name]?.value)} on ${group.map(({ node }) => node).join(", ")}`
   ).join("; ");
+
+/** Why the members must agree on a setting, as a sentence without its full stop. */
+export const harmOf = (table: SettingsTable, name: string): string =>
+  `It must be equal on all members: ${table.rowOf(name)?.why.replace(/\.$/, "")}`;

@@ -8,6 +8,7 @@ import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import {
   groupsText,
+  harmOf,
   type Joiner,
   type Requirement,
   requirementsOf,
@@ -70,9 +71,6 @@ function keepsOwnSettings({ node, hasOwnFile }: Joiner, seen: Observation): bool
   const hasVoted = typeof facts.latch === "object" && facts.latch.voters.includes(node.name);
   return hasVoted || isVoterWithData || hadMember;
 }
-
-const harmOf = (table: SettingsTable, name: string): string =>
-  `It must be equal on all members: ${table.rowOf(name)?.why.replace(/\.$/, "")}`;
 
 function disputed(
   judge: Judge,

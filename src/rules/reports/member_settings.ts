@@ -9,6 +9,7 @@ import {
   equalNames,
   groupsByValue,
   groupsText,
+  harmOf,
   type RunningVoter,
   runningVoters,
   valueText,
@@ -107,7 +108,7 @@ const unverified = ({ name }: HostNode): Warning => ({
 
 /** The settings that must be equal, but differ between the members. A key of the config is compared with the config instead. */
 function unequal(
-  { judge, seen, target }: RuleInput,
+  { judge, target }: RuleInput,
   table: SettingsTable,
   members: readonly RunningVoter[],
 ): readonly Warning[] {
@@ -121,8 +122,7 @@ function unequal(
       about: name,
       nodes: [],
       certainty: "proven",
-      evidence: `the members disagree on ${name} (${groupsText(name, groups)}), so no new member can join ` +
-        `${seen.service}. It must be equal: ${table.rowOf(name)?.why.replace(/\.$/, "")}`,
+      evidence: `the members disagree on ${name} (${groupsText(name, groups)}). ${harmOf(table, name)}`,
       unblock: advise({ give: ["all members", `the same ${name}`] }),
     }];
   });

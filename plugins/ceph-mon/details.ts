@@ -1,4 +1,4 @@
-import type { DetailsOf, PluginDetails } from "quorate";
+import type { DetailsOf, PluginDetails, Settings } from "quorate";
 import type { MonmapEntry } from "./check/mon_status.ts";
 
 /** The facts that the node check reads about a monitor, besides its settings. */
@@ -29,6 +29,15 @@ interface MonitorFacts {
   readonly network: string;
   /** `public_network` in the config database, by section: `global`, `mon`, `mon.NAME` or `mon/host:NAME`. */
   readonly storedNetworks: Readonly<Record<string, string>>;
+  /** The settings that must be equal in that database, by section. Only the node that has read the database has them. */
+  readonly storedSettings: Readonly<Record<string, Settings>>;
+  /** Those that the ceph.conf or the unit of a stopped monitor has, and those that Quorate's drop-in gives it. */
+  readonly hostSettings: Settings;
+  readonly writtenSettings: Settings;
+  /** The operator has set `CEPH_ARGS` for the unit of a stopped monitor. */
+  readonly hasCephArgs: true;
+  /** `ceph-conf` has timed out. */
+  readonly isConfigUnread: true;
   /** `public_addr` or `public_addrv`, which Ceph prefers to `public_network`. */
   readonly ownAddress: string;
   /** `public_bind_addr`. If it is set, the monitor may advertise an address that its host does not have. */

@@ -18,6 +18,7 @@ import type { CephMonOptions } from "./options.ts";
 import { tooOld, unverified } from "./versions/rules.ts";
 import { mayNotStartSecond } from "./second_monitor.ts";
 import { detailsOf } from "./details.ts";
+import { correctedSettings, hasUnreadSettings } from "./settings/joiner.ts";
 import { isTiebreaker, leaderCannotFollow } from "./settings/leaders.ts";
 import { noSuchNode } from "./settings/monitor_names.ts";
 import { cannotRenameOnProxmox } from "./settings/proxmox.ts";
@@ -89,18 +90,26 @@ export function monitorForbids(
   }
 }
 
-const cannotJoin = (node: HostNode, seen: Observation, options: CephMonOptions, nodes: readonly HostNode[]) =>
-  allObjections([
+function cannotJoin(
+  node: HostNode,
+  seen: Observation,
+  options: CephMonOptions,
+  nodes: readonly HostNode[],
+): Objection | undefined {
+  const settings = correctedSettings(node, seen, options);
+  return allObjections([
     noSuchNode(options, nodes),
     hasMoved(node, seen, options),
     noRoom(node, seen),
     tooOld(node, seen),
     hasBadConfig(node, seen),
     electsItself(node, seen, options),
-    otherAuth(node, seen),
-    lacksKeyring(node, seen),
+    hasUnreadSettings(node, seen),
+    otherAuth(node, seen, settings),
+    lacksKeyring(node, seen, settings),
     holdsStrangers(node, seen, options),
   ]);
+}
 
 /** Protects a monitor that is joining: another run or an operator has started it, and it may be a member in a moment. */
 const joinsNow = (facts: NodeFacts | undefined): Objection | undefined =>

@@ -29,12 +29,15 @@ import {
 } from "quorate";
 import { type Context, duringElection, layout, monitors } from "./context.ts";
 import { addressesOf, monitorOn } from "./options.ts";
+import { flagsLikePeers } from "./settings/joiner.ts";
 
-/** Starts a test monitor on the node, isolated from the cluster. */
-export const preflight = (host: HostNode, { options }: Context) =>
-  step(
+/** Starts a test monitor on the node, isolated from the cluster, with the flags that the join will write. */
+export function preflight(host: HostNode, { options, seen }: Context) {
+  const flags = flagsLikePeers(host, { options, seen });
+  const addresses = addressesOf(host, options);
+  return step(
     `try:${host.name}`,
-    run(sh`ceph_try ${host.name} ${monitorOn(host, options)} ${addressesOf(host, options)} ${monitors}`),
+    run(sh`ceph_try ${host.name} ${monitorOn(host, options)} ${addresses} ${[monitors, ...flags]}`),
     {
       title: `check that a monitor can start on ${host.name}`,
       on: node(host),
@@ -43,6 +46,7 @@ export const preflight = (host: HostNode, { options }: Context) =>
       unless: recorded(host),
     },
   );
+}
 
 /** S12: prepares the node, so that a fault of the host shows before the cluster is involved. */
 export const stage = (node: HostNode, context: Context, before = sh``) =>

@@ -13,7 +13,9 @@ import { fatalLine } from "./check/damage.ts";
 import { compareClusterIds } from "./check/mon_status.ts";
 import { monitorForbids } from "./forbids.ts";
 import { nameTwice, noSuchNode } from "./settings/monitor_names.ts";
-import { monitorEffective } from "./settings/inspection.ts";
+import { monitorEffective } from "./settings/running.ts";
+import { monitorJoiner } from "./settings/joiner.ts";
+import { cephMonSettings } from "./settings/table.ts";
 import { badAddress } from "./settings/public_network.ts";
 import { addressesOf, type CephMonOptions, hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
 import cephMonPlaybook from "./playbook.ts";
@@ -95,7 +97,13 @@ export const cephMon = definePlugin({
         askPeers: (members, from) => askPeers(options, members, from),
         readPeers,
       },
-      configuration: { effective: monitorEffective(options) },
+      configuration: {
+        settingsTable: cephMonSettings,
+        // The config has no options for Ceph itself.
+        configured: () => ({}),
+        joiner: (node, seen) => monitorJoiner(node, seen, withNewNames(options, seen)),
+        effective: monitorEffective(options),
+      },
       inspection: {
         ports: () => portsOf(options),
         clientConfig,

@@ -29,6 +29,7 @@ import {
 import { newStore } from "./recovery/steps.ts";
 import { firstMonitor, joinsAlone, mustBeNoMember, startSecond } from "./second_monitor.ts";
 import { healthyNodes } from "./settings/effective.ts";
+import { writeSettings } from "./settings/joiner.ts";
 import { entryRemark, keepEntry, predecessorOf, restoreEntry } from "./settings/monmap_entry.ts";
 import { removalLimitS } from "./settings/timeouts.ts";
 import { latch, mustBeSpare, snapshot } from "./shared_steps.ts";
@@ -45,13 +46,15 @@ const operations = {
     change.case === "bootstrap" ? [stage(host, context)] : [
       ...keepEntry(host, predecessorOf(host, context), context),
       stageToJoin(host, context),
+      ...writeSettings(host, context),
       createStore(host, context),
     ],
   start: (host, context) => [start(host, context)],
-  catchUp: (
-    host,
-    context,
-  ) => [waitJoined(host, context), ...restoreEntry(host, context), enable(host, context)],
+  catchUp: (host, context) => [
+    waitJoined(host, context),
+    ...restoreEntry(host, context),
+    enable(host, context),
+  ],
   // The removed monitor exits automatically. Stopping it while it is in the monmap would block all writes for
   // 15 s.
   remove(member, { seen }) {
@@ -65,6 +68,7 @@ const operations = {
   },
   rejoin: (host, context, { member }) => [
     stageToJoin(host, context),
+    ...writeSettings(host, context),
     createStore(host, context, member),
     startAgain(host, context),
     waitJoined(host, context),

@@ -42,10 +42,12 @@ import { cephMonPhases, cephMonTable } from "./operations.ts";
 const {
   preflight,         // checks that a monitor can start on the new node (`try`)
   snapshot,          // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
-  stage,             // prepares the node; in a join, creates an empty store (`stage`, `make`)
-  join,              // starts the monitor, and waits for it (`start`, `wait-in-quorum`, `boot`)
+  stage,             // prepares the node; in a join, gives it the settings of the others, and creates an
+                     // empty store (`stage`, `settings`, `make`)
+  join,              // starts the monitor, waits for it, and restores its entry in the monmap (`start`,
+                     // `wait-in-quorum`, `boot`)
   waitJoined,        // waits until the new voter is healthy (`wait-joined`)
-  leave,             // removes the old member from the member list (`remove`)
+  leave,             // removes the old member from the member list (`keep-entry`, `remove`)
   decommission,      // stops the old member for good, and renames its data (`fence`, `set-aside`)
   settle,            // waits until all are healthy, and updates the latches (`wait-all`, `latch`)
 
@@ -113,7 +115,7 @@ export default cephMonTable({
   repairWiped: [fenceRemains, checkEmpty, setRemainsAside, endRetries, rejoin, settle],
   // `repairWiped` follows.
   rebuild: [checkOthers, latchIfMissing, fence, setAside],
-  // Quorate manages no settings of a monitor.
+  // Quorate changes no settings of a running monitor.
   repairConfig: [latch, finishInterrupted],
   prune: [prune],
 

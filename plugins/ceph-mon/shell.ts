@@ -18,6 +18,8 @@ import proof from "./check/proof.sh" with { type: "text" };
 import settings from "./settings/effective.sh" with { type: "text" };
 import newName from "./settings/new_name.sh" with { type: "text" };
 import monmapEntry from "./settings/monmap_entry.sh" with { type: "text" };
+import joiner from "./settings/joiner.sh" with { type: "text" };
+import { equalNamesShell } from "./settings/table.ts";
 import commands from "./commands.sh" with { type: "text" };
 import firstStart from "./first_start.sh" with { type: "text" };
 import join from "./join.sh" with { type: "text" };
@@ -36,6 +38,8 @@ export const cephMonShell: string = [
   damageTests,
   provesDamageShell,
   settings,
+  equalNamesShell,
+  joiner,
   comparison,
   commands,
   firstStart,

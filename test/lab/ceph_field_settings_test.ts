@@ -18,6 +18,7 @@ furtherTest("Ceph monitors without cephx are managed like any others", async (te
     "a node joins only with the same settings, and only inside the config database's network",
     async () => {
       await site.setMembers("n1", "n2", "n4");
+      await lab.must("n4", "printf '[global]\\nauth cluster required = cephx\\n' >/etc/ceph/ceph.conf");
       await site.says(3, /n4 would start with auth_cluster_required = cephx/, "apply");
       await lab.must("n4", "cat >/etc/ceph/ceph.conf", {
         stdin: (await lab.on("n1", "cat /etc/ceph/ceph.conf")).stdout,

@@ -16,7 +16,7 @@ import {
 import { fieldsOf, fsidOf, parseJson, readMap, textOf } from "../check/mon_status.ts";
 import { detailsOf } from "../details.ts";
 import { addressesOf, type CephMonOptions, monitorOn } from "../options.ts";
-import { itemsOf } from "../settings/effective.ts";
+import { itemsOf } from "../settings/values.ts";
 import { ipOf } from "../settings/public_network.ts";
 
 export const namedMonitors =

@@ -65,13 +65,13 @@ ceph_ask() {
 	return "$ceph_code"
 }
 
-# ID MONITORS [DIR]: prints the map, then the entries for public_network in the config database, which a running monitor does not report.
+# ID MONITORS [DIR]: prints the map, then the entries of the config database for public_network and for the settings that must be equal.
 # Then comes the leader's last comparison of the clocks. One `ceph` process takes all commands for the price of one. The rest of that
 # database may hold secrets, and stays on the node. Without the override, the client goes on with any monitor of the map.
 # The Paxos version comes last: once the monitor has served a read, its store has every earlier commit.
 ceph_record() {
 	ceph_said=$(printf '%s\n' 'mon dump' 'config dump' time-sync-status | ceph_ask "$1" "$2" 8 --mon_host_override="$2" -f json) || return
-	printf '%s\n' "$ceph_said" | ceph_filter_and_add_version "${3-}" '^\{.*|\{"section":"[^"]*","name":"public_network",[^{}]*\}'
+	printf '%s\n' "$ceph_said" | ceph_filter_and_add_version "${3-}" '^\{.*|\{"section":"[^"]*","name":"(?:public_network|'"$(ceph_equal_names)"')",[^{}]*\}'
 }
 
 # ID MONITORS STATES: the plugin's part of the node check for the monitor ID, whose configured addresses are MONITORS.
@@ -162,7 +162,7 @@ ceph_is_nearly_full() {
 # ID: collects the facts that decide whether a monitor that does not answer could start and join.
 # Reads: dir, pid, service, unit (from the caller).
 ceph_look_stopped() {
-	ask settings 0 ceph_settings "$1" "$unit" &
+	ask settings 0 ceph_settings "$1" "$unit" host &
 	# The tool needs a map to list the features that this release has.
 	ask features 4 monmaptool --create --feature-list parseable .map &
 	ask addresses 0 ceph_addresses

@@ -7,6 +7,7 @@ import { type HostNode, quote, type RecordedMember } from "quorate";
 import { addressesOf, type CephMonOptions, hostOf, monitorOn } from "../options.ts";
 import { askMonHost } from "../settings/mon_host.ts";
 import { askNames } from "../settings/new_name.ts";
+import { askRunning } from "../settings/running.ts";
 
 const ASK_STORE_SIZE = '[ -z "$pid" ] || ask size 0 du -sk --apparent-size -- "$dir/store.db/"\n';
 /**
@@ -26,7 +27,9 @@ export function monitorCheck(options: CephMonOptions, node: HostNode, followerRe
   const addresses = asSeparateAddresses(addressesOf(node, options));
   const readingStates = followerReads ? "'leader|peon'" : "leader";
   const askMonitor = `ceph_look ${quote(id)} ${quote(addresses)} ${readingStates}\n`;
-  const lines = [ASK_STORE_SIZE, askMonHost, askNames(id), askMonitor];
+  // A monitor that has not reported its status would only let the second query time out, too.
+  const askOptions = `if [ -s status.out ]; then\n${askRunning(node, options)}fi\n`;
+  const lines = [ASK_STORE_SIZE, askMonHost, askNames(id), askMonitor, askOptions];
   if (options.createCluster) lines.push(ASK_CLUSTER_TRACE);
   return lines.join("");
 }

@@ -13,7 +13,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 export const fieldsOf = (value: unknown): Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : {};
-const listOf = (value: unknown): readonly unknown[] => Array.isArray(value) ? value : [];
+export const listOf = (value: unknown): readonly unknown[] => Array.isArray(value) ? value : [];
 export const textOf = (value: unknown): string | undefined => typeof value === "string" ? value : undefined;
 
 /** What the monmap says of one monitor, besides its addresses. A field with the default value is omitted. */

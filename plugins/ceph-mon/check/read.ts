@@ -22,6 +22,7 @@ import { damageIn, wrongBackendNotices } from "./damage.ts";
 import { staleAddressOf } from "../settings/public_network.ts";
 import { fsidNotices, hostsInMonHost, monHostNotices } from "../settings/mon_host.ts";
 import { entryIn } from "../settings/monmap_entry.ts";
+import { runningIn } from "../settings/running.ts";
 import { settingsIn } from "../settings/effective.ts";
 import {
   answersIn,
@@ -86,6 +87,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
     latchOutdated: hasOtherStoreThanLatched || asks.joining?.code === 0 || isUpgraded,
     dataPath: undefined,
     settings,
+    running: runningIn(asks),
     details: {
       ...details,
       ...upgrade,
@@ -95,6 +97,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       tiebreaker: status?.tiebreaker,
       entries: status?.entries,
       keptEntry: entryIn(asks.entry),
+      isConfigUnread: isTimedOut(asks.settings) || undefined,
       trace: outputOf(asks.trace)?.trim(),
       monHosts: hostsInMonHost(asks).join(" ") || undefined,
       keyRejected: isLoginRefused(asks.record) || undefined,

@@ -13,9 +13,12 @@ import {
   type Notice,
   type Objection,
   type Observation,
+  type Settings,
 } from "quorate";
 import { placeOf } from "../options.ts";
-import { AUTH, healthyNodes, itemsOf, LINK_MODE } from "./effective.ts";
+import { healthyNodes } from "./effective.ts";
+import { namesWith } from "./table.ts";
+import { itemsOf } from "./values.ts";
 import { detailsOf } from "../details.ts";
 
 /** The `ceph` program names errno 13 for a wrong key, and 95 if cephx is required and it has found no key. */
@@ -71,11 +74,14 @@ export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
   };
 }
 
-/** A monitor that shares no authentication method or connection mode with the others never joins them, or rejects their clients. */
-export function otherAuth({ name }: HostNode, seen: Observation): Objection | undefined {
+/**
+ * A monitor that shares no authentication method or connection mode with the others never joins them, or rejects their clients.
+ * `written` are its settings after the corrections of the join.
+ */
+export function otherAuth({ name }: HostNode, seen: Observation, written: Settings): Objection | undefined {
   const members = healthyNodes(seen).filter((facts) => facts.node !== name);
-  for (const setting of [...AUTH, LINK_MODE]) {
-    const own = itemsOf(seen.nodes[name]?.settings?.[setting]);
+  for (const setting of namesWith("mustOverlap")) {
+    const own = itemsOf(written[setting] ?? seen.nodes[name]?.settings?.[setting]);
     const other = members.find((facts) => {
       const methods = itemsOf(facts.settings?.[setting]);
       return own.length > 0 && methods.length > 0 && !methods.some((method) => own.includes(method));
@@ -106,9 +112,14 @@ export function otherAuth({ name }: HostNode, seen: Observation): Objection | un
 }
 
 /** A monitor that finds no file for the setting `keyring` turns cephx off, and then cannot log in to the others. */
-export function lacksKeyring({ name }: HostNode, seen: Observation): Objection | undefined {
+export function lacksKeyring(
+  { name }: HostNode,
+  seen: Observation,
+  written: Settings,
+): Objection | undefined {
   const files = detailsOf(seen.nodes[name]).lostKeyring;
-  const usesCephx = itemsOf(seen.nodes[name]?.settings?.["auth_cluster_required"]).includes("cephx");
+  const settings = { ...seen.nodes[name]?.settings, ...written };
+  const usesCephx = itemsOf(settings["auth_cluster_required"]).includes("cephx");
   if (files === undefined || !usesCephx) return undefined;
   return {
     rule: "S22",

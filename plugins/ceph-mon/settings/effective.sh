@@ -1,11 +1,24 @@
 # Reads the settings with which a stopped monitor would start. effective.ts decodes the answers.
 
-# ID UNIT: prints the settings that decide whether the monitor can join, as `NAME = VALUE`. Ceph's own tool evaluates the sections of
-# ceph.conf, with the flags that the unit would pass.
+# ID UNIT [host]: prints the settings that decide whether the monitor can join, as `NAME = VALUE`. Ceph's own tool evaluates the sections
+# of ceph.conf, with the flags that the unit would pass. It does not show the source of a value, so a line `given NAME` follows for each
+# of these settings that the file or a flag has.
+# With `host`, the flags of Quorate's drop-in do not count, and are printed as `written FLAGS`. `arguments` means that the operator has
+# set CEPH_ARGS.
 # Reads: ceph_conf (from ceph_lend_conf); quorate_become (from quorate_set_user).
 ceph_settings() (
 	set -f
-	flags=$(ceph_flags "$2")
+	properties=$(start_properties 3 "$2")
+	arguments=$(ceph_arguments "$properties")
+	if [ "${3-}" = host ] && [ -n "$arguments" ]; then
+		if [ "$arguments" = "$(ceph_written_flags "$2")" ]; then
+			echo "written $arguments"
+			arguments=''
+		else
+			echo arguments
+		fi
+	fi
+	flags=$(ceph_flags "$2" "$properties" "$arguments")
 	# The last -c or --conf names the config file.
 	conf=$(printf '%s\n' "$flags" | sed -nE 's/^(-c|--conf) //p' | tail -n 1)
 	ceph_lend_conf "${conf:-/etc/ceph/ceph.conf}" || exit
@@ -13,18 +26,42 @@ ceph_settings() (
 	case $ceph_conf in /proc/*) flags="$flags --conf $ceph_conf" ;; esac
 	# shellcheck disable=SC2086
 	all=$(cd / && timeout -k 1 4 $quorate_become ceph-conf --name "mon.$1" $flags --show-config) || exit
-	printf '%s\n' "$all" | grep -E '^(public_(network|addrv?|bind_addr)|auth_(supported|(cluster|service)_required)|ms_mon_cluster_mode|mon_(data_avail_crit|initial_members)) = '
+	names="public_(network|addrv?|bind_addr)|auth_supported|mon_(data_avail_crit|initial_members)|$(ceph_equal_names)"
+	{
+		printf '%s\n' "$all"
+		ceph_given_names "$1" "$ceph_conf" "$flags"
+	} | grep -E "^($names) = |^given ($names)\$"
 )
 
-# UNIT: prints its flags for the config file, networks, authentication and initial members: from ExecStart=, from the variables that it names, and
-# from CEPH_ARGS and CEPH_CONF. They include the override of first_start.sh, which only a flag in ExecStart= replaces.
-ceph_flags() {
-	# awk prints all arguments with their variables expanded, grep picks the flags, and sed writes each as `FLAG VALUE`.
-	start_awk "$(start_properties 3 "$1")" 'BEGIN {
-		if (variables["CEPH_CONF"] != "") print " --conf", variables["CEPH_CONF"]
-		print "", variables["CEPH_ARGS"], "--mon-initial-members=,", substitute(start)
-	}' | grep -oE '\s(-c /\S*[.]conf\S*|--(conf|(auth|public|ms[-_]mon|mon[-_](data[-_]avail|initial))[-_a-z]+)[ =]+\S+)' | sed -E 's/^.//;s/[ =]+/ /'
+# ID FILE FLAGS: prints `given NAME` for each of the flags, and for each key in the sections of the config file that apply to the monitor.
+ceph_given_names() {
+	printf '%s\n' "$3" | LC_ALL=C awk -v own="[mon.$1]" '
+		function given(name) { gsub(/^[ \t-]+|[ \t]+$/, "", name); gsub(/[ \t-]+/, "_", name); print "given " name }
+		BEGIN { section = "[global]" }
+		FILENAME != file { given($1); next }
+		/^[ \t]*\[/ { section = $0; gsub(/[ \t\r]|[#;].*/, "", section); next }
+		(section == "[global]" || section == "[mon]" || section == own) && match($0, /^[^=#;]+=/) { given(substr($0, 1, RLENGTH - 1)) }
+	' file="$2" - "$2"
 }
+
+# PROPERTIES: prints CEPH_ARGS of the unit with these properties, without the override of first_start.sh.
+ceph_arguments() {
+	start_awk "$1" 'BEGIN { sub(/ *--mon-initial-members=,$/, "", variables["CEPH_ARGS"]); print variables["CEPH_ARGS"] }'
+}
+
+# UNIT [PROPERTIES ARGUMENTS]: prints its flags for the config file, networks, initial members and the settings that must be equal: from
+# ExecStart=, from the variables that it names, from CEPH_CONF, and from ARGUMENTS in place of CEPH_ARGS. They include the override of
+# first_start.sh, which only a flag in ExecStart= replaces.
+ceph_flags() (
+	properties=${2-$(start_properties 3 "$1")}
+	export ARGUMENTS="${3-$(ceph_arguments "$properties")}"
+	names="conf|(auth|public|mon[-_](data[-_]avail|initial))[-_a-z]+|(default-)?($(ceph_equal_names | sed 's/_/[-_]/g'))"
+	# awk prints all arguments with their variables expanded, grep picks the flags, and sed writes each as `FLAG VALUE`.
+	start_awk "$properties" 'BEGIN {
+		if (variables["CEPH_CONF"] != "") print " --conf", variables["CEPH_CONF"]
+		print "", ENVIRON["ARGUMENTS"], "--mon-initial-members=,", substitute(start)
+	}' | grep -oE '\s(-c /\S*[.]conf\S*|--('"$names"')[ =]+\S+)' | sed -E 's/^.//;s/[ =]+/ /'
+)
 
 # ID DIR: prints the value of `keyring` in ceph.conf, if none of its files would exist after the store in DIR is created. The monitor
 # then turns cephx off, although its own key is in DIR.

@@ -4,22 +4,20 @@
  *
  * @module
  */
-import { type Asks, linesOf, type NodeFacts, type Observation, outputOf } from "quorate";
+import { type Asks, linesOf, type NodeFacts, type Observation, outputOf, type Settings } from "quorate";
 import { fieldsOf, type MonitorStatus, parseJson, textOf } from "../check/mon_status.ts";
 import type { MonitorDetails } from "../details.ts";
-import { TIMEOUTS } from "./timeouts.ts";
+import { cephMonSettings, EQUAL_NAMES, namesWith } from "./table.ts";
+import { asNumber, itemsOf } from "./values.ts";
 
 /** A line of ceph-conf, such as `public_network = 10.0.0.0/24`. */
 const SETTING_LINE = /^(\w+) = (.*)$/gm;
+/** A flag in Quorate's drop-in, such as `--default-mon-lease=30`. */
+const WRITTEN_FLAG = / --(?:default-)?([-a-z]+)=(\S+)/g;
 /** A line of monmaptool, such as `available:supported:[kraken(1),luminous(2)]`. */
 const SUPPORTED_FEATURES = /^available:supported:\[(.*)\]$/m;
 /** The number after the name of a feature in that line. */
 const FEATURE_BIT = /\(\d+\)/g;
-
-/** Ceph's settings for the methods of authentication between daemons, and for clients. */
-export const AUTH = ["auth_cluster_required", "auth_service_required"] as const;
-/** The setting that lists whether the monitors' connections may be plain (`crc`) or encrypted (`secure`). */
-export const LINK_MODE = "ms_mon_cluster_mode";
 
 /** `configured`: the answers of the admin socket to `config get`. A setting that is empty is left out. */
 export function settingsIn(
@@ -35,19 +33,20 @@ export function settingsIn(
   const get = (name: string): string => (textOf(values.get(name)) ?? "").trim().replace(/^-$/, "");
   const supported = SUPPORTED_FEATURES.exec(outputOf(asks.features) ?? "")?.[1] ?? "";
   // The legacy setting `auth_supported` overrides the newer `auth_*_required` settings.
-  const auth = AUTH.map((name) => [name, get("auth_supported") || get(name)] as const);
+  const used = (name: string): string => (name.startsWith("auth_") && get("auth_supported")) || get(name);
+  const judged = [...namesWith("mustOverlap"), ...namesWith("timeout")].map((name) => [name, used(name)]);
+  const stored = storedEntries(outputOf(asks.record) ?? "");
   // This is empty unless a flag of the unit sets it (effective.sh).
   const initialMembers = ["mon_initial_members", itemsOf(get("mon_initial_members")).join(",")] as const;
   return {
-    settings: Object.fromEntries(
-      [...auth, ...[LINK_MODE, ...Object.keys(TIMEOUTS)].map((name) => [name, get(name)]), initialMembers]
-        .filter(([, value]) => value !== ""),
-    ),
+    settings: Object.fromEntries([...judged, initialMembers].filter(([, value]) => value !== "")),
     details: {
       network: get("public_network") || undefined,
       storedNetworks: Object.fromEntries(
-        storedNetworks(outputOf(asks.record) ?? "").filter(([, list]) => list !== ""),
+        stored.filter(({ name }) => name === "public_network").map(({ section, value }) => [section, value]),
       ),
+      storedSettings: bySection(stored.filter(({ name }) => name !== "public_network")),
+      ...hostSettingsIn(outputOf(asks.settings) ?? "", fromCephConf),
       ownAddress: get("public_addrv") || get("public_addr") || undefined,
       leastFreePercent: get("mon_data_avail_crit") || undefined,
       bindAddress: get("public_bind_addr") || undefined,
@@ -61,18 +60,49 @@ export function settingsIn(
   };
 }
 
+/** An entry of the config database. `section` includes the mask, as in `mon/host:n1`. */
+interface StoredEntry {
+  readonly section: string;
+  readonly name: string;
+  readonly value: string;
+}
+
 /** `ceph_record` prints an entry of the config database on each line after the map. */
-const storedNetworks = (record: string): readonly (readonly [string, string])[] =>
+const storedEntries = (record: string): readonly StoredEntry[] =>
   record.split("\n").filter((line) => line.startsWith('{"section"')).map((line) => {
-    const { section, mask, value } = fieldsOf(parseJson(line));
+    const { section, mask, name, value } = fieldsOf(parseJson(line));
     const maskSuffix = mask ? `/${textOf(mask)}` : "";
-    return [`${textOf(section)}${maskSuffix}`, textOf(value) ?? ""];
+    return { section: `${textOf(section)}${maskSuffix}`, name: String(name), value: textOf(value) ?? "" };
+  }).filter(({ value }) => value !== "");
+
+function bySection(entries: readonly StoredEntry[]): Readonly<Record<string, Settings>> {
+  const sections: Record<string, Settings> = {};
+  for (const { section, name, value } of entries) {
+    sections[section] = { ...sections[section], [name]: asNumber(value) };
+  }
+  return sections;
+}
+
+/** Reads from the output of `ceph_settings` where the settings that must be equal come from. */
+function hostSettingsIn(
+  output: string,
+  values: readonly (readonly [string, string | undefined])[],
+): MonitorDetails {
+  const lines = output.split("\n");
+  const given = values.filter(([name, value]) => {
+    if (name === "auth_supported") return value !== "";
+    return EQUAL_NAMES.includes(name) &&
+      (lines.includes(`given ${name}`) || !cephMonSettings.isSame(name, value, undefined));
   });
+  const flags = lines.find((line) => line.startsWith("written "))?.matchAll(WRITTEN_FLAG);
+  return {
+    hostSettings: Object.fromEntries(given.map(([name, value = ""]) => [name, asNumber(value)])),
+    writtenSettings: flags &&
+      Object.fromEntries(flags.map(([, name = "", value = ""]) => [name.replaceAll("-", "_"), value])),
+    hasCephArgs: lines.includes("arguments") || undefined,
+  };
+}
 
 /** The nodes of the healthy members. A stray or outdated monitor does not speak for the cluster. */
 export const healthyNodes = ({ members, nodes }: Observation): readonly NodeFacts[] =>
   members.flatMap((m) => m.health === "healthy" ? nodes[m.node ?? ""] ?? [] : []);
-
-/** The items of a list in Ceph's settings. */
-export const itemsOf = (list: string | undefined): readonly string[] =>
-  (list ?? "").split(/[\s,;]+/).filter((item) => item !== "");

@@ -5,7 +5,7 @@
  */
 import { type Asks, type NewClient, type Notice, outputOf } from "quorate";
 import { fsidOf, type MonitorStatus } from "../check/mon_status.ts";
-import { itemsOf } from "./effective.ts";
+import { itemsOf } from "./values.ts";
 import { ipOf, ipsOf } from "./public_network.ts";
 
 /** Captures either an IPv4 address that is not part of a host name, or an IPv6 address in brackets. */

@@ -6,7 +6,8 @@
  */
 import { advise, type HostNode, type Objection, type Observation, type RecordedMember } from "quorate";
 import { type CephMonOptions, hostOf, monitorOn } from "../options.ts";
-import { healthyNodes, itemsOf } from "./effective.ts";
+import { healthyNodes } from "./effective.ts";
+import { itemsOf } from "./values.ts";
 import { detailsOf, type MonitorDetails } from "../details.ts";
 
 /** `10.0.0.11:3300` or `[fd00::11]:3300`. */

@@ -7,7 +7,7 @@
 import type { NodeFacts, Settings } from "quorate";
 
 /** The settings that decide that time, with Ceph's defaults. */
-export const TIMEOUTS = {
+const TIMEOUTS = {
   mon_lease: 5,
   mon_lease_ack_timeout_factor: 2,
   mon_accept_timeout_factor: 2,

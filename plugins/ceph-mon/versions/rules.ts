@@ -5,7 +5,8 @@
  */
 import { advise, type HostNode, type Objection, type Observation } from "quorate";
 import type { CephMonOptions } from "../options.ts";
-import { healthyNodes, itemsOf } from "../settings/effective.ts";
+import { healthyNodes } from "../settings/effective.ts";
+import { itemsOf } from "../settings/values.ts";
 import { detailsOf } from "../details.ts";
 
 /**

@@ -114,12 +114,17 @@ Deno.test("the flags of a unit come from its command, the variables that this na
   );
 });
 
-Deno.test("of the config database only public_network leaves the node", async () => {
+Deno.test("of the config database only public_network and the settings that must be equal leave the node", async () => {
   await using node = new Host();
   const entry = (name: string) => JSON.stringify({ section: "mon", name, value: "v", mask: "" });
-  node.write("said", `\n{"epoch":1}\n[${entry("mgr/secret")},${entry("public_network")},${entry("other")}]`);
+  node.write(
+    "said",
+    `\n{"epoch":1}\n[${entry("mgr/secret")},${entry("public_network")},${entry("mon_lease")},${
+      entry("mon_lease_other")
+    }]`,
+  );
   const { out } = await run(node, "ceph_ask() { cat said; }\nceph_record n1 10.0.0.11");
-  assert.equal(out, `{"epoch":1}\n${entry("public_network")}\n`);
+  assert.equal(out, `{"epoch":1}\n${entry("public_network")}\n${entry("mon_lease")}\n`);
 });
 
 // https://github.com/ceph/ceph-ansible/issues/4634

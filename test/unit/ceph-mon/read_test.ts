@@ -142,8 +142,8 @@ Deno.test("a peon leaves the read to the leader, unless the check asks it to rea
     "n2",
     "n3",
   ]]);
-  assert.match(service.check(n2), / leader\n$/);
-  assert.match(service.check(n2, true), / 'leader\|peon'\n$/);
+  assert.match(service.check(n2), / leader$/m);
+  assert.match(service.check(n2, true), / 'leader\|peon'$/m);
 });
 
 Deno.test("with another election strategy only the leader says who leads", () => {

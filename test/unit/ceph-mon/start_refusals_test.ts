@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { monitorForbids } from "../../../plugins/ceph-mon/forbids.ts";
 import { nameTwice } from "../../../plugins/ceph-mon/settings/monitor_names.ts";
-import { AUTH, settingsIn } from "../../../plugins/ceph-mon/settings/effective.ts";
+import { settingsIn } from "../../../plugins/ceph-mon/settings/effective.ts";
 import type { Change, NodeFacts } from "../../../mod.ts";
 import { requestedTask } from "../../../src/classify/requests.ts";
 import { cluster, holds, host, target } from "../core_samples.ts";
@@ -48,7 +48,7 @@ Deno.test("the requirements of a monitor outside the cluster do not block a join
 });
 
 Deno.test("a node that shares no method of authentication with the members does not join", () => {
-  for (const setting of AUTH) {
+  for (const setting of ["auth_cluster_required", "auth_service_required"]) {
     const uses = (methods: string) => ({ settings: { [setting]: methods } });
     assert.equal(
       said(add, uses("cephx"), uses("none"))?.evidence,

@@ -12,15 +12,15 @@ import { asChoices, asNumber, asSwitch } from "./values.ts";
  * - `timeout`: it decides how long the monitors take to form a quorum without one of them.
  * - `unusedWithStore`: a monitor that has a store does not use it.
  */
-export type Trait = "beforeSync" | "mustOverlap" | "timeout" | "unusedWithStore";
+export type OptionTrait = "beforeSync" | "mustOverlap" | "timeout" | "unusedWithStore";
 
 /** Makes one row for each option, from the options' defaults. */
 const equal = (
   defaults: Readonly<Record<string, string>>,
   type: ValueType,
   why: string,
-  ...traits: readonly Trait[]
-): readonly SettingRow<Trait>[] =>
+  ...traits: readonly OptionTrait[]
+): readonly SettingRow<OptionTrait>[] =>
   Object.entries(defaults).map(([name, value]) => ({
     names: [name],
     kind: "equal",
@@ -35,7 +35,7 @@ const CLIENTS = "a monitor would reject clients that the others accept, or accep
 const OUT = "the leader's value decides when OSDs are marked out, and their data is moved";
 const DOWN = "the leader's value decides when an OSD is marked down";
 
-export const equalRows: readonly SettingRow<Trait>[] = [
+export const equalRows: readonly SettingRow<OptionTrait>[] = [
   // Elections: Paxos.cc and Elector.cc.
   ...equal({ mon_lease: "5", mon_lease_ack_timeout_factor: "2" }, asNumber, LEASE, "timeout"),
   ...equal({ mon_lease_renew_interval_factor: "0.6" }, asNumber, LEASE),

@@ -43,10 +43,7 @@ export function leaderCannotFollow(
     rule: "S22",
     evidence: `disallowed_leaders lets only ${memberText(leader)} lead, ` +
       `so its restart with Ceph ${to} would end the quorum`,
-    unblock: advise({
-      to: "let a second monitor lead",
-      shell: `ceph mon rm disallowed_leader ${member.id}`,
-    }),
+    unblock: advise({ to: "let a second monitor lead", unset: [member.id, "disallowed_leaders"] }),
     reason: { kind: "unsupported", what: "onlyLeader", member: leader.id, setting: "disallowed_leaders" },
     preconditions: [{ kind: "changedByHand", what: "onlyLeader", node: leader.node }],
   };

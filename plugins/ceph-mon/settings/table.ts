@@ -5,14 +5,14 @@
  * @module
  */
 import { type SettingRow, settingsTable } from "quorate";
-import { equalRows, type Trait } from "./equal_rows.ts";
+import { equalRows, type OptionTrait } from "./equal_rows.ts";
 import { harmlessRows } from "./harmless_rows.ts";
 
 const FIRST_START_TEST = "test/lab/ceph_first_start_test.ts";
 const LEADERS_TEST = "test/unit/ceph-mon/leaders_test.ts";
 const READ_TEST = "test/unit/ceph-mon/read_test.ts";
 
-const limits: readonly SettingRow<Trait>[] = [
+const limits: readonly SettingRow<OptionTrait>[] = [
   {
     names: ["monmap.disallowed_leaders"],
     kind: "forbids",
@@ -57,7 +57,7 @@ const limits: readonly SettingRow<Trait>[] = [
   },
 ];
 
-const handled: readonly SettingRow<Trait>[] = [
+const handled: readonly SettingRow<OptionTrait>[] = [
   {
     names: ["mon_initial_members"],
     kind: "handled",
@@ -129,7 +129,7 @@ const handled: readonly SettingRow<Trait>[] = [
   },
 ];
 
-const own: readonly SettingRow<Trait>[] = [
+const own: readonly SettingRow<OptionTrait>[] = [
   {
     kind: "own",
     why: "it is part of the monitor's identity",
@@ -242,7 +242,7 @@ const own: readonly SettingRow<Trait>[] = [
 /** The settings of Ceph's monitors. A field of the monmap has the prefix `monmap.`. */
 export const cephMonSettings = settingsTable([...equalRows, ...limits, ...handled, ...own, ...harmlessRows]);
 
-export const namesWith = (trait: Trait): readonly string[] =>
+export const namesWith = (trait: OptionTrait): readonly string[] =>
   cephMonSettings.rows.flatMap(({ names, traits }) => traits?.includes(trait) ? names : []);
 
 /** The options that must be equal on all monitors. */

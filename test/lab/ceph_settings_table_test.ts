@@ -6,7 +6,7 @@ import { cephMonSettings, EQUAL_NAMES } from "../../plugins/ceph-mon/settings/ta
 import { cephMonShell } from "../../plugins/ceph-mon/shell.ts";
 import type { Asked } from "../../mod.ts";
 import { shellFor } from "../../src/node/shell.ts";
-import { monitorsByHand } from "../hosts/ceph/by_hand.ts";
+import { startMonitors } from "../hosts/ceph/by_hand.ts";
 import { labUp } from "../hosts/mod.ts";
 import { host } from "../unit/core_samples.ts";
 import { RELEASES } from "./ceph_field_kit.ts";
@@ -21,22 +21,20 @@ for (const [release, system] of Object.entries(RELEASES)) {
       const stdin = `ask() { shift 2; "$@"; }\n${shellFor(command, cephMonShell)}\n${command}`;
       return { code: 0, out: await lab.must("n1", "cat >/tmp/ask; sh /tmp/ask", { stdin }), err: "" };
     };
-    await ask(
-      "ceph_set_flags n1 --default-mon-lease=7 --default-ms-mon-service-mode=secure,crc --mds-beacon-grace=40",
-    );
-    await monitorsByHand(lab, ["n1"], {
+    // From Ceph 18 on, a client cannot connect without the last flag, so `ceph_ask` has to use the drop-in too.
+    await ask("ceph_set_flags n1 --default-mon-lease=7 --mds-beacon-grace=40 --default-ms-crc-data=false");
+    await startMonitors(lab, ["n1"], {
       conf: [
         "mon election timeout = 5",
-        "ms_crc_data = false",
+        "cephx_require_signatures = true",
         "rgw_keystone_admin_password = hidden",
         "[osd]",
         "mon_lease = 9",
       ],
     });
-    await lab.must(
-      "n1",
-      "ceph config set mon mon_osd_down_out_interval 900; ceph config set mon mds_beacon_grace 30",
-    );
+    for (const entry of ["mds_beacon_grace 30", "mon_osd_down_out_interval 900"]) {
+      await ask(`ceph_ask n1 ${lab.address("n1")} 30 config set mon ${entry}`);
+    }
     await lab.awaits("n1", "ceph daemon mon.n1 config get mon_osd_down_out_interval | grep 900");
     const asks = {
       status: await ask("ceph_socket n1 mon_status"),
@@ -66,12 +64,17 @@ for (const [release, system] of Object.entries(RELEASES)) {
     });
 
     await test.step("the running monitor's values are read with their sources", () => {
-      const names = ["mon_lease", "ms_crc_data", "mon_osd_down_out_interval", "mds_beacon_grace"];
+      const names = [
+        "mon_lease",
+        "cephx_require_signatures",
+        "mon_osd_down_out_interval",
+        "mds_beacon_grace",
+      ];
       assert.deepEqual(names.map((name) => running[name]), [
         { value: "7", source: "the --default flags of its unit" },
-        { value: "false", source: "/etc/ceph/ceph.conf" },
+        { value: "true", source: "/etc/ceph/ceph.conf" },
         { value: "900", source: "the config database" },
-        { value: "40", source: "CEPH_ARGS of its unit" },
+        { value: "40", source: "the flags or CEPH_ARGS of its unit" },
       ]);
       assert.doesNotMatch(asks.running.out, /hidden/);
     });
@@ -79,10 +82,10 @@ for (const [release, system] of Object.entries(RELEASES)) {
     await test.step("the host's own settings are distinguished from Quorate's", async () => {
       const settings = await ask("ceph_settings n1 ceph-mon@n1.service host");
       const { hostSettings, writtenSettings } = settingsIn({ settings }, undefined, []).details;
-      assert.deepEqual(hostSettings, { mon_election_timeout: "5", ms_crc_data: "false" });
+      assert.deepEqual(hostSettings, { mon_election_timeout: "5", cephx_require_signatures: "true" });
       assert.deepEqual(writtenSettings, {
         mon_lease: "7",
-        ms_mon_service_mode: "secure,crc",
+        ms_crc_data: "false",
         mds_beacon_grace: "40",
       });
     });

@@ -52,11 +52,14 @@ ceph_lend_conf() {
 # Reads: ceph_conf (from ceph_lend_conf); quorate_become (from quorate_set_user); quorate_lent (from quorate_lend).
 ceph_ask() {
 	ceph_at=$2 ceph_limit=$3 ceph_keyring=/var/lib/ceph/mon/ceph-$1/keyring
+	# The client needs the same checksums and connection modes as the monitor.
+	ceph_client_flags=$(ceph_written_flags "ceph-mon@$1.service")
 	shift 3
 	(
 		ceph_lend_conf /etc/ceph/ceph.conf && quorate_lend 5 "$ceph_keyring" && cd / || exit
 		# shellcheck disable=SC2086
-		quorate_exec_timeout -k 1 "$ceph_limit" $quorate_become ceph -c "$ceph_conf" --name mon. --keyring "$quorate_lent" -m "$ceph_at" "$@"
+		quorate_exec_timeout -k 1 "$ceph_limit" $quorate_become ceph -c "$ceph_conf" $ceph_client_flags --name mon. \
+			--keyring "$quorate_lent" -m "$ceph_at" "$@"
 	)
 	ceph_code=$?
 	# After `ceph auth rotate mon.` the key in the monitors' database is the valid one, and Ceph leaves these files as they are.

@@ -4,7 +4,8 @@
 
 # UNIT: prints the flags in that drop-in, or nothing.
 ceph_written_flags() {
-	sed -n 's/^Environment="CEPH_ARGS=\(.*\)"$/\1/p' "/etc/systemd/system/$1.d/zz-quorate-settings.conf" 2>/dev/null || :
+	set -- "/etc/systemd/system/$1.d/zz-quorate-settings.conf"
+	[ ! -e "$1" ] || sed -n 's/^Environment="CEPH_ARGS=\(.*\)"$/\1/p' "$1"
 }
 
 # ID FLAG…: writes the drop-in, and fails unless the unit then has these flags. Without a flag, it deletes the drop-in.

@@ -36,8 +36,8 @@ const SOURCES: Readonly<Record<string, string>> = {
   default: "the --default flags of its unit",
   mon: DATABASE,
   file: CONFIG_FILE,
-  env: "CEPH_ARGS of its unit",
-  cmdline: "the flags of its unit",
+  env: "the variables of its unit",
+  cmdline: "the flags or CEPH_ARGS of its unit",
   override: "the changes at run time",
 };
 const HOST_SOURCES = ["file", "env", "cmdline"];

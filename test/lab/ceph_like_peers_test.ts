@@ -42,7 +42,7 @@ releaseTest("a joining Ceph monitor runs with the settings of its peers", async 
     );
     assert.equal(
       await lab.must(host, `sed -n s/^Environment=//p ${DROP_INS}/zz-quorate-settings.conf`),
-      '"CEPH_ARGS=--default-mon-election-timeout=3 --default-mon-lease=2 --default-ms-mon-cluster-mode=secure"\n',
+      '"CEPH_ARGS=--default-mon-election-timeout=3 --default-mon-lease=2 --default-ms-mon-cluster-mode=secure"',
     );
   };
 
@@ -75,7 +75,7 @@ releaseTest("a joining Ceph monitor runs with the settings of its peers", async 
 
   await test.step("the successor of a dead monitor gets them, also in its test start", async () => {
     await lab.must("n4", "printf '[mon]\\nmon cluster log to file = false\\n' >/etc/ceph/ceph.conf");
-    await lab.cutPower("n2");
+    await lab.kill("n2");
     await site.says(0, /^/, "apply");
     await site.heals("n1", "n3", "n4");
     await mustBeLikePeers("n4");

@@ -122,7 +122,7 @@ releaseTest("a change of settings edits etcd's config file, and is rolled back",
     const before = await onEach(site, `cat ${FILE}`);
     // The test start logs to standard error, so only the real start opens this file.
     const bad = withEnv(site, { ...env, ETCD_LOG_OUTPUTS: "stderr,/missing/etcd.log", ETCD_MAX_WALS: "9" });
-    assert.match(await site.prints(bad, 1, "apply"), /undid configure/);
+    assert.match(await site.prints(bad, 1, "apply"), /undid "set ETCD_LOG_OUTPUTS/);
     assert.deepEqual(
       (await onEach(site, `cat ${FILE}`)).map((text) => parse(text)),
       before.map((text) => parse(text)),

@@ -62,6 +62,7 @@ export const rareFunctions = ({ ctlEnv }: EtcdOptions, version: string | undefin
   "etcd_check_advertised",
   "etcd_check_alone",
   "etcd_forced",
+  "etcd_from_config",
   "etcd_unproven",
   "etcd_version",
   ...ctlEnv === undefined ? ["quorate_read"] : [],

@@ -41,22 +41,22 @@ etcd_config_set() (
 
 # UNIT DIR FILE: before an edit of FILE, records the settings with which the running process was started. Otherwise a run that is
 # killed between the edit and the restart would leave a member that seems to have the new settings.
-# Reads: etcd_record, etcd_run (from etcd_has_start_record).
+# Reads: etcd_record, etcd_process_id (from etcd_has_start_record).
 etcd_record_start() (
 	unit=$1 dir=$2 file=$3
 	pid=$(quorate_pids etcd "$unit" "$dir" | head -n 1)
 	if [ -z "$pid" ] || etcd_has_start_record "$unit" "$pid"; then exit 0; fi
 	settings=$(etcd_config_told "$file") || exit
-	mkdir -p -- "${etcd_record%/*}" && printf '%s\n' "$etcd_run" "$settings" | quorate_replace "$etcd_record" 600
+	mkdir -p -- "${etcd_record%/*}" && printf '%s\n' "$etcd_process_id" "$settings" | quorate_replace "$etcd_record" 600
 )
 
-# UNIT PID: succeeds if etcd_record_start has recorded this process. Sets etcd_record to the file, and etcd_run to the id and the start
+# UNIT PID: succeeds if etcd_record_start has recorded this process. Sets etcd_record to the file, and etcd_process_id to the id and the start
 # time of the process.
 etcd_has_start_record() {
-	etcd_record=/run/quorate-etcd/$1 etcd_run=$2
+	etcd_record=/run/quorate-etcd/$1 etcd_process_id=$2
 	read -r etcd_line <"/proc/$2/stat" || return
 	# shellcheck disable=SC2086 # The 20th field after the name is the start time.
 	set -- ${etcd_line##*) }
-	etcd_run="$etcd_run ${20-}"
-	[ -r "$etcd_record" ] && read -r etcd_line <"$etcd_record" && [ "$etcd_line" = "$etcd_run" ]
+	etcd_process_id="$etcd_process_id ${20-}"
+	[ -r "$etcd_record" ] && read -r etcd_line <"$etcd_record" && [ "$etcd_line" = "$etcd_process_id" ]
 }

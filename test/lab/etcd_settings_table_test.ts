@@ -57,11 +57,6 @@ async function sourceOf(module: string, version: string): Promise<(path: string)
 const keysOf = (source: string, type: string): readonly string[] =>
   all(new RegExp(`^type ${type} struct \\{$(.*?)^\\}`, "ms").exec(source)?.[1] ?? "", /json:"([a-z][^",]*)/g);
 
-/** Both sections for TLS have the same keys, but these have no flag for clients. Quorate neither reads nor writes them. */
-const UNREPORTED = ["allowed-cn", "skip-client-san-verification"].map((key) =>
-  `client-transport-security.${key}`
-);
-
 const TYPE_OF_FLAG: Readonly<Record<string, string>> = {
   Bool: "boolean",
   Duration: "duration",
@@ -100,7 +95,7 @@ for (const minor of ["3.4", "3.5", "3.6", "3.7"] as const) {
     };
     const keys = ["Config", "configJSON", "configProxy"].flatMap((type) => keysOf(config, type))
       .flatMap((key) => sections[key]?.map((inner) => `${key}.${inner}`) ?? key);
-    const unnamed = keys.filter((key) => variableOf(key) === undefined && !UNREPORTED.includes(key));
+    const unnamed = keys.filter((key) => variableOf(key) === undefined);
     assert.deepEqual(unnamed, [], "keys of the config file without a name");
     mustHaveRows("keys of the config file", keys.flatMap((key) => variableOf(key) ?? []), 80);
 

@@ -25,7 +25,7 @@ import { inEffect, placeOf } from "./effective.ts";
 import { givenSettings, type Variable } from "./given.ts";
 import { lacksPreVote, PRE_VOTE } from "./pre_vote.ts";
 import { FEATURE_GATES } from "./rows/row.ts";
-import { configFileOf, type EtcdSettings, IN_LATER_FILE, keyOf, overriding, UNREAD } from "./sources.ts";
+import { configFileOf, type EtcdSettings, keyOf, overriding, UNREAD } from "./sources.ts";
 import { etcdSettings, namedRows } from "./table.ts";
 import { asVariables, byTableName, gateIn } from "./table_names.ts";
 
@@ -55,13 +55,17 @@ function variablesOf(
     const fixed = hasConfigFile ? undefined : overriding(settings, key);
     const value = fixed ?? own?.value;
     if (!key.startsWith("ETCD_") || value === undefined) return [];
-    const by = own?.by !== "flag" && IN_LATER_FILE + key in settings && !hasConfigFile ? "unit" : own?.by;
-    const source = options.manifest ?? placeOf({ by: by ?? "unit" }, settings, options);
+    // A flag and a later file both belong to the unit.
+    const by = fixed === undefined && own !== undefined ? own.by : "unit";
+    const source = options.manifest ?? placeOf({ by }, settings, options);
     // The `--env` of a container overrides its `--env-file`.
     const isFixed = fixed !== undefined || (options.container === true && by === "unit");
     return [[key, { value, source, ...isFixed && { isFixed } }] as const];
   });
 }
+
+/** Such a value is unknown until the process runs. It is compared then, before the promotion. */
+const isFilledByShell = ({ value }: GivenSetting): boolean => value.includes("$");
 
 function foundOn(
   start: NextStart,
@@ -73,11 +77,10 @@ function foundOn(
   const implied: Record<string, GivenSetting> = {};
   // Quorate cannot add a gate to a flag.
   const gates = new Map(variables).get(FEATURE_GATES);
-  for (const row of namedRows) {
-    if (
-      !gates?.isFixed || gates.value.includes("$") || row.kind !== "equal" || gateIn(row.name) === undefined
-    ) continue;
-    implied[row.name] = { ...gates, value: row.default };
+  if (gates?.isFixed && !isFilledByShell(gates)) {
+    for (const row of namedRows.filter(({ name }) => gateIn(name) !== undefined)) {
+      if (row.kind === "equal") implied[row.name] = { ...gates, value: row.default };
+    }
   }
   // Before 3.6, a config file has no key for this setting.
   const file = configFileOf(start.settings);
@@ -90,10 +93,9 @@ function foundOn(
   if (lacksPreVote(start.program ?? "") && hasExplicitPreVote) {
     implied[PRE_VOTE] = { value: "false", source: start.unwritable ?? options.envFile };
   }
-  // A value that a shell fills in is unknown until the process runs. It is compared then, before the promotion.
   const given = Object.entries(givenSettings(variables, version)).map(([name, setting]) => {
-    const isUnknown = setting.value.includes("$");
-    return [name, isUnknown ? { ...setting, value: peers[0]?.running?.[name]?.value ?? "" } : setting];
+    const value = isFilledByShell(setting) ? peers[0]?.running?.[name]?.value ?? "" : setting.value;
+    return [name, { ...setting, value }];
   });
   return { ...implied, ...Object.fromEntries(given) };
 }

@@ -35,6 +35,9 @@ const RENAMED: Readonly<Record<string, FileKey>> = {
   ...inBothSections("client-cert-file", "3.5.0"),
   ...inBothSections("client-key-file", "3.5.0"),
   "client-cert-allowed-hostname": { path: `${CLIENT}.allowed-hostname`, since: "3.5.14" },
+  // These two keys have no flag, so their names are made up.
+  "client-cert-allowed-cn": { path: `${CLIENT}.allowed-cn`, since: "3.5.14" },
+  "client-skip-client-san-verification": { path: `${CLIENT}.skip-client-san-verification`, since: "3.6.0" },
   "peer-cert-allowed-hostname": { path: `${PEER}.allowed-hostname`, since: "3.5.14" },
   "peer-cert-allowed-cn": { path: `${PEER}.allowed-cn`, since: "3.5.14" },
   "peer-skip-client-san-verification": { path: `${PEER}.skip-client-san-verification`, since: "3.6.0" },

@@ -6,6 +6,7 @@ import { configuredSettings } from "../../../../plugins/etcd/settings/given.ts";
 import { etcdJoiner, keepingLikePeers } from "../../../../plugins/etcd/settings/like_peers.ts";
 import { nextStartOf, settingsToJoin } from "../../../../plugins/etcd/settings/member_settings.ts";
 import { type EtcdSettings, keyOf, UNREAD } from "../../../../plugins/etcd/settings/sources.ts";
+import { toWrite } from "../../../../plugins/etcd/settings/own_files.ts";
 import { etcdSettings } from "../../../../plugins/etcd/settings/table.ts";
 import { otherTokenKind } from "../../../../plugins/etcd/settings/token_kind.ts";
 import { requirementsOf } from "../../../../src/model/joiner_settings.ts";
@@ -220,4 +221,13 @@ Deno.test("pre-vote in the config is not in effect on 3.4 unless the process has
     "1",
     undefined,
   ]);
+});
+
+Deno.test("a node with its own file gets a switch that its peers have turned off against the default", () => {
+  const own = {
+    ETCD_LISTEN_PEER_URLS: "http://10.0.0.3:2380",
+    ETCD_INITIAL_ADVERTISE_PEER_URLS: "http://10.0.0.3:2380",
+  };
+  const cluster = clusterOf([{ settings: { ETCD_PRE_VOTE: "false" } }], { settings: own });
+  assert.deepEqual(toWrite(n3, cluster, written(cluster)), { ETCD_PRE_VOTE: "false" });
 });

@@ -72,7 +72,7 @@ export const FORBIDS: readonly EtcdRow[] = [
     changes: "the join of a node whose peer certificate has none of these names",
     why: "the members would reject the new member",
     type: "set",
-    test: "test/files/etcd/settings/config_file_test.ts",
+    test: "test/lab/etcd_peer_trust_test.ts",
   },
   {
     names: ["ETCD_PEER_CRL_FILE", "ETCD_CLIENT_CRL_FILE"],

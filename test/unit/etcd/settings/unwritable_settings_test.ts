@@ -67,7 +67,7 @@ Deno.test("a bootstrap is refused if etcd ignores variables", () => {
 
 // https://github.com/etcd-io/etcd/issues/3082
 Deno.test("a bootstrap is refused if etcd would exit because it uses discovery", () => {
-  for (const setting of ["ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "--discovery"]) {
+  for (const setting of ["ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS", "--discovery"]) {
     const refusal = on({ [setting]: "https://example.org/token" }, bootstrap);
     assert.ok(refusal?.unblock.startsWith(`remove ${setting} from `));
     assert.doesNotMatch(JSON.stringify(refusal), /example/, "the token is a secret");

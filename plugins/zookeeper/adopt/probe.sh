@@ -56,7 +56,8 @@ zk_config_path() {
 # PID: prints the servers in its config without zeros before their ids, a line "--", and the ids in the files of earlier lists.
 zk_lists() {
 	read -r file <"file.$1.out" && dynamic=$(zk_key dynamicConfigFile "config.$1.out") || return
-	cat -- "config.$1.out" ${dynamic:+"$dynamic"} | sed -nE 's/^[[:space:]]*(server|group|weight)\.(0*([0-9]))?/\1.\3/p'
+	# grep ends each line. ZooKeeper's dynamic file has no final line break.
+	grep -h '' -- "config.$1.out" ${dynamic:+"$dynamic"} | sed -nE 's/^[[:space:]]*(server|group|weight)\.(0*([0-9]))?/\1.\3/p'
 	echo --
 	cat -- "$file"* ${dynamic:+"${dynamic%.*}"*} | grep -oE '^[[:space:]]*server\.[0-9]+' | sort -u
 }

@@ -39,3 +39,15 @@ Deno.test("a secret in a variable is masked, and the flags after it are kept", a
     'JDK_JAVA_OPTIONS="-De.password=***"',
   ]);
 });
+
+Deno.test("the list has plain ids and whole lines, also from a dynamic file without a final line break", async () => {
+  await using host = new Host();
+  const dynamic = host.write(
+    "etc/zoo.cfg.dynamic",
+    "server.001=a:2888:3888;2181\nserver.10=b:2888:3888;2181",
+  );
+  host.write("config.1.out", `dynamicConfigFile=${dynamic}`);
+  host.write("file.1.out", `${host.path("etc/zoo.cfg")}\n`);
+  const { out } = await run(host, `${functions}\nzk_lists 1 | sed '/^--$/q'`);
+  assert.equal(out, "server.1=a:2888:3888;2181\nserver.10=b:2888:3888;2181\n--\n");
+});

@@ -8,10 +8,12 @@ import {
   advise,
   allObjections,
   type Change,
+  type Member,
   type NodeFacts,
   type Objection,
   type Observation,
   type Refusal,
+  type Settings,
   voters,
 } from "quorate";
 import { LEADER_SERVES, turnsClientsAway } from "./check/dedicated_leader.ts";
@@ -33,6 +35,12 @@ export const limitingSettingsForbid = (
     [lastServerForbids, unknownLeadersListForbids, digestForbids]
       .map((forbids) => forbids(options, change, seen)),
   );
+
+/** Whether these new settings end one of the refusals. A server that is to leave then needs them too, because it may lead or be asked. */
+export function liftsLimit(settings: Settings, { health }: Member): boolean {
+  const servesAsLeader = LEADER_SERVES in settings && !turnsClientsAway(settings[LEADER_SERVES]);
+  return health === "healthy" && (servesAsLeader || isTrue(settings[DIGEST_LOGIN]));
+}
 
 /** A setting of a server. A plan predicts only its zoo.cfg, which overrides the flags. */
 export const currentValue = (facts: NodeFacts | undefined, key: string): string | undefined =>

@@ -47,6 +47,7 @@ import { withPackageDefault } from "./check/package_default.ts";
 import { logSearch } from "./check/position.ts";
 import { restartPreflightOf } from "./preflight/preflight.ts";
 import { confNeededBy } from "./static/conf_word.ts";
+import { liftsLimit } from "./limiting_settings.ts";
 import { standaloneOffNeededBy } from "./standalone_mode.ts";
 import { withPause } from "./static/pause.ts";
 import { listText, listToJoin } from "./static/server_list.ts";
@@ -198,7 +199,7 @@ export const zookeeper = definePlugin({
           ...drift,
           ...(Object.keys(firstStart).length > 0 ? { firstStart, awaited: true } : {}),
           ...(mayStop ? { mayStop } : {}),
-          ...(needsConf ? { shared: true } : {}),
+          ...(needsConf || liftsLimit(drift.settings, member) ? { shared: true } : {}),
           ...(isElsewhere(options, nodes, node, member) ? { peerUrl: peerAddress(node, options) } : {}),
         };
       },

@@ -68,8 +68,9 @@ export function troubleOf(
     : '/quorate does not hold "NAME HIGHEST-ID", or not everybody may read it';
 }
 
+/** Depending on the moment of the close, the query succeeds, gets a reset, or is ended by SIGPIPE without a message. */
 const closesAtOnce = ({ srvr }: Asks): boolean =>
-  srvr?.out === "" && (srvr.code === 0 || /reset by peer|Broken pipe/.test(srvr.err));
+  srvr?.out === "" && srvr.code !== "timedOut" && /^$|reset by peer|Broken pipe/.test(srvr.err);
 
 export const lastLine = (text: string | undefined): string =>
   text?.trim().split("\n").at(-1)?.slice(0, MAX_QUOTED_LENGTH) ?? "";

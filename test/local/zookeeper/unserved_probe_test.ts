@@ -111,6 +111,7 @@ Deno.test("a server at maxCnxns or maxClientCnxns has unknown health on its node
   const { view } = read({ ...notServing, srvr: await ask(`zk_word 127.0.0.1 ${server.port} srvr`) });
   assert.deepEqual([view?.linearizable, view?.local], ["unknown", "unknown"]);
   assert.match(view?.trouble ?? "", /maxCnxns or maxClientCnxns/);
+  assert.match(read({ ...notServing, srvr: answered("", 141) }).view?.trouble ?? "", /maxCnxns/);
   const asks = { "peer.3": await ask(`zk_read_member 127.0.0.1 ${server.port}`) };
   assert.deepEqual(readPeers(asks, [memberAt(server.port)]), { 3: "unknown" });
 });

@@ -116,6 +116,16 @@ Deno.test("leaderServes=no forbids a change of a static list, but no repair", ()
   }
 });
 
+Deno.test("a server that is to leave also gets the setting that ends a refusal", () => {
+  const seen = dynamicWith({ leaderServes: "no" });
+  const isShared = (settings: Settings) =>
+    zookeeper.bind({ name: "kv", options: { ...dynamic, settings }, nodes })
+      .drift(seen.nodes.n3!, node("n3"), memberOf(seen, 3), seen).shared;
+  assert.equal(isShared({ leaderServes: "yes" }), true);
+  assert.equal(isShared({ "DigestAuthenticationProvider.enabled": "true" }), true);
+  assert.equal(isShared({ leaderServes: "no", tickTime: "500" }), undefined);
+});
+
 Deno.test("a recovery starts its only server with leaderServes=yes", () => {
   const recover = {
     case: "recover",

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { cephMonSettings } from "../../../plugins/ceph-mon/settings/table.ts";
 import { ceph as runCeph, nameOn } from "../../hosts/ceph/witness.ts";
 import type { Cluster } from "../types.ts";
 import { candidates } from "./candidates/ceph.ts";
@@ -37,6 +38,13 @@ function mapCommands(field: string, value: string): readonly string[] {
       return forEach("set-weight");
     case "monmap.crush_location":
       return forEach("set_location");
+    case "monmap.stretch_mode":
+      return [
+        ...["a", "b"].map((site) => `osd crush add-bucket ${site} datacenter root=default`),
+        "osd crush rule create-replicated sites default datacenter",
+      ];
+    case "monmap.tiebreaker_mon":
+      return [`mon enable_stretch_mode ${value} sites datacenter`];
     default:
       throw new RangeError(`No command sets ${field}`);
   }
@@ -69,8 +77,10 @@ const WAYS: Readonly<Record<string, Way>> = {
 export const ceph: Subject = {
   dimensions: { security: ["cephx", "cephx", "cephx", "none"] },
   candidates,
+  table: cephMonSettings,
   ways: () => WAYS,
-  rowName: (name) => name,
+  byRowName: (values) =>
+    files.withKeys(values, (name) => name.replace(/^monmap\.(?=weight|crush_location)/, "monmap.mons.")),
   comparable: (value) => value.replace(/(\.\d*?)0+$/, "$1").replace(/\.$/, ""),
 
   async running({ lab }, host) {

@@ -6,8 +6,7 @@
 import { TestRecord } from "../../../scripts/test/record.ts";
 import { exists } from "../../hosts/place.ts";
 import type { Verdict } from "../findings.ts";
-import { subjectOf, subjects } from "./subjects.ts";
-import { tableOf } from "./tables.ts";
+import { rowNamesOf, subjectOf, subjects } from "./subjects.ts";
 
 export interface Lived {
   readonly service: string;
@@ -48,14 +47,12 @@ export const coveredIn = (lives: readonly Lived[], service: string): ReadonlySet
 /** For each service: its lives, how many settings have run, and the names in its table that matter and have not. */
 export function summaryOf(all: readonly Lived[]): string {
   return Object.keys(subjects).flatMap((service) => {
-    const { candidates, rowName } = subjectOf(service);
     const lives = all.filter((one) => one.service === service);
     const minutes = Math.round(lives.reduce((sum, { seconds }) => sum + seconds, 0) / 60);
     const covered = coveredIn(all, service);
-    const drawable = new Set(candidates.flatMap(({ values }) => Object.keys(values).map(rowName)));
+    const drawable = new Set(rowNamesOf(service, subjectOf(service).candidates));
     const present = [...covered, ...lives.flatMap(({ isComplete, ofSetUp }) => isComplete ? ofSetUp : [])];
-    const table = tableOf(service);
-    const rows = table?.rows.filter(({ kind }) => kind !== "harmless") ?? [];
+    const rows = subjectOf(service).table.rows.filter(({ kind }) => kind !== "harmless");
     const missing = [...Map.groupBy(rows, ({ kind }) => kind)].map(([kind, some]) => {
       const names = some.flatMap((row) => row.names.filter((name) => !hasRun(name, present)));
       return `  never run, ${kind}: ${names.join(" ") || "none"}`;

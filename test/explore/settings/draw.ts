@@ -17,8 +17,8 @@ export interface Wishes {
   readonly setUp?: SetUp;
   /** The only settings, each as `NAME`, `NAME@WAY` or `NAME@WAY@late`. */
   readonly settings?: readonly string[];
-  /** Whether a setting has not run yet. Such a setting is always drawn, if it fits. */
-  readonly isNew?: (name: string) => boolean;
+  /** Whether a candidate has not run yet. Such a candidate is always drawn, if it fits. */
+  readonly isNew?: (candidate: Candidate) => boolean;
 }
 
 export const nameOf = ({ values }: Candidate): string => Object.keys(values)[0] ?? "";
@@ -64,10 +64,10 @@ export function drawLife(
   return { service, seed, setUp, given, events };
 }
 
-/** The name of a candidate on the command line. If an earlier one has the same first setting, it includes the value. */
+/** The name of a candidate on the command line. Further candidates with the same first setting are numbered: `NAME:2`. */
 function idOf(candidate: Candidate, fitting: readonly Candidate[]): string {
-  const isFirst = fitting.find((one) => nameOf(one) === nameOf(candidate)) === candidate;
-  return isFirst ? nameOf(candidate) : `${nameOf(candidate)}=${candidate.values[nameOf(candidate)]}`;
+  const earlier = fitting.filter((one) => nameOf(one) === nameOf(candidate)).indexOf(candidate);
+  return earlier === 0 ? nameOf(candidate) : `${nameOf(candidate)}:${earlier + 1}`;
 }
 
 /** Draws candidates that share no setting, of which at most one is a limit. */
@@ -77,7 +77,7 @@ function compatible(
   isNew: Wishes["isNew"],
 ): readonly Candidate[] {
   const namesOf = ({ values }: Candidate) => Object.keys(values);
-  const isUntried = (candidate: Candidate) => namesOf(candidate).some((name) => isNew?.(name));
+  const isUntried = (candidate: Candidate) => isNew?.(candidate) ?? false;
   const inTurn = fitting.filter((candidate) => random.percent(CHANCE[candidate.risk]) || isUntried(candidate))
     .map((candidate) => ({ candidate, turn: random.int(1, 1_000) - (isUntried(candidate) ? 1_000 : 0) }))
     .toSorted((first, second) => first.turn - second.turn);

@@ -3,7 +3,9 @@
  *
  * @module
  */
+import { etcdSettings } from "../../../plugins/etcd/settings/table.ts";
 import { parse } from "yaml";
+import { byTableName } from "../../../plugins/etcd/settings/table_names.ts";
 import { EtcdDriver } from "../../drivers/etcd.ts";
 import { variable } from "../etcd/set_ups.ts";
 import { candidates } from "./candidates/etcd.ts";
@@ -59,18 +61,19 @@ export const etcd: Subject = {
     auth: ["none", "password"],
   },
   candidates,
+  table: etcdSettings,
   ways: ({ layout = "" }) => WAYS[layout] ?? {},
-  rowName: variable,
+  byRowName: (values) => byTableName(files.withKeys(values, variable)),
   comparable: withoutUnit,
 
   async running(cluster, host) {
     const { words, environment } = await files.processOn(cluster, host);
     const flags = files.pairsIn(words.join("\n").replace(/^(--[^=\n]+)\n(?!-)/gm, "$1="));
     const given = { ...environment, ...files.withKeys(flags, (flag) => variable(flag.replace(/^-+/, ""))) };
-    if (given.ETCD_CONFIG_FILE === undefined) return given;
+    if (given.ETCD_CONFIG_FILE === undefined) return byTableName(given);
     // With a config file, etcd ignores all flags and variables.
     const keys = Object.entries(parse(await cluster.lab.must(host, `cat ${given.ETCD_CONFIG_FILE}`)));
-    return Object.fromEntries(keys.map(([key, value]) => [variable(key), `${value}`]));
+    return byTableName(Object.fromEntries(keys.map(([key, value]) => [variable(key), `${value}`])));
   },
 
   strip: () => `rm -f ${ENV_FILE} ${UNIT_FILE} ${CONFIG_FILE}`,

@@ -11,8 +11,7 @@ import { isWell } from "../play.ts";
 import type { Stage } from "../stage.ts";
 import { eventually, surveyText } from "../witness.ts";
 import { valuesOn, wayOf } from "./by_hand.ts";
-import { subjectOf } from "./subjects.ts";
-import { tableOf } from "./tables.ts";
+import { byRowName, subjectOf } from "./subjects.ts";
 import type { Given } from "./types.ts";
 
 /** A refusal or a failed step is final if so many runs in a row end with it. */
@@ -103,14 +102,13 @@ export async function sparing(
 /** Checks that a new member runs with the drawn values that must be equal. Other differences are only logged. */
 export async function runsLikePeers(stage: Stage, host: string, given: readonly Given[]): Promise<void> {
   const { service } = stage.scenario;
-  const { running, rowName, comparable = String } = subjectOf(service);
-  const table = tableOf(service);
+  const { table, running, comparable = String } = subjectOf(service);
   const found = await running(stage.cluster, host);
   const ofPeers = valuesOn(stage, host, given.filter((one) => !wayOf(stage, one).isStored));
-  const differences = Object.entries(ofPeers).flatMap(([name, value]) => {
-    const own = found[rowName(name)];
-    const isSame = own !== undefined && comparable(own) === comparable(value);
-    const mustEqual = table?.rowOf(rowName(name))?.kind === "equal";
+  const differences = Object.entries(byRowName(service, ofPeers)).flatMap(([name, value]) => {
+    const own = found[name];
+    const isSame = comparable(own ?? "") === comparable(value) || table.isSame(name, own, value);
+    const mustEqual = table.rowOf(name)?.kind === "equal";
     return isSame ? [] : [{ text: `${name}=${own ?? "(not set)"}`, mustEqual }];
   });
   const textOf = (some: typeof differences) => `${host} runs with ${some.map(({ text }) => text).join(", ")}`;

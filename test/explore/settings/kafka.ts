@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { kafkaKraftSettings } from "../../../plugins/kafka-kraft/settings/table.ts";
 import { PROPERTIES, UNIT } from "../kafka_set_ups.ts";
 import { candidates } from "./candidates/kafka.ts";
 import * as files from "./host_files.ts";
@@ -35,8 +36,8 @@ const WAYS: Readonly<Record<string, Way>> = {
 export const kafka: Subject = {
   dimensions: { version: ["4.4", "4.4", "3.9"], snapshots: ["rare", "frequent"] },
   candidates,
+  table: kafkaKraftSettings,
   ways: () => WAYS,
-  rowName: (name) => name,
 
   async running(cluster, host) {
     const { words } = await files.processOn(cluster, host);

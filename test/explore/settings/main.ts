@@ -13,8 +13,7 @@ import { Stage } from "../stage.ts";
 import { coveredIn, record, recorded, summaryOf } from "./coverage.ts";
 import { argumentsOf, drawLife } from "./draw.ts";
 import { EVENTS, HOSTS, Living, WHOLE_LIFE } from "./life.ts";
-import { subjectOf, subjects } from "./subjects.ts";
-import { tableOf } from "./tables.ts";
+import { rowNamesOf, subjectOf, subjects } from "./subjects.ts";
 import type { Life } from "./types.ts";
 
 const USAGE = `usage: deno task explore:settings SERVICE [OPTION...]
@@ -52,7 +51,6 @@ const listOf = (text: string): readonly string[] => text.split(",").filter((word
 
 /** Throws RangeError with what is wrong in the command line. */
 function lifeOf({ values, positionals: [service = ""] }: ReturnType<typeof parsed>): Life {
-  const { rowName } = subjectOf(service);
   if (!/^\d+$/.test(values.seed)) {
     throw new RangeError(`--seed must be a whole number: it is "${values.seed}"`);
   }
@@ -68,7 +66,8 @@ function lifeOf({ values, positionals: [service = ""] }: ReturnType<typeof parse
   return drawLife(service, Number(values.seed), events, {
     setUp: Object.fromEntries(setUp),
     ...values.settings !== undefined && { settings: listOf(values.settings) },
-    ...values.new && { isNew: (name: string) => !covered.has(rowName(name)) },
+    ...values.new &&
+      { isNew: (candidate) => rowNamesOf(service, [candidate]).some((name) => !covered.has(name)) },
   });
 }
 
@@ -98,8 +97,7 @@ async function play(life: Life, program: Program, keep: boolean): Promise<Verdic
     await saveEvidence(stage, folder);
     console.log(`evidence: ${folder}`);
   } else await Deno.remove(folder, { recursive: true });
-  const settings = life.given.flatMap(({ candidate }) => Object.keys(candidate.values))
-    .map(subjectOf(life.service).rowName);
+  const settings = rowNamesOf(life.service, life.given.map(({ candidate }) => candidate));
   const isComplete = outcome === "passed" &&
     Object.keys(EVENTS).every((name) => living.played.includes(name));
   const { service } = life;
@@ -110,7 +108,7 @@ async function play(life: Life, program: Program, keep: boolean): Promise<Verdic
     seconds: seconds(),
     outcome,
     settings,
-    ofSetUp: living.firstSettings.filter((name) => tableOf(service)?.rowOf(name) !== undefined),
+    ofSetUp: living.firstSettings.filter((name) => subjectOf(service).table.rowOf(name) !== undefined),
     isComplete,
   });
   reportFigures({ settings: settings.length });

@@ -6,7 +6,7 @@
 import { ceph } from "./ceph.ts";
 import { etcd } from "./etcd.ts";
 import { kafka } from "./kafka.ts";
-import type { Subject } from "./types.ts";
+import type { Candidate, Subject, Values } from "./types.ts";
 import { zookeeper } from "./zookeeper.ts";
 
 export const subjects: Readonly<Record<string, Subject>> = {
@@ -22,3 +22,10 @@ export function subjectOf(service: string): Subject {
   if (subject !== undefined) return subject;
   throw new RangeError(`There is no service "${service}". Use one of: ${Object.keys(subjects).join(", ")}`);
 }
+
+/** The values under the names that the plugin's table has for them. */
+export const byRowName = (service: string, values: Values): Values =>
+  subjectOf(service).byRowName?.(values) ?? values;
+
+export const rowNamesOf = (service: string, candidates: readonly Candidate[]): readonly string[] =>
+  candidates.flatMap(({ values }) => Object.keys(byRowName(service, values)));

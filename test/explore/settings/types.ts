@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { SettingsTable } from "../../../src/model/settings_table.ts";
 import type { Cluster, Scenario, Setting } from "../types.ts";
 import type { Stage } from "../stage.ts";
 
@@ -60,10 +61,12 @@ export interface Subject {
   /** The values that are drawn for the dimensions of a set-up. Other dimensions have their simplest value. */
   readonly dimensions: Readonly<Record<string, readonly string[]>>;
   readonly candidates: readonly Candidate[];
+  /** The search takes from the plugin's table only which values must be equal, and which rows matter. */
+  readonly table: SettingsTable;
   ways(setUp: SetUp): Readonly<Record<string, Way>>;
-  /** The name of a setting in the plugin's table. */
-  rowName(name: string): string;
-  /** Reads what the host's running member was given, without Quorate. */
+  /** Gives the values the names of the plugin's table. @default they have these names */
+  byRowName?(values: Values): Values;
+  /** Reads what the host's running member was given, without Quorate. The names are those of the table. */
   running(cluster: Cluster, host: string): Promise<Values>;
   /** Makes values comparable that differ only in how a way writes them. @default the value itself */
   comparable?(value: string): string;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { zookeeperSettings } from "../../../plugins/zookeeper/settings/table.ts";
 import { configOf } from "../zookeeper_set_ups.ts";
 import { candidates } from "./candidates/zookeeper.ts";
 import * as files from "./host_files.ts";
@@ -29,6 +30,7 @@ export const zookeeper: Subject = {
     words: ["conf", "all"],
   },
   candidates,
+  table: zookeeperSettings,
   ways: (setUp) => ({
     file: files.editing(configOf(setUp), (values) => files.withLines(values)),
     ...setUp.layout === "tarball" ? { flag: inserting(JAVA_ENV, /SERVER_JVMFLAGS="\S+/) } : {
@@ -39,7 +41,6 @@ export const zookeeper: Subject = {
       ),
     },
   }),
-  rowName: (name) => name,
 
   async running(cluster, host) {
     const { words, environment } = await files.processOn(cluster, host);

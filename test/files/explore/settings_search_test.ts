@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { argumentsOf, drawLife, nameOf, waysOf } from "../../explore/settings/draw.ts";
 import { namedIn } from "../../explore/settings/judge.ts";
-import { subjects } from "../../explore/settings/subjects.ts";
+import { rowNamesOf, subjects } from "../../explore/settings/subjects.ts";
 
 const SEEDS = Array.from({ length: 200 }, (_, index) => index + 1);
 
@@ -32,7 +32,7 @@ for (const [service, { candidates }] of Object.entries(subjects)) {
 
 Deno.test("a setting that has not run is always drawn", () => {
   for (const seed of SEEDS) {
-    const { given } = drawLife("zookeeper", seed, [], { isNew: (name) => name === "leaderServes" });
+    const { given } = drawLife("zookeeper", seed, [], { isNew: (one) => nameOf(one) === "leaderServes" });
     assert.ok(given.some(({ candidate }) => nameOf(candidate) === "leaderServes"));
   }
 });
@@ -41,4 +41,11 @@ Deno.test("a refusal names a setting in any spelling, but only a drawn one", () 
   const { given } = drawLife("etcd", 1, [], { settings: ["host-whitelist"] });
   assert.equal(namedIn("n1 has ETCD_HOST_WHITELIST", given), "host-whitelist");
   assert.equal(namedIn("n1 has ETCD_MAX_LEARNERS", given), undefined);
+});
+
+Deno.test("each candidate has a row in its plugin's table, so that the search can judge it", () => {
+  for (const [service, { candidates, table }] of Object.entries(subjects)) {
+    const names = rowNamesOf(service, candidates);
+    assert.deepEqual(names.filter((name) => table.rowOf(name) === undefined), [], service);
+  }
 });

@@ -10,6 +10,7 @@ const IN_MAP = ["monmap"];
 /** A monitor reads these options before it can read the config database. */
 const AT_START = ["file", "variable"];
 const CEPHX = { security: ["cephx"] };
+const SITES = "monmap.crush_location=n1:datacenter=a,n2:datacenter=b,n3:datacenter=c";
 
 export const candidates: readonly Candidate[] = [
   // The strategy comes first, because the classic one allows every leader.
@@ -18,10 +19,14 @@ export const candidates: readonly Candidate[] = [
     "monmap.election_strategy=disallow monmap.disallowed_leaders=n2,n3",
   ),
   ...each(
+    { risk: "limit", ways: IN_MAP },
+    `${SITES} monmap.election_strategy=connectivity monmap.stretch_mode=true monmap.tiebreaker_mon=n3`,
+  ),
+  ...each(
     { risk: "high", ways: IN_MAP },
     `monmap.election_strategy=connectivity
     monmap.weight=n1:10,n2:5
-    monmap.crush_location=n1:datacenter=a,n2:datacenter=b,n3:datacenter=c`,
+    ${SITES}`,
   ),
   ...each(
     { risk: "high" },
@@ -41,6 +46,15 @@ export const candidates: readonly Candidate[] = [
     mon_data_avail_crit=20
     mon_scrub_interval=20
     mon_config_key_max_entry_size=1024
+    mon_osd_down_out_interval=1800
+    mon_osd_down_out_subtree_limit=host
+    mon_osd_auto_mark_new_in=false
+    mon_osd_report_timeout=1800
+    mon_osd_min_down_reporters=3
+    mon_osd_reporter_subtree_level=rack
+    osd_heartbeat_grace=40
+    mds_beacon_grace=60
+    osd_pool_default_size=2
     mon_clock_drift_allowed=1`,
   ),
   ...each(
@@ -51,6 +65,7 @@ export const candidates: readonly Candidate[] = [
     mon_rocksdb_options=write_buffer_size=1048576,compression=kSnappyCompression
     ms_bind_msgr1=false
     ms_mon_cluster_mode=crc
+    ms_crc_data=false
     log_to_file=false
     public_network=@ADDRESS1@/24`,
   ),
@@ -59,6 +74,9 @@ export const candidates: readonly Candidate[] = [
     `ms_mon_service_mode=secure
     ms_mon_client_mode=secure
     cephx_require_signatures=true
+    cephx_cluster_require_signatures=true
+    cephx_service_require_signatures=true
+    cephx_require_version=1 cephx_cluster_require_version=1 cephx_service_require_version=1
     auth_mon_ticket_ttl=60`,
   ),
   ...each(
@@ -67,7 +85,6 @@ export const candidates: readonly Candidate[] = [
     mon_compact_on_trim=false
     mon_allow_pool_delete=true
     mon_max_pg_per_osd=500
-    mon_osd_down_out_interval=1800
     mon_data_avail_warn=50
     mon_cluster_log_to_file=false
     mon_session_timeout=30

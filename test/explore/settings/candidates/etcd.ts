@@ -11,6 +11,7 @@ const ONLY_3_5 = { version: ["3.5"] };
 const FROM_3_5 = { version: ["3.5", "3.6", "3.7"] };
 const FROM_3_6 = { version: ["3.6", "3.7"] };
 const ALL_HOSTS = "@ADDRESS1@,@ADDRESS2@,@ADDRESS3@,@ADDRESS4@,@ADDRESS5@,@ADDRESS6@";
+const CIPHERS = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
 
 export const candidates: readonly Candidate[] = [
   ...each({ risk: "limit" }, "enable-grpc-gateway=false"),
@@ -65,11 +66,17 @@ export const candidates: readonly Candidate[] = [
     corrupt-check-time=5s
     compact-hash-check-time=5s
     compaction-batch-limit=10
+    peer-skip-client-san-verification=true
     bootstrap-defrag-threshold-megabytes=1
     feature-gates=InitialCorruptCheck=true,CompactHashCheck=true,LeaseCheckpoint=true,LeaseCheckpointPersist=true`,
   ),
   ...each({ risk: "high", needs: { ...FROM_3_5, auth: ["password"] } }, "auth-token-ttl=5"),
-  ...each({ risk: "high", needs: { ...FROM_3_5, tls: ["mutual"] } }, "tls-min-version=TLS1.3"),
+  ...each(
+    { risk: "high", needs: { ...FROM_3_5, tls: ["mutual"] } },
+    `tls-min-version=TLS1.3 tls-max-version=TLS1.3
+    tls-max-version=TLS1.2 cipher-suites=${CIPHERS}`,
+  ),
+  ...each({ risk: "high", needs: ONLY_3_5 }, "experimental-enable-v2v3=/v2 enable-v2=true"),
   ...each(
     { risk: "low" },
     `log-level=error logger=zap

@@ -19,7 +19,7 @@ export const candidates: readonly Candidate[] = [
     controller.quorum.election.backoff.max.ms=2000
     controller.quorum.request.timeout.ms=4000
     controller.quorum.append.linger.ms=100
-    metadata.max.idle.interval.ms=0
+    metadata.max.idle.interval.ms=250
     metadata.log.max.snapshot.interval.ms=5000
     metadata.max.retention.ms=10000
     metadata.log.segment.bytes=8388608
@@ -30,6 +30,9 @@ export const candidates: readonly Candidate[] = [
     connections.max.idle.ms=5000
     socket.request.max.bytes=1048576
     unstable.api.versions.enable=true
+    unstable.feature.versions.enable=true
+    delegation.token.max.lifetime.ms=86400000
+    delegation.token.expiry.time.ms=3600000
     controlled.shutdown.enable=false
     delete.topic.enable=false
     auto.leader.rebalance.enable=false
@@ -39,8 +42,10 @@ export const candidates: readonly Candidate[] = [
   ...each(
     { risk: "high", needs: FROM_4 },
     `controller.quorum.fetch.max.bytes=4096
+    internal.metadata.max.batch.size.in.bytes=4194304
     controller.quorum.fetch.snapshot.max.bytes=4096`,
   ),
+  ...each({ risk: "high", needs: { version: ["3.9"] } }, "eligible.leader.replicas.enable=true"),
   ...each(
     { risk: "high", ways: ALSO_DYNAMIC },
     `max.connections.per.ip=12

@@ -28,6 +28,10 @@ function ensembleWith(settings: Settings, ids = [1, 2, 3]): Observation {
   return withUnit(seen, "loaded");
 }
 
+/** Two of three voters run with these settings. */
+const withStoppedThird = (settings: Settings): Observation =>
+  ["n1", "n2"].reduce((all, name) => runningWith(all, name, settings), unwell(seenOf([1, 2, 3]), "3"));
+
 function withUnit(seen: Observation, load: NodeFacts["unit"]["load"], unitSettings: Settings = {}) {
   const { unit } = seen.nodes.n4 ?? assert.fail();
   return withNode(seen, "n4", {
@@ -72,7 +76,7 @@ Deno.test("a running observer is restarted before its promotion only if it may l
     stepsWith({ "observer.syncEnabled": "true" }, { details: { restartDue: true } }),
     restarted,
   );
-  assert.deepEqual(stepsWith({}, { running: undefined, hasUnreadSettings: true }), restarted);
+  assert.deepEqual(stepsWith({}, { hasUnreadSettings: true }), restarted);
   assert.deepEqual(stepsWith({ syncEnabled: "false", "observer.syncEnabled": "true" }), ["promote:n4"]);
   assert.deepEqual(stepsWith({}), ["promote:n4"]);
 });
@@ -163,8 +167,8 @@ Deno.test("the test start of a static server has the settings of its real start"
 });
 
 Deno.test("a wiped server with its own zoo.cfg gets no setting of its peers if the config leaves members alone", () => {
-  const wiped = withNode(unwell(ensembleWith({ emulate353TTLNodes: "true" }), "3"), "n3", {
-    running: undefined,
+  const wiped = withNode(withStoppedThird({ emulate353TTLNodes: "true" }), "n3", {
+    settings: MEMBER,
     details: { listed: "3" },
   });
   assert.equal(written(wiped, {}, "n3").emulate353TTLNodes, "true");
@@ -172,8 +176,7 @@ Deno.test("a wiped server with its own zoo.cfg gets no setting of its peers if t
 });
 
 Deno.test("a wiped server keeps the timeouts in its own zoo.cfg", () => {
-  const wiped = withNode(unwell(ensembleWith({}), "3"), "n3", {
-    running: undefined,
+  const wiped = withNode(withStoppedThird({}), "n3", {
     settings: { ...MEMBER, initLimit: "100" },
     details: { listed: "3" },
   });

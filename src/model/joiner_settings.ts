@@ -85,23 +85,30 @@ export function requirementsOf(
   return names.map((name) => {
     const groups = groupsByValue(table, name, peers);
     const configured = joiner.configured[name];
-    if (groups.length > 1) return { name, groups, accepted: configured === undefined ? [] : [configured] };
+    const isOrder = configured !== undefined && overridesPeers(name, joiner, peers, seen);
+    if (groups.length > 1) {
+      // A value that nobody has ordered, and that no peer has any more, is outdated.
+      const isInUse = peers.some(({ running }) => table.isSame(name, configured, running[name]?.value));
+      return { name, groups, accepted: configured !== undefined && (isOrder || isInUse) ? [configured] : [] };
+    }
     const common = peers[0]?.running[name]?.value || defaultOf(table.rowOf(name));
-    const isDecidedByConfig = configured !== undefined && overridesPeers(name, configured, peers, seen);
-    return { name, groups, accepted: isDecidedByConfig ? [configured, common] : [common] };
+    return { name, groups, accepted: isOrder ? [configured, common] : [common] };
   });
 }
 
-/** Whether the config's value is an order, and not just what the peers once had. */
+/**
+ * Whether the config's value is an order, and not just what the peers once had. A peer that the config no longer lists has no
+ * record, so the joiner's record stands for it.
+ */
 const overridesPeers = (
   name: string,
-  value: string,
+  joiner: Joiner,
   peers: readonly RunningVoter[],
-  seen: Observation,
+  { configured = {} }: Observation,
 ): boolean =>
   peers.some(({ node }) => {
-    const recorded = seen.configured?.[node]?.[name];
-    return recorded?.value !== value || recorded.state === "ordered";
+    const recorded = (configured[node] ?? configured[joiner.node.name])?.[name];
+    return recorded?.value !== joiner.configured[name] || recorded?.state === "ordered";
   });
 
 /** The setting with which the joiner starts whatever Quorate wants. Undefined if Quorate can write the setting. */

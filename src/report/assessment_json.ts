@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Assessment, Availability } from "../model/assessment.ts";
+import { type Assessment, type Availability, outOfSync } from "../model/assessment.ts";
 import { certaintyOf } from "../model/certainty.ts";
 import { type Certainty, nodesOf, type Problem } from "../model/problem.ts";
 import { isRefusal } from "../model/refusal.ts";
@@ -22,6 +22,8 @@ export interface AssessmentJson {
   /** The causes of the problems. Omitted if no cause is known. */
   readonly causes?: readonly ProblemJson[];
   readonly warnings: readonly ProblemJson[];
+  /** Keys of the config that Quorate will not apply, or cannot verify. Omitted if there are none. */
+  readonly outOfSync?: string | undefined;
   readonly ways: readonly Pick<
     Way,
     "rung" | "text" | "preconditions" | "remedies" | "command" | "loses" | "isLastResort"
@@ -47,6 +49,7 @@ export const assessmentJson = (
   warnings: warnings.filter(({ actionable }) => actionable !== false).map((warning) =>
     problemJson(warning, invocation)
   ),
+  ...outOfSync({ warnings }) !== undefined && { outOfSync: outOfSync({ warnings }) },
   ways: ways.map(({ rung, text, preconditions, remedies, command, loses, isLastResort }) => ({
     rung,
     text: withSearch(text, invocation),

@@ -15,8 +15,9 @@ import {
   unalterable,
   valueText,
 } from "../model/joiner_settings.ts";
-import type { HostNode } from "../model/node.ts";
-import { memberOn, type Observation } from "../model/observation.ts";
+import { knownMemberIds } from "../model/latch_history.ts";
+import type { Aside, HostNode } from "../model/node.ts";
+import { formerClusters, memberOn, type Observation } from "../model/observation.ts";
 import { allObjections, type Objection, type Refusal } from "../model/refusal.ts";
 import type { GivenSetting } from "../model/settings.ts";
 import type { SettingsTable } from "../model/settings_table.ts";
@@ -38,7 +39,7 @@ export function joinsUnlikePeers({ judge, seen }: RuleInput, change: Change): Ob
   return allObjections(
     requirementsOf(table, joiner, joiner.found, seen).map((requirement) => {
       if (requirement.accepted.length === 0) {
-        return decidesItself ? undefined : disputed(judge, table, joiner, requirement);
+        return decidesItself ? undefined : disputed({ judge, seen }, table, joiner, requirement);
       }
       const fixed = unalterable(joiner, requirement.name);
       return fixed && differs(table, joiner, requirement, fixed, "next start");
@@ -67,29 +68,44 @@ function keepsOwnSettings({ node, hasOwnFile }: Joiner, seen: Observation): bool
   if (!hasOwnFile || facts === undefined) return false;
   const isVoterWithData = memberOn(seen, node.name)?.role === "voter" &&
     (facts.data.state === "present" || facts.data.state === "damaged");
-  const hadMember = facts.aside.some(({ clusterId }) => clusterId === seen.clusterId);
   const hasVoted = typeof facts.latch === "object" && facts.latch.voters.includes(node.name);
-  return hasVoted || isVoterWithData || hadMember;
+  return hasVoted || isVoterWithData || facts.aside.some((aside) => isOfVoter(aside, seen));
+}
+
+/**
+ * Whether this data was a voter's, in this cluster or in one that a recovery has replaced. A failed join leaves data too, and its
+ * settings file is the one that Quorate has written. The peers' latches list only voters.
+ */
+function isOfVoter(aside: Aside, seen: Observation): boolean {
+  if (formerClusters(seen.nodes).has(aside.clusterId)) return true;
+  // The name of the directory has only the letters and digits of an id.
+  const ids = knownMemberIds(seen).map((id) => id.replace(/[^a-z0-9]/gi, ""));
+  return aside.clusterId === seen.clusterId && ids.includes(aside.memberId);
 }
 
 function disputed(
-  judge: Judge,
+  { judge, seen }: Pick<RuleInput, "judge" | "seen">,
   table: SettingsTable,
   { node }: Joiner,
   { name, groups }: Requirement,
 ): Refusal {
   const option = settingsTestsOf(judge)[0]?.option;
   const sources = new Set(groups.flat().flatMap(({ running }) => running[name]?.source ?? []));
+  // While a member is missing, S6 may refuse to restart another one.
+  const mayRestart = seen.quorum.healthy === seen.quorum.voters && seen.quorum.margin > 0;
+  const equalize = advise(
+    { give: ["all members", `the same ${name}`], in: [...sources].join(" or ") },
+    "andThen",
+    { run: "quorate restart" },
+  );
   return {
     rule: "S12",
     evidence: `the members disagree on ${name} (${groupsText(name, groups)}), ` +
       `so it is unknown which value ${node.name} needs. ${harmOf(table, name)}`,
     unblock: advise(
-      { give: ["all members", `the same ${name}`], in: [...sources].join(" or ") },
-      "andThen",
-      { run: "quorate restart" },
-      option !== undefined && "or",
       option !== undefined && { set: `${name} under ${option} in the config` },
+      "or",
+      (mayRestart || option === undefined) && equalize,
     ),
     reason: { kind: "unsupported", what: "disputedSetting", node: node.name, setting: name },
     preconditions: [{ kind: "hostSetting", setting: name }],

@@ -13,11 +13,12 @@ import {
   HIDDEN_VALUE,
   isSecret,
 } from "../../model/settings.ts";
-import { namesIn } from "../../playbook/contract/capabilities/configuration.ts";
+import { namesToApply, namesToApplyIfApproved } from "../../rules/settings_to_apply.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { View } from "./view.ts";
 
 type NodeRecord = ConfiguredSettings[string];
+type Run = Pick<ServiceRun, "service" | "target">;
 
 /** Adds the updated record to this observation, and to all later ones of the view. It stores nothing. */
 export function withConfigured(view: View, seen: Observation, memory: Memory): Observation {
@@ -33,7 +34,7 @@ export const withRecord = (memory: Memory, { configured }: Observation): Memory 
 
 /** The record after a check. Returns the same object if nothing changed. */
 function nextRecord(
-  run: Pick<ServiceRun, "service" | "target">,
+  run: Run,
   seen: Observation,
   before: ConfiguredSettings | undefined,
 ): ConfiguredSettings | undefined {
@@ -43,21 +44,17 @@ function nextRecord(
   const forEach = (next: (node: HostNode) => NodeRecord): ConfiguredSettings =>
     Object.fromEntries(nodes.map((node) => [node.name, next(node)]));
   const edited = forEach((node) => afterEdits(run, node, before?.[node.name]));
-  const record = forEach((node) => afterCheck(run, node, { ...seen, configured: edited }));
+  const approved = forEach((node) => afterApproval(run, node, { ...seen, configured: edited }));
+  const record = forEach((node) => afterCheck(run, node, { ...seen, configured: approved }));
   return JSON.stringify(record) === JSON.stringify(before) ? before : record;
 }
 
-function afterEdits(
-  { service, target }: Pick<ServiceRun, "service" | "target">,
-  node: HostNode,
-  before: NodeRecord | undefined,
-): NodeRecord {
-  const isApproved = target.policy.approved?.includes("settings") === true;
+function afterEdits({ service }: Run, node: HostNode, before: NodeRecord | undefined): NodeRecord {
   const entries = Object.entries(service.configured?.(node) ?? {}).map(([name, text]) => {
     const value = isSecret(name, text) ? checksumOf(text) : text;
     const last = before?.[name];
     const isEdited = before !== undefined && last?.value !== value;
-    return [name, { value, state: isEdited || isApproved ? "ordered" : last?.state ?? "found" }];
+    return [name, { value, state: isEdited ? "ordered" : last?.state ?? "found" }];
   });
   return Object.fromEntries(entries);
 }
@@ -66,18 +63,31 @@ function afterEdits(
 const checksumOf = (secret: string): string =>
   `${HIDDEN_VALUE} ${createHash("sha256").update(secret).digest("hex").slice(0, 4)}`;
 
-function afterCheck({ service }: Pick<ServiceRun, "service">, node: HostNode, seen: Observation): NodeRecord {
+/**
+ * `--allow settings` orders only the keys that it makes Quorate apply. Otherwise `--allow all` for a join would give the joiner
+ * an outdated value of the config, while its peers keep theirs.
+ */
+function afterApproval({ service: judge, target }: Run, node: HostNode, seen: Observation): NodeRecord {
   const record = seen.configured?.[node.name] ?? {};
-  const facts = seen.nodes[node.name];
-  const member = memberOn(seen, node.name);
+  if (!target.policy.approved?.includes("settings")) return record;
+  const names = namesToApplyIfApproved({ judge, target, seen }, node);
+  return Object.fromEntries(
+    Object.entries(record).map((
+      [name, last],
+    ) => [name, names.includes(name) ? { ...last, state: "ordered" } : last]),
+  );
+}
+
+function afterCheck({ service, target }: Run, node: HostNode, seen: Observation): NodeRecord {
+  const record = seen.configured?.[node.name] ?? {};
   const { settingsTable: table } = service;
-  const running = facts?.running;
-  if (!facts || !running || !table || member?.health !== "healthy") return record;
+  const running = seen.nodes[node.name]?.running;
+  if (!running || !table || memberOn(seen, node.name)?.health !== "healthy") return record;
   // The node hides the value of a secret, so that never counts as in effect.
   const differing = Object.entries(record)
     .filter(([name, { value }]) => !table.isSame(name, value, running[name]?.value))
     .map(([name]) => name);
-  const toApply = differing.length === 0 ? [] : namesIn(service.drift(facts, node, member, seen));
+  const toApply = differing.length === 0 ? [] : namesToApply({ judge: service, target, seen }, node);
   const stateOf = (name: string, { state }: ConfiguredSetting): ConfiguredSetting["state"] => {
     if (!differing.includes(name)) return "inEffect";
     return toApply.includes(name) ? "ordered" : state;

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { outOfSync } from "../../model/assessment.ts";
-import type { Warning } from "../../model/assessment.ts";
+import { outOfSync, type Warning } from "../../model/assessment.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { problemsIn } from "../../model/readiness.ts";
 import { blank, hang, type Line, type Span, type Style } from "../../report/lines.ts";

@@ -15,11 +15,11 @@ import {
   valueText,
 } from "../../model/joiner_settings.ts";
 import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
+import { memberOn } from "../../model/observation.ts";
 import { isSecret, mayBeSecret } from "../../model/secret.ts";
 import type { SettingsTable } from "../../model/settings_table.ts";
-import { namesIn } from "../../playbook/contract/capabilities/configuration.ts";
 import type { RuleInput } from "../rule.ts";
+import { namesToApply, namesToApplyIfApproved } from "../settings_to_apply.ts";
 
 /** All warnings about settings. Identical warnings of several nodes are not merged yet. */
 export function settingWarnings(input: RuleInput): readonly Warning[] {
@@ -35,7 +35,8 @@ export function settingWarnings(input: RuleInput): readonly Warning[] {
 }
 
 /** The keys of the config that a healthy member lacks, and that Quorate will not apply. */
-function notInEffect({ judge, seen }: RuleInput, table: SettingsTable, node: HostNode): readonly Warning[] {
+function notInEffect(input: RuleInput, table: SettingsTable, node: HostNode): readonly Warning[] {
+  const { judge, seen } = input;
   const facts = seen.nodes[node.name];
   const member = memberOn(seen, node.name);
   if (!facts?.reached || member?.role !== "voter" || member.health !== "healthy") return [];
@@ -52,7 +53,7 @@ function notInEffect({ judge, seen }: RuleInput, table: SettingsTable, node: Hos
     if (given !== undefined && isSecret(name, given)) return false;
     return !table.isSame(name, value, given);
   });
-  const toApply = differing.length === 0 ? [] : namesIn(judge.drift(facts, node, member, seen));
+  const toApply = differing.length === 0 ? [] : namesToApply(input, node);
   return differing.filter(([name]) => !toApply.includes(name)).map(([name, value]) => {
     const given = running[name];
     const actual = given === undefined
@@ -65,7 +66,7 @@ function notInEffect({ judge, seen }: RuleInput, table: SettingsTable, node: Hos
       certainty: "proven",
       evidence: `${name} is ${shown(name, value)} in the config, but the running member ${actual}, ` +
         "and Quorate will not change that",
-      unblock: isHeldBack({ judge, seen }, node, name)
+      unblock: namesToApplyIfApproved(input, node).includes(name)
         ? advise(
           { to: "use the config's value", run: ["apply", seen.service, "--allow", "settings"] },
           { to: "keep the member's value", correct: "the config" },
@@ -73,26 +74,6 @@ function notInEffect({ judge, seen }: RuleInput, table: SettingsTable, node: Hos
         : advise({ correct: "the config" }, "or", { manual: ["settings.md", "If a setting has no effect"] }),
     };
   });
-}
-
-/** Whether Quorate would apply this key if an operator ordered it. */
-function isHeldBack(
-  { judge, seen }: Pick<RuleInput, "judge" | "seen">,
-  node: HostNode,
-  name: string,
-): boolean {
-  const facts = seen.nodes[node.name];
-  const member = memberOn(seen, node.name);
-  const record = seen.configured?.[node.name];
-  if (facts === undefined || member === undefined || record?.[name]?.state !== "found") return false;
-  const ordered: Observation = {
-    ...seen,
-    configured: {
-      ...seen.configured,
-      [node.name]: { ...record, [name]: { ...record[name], state: "ordered" } },
-    },
-  };
-  return namesIn(judge.drift(facts, node, member, ordered)).includes(name);
 }
 
 const shown = (name: string, value: string): string =>

@@ -4,9 +4,11 @@ import { isOrdered, settingsLikePeers, settingsTable } from "../../../mod.ts";
 import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { outOfSync } from "../../../src/model/assessment.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
+import type { Policy } from "../../../src/model/observation.ts";
+import { assessmentJson } from "../../../src/report/assessment_json.ts";
 import { joinsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
-import { cluster, empty, host, sick, target } from "../core_samples.ts";
+import { cluster, clusterId, empty, host, sick, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World } from "./world.ts";
 
@@ -25,6 +27,8 @@ const table = settingsTable([
   { names: ["log.*"], kind: "harmless", why: "it only affects the log" },
 ]);
 
+const nodeTests = [{ when: "settings", option: "options.env", keys: [] }];
+
 const given = (values: Values = {}, source = "/etc/kv.conf", isFixed = false) =>
   Object.fromEntries(
     Object.entries(values).map(([name, value]) => [name, { value, source, ...isFixed && { isFixed } }]),
@@ -34,14 +38,15 @@ const given = (values: Values = {}, source = "/etc/kv.conf", isFixed = false) =>
 class Hosts extends World {
   config: Values = {};
   /** `ordered`: Quorate changes members, but only for keys that an operator has ordered. */
-  configures: "never" | "ordered" = "never";
+  configures: "never" | "ordered" | "always" = "never";
   readonly files: Record<string, Values>;
   readonly flags: Record<string, Values> = {};
   /** Settings that a process gets from a place which the plugin does not predict. */
   readonly hidden: Record<string, Values> = {};
   readonly unreadable = new Set<string>();
   desired = "n1 n2 n3";
-  approved = false;
+  policy: Partial<Policy> = {};
+  readonly aside: Record<string, NodeFacts["aside"]> = {};
   #toWrite: Values = {};
 
   constructor(shared: Values = {}) {
@@ -60,7 +65,7 @@ class Hosts extends World {
   }
 
   override async check(node) {
-    const facts = await super.check(node);
+    const facts = { ...await super.check(node), aside: this.aside[node.name] ?? [] };
     if (facts.process !== "yes") return facts;
     if (this.unreadable.has(node.name)) return { ...facts, hasUnreadSettings: true };
     return {
@@ -79,7 +84,8 @@ class Hosts extends World {
     const drift = (facts, node, _member, seen) => ({
       settings: Object.fromEntries(
         Object.entries(this.config).filter(([name, value]) =>
-          this.configures === "ordered" && isOrdered(seen, node.name, name) &&
+          (this.configures === "always" ||
+            (this.configures === "ordered" && isOrdered(seen, node.name, name))) &&
           !table.isSame(name, value, facts.running?.[name]?.value)
         ),
       ),
@@ -94,8 +100,16 @@ class Hosts extends World {
     };
     return {
       ...super.run,
-      target: target(this.desired, hosts, this.approved ? { approved: ["settings"] } : {}),
-      service: { ...fakeService, settingsTable: table, configured: () => this.config, joiner, drift, steps },
+      target: target(this.desired, hosts, this.policy),
+      service: {
+        ...fakeService,
+        nodeTests,
+        settingsTable: table,
+        configured: () => this.config,
+        joiner,
+        drift,
+        steps,
+      },
     };
   }
 
@@ -150,6 +164,42 @@ Deno.test("a joiner follows its peers if the manager has no record of the config
   world.config = { quota: "4" };
   await world.addN4();
   assert.deepEqual(world.files.n4, { quota: "8" });
+});
+
+Deno.test("--allow settings gives a joiner no outdated value that its peers will not get", async () => {
+  const world = await adopted();
+  world.editByHand({ quota: "8" });
+  world.policy = { approved: ["add", "settings"] };
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "8" });
+});
+
+Deno.test("a joiner gets its peers' value although the config lists none of them any more", async () => {
+  const world = await adopted();
+  world.editByHand({ quota: "8" });
+  world.desired = "n4 n5";
+  const { seen } = await checkReadOnly(world.run);
+  assert.deepEqual(settingsLikePeers(table, world.run.service.joiner(host("n4")), seen), { quota: "8" });
+});
+
+Deno.test("an outdated value of the config does not decide between peers that have other values", async () => {
+  const world = await adopted();
+  world.editByHand({ quota: "8" });
+  world.files.n2 = { quota: "16" };
+  await world.addN4("refused");
+  assert.match(world.refusal.unblock, /^set quota .*, or give all members .*`quorate restart`/);
+  world.config = { quota: "16" };
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "16" });
+});
+
+Deno.test("a disagreement is not answered with a restart that would end the quorum", async () => {
+  const world = new Hosts({ quota: "8" });
+  world.files.n2 = { quota: "4" };
+  world.kill("n3");
+  world.desired = "n1 n2 n4";
+  await ends(world, "refused");
+  assert.equal(world.refusal.unblock, "set quota under options.env in the config");
 });
 
 Deno.test("a joiner gets the value of an edited config, although its peers differ", async () => {
@@ -227,6 +277,25 @@ Deno.test("the repair of a member that keeps its own settings is never refused f
   assert.equal(objectionTo({ ...empty, latch: "none" }, true), "unequalSetting");
 });
 
+Deno.test("data that was set aside shows an earlier vote only if it is a former voter's", () => {
+  const objectionAfter = (aside: { clusterId: string; memberId: string }) => {
+    const seen = cluster(target("n1 n2 n3"), "n1 n2", {
+      nodes: { n1: { running: given({ quota: "8" }) }, n3: { ...empty, latch: "none", aside: [aside] } },
+    });
+    seen.nodes.n1.latch = { ...seen.nodes.n1.latch, history: { removed: ["mon-3"] }, former: ["restored"] };
+    const found = given({ quota: "1" }, "kv.service", true);
+    const judge = {
+      settingsTable: table,
+      joiner: (node) => ({ node, configured: {}, found, hasOwnFile: true }),
+    };
+    return joinsUnlikePeers({ seen, judge }, { case: "add", node: host("n3") })?.reason.what;
+  };
+  assert.equal(objectionAfter({ clusterId, memberId: "mon3" }), undefined);
+  assert.equal(objectionAfter({ clusterId: "restored", memberId: "7" }), undefined);
+  assert.equal(objectionAfter({ clusterId, memberId: "learner" }), "unequalSetting");
+  assert.equal(objectionAfter({ clusterId: "another", memberId: "mon3" }), "unequalSetting");
+});
+
 Deno.test("a learner that runs with another value than predicted gets no vote", async () => {
   const world = new Hosts({ quota: "8" });
   world.hidden.n4 = { quota: "1" };
@@ -243,8 +312,11 @@ Deno.test("a learner that keeps differing is removed after policy.joinTimeout, s
   await world.addN4("unfinished");
   await world.addN4("refused");
   world.now += world.run.target.policy.joinTimeoutMs + 1;
+  // The removed learner leaves its data and its settings file, and then joins again.
+  world.aside.n4 = [{ clusterId, memberId: world.idOf("n4"), path: "/data.old", at: "20260101T120000Z" }];
   await world.apply();
   assert.match(world.log[0], /: remove /);
+  assert.ok(world.log.includes("n4: start n4"), world.log.join("\n"));
   assert.ok(!world.log.some((line) => line.includes("promote")));
 });
 
@@ -259,6 +331,16 @@ Deno.test("a key of the config that Quorate will not apply is reported, and the 
     /quota is 16 in the config, but the running member has 4 from \/etc\/kv\.conf/,
   );
   assert.equal(outOfSync({ warnings }), "quota of the config is not in effect");
+});
+
+Deno.test("a read-only service is not in sync while a key of the config differs, also in JSON", async () => {
+  const world = await adopted();
+  const inJson = async () => assessmentJson((await checkReadOnly(world.run)).assessment).outOfSync;
+  world.configures = "always";
+  world.policy = { readOnly: "another tool manages it" };
+  assert.equal(await inJson(), undefined);
+  world.editByHand({ quota: "8" });
+  assert.equal(await inJson(), "quota of the config is not in effect");
 });
 
 Deno.test("the service is not in sync if a member's settings cannot be read", async () => {
@@ -298,7 +380,7 @@ Deno.test("an older difference is reported with the command that applies it, and
   await ends(world, "steady");
   assert.match((await world.warnings())[0].unblock, /quorate apply kv --allow settings/);
   assert.ok(memoryOf(JSON.stringify(world.memory))?.configured);
-  world.approved = true;
+  world.policy = { approved: ["settings"] };
   await ends(world, "converged");
   assert.equal(quotas(world), "4,4,4");
 });

@@ -1,0 +1,28 @@
+/**
+ * Which keys of the config Quorate applies to an existing member; see "What the config orders" in docs/design/settings.md.
+ *
+ * @module
+ */
+import type { HostNode } from "../model/node.ts";
+import { memberOn } from "../model/observation.ts";
+import { namesIn } from "../playbook/contract/capabilities/configuration.ts";
+import type { RuleInput } from "./rule.ts";
+
+type Situation = Pick<RuleInput, "judge" | "target" | "seen">;
+
+/** The names of the table that Quorate is going to change on this node's member. */
+export function namesToApply({ judge, target, seen }: Situation, node: HostNode): readonly string[] {
+  const facts = seen.nodes[node.name];
+  const member = memberOn(seen, node.name);
+  if (!facts?.reached || member === undefined || target.policy.readOnly !== undefined) return [];
+  return namesIn(judge.drift(facts, node, member, seen));
+}
+
+/** The names that Quorate would change with `--allow settings`. */
+export function namesToApplyIfApproved(situation: Situation, node: HostNode): readonly string[] {
+  const { seen } = situation;
+  const own = Object.entries(seen.configured?.[node.name] ?? {})
+    .map(([name, { value }]) => [name, { value, state: "ordered" }] as const);
+  const configured = { ...seen.configured, [node.name]: Object.fromEntries(own) };
+  return namesToApply({ ...situation, seen: { ...seen, configured } }, node);
+}

@@ -104,7 +104,7 @@ function joinObjections(
     const isNew = change.case === "add" || change.case === "replace";
     // A provision command would give the node the id of the member that it replaces.
     const likelyId = nodeId ?? nodeIdIn(leaving?.id ?? "");
-    const contested = isNew ? contestedId(node, likelyId, leaving, seen) : undefined;
+    const contested = isNew ? contestedId(node, likelyId, seen) : undefined;
     return brokerObjection ?? allObjections([
       contested ?? badNodeId(node, joining, leaving, seen, options),
       copiedListener(node, leaving, seen, options),

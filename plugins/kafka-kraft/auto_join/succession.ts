@@ -30,35 +30,30 @@ export const mayEvictSuccessor = ({ node = "" }: Member, seen: Observation): boo
   !seen.nodes[node]?.reached && votersWithAutoJoin(seen).length > 0;
 
 /** The silent host that has or had this node id, in words. */
-function silentHolder(
-  joiner: HostNode,
-  nodeId: string,
-  leaving: Member | undefined,
-  seen: Observation,
-): string | undefined {
+function silentHolder(joiner: HostNode, nodeId: string, seen: Observation): string | undefined {
   const isSilent = (name: string): boolean => name !== joiner.name && seen.nodes[name]?.reached === false;
-  if (leaving?.health === "unhealthy" && nodeIdIn(leaving.id) === nodeId) {
-    if (leaving.node !== undefined) return isSilent(leaving.node) ? leaving.node : undefined;
+  const member = seen.members.find(({ id }) => nodeIdIn(id) === nodeId);
+  if (member !== undefined) {
+    if (member.health !== "unhealthy") return undefined;
+    if (member.node !== undefined) return isSilent(member.node) ? member.node : undefined;
     // The operator has declared that host gone for good (S17). A broker needs the old id to get its replicas back.
-    return combinedOn(joiner, seen) ? undefined : memberText(leaving);
+    return combinedOn(joiner, seen) ? undefined : memberText(member);
   }
   const recorded = Object.values(seen.nodes).flatMap(({ latch }) =>
     typeof latch === "object" && latch.clusterId === seen.clusterId ? latch.roster ?? [] : []
   );
-  const isFree = seen.members.every(({ id }) => nodeIdIn(id) !== nodeId);
-  return recorded.find(({ member, node }) => isFree && nodeIdIn(member) === nodeId && isSilent(node))?.node;
+  return recorded.find((entry) => nodeIdIn(entry.member) === nodeId && isSilent(entry.node))?.node;
 }
 
 /** Refuses a node id with which the joiner could be removed by the id's former host. */
 export function contestedId(
   joiner: HostNode,
   nodeId: string,
-  leaving: Member | undefined,
   seen: Observation,
 ): Objection | undefined {
   const { name } = joiner;
   const others = votersWithAutoJoin(seen);
-  const holder = others.length > 0 ? silentHolder(joiner, nodeId, leaving, seen) : undefined;
+  const holder = others.length > 0 ? silentHolder(joiner, nodeId, seen) : undefined;
   if (holder === undefined) return undefined;
   return {
     rule: "S22",

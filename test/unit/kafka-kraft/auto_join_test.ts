@@ -16,6 +16,7 @@ Deno.test("the id of a silent Kafka host is refused only if another voter has au
   for (const n1 of [RUNS_WITH_IT, { settings: IN_FILE }]) {
     const seen = withFacts(silentN3, { n1 });
     assert.match(service.forbids(replaceN3, seen)?.evidence ?? "", /auto\.join\.enable is true on n1/);
+    assert.deepEqual(service.forbids({ case: "add", node: n4 }, seen), service.forbids(replaceN3, seen));
     assert.equal(serviceWith({ ids: { n4: "3004" } }).forbids(replaceN3, seen), undefined);
     assert.equal(service.forbids(replaceN3, withFacts(seen, { n3: { reached: true } })), undefined);
   }

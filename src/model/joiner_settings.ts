@@ -108,7 +108,8 @@ const overridesPeers = (
 ): boolean =>
   peers.some(({ node }) => {
     const recorded = (configured[node] ?? configured[joiner.node.name])?.[name];
-    return recorded?.value !== joiner.configured[name] || recorded?.state === "ordered";
+    if (recorded === undefined || recorded.value !== joiner.configured[name]) return true;
+    return recorded.state === "ordered" || recorded.isDue === true;
   });
 
 /** The setting with which the joiner starts whatever Quorate wants. Undefined if Quorate can write the setting. */

@@ -33,6 +33,8 @@ export const withoutSecrets = (given: GivenSettings): GivenSettings =>
 export interface ConfiguredSetting {
   readonly value: string;
   readonly state: "found" | "ordered" | "inEffect";
+  /** Quorate is about to give the member this value. Each check decides that again, because the config may stop it. */
+  readonly isDue?: true;
 }
 
 /** By desired node and name. */

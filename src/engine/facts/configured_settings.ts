@@ -5,6 +5,7 @@
  * @module
  */
 import { createHash } from "node:crypto";
+import { allows } from "../../model/allowed_work.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Memory, type Observation } from "../../model/observation.ts";
 import {
@@ -87,12 +88,11 @@ function afterCheck({ service, target }: Run, node: HostNode, seen: Observation)
   const differing = Object.entries(record)
     .filter(([name, { value }]) => !table.isSame(name, value, running[name]?.value))
     .map(([name]) => name);
-  const toApply = differing.length === 0 ? [] : namesToApply({ judge: service, target, seen }, node);
-  const stateOf = (name: string, { state }: ConfiguredSetting): ConfiguredSetting["state"] => {
-    if (!differing.includes(name)) return "inEffect";
-    return toApply.includes(name) ? "ordered" : state;
+  const mayApply = differing.length > 0 && allows(target.policy, "settings");
+  const toApply = mayApply ? namesToApply({ judge: service, target, seen }, node) : [];
+  const next = (name: string, last: ConfiguredSetting): ConfiguredSetting => {
+    if (!differing.includes(name)) return { ...last, state: "inEffect" };
+    return toApply.includes(name) ? { ...last, isDue: true } : last;
   };
-  return Object.fromEntries(
-    Object.entries(record).map(([name, last]) => [name, { ...last, state: stateOf(name, last) }]),
-  );
+  return Object.fromEntries(Object.entries(record).map(([name, last]) => [name, next(name, last)]));
 }

@@ -174,6 +174,29 @@ Deno.test("--allow settings gives a joiner no outdated value that its peers will
   assert.deepEqual(world.files.n4, { quota: "8" });
 });
 
+Deno.test("a joiner gets the config's value if Quorate is about to give it to the peers", async () => {
+  const world = await adopted();
+  world.editByHand({ quota: "8" });
+  world.configures = "always";
+  const joinersValue = async () =>
+    settingsLikePeers(table, world.run.service.joiner(host("n4")), (await checkReadOnly(world.run)).seen);
+  assert.deepEqual(await joinersValue(), {});
+  world.policy = { allow: ["add"] };
+  assert.deepEqual(await joinersValue(), { quota: "8" });
+});
+
+Deno.test("a joiner follows its peers once Quorate has been told to leave their settings alone", async () => {
+  const world = await adopted();
+  world.editByHand({ quota: "8" });
+  world.configures = "always";
+  world.policy = { paused: true };
+  await ends(world, "refused");
+  world.configures = "never";
+  world.policy = {};
+  await world.addN4();
+  assert.deepEqual(world.files.n4, { quota: "8" });
+});
+
 Deno.test("a joiner gets its peers' value although the config lists none of them any more", async () => {
   const world = await adopted();
   world.editByHand({ quota: "8" });

@@ -45,7 +45,8 @@ Deno.test("a refusal names a setting in any spelling, but only a drawn one", () 
 
 Deno.test("each candidate has a row in its plugin's table, so that the search can judge it", () => {
   for (const [service, { candidates, table }] of Object.entries(subjects)) {
-    const names = rowNamesOf(service, candidates);
+    // Java's own properties are not settings of the service.
+    const names = rowNamesOf(service, candidates).filter((name) => !name.startsWith("-Djava."));
     assert.deepEqual(names.filter((name) => table.rowOf(name) === undefined), [], service);
   }
 });

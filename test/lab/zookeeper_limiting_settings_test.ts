@@ -231,7 +231,7 @@ furtherTest("settings that limit clients, logins or the list are named, and do n
       "DigestAuthenticationProvider.enabled": "true",
     });
     await site.exits(0, "plan --allow remove");
-    await site.exits(0, "apply --allow remove");
+    await site.apply();
     await site.mustBe("n1");
   });
 });

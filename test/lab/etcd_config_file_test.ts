@@ -5,6 +5,7 @@ import { TLS } from "../hosts/tls.ts";
 import { adopt, startMembers, wipe } from "./etcd_by_hand.ts";
 import { THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
+import { runTool, writeSshConfig } from "./managed.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 
 const FILE = "/etc/etcd/etcd.yml";
@@ -142,6 +143,18 @@ for (const [etcd, register] of [["3.7", releaseTest], ["3.4", furtherTest]] as c
     await site.lab.must("n1", `echo 'max-wals: 9' >>${FILE}`);
     await site.lab.must("n2", `echo 'max-wals: 9' >>${FILE}`);
 
+    await test.step("init says that a reinstalled host will lack its certificates", async () => {
+      const { dir } = site.lab;
+      writeSshConfig(site.lab);
+      const { out, err } = await runTool(site.lab, [
+        "init",
+        `${dir}/again.yaml`,
+        "--from",
+        site.address("n1"),
+      ], dir);
+      assert.match(out + err, /event +a host is reinstalled\n +why +the host then lacks its certificates/);
+    });
+
     await test.step("a reinstalled host that has only the unit rejoins", async () => {
       await site.lab.must(
         "n3",
@@ -167,9 +180,12 @@ for (const [etcd, register] of [["3.7", releaseTest], ["3.4", furtherTest]] as c
       assert.deepEqual([await memberIds(site), await fileOn(site, "n3")], before);
     });
 
-    await test.step("a wiped member keeps its own file", async () => {
+    await test.step("a wiped member keeps its own file, and a failed test start names its node", async () => {
       const before = await site.lab.must("n2", `cat ${FILE}`);
       await wipe(site, "n2");
+      await site.lab.must("n2", `chgrp root ${FILE}`);
+      assert.match(await site.prints(three, 3, "apply"), /does not start on n2 when[^]*Permission\s+denied/);
+      await site.lab.must("n2", `chgrp etcd ${FILE}`);
       await site.reaches(three, ...THREE);
       assert.equal(await site.lab.must("n2", `cat ${FILE}`), before);
     });

@@ -20,9 +20,8 @@ furtherTest("Ceph monitors without cephx are managed like any others", async (te
       await site.setMembers("n1", "n2", "n4");
       await lab.must("n4", "printf '[global]\\nauth cluster required = cephx\\n' >/etc/ceph/ceph.conf");
       await site.says(3, /n4 would start with auth_cluster_required = cephx/, "apply");
-      await lab.must("n4", "cat >/etc/ceph/ceph.conf", {
-        stdin: (await lab.on("n1", "cat /etc/ceph/ceph.conf")).stdout,
-      });
+      // Without that file, the monitor gets the methods of its peers.
+      await lab.must("n4", "rm /etc/ceph/ceph.conf");
       await site.link("add", "n4", "172.29.7.14");
       await lab.must("n1", "ceph config set mon public_network 'fd00:7::/64, 172.29.7.0/24'");
       await site.says(3, /outside Ceph's public_network .* `address: 172\.29\.7\.14`/, "plan");

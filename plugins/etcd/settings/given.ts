@@ -5,7 +5,7 @@
  */
 import type { GivenSetting, GivenSettings, Settings, Version } from "quorate";
 import type { EtcdOptions } from "../options.ts";
-import { byTableName, settingsOfVariable } from "./table_names.ts";
+import { orderedBy, settingsOfVariable } from "./table_names.ts";
 
 export type Variable = readonly [key: string, given: GivenSetting];
 
@@ -22,6 +22,6 @@ export const givenSettings = (
 
 /** What `options.env` orders. The check translates a container's paths to those of the host, so they cannot be compared. */
 export const configuredSettings = ({ env, container }: EtcdOptions): Settings =>
-  byTableName(
+  orderedBy(
     Object.fromEntries(Object.entries(env).filter(([, value]) => !container || !value.includes("/"))),
   );

@@ -27,7 +27,7 @@ import { lacksPreVote, PRE_VOTE } from "./pre_vote.ts";
 import { FEATURE_GATES } from "./rows/row.ts";
 import { configFileOf, type EtcdSettings, keyOf, overriding, UNREAD } from "./sources.ts";
 import { etcdSettings, namedRows } from "./table.ts";
-import { asVariables, byTableName, gateIn } from "./table_names.ts";
+import { asVariables, byTableName, gateIn, orderedBy } from "./table_names.ts";
 
 const SKIP_SAN = "ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION";
 
@@ -142,12 +142,12 @@ export function keepingLikePeers(drift: Drift, node: HostNode, seen: Observation
     );
   };
   const settings = Object.entries(drift.settings).filter(([key, text]) =>
-    !Object.entries(byTableName({ [key]: text })).some(([name, value]) => isOutdated(key, name, value))
+    !Object.entries(orderedBy({ [key]: text })).some(([name, value]) => isOutdated(key, name, value))
   );
   return withTableNames({ ...drift, settings: Object.fromEntries(settings) });
 }
 
 function withTableNames(drift: Drift): Drift {
-  const tableNames = Object.keys(byTableName(drift.settings));
+  const tableNames = Object.keys(orderedBy(drift.settings));
   return tableNames.every((name) => name in drift.settings) ? drift : { ...drift, tableNames };
 }

@@ -33,6 +33,9 @@ const gatesOf = (text: string): readonly (readonly [string, string])[] =>
     return [name.trim(), value.trim()];
   });
 
+const textOf = (gates: ReadonlyMap<string, string>): string =>
+  [...gates].map((entry) => entry.join("=")).join(",");
+
 /** Whether this version reads the variable, as far as its name has changed. */
 function isReadBy(version: Version, variable: string): boolean {
   if (PRESENT_NAMES.has(variable)) return minorOf(version) < ETCD_3_7;
@@ -56,9 +59,17 @@ export const byTableName = (variables: Settings, version?: Version): Settings =>
     Object.entries(variables).flatMap(([key, value]) => settingsOfVariable(key, value, version)),
   );
 
+const GATES = namedRows.map(({ name }) => name).filter((name) => gateIn(name) !== undefined);
+
+/** What these variables order. A list of feature gates is complete, so a gate that it lacks has the empty text: its default. */
+export const orderedBy = (variables: Settings): Settings => ({
+  ...FEATURE_GATES in variables && Object.fromEntries(GATES.map((name) => [name, ""])),
+  ...byTableName(variables),
+});
+
 /**
  * The variables that give these settings to a node with this version. `present` has the node's other variables: 3.6 exits if a
- * setting has both of its names, and the other feature gates must stay.
+ * setting has both of its names, and the other feature gates must stay. The empty text removes a gate from their list.
  */
 export function asVariables(settings: Settings, version: Version | undefined, present: Settings): Settings {
   const variables: Record<string, string> = {};
@@ -67,13 +78,15 @@ export function asVariables(settings: Settings, version: Version | undefined, pr
   for (const [name, value] of Object.entries(settings)) {
     const former = FORMER_NAMES.get(name);
     const gateName = gateIn(name);
-    if (former !== undefined && (minor < ETCD_3_6 || (minor === ETCD_3_6 && present[former]))) {
+    if (gateName !== undefined && value === "") {
+      if (gates.delete(gateName)) variables[FEATURE_GATES] = textOf(gates);
+    } else if (former !== undefined && (minor < ETCD_3_6 || (minor === ETCD_3_6 && present[former]))) {
       variables[former] = value;
     } else if (gateName === undefined) {
       variables[name] = value;
     } else {
       gates.set(gateName, value);
-      variables[FEATURE_GATES] = [...gates].map((entry) => entry.join("=")).join(",");
+      variables[FEATURE_GATES] = textOf(gates);
     }
   }
   return variables;

@@ -231,3 +231,23 @@ Deno.test("a node with its own file gets a switch that its peers have turned off
   const cluster = clusterOf([{ settings: { ETCD_PRE_VOTE: "false" } }], { settings: own });
   assert.deepEqual(toWrite(n3, cluster, written(cluster)), { ETCD_PRE_VOTE: "false" });
 });
+
+Deno.test("a list of feature gates in the config orders the default of each gate that it lacks", () => {
+  const checkpoint = "ETCD_FEATURE_GATES.LeaseCheckpoint";
+  const env = { ETCD_FEATURE_GATES: "InitialCorruptCheck=true" };
+  assert.deepEqual(configuredSettings({ ...usual, env: {} }), {});
+  assert.equal(configuredSettings({ ...usual, env })[checkpoint], "");
+  const former = { ...env, ETCD_EXPERIMENTAL_ENABLE_LEASE_CHECKPOINT: "true" };
+  assert.equal(configuredSettings({ ...usual, env: former })[checkpoint], "true");
+
+  // n1 has joined with a gate that n2 has as a flag, and that the config lacks.
+  const gates = "InitialCorruptCheck=true,LeaseCheckpoint=true";
+  const members = [{ settings: { ETCD_FEATURE_GATES: gates } }, {
+    settings: { "--feature-gates": gates },
+  }] as const;
+  const toApply = (state: ConfiguredSetting["state"]) =>
+    keepingLikePeers({ settings: env }, host(1), clusterOf(members, undefined, { env }, state).seen);
+  assert.deepEqual(toApply("inEffect").settings, {});
+  assert.deepEqual(toApply("ordered").settings, env);
+  assert.ok(toApply("ordered").tableNames?.includes(checkpoint));
+});

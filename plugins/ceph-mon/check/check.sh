@@ -107,6 +107,7 @@ ceph_look() {
 			ask public-addr 0 ceph_socket "$1" =public_addr
 			look_errors
 		fi
+		[ ! -d "/etc/systemd/system/$unit.d" ] || ask written 0 ceph_written_flags "$unit"
 		! ceph_is_nearly_full || ask settings 0 ceph_settings "$1" "$unit"
 		# If the binary was replaced after the start, the installed version may differ from the running one.
 		case $(readlink "/proc/$pid/exe") in *' (deleted)') ask program 3 ceph-mon --version ;; esac

@@ -21,6 +21,7 @@ import { skewNotices } from "./clock_skew.ts";
 import { damageIn, wrongBackendNotices } from "./damage.ts";
 import { staleAddressOf } from "../settings/public_network.ts";
 import { fsidNotices, hostsInMonHost, monHostNotices } from "../settings/mon_host.ts";
+import { dropInNotices } from "../settings/drop_in.ts";
 import { entryIn } from "../settings/monmap_entry.ts";
 import { runningIn } from "../settings/running.ts";
 import { settingsIn } from "../settings/effective.ts";
@@ -70,6 +71,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
   const hasOtherStoreThanLatched = asks.other?.code === 0;
   const isUpgraded = upgrade.former !== undefined && version !== undefined && version === installed;
   const storedVersion = /^\d+$/m.exec(outputOf(asks["stored-version"]) ?? "")?.[0];
+  const running = runningIn(asks);
   return {
     view: asks.status && {
       ...viewOf(asks, status, version),
@@ -87,7 +89,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
     latchOutdated: hasOtherStoreThanLatched || asks.joining?.code === 0 || isUpgraded,
     dataPath: undefined,
     settings,
-    running: runningIn(asks),
+    running,
     details: {
       ...details,
       ...upgrade,
@@ -111,6 +113,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       ...wrongBackendNotices(asks, id),
       ...skewNotices(outputOf(asks.record) ?? ""),
       ...monHostNotices(asks, status),
+      ...dropInNotices(asks, running, id),
       ...fsidNotices(asks, typeof disk === "object" ? disk.clusterId : undefined),
       ...probingProblems(asks, status).map(({ evidence, unblock }) =>
         ({

@@ -7,13 +7,12 @@
 import { type Asks, linesOf, type NodeFacts, type Observation, outputOf, type Settings } from "quorate";
 import { fieldsOf, type MonitorStatus, parseJson, textOf } from "../check/mon_status.ts";
 import type { MonitorDetails } from "../details.ts";
+import { writtenSettingsIn } from "./drop_in.ts";
 import { cephMonSettings, EQUAL_NAMES, namesWith } from "./table.ts";
 import { asNumber, itemsOf } from "./values.ts";
 
 /** A line of ceph-conf, such as `public_network = 10.0.0.0/24`. */
 const SETTING_LINE = /^(\w+) = (.*)$/gm;
-/** A flag in Quorate's drop-in, such as `--default-mon-lease=30`. */
-const WRITTEN_FLAG = / --(?:default-)?([-a-z]+)=(\S+)/g;
 /** A line of monmaptool, such as `available:supported:[kraken(1),luminous(2)]`. */
 const SUPPORTED_FEATURES = /^available:supported:\[(.*)\]$/m;
 /** The number after the name of a feature in that line. */
@@ -94,11 +93,10 @@ function hostSettingsIn(
     return EQUAL_NAMES.includes(name) &&
       (lines.includes(`given ${name}`) || !cephMonSettings.isSame(name, value, undefined));
   });
-  const flags = lines.find((line) => line.startsWith("written "))?.matchAll(WRITTEN_FLAG);
+  const flags = lines.find((line) => line.startsWith("written "));
   return {
     hostSettings: Object.fromEntries(given.map(([name, value = ""]) => [name, asNumber(value)])),
-    writtenSettings: flags &&
-      Object.fromEntries(flags.map(([, name = "", value = ""]) => [name.replaceAll("-", "_"), value])),
+    writtenSettings: flags === undefined ? undefined : writtenSettingsIn(flags),
     hasCephArgs: lines.includes("arguments") || undefined,
   };
 }

@@ -104,8 +104,8 @@ export const equalRows: readonly SettingRow<OptionTrait>[] = [
     "the leader's value decides when a busy metadata server is replaced",
   ),
   ...equal(
-    { osd_pool_default_size: "3" },
+    { osd_pool_default_size: "3", osd_pool_default_min_size: "0" },
     asNumber,
-    "the leader's value decides how many copies of its data a new pool keeps",
+    "the leader's value decides how many copies of its data a new pool keeps, and needs for a write",
   ),
 ];

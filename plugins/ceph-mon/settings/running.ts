@@ -32,7 +32,7 @@ export const CONFIG_FILE = "/etc/ceph/ceph.conf";
 export const DATABASE = "the config database";
 
 /** Ceph's names for the sources of a value, and their names in messages. */
-const SOURCES: Readonly<Record<string, string>> = {
+export const SOURCES: Readonly<Record<string, string>> = {
   default: "the --default flags of its unit",
   mon: DATABASE,
   file: CONFIG_FILE,

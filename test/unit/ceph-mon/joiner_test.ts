@@ -77,6 +77,11 @@ const cases: readonly (readonly [string, Site, string | RegExp | undefined])[] =
   ],
   ["gets a value from the others' ceph.conf", { peers: LONG_LEASE }, "--default-mon-lease=30"],
   [
+    "gets the minimum size of new pools with their size",
+    { peers: ["file.osd_pool_default_size=2", "file.osd_pool_default_min_size=2"] },
+    "--default-osd-pool-default-min-size=2 --default-osd-pool-default-size=2",
+  ],
+  [
     "gets a list without spaces",
     { peers: ["env.auth_service_required=cephx, none"] },
     "--default-auth-service-required=cephx,none",
@@ -162,4 +167,16 @@ Deno.test("a join waits while ceph-conf times out on its node", () => {
   const { details } = service.read({ settings: { code: 124, out: "", err: "" } }, host("n4"));
   const objection = service.forbids(add, cluster(desired, "n1 n2 n3", { nodes: { n4: { details } } }));
   assert.deepEqual([objection?.rule, objection?.passes], ["S12", true]);
+});
+
+Deno.test("a flag of the drop-in is reported while it decides a value, and is a warning if it overrides others", () => {
+  const noticesOf = (flag: string, running: string) =>
+    (service.read({ written: answer(flag), running: answer(running) }, host("n4")).notices ?? [])
+      .filter(({ text }) => /mon_lease=30 from \S+ceph-mon@n4\S+zz-quorate-settings/.test(text))
+      .map(({ minor }) => minor ? "remark" : "warning");
+  assert.deepEqual(noticesOf("--default-mon-lease=30", "default.mon_lease=30"), ["remark"]);
+  assert.deepEqual(noticesOf("--default-mon-lease=30", "mon.mon_lease=30"), []);
+  assert.deepEqual(noticesOf("--mon-lease=30", "env.mon_lease=30"), ["warning"]);
+  assert.deepEqual(noticesOf("--mon-lease=30", "cmdline.mon_lease=30"), ["warning"]);
+  assert.deepEqual(noticesOf("", "cmdline.mon_lease=30"), []);
 });

@@ -19,7 +19,7 @@ import { tooOld, unverified } from "./versions/rules.ts";
 import { mayNotStartSecond } from "./second_monitor.ts";
 import { detailsOf } from "./details.ts";
 import { correctedSettings, hasUnreadSettings } from "./settings/joiner.ts";
-import { isTiebreaker, leaderCannotFollow } from "./settings/leaders.ts";
+import { isLastOfSite, isTiebreaker, leaderCannotFollow } from "./settings/leaders.ts";
 import { noSuchNode } from "./settings/monitor_names.ts";
 import { cannotRenameOnProxmox } from "./settings/proxmox.ts";
 import { besideOsds } from "./recovery/osds.ts";
@@ -76,7 +76,7 @@ export function monitorForbids(
       return mayNotStartSecond(change, seen);
     case "remove":
       // With `diskMayReturn`, the monitor would return under a new name, which Proxmox VE cannot manage.
-      return isTiebreaker(change.member, seen) ??
+      return isTiebreaker(change.member, seen) ?? isLastOfSite(change.member, seen) ??
         (change.diskMayReturn && cannotRenameOnProxmox(change.member.node ?? "", seen));
     case "task": {
       const { node, requested } = change;

@@ -8,7 +8,7 @@ ceph_disallow() (
 		exit 0
 	fi
 	remark="$id may lead, although its predecessor was in disallowed_leaders"
-	if [ "$leaders" = "$id" ]; then
+	if [ -z "$leaders" ] || [ "$leaders" = "$id" ]; then
 		quorate_warn "$remark, because no other healthy monitor may. Once one may, run: ceph mon add disallowed_leader $id"
 		exit 0
 	fi

@@ -35,7 +35,7 @@ const linesOf = (entry: MonmapEntry): readonly string[] =>
   Object.entries(entry).map(([key, value]) => `${key}=${value}`);
 
 /** What the quorum's monmap says of this monitor. Undefined if it has only the defaults. */
-const entryOf = (id: string, seen: Observation): MonmapEntry | undefined =>
+export const entryOf = (id: string, seen: Observation): MonmapEntry | undefined =>
   healthyNodes(seen).map((facts) => detailsOf(facts).entries).find((all) => all !== undefined)?.[id];
 
 /** An entry in words, such as "disallowed_leaders, weight 10". */
@@ -66,12 +66,29 @@ export function keepEntry(
   context: Context,
   optional = false,
 ): readonly Step[] {
-  const entry = member && entryOf(member.id, context.seen);
-  if (member === undefined || entry === undefined) return [];
+  if (member === undefined) return [];
+  const entry = entryOf(member.id, context.seen);
+  if (entry === undefined) return dropOutdatedEntry(host, context, optional);
   return [step(`keep-entry:${host.name}`, run(sh`quorate_mark ${context.service} entry ${linesOf(entry)}`), {
     title: `record what the monmap says of ${member.id} (${
       entryText(entry)
     }), for the next monitor on ${host.name}`,
+    on: node(host),
+    effect: configures(host, "unchanged"),
+    idempotent: true,
+    optional,
+  })];
+}
+
+/**
+ * Deletes the mark of a removal that never happened, after an operator has reset the entry. The mark of an unfinished join
+ * stays, because that monitor does not have its entry yet.
+ */
+function dropOutdatedEntry(host: HostNode, { seen, service }: Context, optional: boolean): readonly Step[] {
+  const facts = seen.nodes[host.name];
+  if (detailsOf(facts).keptEntry === undefined || facts?.joining) return [];
+  return [step(`keep-entry:${host.name}`, run(sh`quorate_unmark ${service} entry`), {
+    title: `delete the outdated record of a monmap entry on ${host.name}`,
     on: node(host),
     effect: configures(host, "unchanged"),
     idempotent: true,

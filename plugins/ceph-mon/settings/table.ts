@@ -30,8 +30,8 @@ const limits: readonly SettingRow<OptionTrait>[] = [
   {
     names: ["monmap.stretch_mode"],
     kind: "forbids",
-    changes: "a new monitor, and a new name for a reinstalled one",
-    why: "a monitor without a location cannot join",
+    changes: "a new monitor, a new name for a reinstalled one, and the removal of a site's last monitor",
+    why: "a monitor without a location cannot join, and a site that has failed may not lead",
     test: READ_TEST,
   },
   {

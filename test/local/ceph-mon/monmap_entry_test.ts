@@ -26,7 +26,9 @@ Deno.test("a monitor is disallowed if another one in the same quorum may lead", 
 });
 
 Deno.test("the only healthy monitor that may lead is not disallowed, and a warning says so", async () => {
-  assert.deepEqual(await disallow("n2", "n3", 8), { code: 0, warns: true, asked: "" });
+  for (const leaders of ["n3", "''"]) {
+    assert.deepEqual(await disallow("n2", leaders, 8), { code: 0, warns: true, asked: "" });
+  }
 });
 
 Deno.test("no monitor is disallowed after an election that the manager has not seen, or twice", async () => {

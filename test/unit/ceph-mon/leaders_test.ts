@@ -134,6 +134,32 @@ Deno.test("the tiebreaker_mon is neither removed nor replaced", () => {
   assert.equal(service.forbids({ case: "remove", ...on(seen, "n2") }, seen), undefined);
 });
 
+Deno.test("in stretch mode, a removal leaves its site a healthy monitor that may lead", () => {
+  const five = `${THREE} n4 n5`;
+  const idOf = (node: string): string => member(cluster(desired, five), node).id;
+  const entries = Object.fromEntries(
+    Object.entries({ n1: "a", n2: "a", n3: "c", n4: "b", n5: "b" })
+      .map(([node, site]) => [idOf(node), { location: `datacenter=${site} root=default` }]),
+  );
+  const refusalOf = (
+    node: string,
+    members: NonNullable<Over["members"]>,
+    mode: object = { tiebreaker: THIRD },
+  ) => {
+    const seen = cluster(desired, five, { members, nodes: { n4: { details: { entries, ...mode } } } });
+    return service.forbids({ case: "remove", ...on(seen, node) }, seen)?.evidence;
+  };
+  assert.equal(refusalOf("n1", {}), undefined);
+  for (const n2 of [sick, barred]) {
+    assert.match(
+      refusalOf("n1", { n2 }) ?? "",
+      /n1.* is the last healthy monitor at datacenter=a that may lead/,
+    );
+    assert.equal(refusalOf("n2", { n2 }), undefined);
+    assert.equal(refusalOf("n1", { n2 }, {}), undefined);
+  }
+});
+
 const commandsOf = (change: Change, seen: Observation): readonly string[] =>
   service.steps(change, { seen, desired: desired.desired, backup: false, joinTimeoutMs: 1 })
     .flatMap(({ action }) => action.do === "run" ? [renderCommand(action.command, () => "LATE")] : []);
@@ -155,6 +181,15 @@ Deno.test("a monitor's entry is recorded on its node before the removal, and res
     verbsOf(commandsOf({ case: "add", node: host("n3") }, without)),
     ["quorate_start", "ceph_disallow", "set-weight", "ceph_joined"],
   );
+});
+
+Deno.test("a removal deletes an outdated record of the entry, but not that of an unfinished join", () => {
+  const firstCommand = (join: Partial<NodeFacts>) => {
+    const seen = cluster(desired, THREE, { nodes: { n3: { ...join, details: { keptEntry: entry } } } });
+    return commandsOf({ case: "remove", ...on(seen, "n3"), why: "reinstalled" }, seen)[0] ?? "";
+  };
+  assert.equal(firstCommand({}), "quorate_unmark storage entry");
+  assert.match(firstCommand({ joining: true }), /mon remove/);
 });
 
 Deno.test("a run that finishes an interrupted join restores only what is still missing", () => {

@@ -11,6 +11,7 @@ import {
   type HostNode,
   type Member,
   node,
+  nothing,
   type Observation,
   outputOf,
   run,
@@ -63,37 +64,37 @@ export function predecessorOf(host: HostNode, { seen, options }: Context): Membe
 export function keepEntry(
   host: HostNode,
   member: Member | undefined,
-  context: Context,
+  { seen, service }: Context,
   optional = false,
 ): readonly Step[] {
   if (member === undefined) return [];
-  const entry = entryOf(member.id, context.seen);
-  if (entry === undefined) return dropOutdatedEntry(host, context, optional);
-  return [step(`keep-entry:${host.name}`, run(sh`quorate_mark ${context.service} entry ${linesOf(entry)}`), {
-    title: `record what the monmap says of ${member.id} (${
-      entryText(entry)
-    }), for the next monitor on ${host.name}`,
-    on: node(host),
-    effect: configures(host, "unchanged"),
-    idempotent: true,
-    optional,
-  })];
-}
-
-/**
- * Deletes the mark of a removal that never happened, after an operator has reset the entry. The mark of an unfinished join
- * stays, because that monitor does not have its entry yet.
- */
-function dropOutdatedEntry(host: HostNode, { seen, service }: Context, optional: boolean): readonly Step[] {
+  // Only a step without an effect on the service can be optional.
+  const effect = optional ? nothing : configures(host, "unchanged");
+  const mark = (command: Command, title: string): readonly Step[] => [
+    step(`keep-entry:${host.name}`, run(command), {
+      title,
+      on: node(host),
+      effect,
+      idempotent: true,
+      optional,
+    }),
+  ];
+  const entry = entryOf(member.id, seen);
+  if (entry !== undefined) {
+    return mark(
+      sh`quorate_mark ${service} entry ${linesOf(entry)}`,
+      `record what the monmap says of ${member.id} (${
+        entryText(entry)
+      }), for the next monitor on ${host.name}`,
+    );
+  }
+  // An earlier removal may have stopped after this step. In an unfinished join, the monitor still waits for the recorded entry.
   const facts = seen.nodes[host.name];
   if (detailsOf(facts).keptEntry === undefined || facts?.joining) return [];
-  return [step(`keep-entry:${host.name}`, run(sh`quorate_unmark ${service} entry`), {
-    title: `delete the outdated record of a monmap entry on ${host.name}`,
-    on: node(host),
-    effect: configures(host, "unchanged"),
-    idempotent: true,
-    optional,
-  })];
+  return mark(
+    sh`quorate_unmark ${service} entry`,
+    `delete the outdated record of a monmap entry on ${host.name}`,
+  );
 }
 
 /** Gives a monitor that has just joined the entry of its predecessor. It omits what an interrupted run has already set. */

@@ -11,6 +11,7 @@ import { withoutMargin } from "../../../src/features/audit/member_failures.ts";
 import { afterFailure, lostHost } from "../../../src/features/readiness/failures.ts";
 import { memberOn } from "../../../src/model/observation.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
+import { flawOf } from "../../../src/playbook/dsl/validate_step.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { cluster, empty, host, input, type Over, sick, target, unreachable, view } from "../core_samples.ts";
@@ -181,6 +182,17 @@ Deno.test("a monitor's entry is recorded on its node before the removal, and res
     verbsOf(commandsOf({ case: "add", node: host("n3") }, without)),
     ["quorate_start", "ceph_disallow", "set-weight", "ceph_joined"],
   );
+});
+
+Deno.test("the record of an entry is a valid step, and optional only if the node leaves for good", () => {
+  const seen = cluster(desired, THREE, { nodes: { n1: { details: { entries: { [THIRD]: entry } } } } });
+  const outcomes = [{}, { why: "reinstalled" }].map((reason) => {
+    const change = { case: "remove", ...on(seen, "n3"), ...reason } as const;
+    const steps = service.steps(change, { seen, desired: desired.desired, backup: false, joinTimeoutMs: 1 });
+    const step = steps.find(({ id }) => id === "keep-entry:n3");
+    return [flawOf(step), step?.optional === true];
+  });
+  assert.deepEqual(outcomes, [[undefined, true], [undefined, false]]);
 });
 
 Deno.test("a removal deletes an outdated record of the entry, but not that of an unfinished join", () => {

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { SMALL_JVM, until, zkMode, zkShellWith } from "../hosts/mod.ts";
 import { THREE } from "./adopt_kit.ts";
 import { TheirZooKeeper } from "./adopt_zookeeper.ts";
-import { editConfig } from "./managed.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 
 const FOLDER = "/etc/zookeeper/own";
@@ -13,7 +12,7 @@ const TTL = "-Dzookeeper.extendedTypesEnabled=true";
 const LARGE_ZNODES = "-Djute.maxbuffer=4194304";
 const DYNAMIC = ["reconfigEnabled=true", "standaloneEnabled=false", "skipACL=yes", "syncEnabled=false"];
 
-/** A unit that takes further flags from an argument file. */
+/** A unit that takes further flags from an argument file. It lacks forceSnapshotSync, which would hide a gap in a log. */
 const writeUnit = (site: TheirZooKeeper, host: string, flags = ""): Promise<string> =>
   site.lab.must(
     host,
@@ -21,7 +20,7 @@ const writeUnit = (site: TheirZooKeeper, host: string, flags = ""): Promise<stri
 cat >/etc/systemd/system/zookeeper.service <<'END'
 [Service]
 User=zookeeper
-ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.forceSnapshotSync=true @/etc/zookeeper/flags \\
+ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} @/etc/zookeeper/flags \\
   -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar \\
   org.apache.zookeeper.server.quorum.QuorumPeerMain ${FOLDER}/zoo.cfg
 [Install]
@@ -160,20 +159,16 @@ furtherTest(
       [...DYNAMIC, "observerMasterPort=2191"],
       "-Dzookeeper.observer.election.DelayMs=600000",
     );
-    await site.becomes("n1", "n2");
+    await site.edit("n1", "n2");
+    // The port returns with a restart, which two voters cannot afford.
+    assert.match((await site.exits(5, "apply")).err, /n2 needs a restart to apply observerMasterPort/);
+    await site.mustBe("n1", "n2");
 
     const observer = serverLine(site, "n3", "observer");
     await site.shell("n1", `reconfig -add ${observer}`);
     await build(site, "n3", [...DYNAMIC, serverLine(site, "n1"), serverLine(site, "n2"), observer]);
     await serve(site, ["n3"]);
-    editConfig(site.config, (service) => service.options.configureMembers = false);
-    await keepsAllWrites(site, THREE, async () => {
-      editConfig(site.config, (service, all) => {
-        all.nodes.n3 = { host: site.address("n3") };
-        service.members = THREE;
-      });
-      await site.apply();
-      await site.mustBe(...THREE);
-    });
+    await keepsAllWrites(site, THREE, () => site.becomes(...THREE));
+    await site.lab.each(THREE, `grep -x observerMasterPort=2191 ${FOLDER}/zoo.cfg`);
   },
 );

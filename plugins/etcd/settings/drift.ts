@@ -35,12 +35,16 @@ import {
  * The settings to write on a member. Its name and `ETCD_INITIAL_*` matter only before its first start, so
  * they are not compared, unless the start guard has no effect. The data directory is not compared either,
  * because a member that restarts on another directory has lost its data (S3).
+ *
+ * A switch that the file lacks counts as off, although it may be on by default or through the unit. `isDue` says that the process
+ * differs from a value that the config orders. Without that order, an upgrade of Quorate alone would restart members.
  */
 export function etcdDrift(
   options: EtcdOptions,
   facts: Pick<NodeFacts, "settings"> & Partial<Pick<NodeFacts, "installed" | "view">>,
   node: HostNode,
   member: Pick<Member, "peerUrls">,
+  isDue: (key: string, wanted: string) => boolean = () => false,
 ): Drift {
   const present = facts.settings;
   if (present === undefined || !options.configureMembers || configFileOf(present) !== undefined) {
@@ -61,8 +65,11 @@ export function etcdDrift(
   // If the file has no listening address, flags configure the member, unless the host has lost its settings.
   const isManagedFile = inFile(present) || lost;
   const env = namedForVersion(options.env, parseVersion(facts.view?.version ?? facts.installed), present);
+  const mustTurnOff = (key: string, wanted: string): boolean =>
+    isManagedFile && wanted === "false" && overriding(present, key) === undefined &&
+    !valueInFile(present, key) && isDue(key, wanted);
   const differing = Object.entries(ownSettings({ ...options, env }, node))
-    .filter(([key, wanted]) => differs(present, key, wanted, isManagedFile))
+    .filter(([key, wanted]) => differs(present, key, wanted, isManagedFile) || mustTurnOff(key, wanted))
     .map(([key, wanted]) => [key, keepingAddresses(key, present[key], wanted)]);
   const fixedListener = overriding(present, LISTEN_PEER);
   const willListen = fixedListener === undefined || sameSetting(LISTEN_PEER, fixedListener, wantedPeer);
@@ -74,11 +81,14 @@ export function etcdDrift(
   };
 }
 
+/** A renamed variable counts under its old name. Otherwise every member would restart after a manual upgrade. */
+const valueInFile = (present: EtcdSettings, key: string): string | undefined =>
+  present[key] ?? present[otherName(key) ?? ""];
+
 function differs(present: EtcdSettings, key: string, wanted: string, isManagedFile: boolean): boolean {
   // A flag, or a file that the unit reads later, is left as it is (sources.ts).
   if (overriding(present, key) !== undefined) return false;
-  // A renamed variable counts under its old name. Otherwise every member would restart after a manual upgrade.
-  const value = present[key] ?? present[otherName(key) ?? ""];
+  const value = valueInFile(present, key);
   return value === undefined ? isManagedFile && !isDefault(wanted) : !sameSetting(key, value, wanted);
 }
 

@@ -3,11 +3,13 @@
  *
  * @module
  */
-import type { Drift, HostNode, Member, NodeFacts } from "quorate";
+import { type Drift, type HostNode, isOrdered, type Member, type NodeFacts } from "quorate";
 import { configFileDrift } from "./config_file/drift.ts";
 import { etcdDrift } from "./drift.ts";
 import { lostSettings, type SettingsContext } from "./member_settings.ts";
 import { configFileOf } from "./sources.ts";
+import { etcdSettings } from "./table.ts";
+import { tableNameOf } from "./table_names.ts";
 
 export function memberDrift(
   facts: NodeFacts,
@@ -19,5 +21,10 @@ export function memberDrift(
   // A member whose config file was deleted keeps running. It gets the file back when it has stopped.
   if (configFileOf(facts.settings ?? {}) !== undefined) return configFileDrift(options, facts, node, seen);
   const lost = lostSettings(node, cluster);
-  return Object.keys(lost).length > 0 ? { settings: lost } : etcdDrift(options, facts, node, member);
+  if (Object.keys(lost).length > 0) return { settings: lost };
+  return etcdDrift(options, facts, node, member, (key, wanted) => {
+    const name = tableNameOf(key);
+    return facts.running !== undefined && isOrdered(seen, node.name, name) &&
+      !etcdSettings.isSame(name, wanted, facts.running[name]?.value);
+  });
 }

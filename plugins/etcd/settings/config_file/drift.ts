@@ -19,13 +19,13 @@ import type { EtcdOptions } from "../../options.ts";
 import { ownSettings } from "../desired_settings.ts";
 import { CONFIG_READ } from "../sources.ts";
 import { etcdSettings } from "../table.ts";
-import { asVariables, byTableName } from "../table_names.ts";
+import { asVariables, byTableName, orderedBy } from "../table_names.ts";
 import { editableConfigFile, missingInFile } from "./edit.ts";
 import { configValues } from "./read.ts";
 
 /**
- * The variables that the config orders on this node, and that its file lacks. Each feature gate counts separately, and the other
- * gates of the file stay. `program` is the version that reads the file.
+ * The variables that the config orders on this node, and that its file lacks. Each feature gate counts separately, so one that
+ * an operator has added to the file earlier stays. `program` is the version that reads the file.
  */
 export function orderedChanges(
   options: EtcdOptions,
@@ -40,7 +40,7 @@ export function orderedChanges(
   // The check hides the secrets of the process, but keeps those of the file that the config has too.
   const valueOf = (name: string): string | undefined => present[name] ?? facts?.running?.[name]?.value;
   const configured = Object.entries(ownSettings(options, node)).filter(([key]) => key in options.env);
-  const changes = Object.entries(byTableName(Object.fromEntries(configured))).filter(([name, value]) =>
+  const changes = Object.entries(orderedBy(Object.fromEntries(configured))).filter(([name, value]) =>
     isOrdered(seen, node.name, name) &&
     !etcdSettings.isSame(name, value, valueOf(name))
   );

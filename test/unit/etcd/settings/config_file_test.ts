@@ -10,7 +10,7 @@ import {
 } from "../../../../plugins/etcd/settings/config_file/keys.ts";
 import { memberDrift } from "../../../../plugins/etcd/settings/member_drift.ts";
 import { lostSettings, unwritableConfigFile } from "../../../../plugins/etcd/settings/member_settings.ts";
-import { byTableName } from "../../../../plugins/etcd/settings/table_names.ts";
+import { orderedBy } from "../../../../plugins/etcd/settings/table_names.ts";
 import type { HostNode, NodeFacts } from "../../../../src/model/node.ts";
 import type { Member, Observation } from "../../../../src/model/observation.ts";
 import type { ConfiguredSetting, Settings } from "../../../../src/model/settings.ts";
@@ -104,7 +104,7 @@ function cluster({ facts, options: more, state = "found", ofPeer, isNew }: Situa
     installed: "3.6.17",
     ...index === 3 ? facts : { settings: withFile({ ...own(index), ...ofPeer?.(index) }) },
   });
-  const record = Object.entries(byTableName(more?.env ?? {})).map(([key, value]) => [key, { value, state }]);
+  const record = Object.entries(orderedBy(more?.env ?? {})).map(([key, value]) => [key, { value, state }]);
   const seen: Observation = {
     ...seeing({}),
     members: (isNew ? [1, 2] : [1, 2, 3]).map(entry),
@@ -166,6 +166,28 @@ Deno.test("an ordered feature gate leaves the other gates of the file unchanged"
       ETCD_FEATURE_GATES: "B=true,A=false",
     },
   );
+});
+
+Deno.test("a feature gate that is removed from the config is removed from the file", () => {
+  const env = { ETCD_FEATURE_GATES: "InitialCorruptCheck=true" };
+  const withGates = (more: Settings) => ({ settings: withFile({ ...own(3), ...env, ...more }) });
+  const facts = withGates({ ETCD_FEATURE_GATES: "LeaseCheckpoint=true,InitialCorruptCheck=true" });
+  assert.deepEqual(driftIn({ facts, options: { env }, state: "ordered" }), env);
+  assert.deepEqual(driftIn({ facts, options: { env } }), {});
+  const ownKey = withGates({ ETCD_EXPERIMENTAL_ENABLE_LEASE_CHECKPOINT: "true" });
+  assert.deepEqual(driftIn({ facts: ownKey, options: { env }, state: "ordered" }), {});
+});
+
+Deno.test("a switch that is on by default is turned off in an environment file, once the config orders it", () => {
+  const env = { ETCD_PRE_VOTE: "false" };
+  const drift = (facts: Partial<NodeFacts>, state: ConfiguredSetting["state"] = "ordered") =>
+    driftIn({ facts: { settings: own(3), running: {}, ...facts }, options: { env }, state });
+  assert.deepEqual(drift({}), env);
+  assert.deepEqual(drift({ settings: { ...own(3), ETCD_PRE_VOTE: "" } }), env);
+  assert.deepEqual(drift({}, "found"), {});
+  assert.deepEqual(drift({ settings: { ...own(3), "--pre-vote": "true" } }), {});
+  const of34 = { ETCD_PRE_VOTE: { value: "false", source: "etcd's default" } };
+  assert.deepEqual(drift({ running: of34 }, "inEffect"), {});
 });
 
 Deno.test("the check reports a TLS option of the config that a member's config file lacks", () => {

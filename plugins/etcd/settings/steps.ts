@@ -127,8 +127,11 @@ function writeCommand(host: HostNode, { options, seen }: Context, settings: Sett
 }
 
 function writeSettings(host: HostNode, context: Context, settings: Settings, when = "") {
+  // The config names only the environment file, so an operator would look for the change there.
+  const file = editableConfigFile(context.seen.nodes[host.name]?.settings, context.options);
+  const place = file === undefined ? `on ${host.name}` : `in ${file} on ${host.name}`;
   return step(`configure:${host.name}`, run(writeCommand(host, context, settings)), {
-    title: `set ${Object.keys(settings).join(", ") || "nothing"} on ${host.name}${when}`,
+    title: `set ${Object.keys(settings).join(", ") || "nothing"} ${place}${when}`,
     on: node(host),
     effect: configures(host, "unchanged"),
     idempotent: true,

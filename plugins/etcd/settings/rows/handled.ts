@@ -28,7 +28,7 @@ export const FORBIDS: readonly EtcdRow[] = [
     kind: "forbids",
     changes: "a join or repair of that node",
     why: "on an empty disk, etcd starts as a proxy",
-    traits: ["notAdopted"],
+    traits: ["notAdopted", "notCopied"],
     removedIn: "3.6.0",
     test: "test/unit/etcd/settings/unwritable_settings_test.ts",
   },

@@ -223,6 +223,7 @@ Deno.test("a node without its config file gets what its peers share, and none of
     ETCD_INITIAL_CLUSTER_TOKEN: "first",
     ETCD_FORCE_NEW_CLUSTER: "true",
     ETCD_DISCOVERY_SRV: "example.org",
+    ETCD_PROXY: "on",
     ETCD_VAULT_SECRET: "(secret)",
     ETCD_LOG_OUTPUTS: "stderr,/var/log/etcd.log",
     ETCD_DISTRIBUTED_TRACING_INSTANCE_ID: `tracer${index}`,

@@ -16,13 +16,13 @@ import type { ZooKeeperOptions } from "../options.ts";
 import { runningSettings } from "../settings/given.ts";
 import { isTrue, readProperties } from "./member_list.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
+import { isNotServing } from "./srvr.ts";
 
 /** Exit codes of the shell. */
 const NOT_EXECUTABLE = 126;
 const COMMAND_NOT_FOUND = 127;
 
-/** Lines in the answer to `srvr`, ZooKeeper's status command. */
-const WITHOUT_LEADER = /is not currently serving requests|^Mode: read-only$/m;
+/** A line in the answer to `srvr`, ZooKeeper's status command. */
 const ACCEPTS_WRITES = /^Mode: (leader|follower|observer|standalone)$/m;
 
 export function accessOf(asks: Asks, options: ZooKeeperOptions): Pick<ServiceView, "leaderless" | "toQuery"> {
@@ -32,9 +32,9 @@ export function accessOf(asks: Asks, options: ZooKeeperOptions): Pick<ServiceVie
 
 /** Whether the server has no leader. A read-only server has none, but a standalone server accepts writes. */
 function leaderlessOf(asks: Asks): Tri {
-  const answer = outputOf(asks["other-srvr"] ?? asks.srvr) ?? "";
-  if (WITHOUT_LEADER.test(answer)) return "yes";
-  return ACCEPTS_WRITES.test(answer) ? "no" : "unknown";
+  const answer = asks["other-srvr"] ?? asks.srvr;
+  if (isNotServing(answer)) return "yes";
+  return ACCEPTS_WRITES.test(outputOf(answer) ?? "") ? "no" : "unknown";
 }
 
 /** The server's client port, if it differs from the port in the config. */

@@ -201,7 +201,7 @@ zk_read() {
 	zk_code=$?
 	if [ ! -s "$asking.bytes" ] && { [ "$zk_code" = 0 ] || grep -q 'reset by peer' -- "$asking.why"; }; then
 		case $(zk_word "$1" "$2" srvr 2>/dev/null) in
-		*'not currently serving'*) zk_code=0 ;;
+		*'not currently serving'* | *'Mode: read-only'*) zk_code=0 ;;
 		*) zk_code=1 && echo "the server hung up without an answer: it may have reached maxClientCnxns or connection_throttle_tokens, or rejected the certificate" >"$asking.why" ;;
 		esac
 	fi
@@ -523,6 +523,7 @@ zk_check_server() {
 	case $zk_mode in
 	# See zk_read_member.
 	'Mode: standalone') return 1 ;;
+	'Mode: read-only') return 1 ;;
 	# Only a leader listens on the quorum port.
 	'') grep -q 'not currently serving' srvr.out && quorate_listening "$3" && zk_check_dedicated_leader "$2" "$3"; return ;;
 	esac

@@ -11,21 +11,20 @@ zk_learners() (
 		while read -r hex; do quorate_kernel_address "$hex" localhost; done
 )
 
-# PORT QUORUMPORT: prints the address of a serving follower of this node's server. 1: it has none. 2: servers are connected to it,
-# but none of them answers on the client port.
+# PORT QUORUMPORT: prints the address of a serving follower of this node's server. 1: it has none. 2: a server that is connected to it
+# does not answer on the client port, and may be a follower.
 zk_find_follower() (
-	status=1 silent=0
+	silent=0
 	for address in $(zk_learners "$2"); do
 		case $(zk_word "$address" "$1" srvr 2>/dev/null) in
 		*'Mode: follower'*) printf '%s\n' "$address" && exit ;;
 		'') silent=$((silent + 1)) ;;
-		*) answered=yes ;;
 		esac
 		# Each silent server may cost seconds.
 		[ "$silent" -lt 2 ] || break
 	done
-	[ "$silent" = 0 ] || [ -n "${answered-}" ] || status=2
-	exit "$status"
+	[ "$silent" = 0 ] || exit 2
+	exit 1
 )
 
 # PORT QUORUMPORT: opens the session of the check at a follower. 1: this node's server is not shown to lead.

@@ -12,13 +12,14 @@ import { advise, type Asks, type HostNode, outputOf, type ServiceView } from "qu
 import type { ZooKeeperOptions } from "../options.ts";
 import { ownId } from "../settings/wildcard_address.ts";
 import { listedId } from "./myid.ts";
+import { lastLine } from "./query_errors.ts";
 import { type ClientSession, readSession } from "./session.ts";
 
 export const LEADER_SERVES = "leaderServes";
 /** ZooKeeper compares the text exactly, so `No` and `false` leave the leader serving. */
 export const turnsClientsAway = (value: string | undefined): boolean => value === "no";
 
-/** The exit code of `zk_find_follower` if no connected server answers. */
+/** The exit code of `zk_find_follower` if a connected server is silent. */
 const FOLLOWERS_SILENT = 2;
 /** Captures the current epoch in the answer of `zk_epochs`. */
 const CURRENT_EPOCH = / (\d+)\n$/;
@@ -51,17 +52,34 @@ export function dedicatedLeaderIn(
 /** Corrects the view of a server that has followers which its node cannot query: it may lead, although it says that it does not serve. */
 export function unlessFollowersAreSilent(
   view: ServiceView | undefined,
-  { follower }: Asks,
-  { clientPort }: ZooKeeperOptions,
+  asks: Asks,
+  options: ZooKeeperOptions,
 ): ServiceView | undefined {
-  if (view === undefined || follower?.code !== FOLLOWERS_SILENT) return view;
+  const obstacle = view?.linearizable === "no" ? obstacleOf(asks, options) : undefined;
+  if (view === undefined || obstacle === undefined) return view;
   return {
     ...view,
     linearizable: "unknown",
     local: "unknown",
     leaderless: "unknown",
-    trouble:
-      `ZooKeeper takes no clients, as a leader with ${LEADER_SERVES}=no does, and its followers do not answer this host`,
-    toQuery: advise({ open: `port ${clientPort} between the servers` }),
+    ...obstacle,
+    trouble: `ZooKeeper takes no clients, as a leader with ${LEADER_SERVES}=no does, and ${obstacle.trouble}`,
+  };
+}
+
+/** Why no follower was heard. An empty session without an error is an answer: that follower has lost its majority. */
+function obstacleOf(
+  { follower, "follower-read": read }: Asks,
+  { clientPort }: ZooKeeperOptions,
+): Pick<ServiceView, "trouble" | "toQuery"> | undefined {
+  if (follower?.code === FOLLOWERS_SILENT) {
+    return {
+      trouble: "its followers do not answer this host",
+      toQuery: advise({ open: `port ${clientPort} between the servers` }),
+    };
+  }
+  if (read === undefined || read.code === 0) return undefined;
+  return {
+    trouble: `its follower opened no session for this host: ${lastLine(read.err) || "no answer in time"}`,
   };
 }

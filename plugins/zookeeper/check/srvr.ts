@@ -13,9 +13,9 @@ export const zxidOf = (asked: Asked | undefined): bigint | undefined => {
   const hex = /^Zxid: (0x[0-9a-f]{1,16})$/m.exec(outputOf(asked) ?? "")?.[1];
   return hex === undefined ? undefined : BigInt(hex);
 };
-/** The server answers that it does not serve, because it finds no majority. */
+/** The server answers that it finds no majority. With `readonlymode.enabled`, it then still serves read-only clients. */
 export const isNotServing = (asked: Asked | undefined): boolean =>
-  outputOf(asked)?.includes("is not currently serving requests") === true;
+  /is not currently serving requests|^Mode: read-only$/m.test(outputOf(asked) ?? "");
 
 /** Whether the server stopped serving between the session and the `conf` query. */
 export const hasStoppedServing = ({ conf }: Asks): boolean =>

@@ -364,6 +364,7 @@ zk_majority() (
 zk_may_stop() {
 	zk_keeps_log || return
 	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in
+	*'Mode: read-only'*) ;;
 	*'Mode: '*) zk_spared "$1" $2 ;;
 	*'not currently serving'*) zk_spared_if_followed "$1" $2 ;;
 	esac
@@ -398,6 +399,7 @@ zk_reload() {
 	zk_not_stopped "$reload_unit" || return
 	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in
 	*'not currently serving'*) zk_spared_if_followed "$reload_id" $reload_servers || return ;;
+	*'Mode: read-only'*) ;;
 	*'Connection refused'*)
 		# The server may listen on another address than localhost.
 		if quorate_listening "$zk_port"; then
@@ -437,7 +439,7 @@ zk_anew() {
 	anew_service=$1 anew_unit=$2 anew_seconds=${3:-0}
 	if quorate_is_first_call; then
 		sleep "$anew_seconds"
-		case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>/dev/null) in *'Mode: '*) return ;; esac
+		case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>/dev/null) in *'Mode: read-only'*) ;; *'Mode: '*) return ;; esac
 	fi
 	zk_restart "$anew_service" "$anew_unit"
 }

@@ -1,4 +1,4 @@
-/** Servers that work, although they open no session for the check: a leader without clients, and a full server. */
+/** Servers that work, although they open no session for the check: a leader without clients, a read-only server, and a full one. */
 import assert from "node:assert/strict";
 import { quorumPortShell, zookeeperAskPeers } from "../../../plugins/zookeeper/check/check.ts";
 import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
@@ -47,6 +47,34 @@ Deno.test("a server whose followers cannot be queried does not count as leaderle
   const { view } = read({ ...notServing, follower: answered("", 2) });
   assert.deepEqual([view?.linearizable, view?.local, view?.leaderless], ["unknown", "unknown", "unknown"]);
   assert.match(`${view?.trouble} ${view?.toQuery}`, /leaderServes=no.*open port 2181/);
+});
+
+Deno.test("such a leader is not unhealthy because its follower is full or slow, or rejects the login", () => {
+  const failures = [answered("", 1, "the server hung up"), { ...answered(""), code: "timedOut" as const }];
+  for (const failure of failures) {
+    const { view } = read({ ...notServing, follower: answered("10.90.132.11\n"), "follower-read": failure });
+    assert.deepEqual([view?.linearizable, view?.local, view?.leaderless], ["unknown", "unknown", "unknown"]);
+    assert.match(view?.trouble ?? "", /leaderServes=no.*its follower opened no session/);
+  }
+});
+
+Deno.test("a silent server may be a follower, although an observer answers", async () => {
+  await using host = new Host();
+  const servers =
+    'zk_learners() { echo observer silent; }; zk_word() { [ "$1" = silent ] || echo Mode: observer; }';
+  assert.equal((await run(host, `${servers}; zk_find_follower 1 2`)).code, 2);
+});
+
+Deno.test("a server that readonlymode.enabled has made read-only finds no majority", async () => {
+  const { view } = read({ ...notServing, srvr: answered("Zxid: 0x100000002\nMode: read-only\n") });
+  assert.deepEqual([view?.linearizable, view?.local, view?.leaderless], ["no", "no", "yes"]);
+  assert.match(view?.trouble ?? "", /finds no majority/);
+
+  await using host = new Host();
+  const readOnly = "zk_session() { :; }; zk_word() { echo Mode: read-only; }";
+  assert.equal((await run(host, `${readOnly}; asking=${host.path("ask")}; zk_read host 1`)).code, 0);
+  const restart = `${readOnly}; zk_restart() { echo restarted; }; zk_port=1; zk_anew kv unit`;
+  assert.equal((await run(host, restart)).out, "restarted\n");
 });
 
 Deno.test("the version of such a leader is that of its open jar, or of the mark of an upgrade", async () => {

@@ -20,7 +20,7 @@ import { LEADER_SERVES, turnsClientsAway } from "./check/dedicated_leader.ts";
 import { isTrue } from "./check/member_list.ts";
 import { detailsOf } from "./details.ts";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
-import { restartsByHand } from "./restart_advice.ts";
+import { ALLOW_PAUSE, hasNoneToSpare, restartsByHand } from "./restart_advice.ts";
 import { valueOn } from "./settings/given.ts";
 import { flagValue } from "./settings/java_flags.ts";
 
@@ -98,7 +98,7 @@ const joins = (change: Change): change is Extract<Change, { readonly case: "add"
 export const shrinksToOne = (change: Change, seen: Observation): boolean =>
   removesVoter(change) && (change.towardsOne === true || voters(seen).length === 2);
 
-const runsDedicated = (facts: NodeFacts): boolean =>
+export const runsDedicated = (facts: NodeFacts): boolean =>
   detailsOf(facts).takesNoClients === true || turnsClientsAway(currentValue(facts, LEADER_SERVES));
 
 const wouldRunDedicated = (options: ZooKeeperOptions, facts: NodeFacts | undefined): boolean =>
@@ -148,14 +148,17 @@ function unknownLeadersListForbids(
   const isJoinerDedicated = joins(change) && wouldRunDedicated(options, seen.nodes[change.node.name]);
   const node = member ?? (isJoinerDedicated ? change.node.name : undefined);
   if (node === undefined) return undefined;
+  const inConfig = setInConfig(LEADER_SERVES, "yes");
+  const needsPause = options.configureMembers && !options.allowPause && hasNoneToSpare(seen);
+  const onMembers = needsPause
+    ? { unblock: advise(inConfig, "and", ALLOW_PAUSE) }
+    : setOnMembers(options, LEADER_SERVES, "yes");
   return settingRefusal(
     node,
     LEADER_SERVES,
     `with ${LEADER_SERVES}=no, as on ${node}, the leader does not report its list of servers, ` +
       "so the members of a static ensemble cannot change safely",
-    member === undefined
-      ? { unblock: setInConfig(LEADER_SERVES, "yes") }
-      : setOnMembers(options, LEADER_SERVES, "yes"),
+    member === undefined ? { unblock: inConfig } : onMembers,
   );
 }
 

@@ -19,7 +19,7 @@ import {
 import { inShell, withConf, WORDS } from "../manual_advice.ts";
 import { detailsOf } from "../details.ts";
 import { serverLine, type ZooKeeperOptions } from "../options.ts";
-import { isLost, restartsByHand } from "../restart_advice.ts";
+import { ALLOW_PAUSE, isLost, restartsByHand } from "../restart_advice.ts";
 import { wordsByFlag } from "../settings/drift.ts";
 import { ignoresItsWords } from "./conf_word.ts";
 import { hasTheList, idsIn, knownLists, runningLists, shareQuorum, withholdsList } from "./server_list.ts";
@@ -35,12 +35,6 @@ const CONF_WHILE_DIVERGED = advise({
 });
 
 export const nameOf = (member: Member): string => member.node ?? `the host of server ${member.id}`;
-
-const ALLOW_PAUSE = advise(
-  { set: "options.allowPause: true" },
-  ".",
-  { note: "Quorate then restarts the servers anyway, and clients wait a few seconds during each restart" },
-);
 
 /** Extends a refusal with the hint that `options.allowPause` would lift it. */
 export const orPause = (refusal: Refusal): Refusal => ({

@@ -21,9 +21,9 @@ import {
 import { detailsOf } from "../details.ts";
 import { allowsConf, withConf, WORDS } from "../manual_advice.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
+import { hasNoneToSpare } from "../restart_advice.ts";
 import { firstSettings, wordsByFlag } from "../settings/drift.ts";
 import { valueOn } from "../settings/given.ts";
-import { hasNoneToSpare } from "./pause.ts";
 import { growsAgain, listText } from "./server_list.ts";
 
 const changesList = (change: Change): boolean =>

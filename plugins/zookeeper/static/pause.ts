@@ -19,10 +19,21 @@
  *
  * @module
  */
-import { type Drift, type HostNode, type Member, type Observation, quorumOf, voters } from "quorate";
+import {
+  type Drift,
+  type HostNode,
+  type Member,
+  type Observation,
+  quorumOf,
+  type Settings,
+  voters,
+} from "quorate";
+import { LEADER_SERVES, turnsClientsAway } from "../check/dedicated_leader.ts";
 import { detailsOf } from "../details.ts";
+import { runsDedicated } from "../limiting_settings.ts";
 import { WORDS } from "../manual_advice.ts";
 import type { ZooKeeperOptions } from "../options.ts";
+import { hasNoneToSpare } from "../restart_advice.ts";
 import { growsAgain, idsIn, runningLists, serving, vacated } from "./server_list.ts";
 
 interface Situation {
@@ -55,27 +66,31 @@ export const pauses = (situation: Situation, leaving?: Member): boolean =>
 export const pausesToGrow = (situation: Situation): boolean =>
   growsAgain(situation.seen) || (voters(situation.seen).length === 2 && pauses(situation));
 
-/** Whether no server can be restarted without a pause, and no server is expected back from maintenance. */
-export const hasNoneToSpare = (seen: Observation): boolean =>
-  seen.quorum.healthy === seen.quorum.needed && voters(seen).length > 1 &&
-  voters(seen).every((m) => m.health !== "unknown" && !m.maintenance);
-
 /**
- * Marks the drift of a member that may be corrected with a pause: a new list, or the word `conf`, without which no list can be
+ * Marks the drift of a member that may be corrected with a pause: a new list, or a setting without which no list can be
  * changed. Other settings wait, because a server that did not start with them would take the quorum with it. Without a
- * pause, the same two settings do not wait for a stable service (S30) if they finish or permit a repair.
+ * pause, the same settings do not wait for a stable service (S30) if they finish or permit a repair.
  */
 export function withPause(drift: Drift, member: Member, situation: Situation): Drift {
   const { seen, options } = situation;
-  const words = drift.settings[WORDS];
-  const lacksConf = options.membership === "static" && member.health === "healthy" &&
-    detailsOf(seen.nodes[member.node ?? ""]).running === undefined;
+  const settings = toReportList(drift, member, situation);
+  const isNeeded = Object.keys(settings).length > 0;
   const mayPause = growsAgain(seen) || (options.allowPause && hasNoneToSpare(seen));
-  if (words !== undefined && lacksConf && mayPause) {
-    return { settings: { [WORDS]: words }, mayStop: true };
-  }
+  if (isNeeded && mayPause) return { settings, mayStop: true };
   if (drift.shared) return pauses(situation) ? { ...drift, mayStop: true } : { ...drift, repairs: true };
   const hasFailedServer = voters(seen).some((m) => m.health === "unhealthy" && !m.maintenance);
-  const permitsRepair = words !== undefined && lacksConf && hasFailedServer;
-  return permitsRepair ? { settings: { [WORDS]: words }, repairs: true } : drift;
+  return isNeeded && hasFailedServer ? { settings, repairs: true } : drift;
+}
+
+/** The part of a drift that makes a server report its list: the word `conf`, and taking clients as the leader. */
+function toReportList({ settings }: Drift, member: Member, { seen, options }: Situation): Settings {
+  const facts = seen.nodes[member.node ?? ""];
+  if (options.membership !== "static" || member.health !== "healthy" || facts === undefined) return {};
+  return Object.fromEntries(
+    Object.entries(settings).filter(([key, value]) =>
+      key === WORDS
+        ? detailsOf(facts).running === undefined
+        : key === LEADER_SERVES && !turnsClientsAway(value) && runsDedicated(facts)
+    ),
+  );
 }

@@ -3,7 +3,10 @@ import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
+import { choose } from "../../../src/classify/choose.ts";
 import { classify } from "../../../src/classify/classify.ts";
+import { isChangeOf } from "../../../src/classify/input.ts";
+import { findLatchesAndSettings } from "../../../src/classify/settings_drift.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { eachOf } from "../../../src/model/refusal.ts";
@@ -114,6 +117,21 @@ Deno.test("leaderServes=no forbids a change of a static list, but no repair", ()
       [],
     );
   }
+});
+
+Deno.test("the advice against leaderServes=no works while one of three static servers is lost", () => {
+  const seen = withNode(lists.unwell(ensembleWith({ leaderServes: "no" }), "3"), "n3", { reached: false });
+  const [refusal] = eachOf(zookeeperForbids(lists.options, nodes, replace(seen, 3, "n4", true), seen));
+  assert.match(refusal?.unblock ?? "", /leaderServes: "yes".*allowPause: true/);
+
+  const options = { ...lists.options, allowPause: true, settings: { leaderServes: "yes", snapCount: "9" } };
+  const judge = zookeeper.bind({ name: "kv", options, nodes });
+  const desired = ["n1", "n2", "n4"].map((name) => node(name));
+  const corrections = findLatchesAndSettings(input({ ...lists.target, desired }, seen, { judge }))
+    .filter((finding) => isChangeOf(finding, "repairConfig") && !finding.change.latchOnly);
+  const verdict = choose(input({ ...lists.target, desired }, seen, { judge }), corrections);
+  assert.ok(verdict.kind === "change" && verdict.change.case === "repairConfig", Deno.inspect(verdict));
+  assert.deepEqual([verdict.change.settings, verdict.change.mayStop], [{ leaderServes: "yes" }, true]);
 });
 
 Deno.test("a server that is to leave also gets the setting that ends a refusal", () => {

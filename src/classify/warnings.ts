@@ -6,6 +6,7 @@
 import type { Warning } from "../model/assessment.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { duration } from "../model/duration.ts";
+import { isExitBySignal } from "../model/member_process.ts";
 import { effectOfPathAdvice, pathAdvice, pathText } from "../model/network.ts";
 import type { NodeFacts, Notice } from "../model/node.ts";
 import { memberOn, type Observation, type Policy } from "../model/observation.ts";
@@ -165,7 +166,9 @@ function generalWarnings(facts: NodeFacts): readonly Warning[] {
 function failures(facts: NodeFacts): readonly Warning[] {
   const crashLoop = facts.activity?.crashLoop;
   const found: Warning[] = [];
-  if (facts.lastError !== undefined) {
+  // Java exits with 143 when it is stopped, and systemd calls that a failure unless the unit says otherwise.
+  const isStoppedOnPurpose = facts.hold !== undefined && isExitBySignal(facts.lastError);
+  if (facts.lastError !== undefined && !isStoppedOnPurpose) {
     found.push(warn(facts, "unit", `the service has failed: ${facts.lastError}`));
   }
   if (crashLoop?.damaged) found.push(warn(facts, "unit", `the service keeps crashing: ${crashLoop.line}`));

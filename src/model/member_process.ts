@@ -49,6 +49,8 @@ export const isDown = (condition: Condition): boolean => condition === "failed" 
  */
 const BY_SIGNAL = /(killed with SIG(HUP|INT|KILL|TERM)[^()]*|exit code (129|130|137|143))\)?$/;
 
+export const isExitBySignal = (error: string | undefined): boolean => BY_SIGNAL.test(error ?? "");
+
 /**
  * The error with which a member has failed, or keeps crashing. A start that has timed out does not count, because the
  * member may only have been waiting for a quorum.
@@ -57,7 +59,7 @@ export function ownErrorOf(facts: NodeFacts | undefined): string | undefined {
   if (facts === undefined || facts.unit.result === "timeout") return undefined;
   if (facts.changedSinceExit !== undefined) return undefined;
   const error = facts.activity?.crashLoop?.line ?? (hasFailed(facts) ? facts.lastError : undefined);
-  return BY_SIGNAL.test(error ?? "") ? undefined : error;
+  return isExitBySignal(error) ? undefined : error;
 }
 
 /** The process runs but does not respond, not even with "no leader". The process or its disk hangs. */

@@ -72,7 +72,7 @@ export async function testSettings(
     const { rejected, ignored, warning } = await ask(run, written);
     if (rejected !== undefined) return { refusal: rejected };
     if (ignored !== undefined && change.case !== "add") return { refusal: ignored };
-    if (ignored !== undefined) warnings.push(`${ignored.evidence}: ${ignored.unblock}`);
+    if (ignored !== undefined) warnings.push(`${ignored.evidence}; the join continues`);
     if (warning !== undefined) warnings.push(warning);
   }
   return warnings.length === 0 ? {} : { warning: warnings.join("; ") };
@@ -117,9 +117,9 @@ async function ask(
           ignored.length > 1 ? "them" : "it"
         }${renames.join("")}`,
         advise(
-          { correct: `that name under ${test.option}` },
+          { correct: `${ignored.length > 1 ? "those names" : "that name"} under ${test.option}` },
           "or",
-          { removeKey: "it" },
+          { removeKey: ignored.length > 1 ? "them" : "it" },
           { if: "an extension of the service reads it", set: "policy.startCheck: false for one apply" },
         ),
       ),

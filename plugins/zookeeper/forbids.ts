@@ -145,7 +145,7 @@ function serversForbid(
     ownAddressForbids(options, nodes, change, seen),
     limitingSettingsForbid(options, change, seen),
     standaloneForbids(options, change, seen),
-    fipsModeForbids(options, change, seen),
+    fipsModeForbids(options, nodes, change, seen),
   ]);
   if (unsupported !== undefined) return unsupported;
   if (change.case === "repairConfig" && change.peerUrl !== undefined) {

@@ -34,6 +34,7 @@ import { zookeeperEffective, zookeeperSettingsTest } from "./settings/inspection
 import { askFlags, withGivenSettings } from "./settings/given.ts";
 import { zookeeperJoiner } from "./settings/joiner.ts";
 import { zookeeperSettings } from "./settings/table.ts";
+import { DEFAULT_TICK_MS } from "./settings/table/equal.ts";
 import { boundAsFound } from "./settings/like_peers.ts";
 import { zookeeperWrites } from "./settings/steps.ts";
 import { numbersForbid } from "./settings/numbers.ts";
@@ -73,9 +74,6 @@ export type { ZooKeeperOptions } from "./options.ts";
 
 /** The built-in playbook, for dynamic and static ensembles. */
 export const zookeeperPlaybook = bySetUp(dynamicPlaybook, staticPlaybook);
-
-/** ZooKeeper's `tickTime` if zoo.cfg has none. */
-const DEFAULT_TICK_MS = "3000";
 
 /** An observer this many transactions behind catches up within the round trip that makes it a voter. */
 const IN_SYNC_TRANSACTIONS = 1000n;

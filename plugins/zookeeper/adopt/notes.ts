@@ -194,7 +194,7 @@ function noteSettings(notes: Notes): void {
       onlyByTls(zk) || needsLogin(zk) || isTrue(zk.settings.sslQuorum) ||
       isTrue(zk.settings["quorum.auth.enableSasl"]),
     (names) =>
-      `${names} uses TLS or SASL. Passwords and keys stay on the hosts: neither this config nor Quorate has them`,
+      `TLS or SASL is in use on ${names}. Passwords and keys stay on the hosts: neither this config nor Quorate has them`,
     "before a node joins, copy the keys, the certificates and the JAAS file " +
       "to that node. Also copy any ssl.quorum.*.password lines into that node's zoo.cfg",
   );

@@ -56,7 +56,7 @@ zk_unit_words() (
 			echo ZK_SERVER_HEAP=1000
 			# Variables that cannot be read may allow any heap, so only the available memory limits it.
 			case $shown in *'[unprintable]'*) echo "-Xmx$(quorate_meminfo MemTotal)k" ;; esac
-			for file in java.env zookeeper-env.sh environment; do quorate_read "$2/$file"; done
+			for file in environment zookeeper-env.sh java.env; do quorate_read "$2/$file"; done
 			;;
 		esac
 	} | sed -E "/^[[:blank:]]*#/d;s/ZK_SERVER_HEAP=[\"']?([0-9]+)/-Xmx\\1m/"

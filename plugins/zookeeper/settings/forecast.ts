@@ -33,8 +33,7 @@ function detailsAfter(
   { facts, change, before, after }: PlannedStart,
 ): ZooKeeperDetails {
   // After its start, the server has a zoo.cfg and runs with it.
-  const { restartDue: _restartDue, noConfig: _noConfig, takesNoClients: _takesNoClients, ...details } =
-    detailsOf(facts);
+  const { restartDue: _restartDue, noConfig: _noConfig, takesNoClients, ...details } = detailsOf(facts);
   if (!isStatic(options)) return details;
 
   const list = listText(after.members);
@@ -42,6 +41,8 @@ function detailsAfter(
   if (getsConf) return { ...details, rejectsConf: undefined, written: list, running: list };
   const getsRecordedList = change.case === "repairConfig" && details.servers === list;
   if (getsRecordedList) return { ...details, written: list, running: list };
+  // As the leader, it did not report its list.
+  if (takesNoClients) return { ...details, running: details.written };
   if (change.case !== "repairCrashed" || details.written === undefined) return details;
 
   // A crashed server starts with the list in its zoo.cfg. Only the other servers have reported what `/quorate` records.

@@ -62,11 +62,43 @@ zk_unit_properties() (
 	text=$(zk_unit_words "$1" "${2%/*}" 2>/dev/null)
 	[ -n "$text" ] || exit 0
 	{
-		case $text in */init.d/*) quorate_read "/etc/default/${1%.service}" ;; esac
+		# These have the flags that a script appends to a variable of unknown value. The more exact text follows, and overrides them.
+		start_sources "$1"
 		case $text in *@/* | *VMOptionsFile=/*)
 			printf '%s\n' "$text" | grep -oE '(@|VMOptionsFile=)/[[:alnum:]_./+-]+' | while read -r file; do quorate_read "/${file#*/}" && echo; done
 			;;
 		esac
 		printf '%s\n' "$text"
-	} 2>/dev/null | sed '/^[[:blank:]]*#/d' | grep -aoE -e "$zk_properties=[^[:space:]\"';]*" || :
+		case $text in */init.d/*) quorate_read "/etc/default/${1%.service}" ;; esac
+	} 2>/dev/null | zk_server_properties
 )
+
+# Prints the properties in the scripts on standard input, except those in comments, in help texts, and for ZooKeeper's client. A
+# variable is filled in if it has only ever been given one plain value.
+# Reads: zk_properties (from zk_property_names).
+# shellcheck disable=SC2016 # The quoted text is for awk.
+zk_server_properties() {
+	sed -E -e '/^[[:blank:]]*(#|echo )/d' -e 's/CLIENT_JVMFLAGS="?[^"]*//g' | LC_ALL=C awk -v wanted="$zk_properties=[^ \t\r\"';]*" '
+		/^[ \t]*(export[ \t]+)?[A-Za-z_][A-Za-z0-9_]*=/ {
+			name = substr($0, 1, index($0, "=") - 1)
+			value = substr($0, length(name) + 2)
+			sub(/.*[ \t]/, "", name)
+			gsub(/["\047]/, "", value)
+			if (name in values && values[name] != value) value = ""
+			values[name] = value
+		}
+		{
+			for (rest = $0; match(rest, wanted); rest = substr(rest, after)) {
+				after = RSTART + RLENGTH
+				flag = substr(rest, RSTART, RLENGTH)
+				name = flag
+				if (sub(/^[^=]*=[$][{]?/, "", name)) {
+					sub(/[}]$/, "", name)
+					if (name in values && values[name] ~ /^[A-Za-z0-9_]+$/) sub(/=.*/, "=" values[name], flag)
+				}
+				# This brace ends a default, as in ${FLAGS:--Dname=value}.
+				if (flag !~ /[$]/) sub(/[}]+$/, "", flag)
+				print flag
+			}
+		}'
+}

@@ -19,10 +19,12 @@ import { PLAIN, type ZooKeeperOptions } from "../options.ts";
 import { defaultSettings, SAMPLE } from "./drift.ts";
 import { keepingExpiring, TTL } from "./first_start.ts";
 import { flagSettings, givenBy, unitSettingsOf } from "./given.ts";
+import { inheritedSettings } from "./inherited.ts";
 import { defaultsLikePeers, returnsWithItsFile } from "./like_peers.ts";
 import { observerSettings } from "./observer.ts";
 import { toJoin } from "./quorum_tls.ts";
 import { zookeeperSettings } from "./table.ts";
+import { DEFAULT_TICK_MS } from "./table/equal.ts";
 
 export type JoinContext = Pick<Context, "seen" | "nodes" | "options">;
 
@@ -119,18 +121,28 @@ const toleratedValues = ({ found }: Joiner): Settings =>
       .map(({ name, byDefault }) => [name, found[name]?.value ?? byDefault]),
   );
 
+/** What the default `-1` of these limits stands for. */
+const DEFAULT_TICKS: Readonly<Record<string, number>> = { minSessionTimeout: 2, maxSessionTimeout: 20 };
+
 /**
  * Decides the settings on which the peers disagree, where the highest value is safe. A server that has its own
  * settings keeps a value that one of its peers has too.
  */
 function chosenAmong(peers: readonly Settings[], { found, hasOwnFile }: Joiner): Settings {
   return Object.fromEntries(TOLERATED.flatMap(({ name, byDefault }) => {
-    const values = peers.map((peer) => peer[name] || byDefault);
+    const inEffect = (peer: Settings): string => {
+      const [value, ticks] = [peer[name] || byDefault, DEFAULT_TICKS[name]];
+      return ticks !== undefined && value === "-1"
+        ? String(ticks * Number(peer.tickTime || DEFAULT_TICK_MS))
+        : value;
+    };
+    const values = peers.toSorted((one, other) => ascending(inEffect(one), inEffect(other)))
+      .map((peer) => peer[name] || byDefault);
     if (values.every((value) => zookeeperSettings.isSame(name, value, values[0]))) return [];
     const own = hasOwnFile || found[name]?.isFixed
       ? values.find((value) => zookeeperSettings.isSame(name, value, found[name]?.value))
       : undefined;
-    return [[name, own ?? values.toSorted(ascending).at(-1) ?? ""]];
+    return [[name, own ?? values.at(-1) ?? ""]];
   }));
 }
 
@@ -150,6 +162,7 @@ export function optionsToJoin(node: HostNode, context: JoinContext): ZooKeeperOp
       ? name in options.settings || name === TTL || differs(name)
       : (name === TTL || isFlagOnly(name)) && differs(name);
   const wanted = {
+    ...keysOfPeers(joiner, context),
     ...filtered(joiner.configured, isNeeded),
     ...settingsLikePeers(zookeeperSettings, joiner, seen),
   };
@@ -159,6 +172,28 @@ export function optionsToJoin(node: HostNode, context: JoinContext): ZooKeeperOp
     settings: { ...keys, ...observerSettings(node, seen, options, { ...valuesOf(joiner.found), ...keys }) },
     jvm: withFlags(options.jvm, filtered(wanted, isFlagOnly)),
   };
+}
+
+/**
+ * The keys that a joiner gets although no difference was found. The search in a unit can find a flag that Java never gets, and a
+ * static server may vote before its process is compared. So for a new server, only zoo.cfg counts.
+ */
+function keysOfPeers(
+  { node, found, configured, unwritable }: Joiner,
+  { seen, options }: JoinContext,
+): Settings {
+  if (unwritable !== undefined) return {};
+  const peers = runningPeers(node, seen);
+  const isDoubted = (name: string): boolean =>
+    hasUnit(node, seen) && !returnsWithItsFile(node, seen) && found[name]?.source === options.unit;
+  const certain = { ...filtered(valuesOf(found), (name) => !isDoubted(name)), ...configured };
+  const equal = filtered(
+    peers[0] ?? {},
+    (name) =>
+      EQUAL.includes(name) && isDoubted(name) && !found[name]?.isFixed && !(name in configured) &&
+      peers.every((peer) => zookeeperSettings.isSame(name, peer[name], found[name]?.value)),
+  );
+  return { ...equal, ...inheritedSettings(peers, certain) };
 }
 
 /** Replaces these flags in `jvm`. An empty value only removes its flag. */

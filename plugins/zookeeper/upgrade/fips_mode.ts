@@ -4,7 +4,15 @@
  *
  * @module
  */
-import { below, type Change, type Observation, parseVersion, type Refusal, voters } from "quorate";
+import {
+  below,
+  type Change,
+  type HostNode,
+  type Observation,
+  parseVersion,
+  type Refusal,
+  voters,
+} from "quorate";
 import { isTrue } from "../check/member_list.ts";
 import { detailsOf } from "../details.ts";
 import {
@@ -15,6 +23,7 @@ import {
   valueForNewServer,
 } from "../limiting_settings.ts";
 import type { ZooKeeperOptions } from "../options.ts";
+import { optionsToJoin } from "../settings/joiner.ts";
 
 const FIPS_MODE = "fips-mode";
 
@@ -26,6 +35,7 @@ function rejectsPasswords(release: string | undefined, fipsMode: string | undefi
 
 export function fipsModeForbids(
   options: ZooKeeperOptions,
+  nodes: readonly HostNode[],
   change: Change,
   seen: Observation,
 ): Refusal | undefined {
@@ -53,7 +63,8 @@ export function fipsModeForbids(
   if (change.case !== "add" && change.case !== "replace" && change.case !== "repairWiped") return undefined;
   const { name } = change.node;
   const facts = seen.nodes[name];
-  if (!rejectsPasswords(facts?.installed, valueForNewServer(options, facts, FIPS_MODE))) return undefined;
+  const joining = optionsToJoin(change.node, { seen, nodes, options });
+  if (!rejectsPasswords(facts?.installed, valueForNewServer(joining, facts, FIPS_MODE))) return undefined;
   return settingRefusal(name, FIPS_MODE, evidence(name, facts?.installed), {
     unblock: setInConfig(FIPS_MODE, "false"),
   });

@@ -88,3 +88,49 @@ for (const { place, start, file = "unused" } of units) {
     assert.deepEqual(await settingsOf(host, ""), { "-Djute.maxbuffer": "9" });
   });
 }
+
+const searches = [
+  {
+    title: "fills in a variable",
+    files: { "java.env": 'LIMIT="9"\nJVMFLAGS="-Xmx1g -Djute.maxbuffer=${LIMIT}"\n' },
+  },
+  {
+    title: "ignores the flags of the client",
+    files: {
+      "java.env": 'SERVER_JVMFLAGS=-Djute.maxbuffer=9\nexport CLIENT_JVMFLAGS="-Xmx1g -Djute.maxbuffer=1"\n',
+    },
+  },
+  {
+    title: "reads a shell's default value",
+    files: { "java.env": 'JVMFLAGS="${JVMFLAGS:--Djute.maxbuffer=9}"\n' },
+  },
+  {
+    title: "prefers java.env, as zkEnv.sh does",
+    files: {
+      "java.env": "JVMFLAGS=-Djute.maxbuffer=9\n",
+      "zookeeper-env.sh": "JVMFLAGS=-Djute.maxbuffer=1\n",
+    },
+  },
+  {
+    title: "finds a flag that a wrapper appends, but none in a help text",
+    files: {
+      "start.sh": 'export JVMFLAGS="$JVMFLAGS -Djute.maxbuffer=9"\n  echo "try -Dzookeeper.skipACL=yes"\n' +
+        "exec /opt/bin/zkServer.sh start-foreground\n",
+    },
+  },
+];
+
+for (const { title, files } of searches) {
+  onHost.test(`the search in a unit ${title}`, async (host) => {
+    for (const [name, text] of Object.entries(files)) host.write(`etc/${name}`, text);
+    const start = "start.sh" in files ? host.path("etc/start.sh") : "/opt/bin/zkServer.sh start";
+    host.unit({ ExecStart: `{ path=/bin/x ; argv[]=${start} ; ignore_errors=no }` });
+    assert.deepEqual(await settingsOf(host, ""), { "-Djute.maxbuffer": "9" });
+  });
+}
+
+onHost.test("the search in a unit leaves a variable that may have two values", async (host) => {
+  host.write("etc/java.env", "if large; then\nN=9\nelse\nN=1\nfi\nJVMFLAGS=-Djute.maxbuffer=$N\n");
+  host.unit({ ExecStart: "{ path=/bin/x ; argv[]=/opt/bin/zkServer.sh start ; ignore_errors=no }" });
+  assert.deepEqual(await settingsOf(host, ""), { "-Djute.maxbuffer": "$N" });
+});

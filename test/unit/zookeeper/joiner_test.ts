@@ -119,6 +119,43 @@ Deno.test("a joiner gets its peers' values in place of its own, and nothing that
   assert.ok(!("ssl.keyStore.location" in others) && !("snapCount" in others));
 });
 
+Deno.test("a new server gets a key in zoo.cfg although its unit seems to have the flag", () => {
+  const settings = { emulate353TTLNodes: "true" };
+  const seen = withUnit(ensembleWith(settings), "loaded", settings);
+  assert.equal(written(seen, { membership: "static" }).emulate353TTLNodes, "true");
+});
+
+Deno.test("a joiner gets the providers of all its peers, under whichever key each has them", () => {
+  const sasl = "org.apache.zookeeper.server.auth.SASLAuthenticationProvider";
+  const seen = [1, 2, 3].reduce(
+    (all, id) => runningWith(all, `n${id}`, { [`authProvider.${id}`]: sasl }),
+    ensembleWith({}),
+  );
+  const providers = (from: Observation, settings: Settings = {}) =>
+    Object.entries(written(from, { settings })).filter(([key]) => key.startsWith("authProvider."))
+      .map(([, provider]) => provider).sort();
+  assert.deepEqual([providers(seen), refusal(seen)], [[sasl], undefined]);
+  assert.deepEqual(providers(seen, { "authProvider.sasl": sasl }), [sasl]);
+  assert.deepEqual(providers(seen, { "authProvider.1": "Own" }), ["Own", sasl]);
+  assert.deepEqual(providers(runningWith(seen, "n2", {})), []);
+  assert.deepEqual(providers(ensembleWith({ "authProvider.a/b": sasl, "authProvider.1": "a/b" })), []);
+});
+
+Deno.test("a joiner gets the TLS options and the fips-mode of its peers, unless the config has others", () => {
+  const peers = { "ssl.quorum.enabledProtocols": "TLSv1.3", "ssl.quorum.crl": "true", "fips-mode": "false" };
+  const seen = ensembleWith(peers);
+  assert.partialDeepStrictEqual(written(seen), peers);
+  assert.equal(written(seen, { settings: { "ssl.quorum.crl": "false" } })["ssl.quorum.crl"], "false");
+  const mixed = runningWith(seen, "n2", {});
+  assert.deepEqual([written(mixed)["ssl.quorum.crl"], refusal(mixed)], [undefined, undefined]);
+});
+
+Deno.test("the default of maxSessionTimeout counts as 20 ticks if the peers disagree", () => {
+  const chosen = (maxSessionTimeout: string) =>
+    written(runningWith(ensembleWith({}), "n2", { maxSessionTimeout })).maxSessionTimeout;
+  assert.deepEqual([chosen("10000"), chosen("60000")], [undefined, "60000"]);
+});
+
 Deno.test("a joiner gets the built-in tickTime if its peers have none", () => {
   assert.equal(written(ensembleWith({ tickTime: "" })).tickTime, "3000");
 });

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
+import { zookeeperForecast } from "../../../plugins/zookeeper/settings/forecast.ts";
+import { givenBy } from "../../../plugins/zookeeper/settings/given.ts";
 import { choose } from "../../../src/classify/choose.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { isChangeOf } from "../../../src/classify/input.ts";
@@ -187,4 +189,25 @@ Deno.test("fips-mode forbids the join of such a release, unless the new server g
   const seen = withNode(withPasswords({}), "n4", { installed: "3.9.6" });
   assert.deepEqual(named(add("n4"), seen, { ...dynamic, settings: SASL }), ["fips-mode"]);
   assert.deepEqual(named(add("n4"), seen, { ...dynamic, settings: { ...SASL, "fips-mode": "false" } }), []);
+  const running = givenBy(dynamic.unit, { ...SASL, "fips-mode": "false" });
+  const byFlag = ["n1", "n2", "n3"].reduce((all, name) => withNode(all, name, { running }), seen);
+  assert.deepEqual(named(add("n4"), byFlag, { ...dynamic, settings: SASL }), []);
+});
+
+Deno.test("a plan knows the list of a leader that it restarts with leaderServes=yes", () => {
+  const seen = detail(seenOf([1, 2, 3]), "n1", {
+    takesNoClients: true,
+    running: undefined,
+    servers: undefined,
+  });
+  const settings = { leaderServes: "yes" };
+  const change = {
+    case: "repairConfig",
+    member: memberOf(seen, 1),
+    node: node("n1"),
+    settings,
+    latchOnly: false,
+  } as const;
+  const start = { node: node("n1"), facts: seen.nodes.n1!, change, before: seen, after: seen };
+  assert.equal(zookeeperForecast(lists.options, start).details?.running, lists.list(1, 2, 3));
 });

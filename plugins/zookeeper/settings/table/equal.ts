@@ -8,6 +8,9 @@ import { decoded, exactly, javaBoolean, type ZooKeeperRow } from "./row.ts";
 const off = { kind: "equal", default: "false", type: javaBoolean } as const;
 const MAX_BUFFER = String(0xfffff);
 
+/** ZooKeeper's `tickTime` if zoo.cfg has none. */
+export const DEFAULT_TICK_MS = "3000";
+
 export const EQUAL_ROWS: readonly ZooKeeperRow[] = [
   // Data
   {
@@ -69,7 +72,7 @@ export const EQUAL_ROWS: readonly ZooKeeperRow[] = [
   {
     names: ["tickTime"],
     kind: "equal",
-    default: "3000",
+    default: DEFAULT_TICK_MS,
     type: "integer",
     traits: ["onlyInFile", "milliseconds", "highest"],
     why: "a server with a shorter tick abandons a working leader, and grants shorter sessions",

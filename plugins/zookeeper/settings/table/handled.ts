@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { forTls } from "./own.ts";
 import { exactly, javaBoolean, names, type ZooKeeperRow } from "./row.ts";
 
 const JOINER = "test/unit/zookeeper/joiner_test.ts";
@@ -118,6 +119,20 @@ export const HANDLED_ROWS: readonly ZooKeeperRow[] = [
     test: JOINER,
   },
   {
+    names: ["authProvider.*"],
+    kind: "handled",
+    traits: ["openEnded", "inherited"],
+    why: "a server rejects the ACLs of a provider that it lacks, so a joiner gets its peers' providers",
+    test: JOINER,
+  },
+  {
+    names: forTls("protocol enabledProtocols ciphersuites crl ocsp"),
+    kind: "handled",
+    traits: ["inherited"],
+    why: "a joiner gets its peers' value, so that it can connect, and rejects the same certificates",
+    test: JOINER,
+  },
+  {
     names: ["forceSnapshotSync", "fastleader.minNotificationInterval"],
     kind: "handled",
     why: "Quorate's units have it, for complete data on new servers and for faster elections",
@@ -168,7 +183,7 @@ export const HANDLED_ROWS: readonly ZooKeeperRow[] = [
     names: ["fips-mode"],
     kind: "forbids",
     type: javaBoolean,
-    traits: ["beforeUpgrade"],
+    traits: ["beforeUpgrade", "inherited"],
     changes:
       "with SASL passwords between servers: a join or an upgrade with 3.9.4 or later, unless it is false",
     why: "FIPS mode rejects DIGEST-MD5",
@@ -190,6 +205,12 @@ export const HANDLED_ROWS: readonly ZooKeeperRow[] = [
     traits: ["onlyInFile"],
     why: "a local session proves no quorum, so the check sends a write",
     test: "test/local/zookeeper/read_test.ts",
+  },
+  {
+    names: ["-Dreadonlymode.enabled"],
+    kind: "handled",
+    why: "a read-only server counts as one that finds no majority",
+    test: FULL_SERVER,
   },
   {
     names: ["maxClientCnxns"],

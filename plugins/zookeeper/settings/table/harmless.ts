@@ -20,7 +20,7 @@ export const HARMLESS_ROWS: readonly ZooKeeperRow[] = [
     kind: "harmless",
     type: "integer",
     traits: ["onlyInFile", "connections"],
-    why: "it only sizes a queue",
+    why: "it only sizes a queue; a reconfiguration can erase it from zoo.cfg, and a restart then restores it",
   },
   {
     names: ["quorum.cnxn.threads.size"],
@@ -139,19 +139,14 @@ export const HARMLESS_ROWS: readonly ZooKeeperRow[] = [
     why: "it only decides how soon expired znodes are deleted",
   },
   {
-    names: ["-Dreadonlymode.enabled"],
-    kind: "harmless",
-    why: "a read-only server rejects the check's session, so it proves no quorum",
-  },
-  {
     names: [
-      ...forTls("protocol enabledProtocols ciphersuites crl ocsp handshakeDetectionTimeoutMillis"),
+      ...forTls("handshakeDetectionTimeoutMillis"),
       ...names(
         `ssl.hostnameVerification ssl.clientHostnameVerification ssl.allowReverseDnsLookup client.certReload`,
       ),
     ],
     kind: "harmless",
-    why: "a new server gets its vote only after it has connected to the leader, and has answered the check",
+    why: "it only decides which clients this server accepts, and how long a handshake may take",
   },
   {
     names: names(`allowSaslFailedClients ensembleAuthName requireKerberosConfig kerberos.canonicalizeHostNames

@@ -75,12 +75,6 @@ export const OWN_ROWS: readonly ZooKeeperRow[] = [
     why: "it needs classes on the host",
   },
   {
-    names: ["authProvider.*"],
-    kind: "own",
-    traits: ["openEnded"],
-    why: "it needs classes on the host",
-  },
-  {
     names: ["client.portUnification", "admin.portUnification", "admin.forceHttps", "admin.needClientAuth"],
     kind: "own",
     why: "it needs the server's key",

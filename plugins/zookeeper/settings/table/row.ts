@@ -20,6 +20,8 @@ export type ZooKeeperTrait =
   | "beforeUpgrade"
   /** If the peers disagree, the highest of their values is safe for a joiner. */
   | "highest"
+  /** A joiner without a value of its own gets the one with which all peers run. */
+  | "inherited"
   /** A joiner gets it if all peers have the same value in zoo.cfg. */
   | "listener"
   /** A joiner gets its own address if all peers have one. */

@@ -44,8 +44,7 @@ export function dropInNotices(asks: Asks, running: GivenSettings | undefined, id
       code: "setting",
       certainty: "proven",
       text: `the monitor gets ${options} from ${file}, which Quorate wrote for its join. ${consequence}. ` +
-        "Once ceph.conf or the database has the values that you want, delete that file, run `systemctl daemon-reload`, " +
-        "and restart the monitor",
+        "Once ceph.conf or the database has the values that you want, delete that file, and run `systemctl daemon-reload`",
       effect: { does: "restarts" },
       ...isDefault && { minor: true },
     };

@@ -33,6 +33,12 @@ ceph_settings() (
 	} | grep -E "^($names) = |^given ($names)\$"
 )
 
+# UNIT: prints the flags in the drop-in of joiner.sh, or nothing.
+ceph_written_flags() {
+	set -- "/etc/systemd/system/$1.d/zz-quorate-settings.conf"
+	[ ! -e "$1" ] || sed -n 's/^Environment="CEPH_ARGS=\(.*\)"$/\1/p' "$1"
+}
+
 # ID FILE FLAGS: prints `given NAME` for each of the flags, and for each key in the sections of the config file that apply to the monitor.
 ceph_given_names() {
 	printf '%s\n' "$3" | LC_ALL=C awk -v own="[mon.$1]" '

@@ -2,12 +2,6 @@
 #
 # It sets CEPH_ARGS with Environment=, so the same variable in the unit's environment file replaces it, and is never hidden.
 
-# UNIT: prints the flags in that drop-in, or nothing.
-ceph_written_flags() {
-	set -- "/etc/systemd/system/$1.d/zz-quorate-settings.conf"
-	[ ! -e "$1" ] || sed -n 's/^Environment="CEPH_ARGS=\(.*\)"$/\1/p' "$1"
-}
-
 # ID FLAG…: writes the drop-in, and fails unless the unit then has these flags. Without a flag, it deletes the drop-in.
 ceph_set_flags() (
 	id=$1

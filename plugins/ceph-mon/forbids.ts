@@ -22,6 +22,7 @@ import { correctedSettings, hasUnreadSettings } from "./settings/joiner.ts";
 import { isLastOfSite, isTiebreaker, leaderCannotFollow } from "./settings/leaders.ts";
 import { noSuchNode } from "./settings/monitor_names.ts";
 import { cannotRenameOnProxmox } from "./settings/proxmox.ts";
+import { outlastsQuorum } from "./settings/timeouts.ts";
 import { besideOsds } from "./recovery/osds.ts";
 import { hasMoved } from "./settings/address_change.ts";
 import {
@@ -44,6 +45,7 @@ export function monitorForbids(
     case "replace":
       return allObjections([
         change.case === "replace" ? isTiebreaker(change.member, seen) : undefined,
+        change.case === "replace" ? outlastsQuorum(change, seen) : undefined,
         hasNoLocation(change.node, seen),
         cannotJoin(change.node, seen, options, nodes),
         lacksAddress(change.node, seen),
@@ -77,6 +79,7 @@ export function monitorForbids(
     case "remove":
       // With `diskMayReturn`, the monitor would return under a new name, which Proxmox VE cannot manage.
       return isTiebreaker(change.member, seen) ?? isLastOfSite(change.member, seen) ??
+        outlastsQuorum(change, seen) ??
         (change.diskMayReturn && cannotRenameOnProxmox(change.member.node ?? "", seen));
     case "task": {
       const { node, requested } = change;

@@ -253,3 +253,28 @@ Deno.test("a short mon_lease shortens the time limit of a removal, and a long on
     35_000,
   ]);
 });
+
+Deno.test("if a new quorum forms too soon for any time limit, a removal must survive a second failure", () => {
+  const refuses = (
+    nodes: string,
+    timeout: string,
+    members: NonNullable<Over["members"]> = {},
+    node?: string,
+  ) => {
+    const settings = { mon_lease: "1", mon_election_timeout: timeout };
+    const seen = cluster(desired, nodes, { members, nodes: { n1: { settings } } });
+    const change: Change = node === undefined
+      ? { case: "remove", ...on(seen, "n2") }
+      : { case: "replace", member: member(seen, "n2"), node: host(node), dead: false };
+    return /mon_election_timeout, the monitors form a new quorum/.test(
+      service.forbids(change, seen)?.evidence ?? "",
+    );
+  };
+  assert.equal(refuses(THREE, "1"), true);
+  assert.equal(refuses(`${THREE} n4`, "1", { n3: barred, n4: barred }), true);
+  assert.equal(refuses(THREE, "3"), false);
+  assert.equal(refuses(THREE, "1", { n2: sick }), false);
+  assert.equal(refuses(THREE, "1", {}, "n4"), false);
+  assert.equal(refuses(`${THREE} n4`, "1"), false);
+  assert.equal(refuses("n1 n2", "1"), false);
+});

@@ -19,18 +19,21 @@ export interface Joiner {
   readonly hasOwnFile: boolean;
   /** Its settings file, if Quorate may write no setting there. */
   readonly unwritable?: string | undefined;
+  /** The version with which it would start. */
+  readonly version?: string | undefined;
 }
 
 /** A healthy voter whose settings were read. */
 export interface RunningVoter {
   readonly node: string;
+  readonly version?: string | undefined;
   readonly running: GivenSettings;
 }
 
 export const runningVoters = (seen: Observation): readonly RunningVoter[] =>
-  voters(seen).flatMap(({ node = "", health }) => {
+  voters(seen).flatMap(({ node = "", health, version }) => {
     const running = seen.nodes[node]?.running;
-    return health === "healthy" && running !== undefined ? [{ node, running }] : [];
+    return health === "healthy" && running !== undefined ? [{ node, version, running }] : [];
   });
 
 /** The voters that a joiner has to match. One that the config no longer lists counts only if no other stays. */
@@ -40,7 +43,11 @@ function peersOf({ node }: Joiner, seen: Observation): readonly RunningVoter[] {
   return staying.length > 0 ? staying : others;
 }
 
-/** The members, grouped by their value of a setting. */
+/** A node whose version is unknown is compared on all rows. */
+const canHave = (table: SettingsTable, name: string, version: string | undefined): boolean =>
+  version === undefined || table.rowOf(name)?.isKnownTo?.(version) !== false;
+
+/** The members whose version has the setting, grouped by their value. */
 export function groupsByValue(
   table: SettingsTable,
   name: string,
@@ -48,7 +55,7 @@ export function groupsByValue(
 ): readonly (readonly RunningVoter[])[] {
   const firstLike = ({ running }: RunningVoter): number =>
     members.findIndex((other) => table.isSame(name, other.running[name]?.value, running[name]?.value));
-  return [...Map.groupBy(members, firstLike).values()];
+  return [...Map.groupBy(members.filter(({ version }) => canHave(table, name, version)), firstLike).values()];
 }
 
 /** The names on `equal` rows that occur in any of these settings. A secret cannot be compared, and is never copied. */
@@ -82,16 +89,19 @@ export function requirementsOf(
     Object.fromEntries(ofConfig),
     ...peers.map(({ running }) => running),
   ]);
-  return names.map((name) => {
+  return names.flatMap((name) => {
     const groups = groupsByValue(table, name, peers);
+    if (groups.length === 0 || !canHave(table, name, joiner.version)) return [];
     const configured = joiner.configured[name];
     const isOrder = configured !== undefined && overridesPeers(name, joiner, peers, seen);
     if (groups.length > 1) {
       // A value that nobody has ordered, and that no peer has any more, is outdated.
-      const isInUse = peers.some(({ running }) => table.isSame(name, configured, running[name]?.value));
+      const isInUse = groups.flat().some(({ running }) =>
+        table.isSame(name, configured, running[name]?.value)
+      );
       return { name, groups, accepted: configured !== undefined && (isOrder || isInUse) ? [configured] : [] };
     }
-    const common = peers[0]?.running[name]?.value || defaultOf(table.rowOf(name));
+    const common = groups[0]?.[0]?.running[name]?.value || defaultOf(table.rowOf(name));
     return { name, groups, accepted: isOrder ? [configured, common] : [common] };
   });
 }

@@ -31,6 +31,8 @@ export type SettingRow<Trait extends string = string> = SettingKind & {
   readonly why: string;
   /** Default: `text`. */
   readonly type?: ValueType;
+  /** Whether this version of the service has the setting. A member without it is not compared. Default: all versions have it. */
+  readonly isKnownTo?: (version: string) => boolean;
   readonly traits?: readonly Trait[];
 };
 

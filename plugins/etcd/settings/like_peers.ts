@@ -106,7 +106,14 @@ export function etcdJoiner(start: NextStart, seen: Observation, options: EtcdOpt
   const version = parseVersion(start.program);
   const env = options.manifest === undefined ? namedForVersion(options.env, version) : {};
   const found = foundOn(start, version, seen, options);
-  return { node, hasOwnFile, unwritable, configured: byTableName(env, version), found };
+  return {
+    node,
+    hasOwnFile,
+    unwritable,
+    version: start.program,
+    configured: byTableName(env, version),
+    found,
+  };
 }
 
 /** The variables to write on top of `written`, the other settings of the join. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type SettingsTable, settingsTable } from "quorate";
+import { below, parseVersion, type SettingsTable, settingsTable } from "quorate";
 import { EQUAL } from "./rows/equal.ts";
 import { FORBIDS, HANDLED } from "./rows/handled.ts";
 import { HARMLESS } from "./rows/harmless.ts";
@@ -12,7 +12,14 @@ import { OWN } from "./rows/own.ts";
 import type { EtcdRow, EtcdTrait } from "./rows/row.ts";
 import { boolean, duration, integer, onByDefault, quota } from "./value_types.ts";
 
-const rows: readonly EtcdRow[] = [...OWN, ...FORBIDS, ...HANDLED, ...EQUAL, ...HARMLESS];
+function isKnownTo({ since = "0.0.0", removedIn }: EtcdRow, program: string): boolean {
+  const [version, first, removed] = [program, since, removedIn].map((text) => parseVersion(text));
+  if (version === undefined || first === undefined) return true;
+  return !below(version, first) && (removed === undefined || below(version, removed));
+}
+
+const rows: readonly EtcdRow[] = [...OWN, ...FORBIDS, ...HANDLED, ...EQUAL, ...HARMLESS]
+  .map((row) => ({ ...row, isKnownTo: (program) => isKnownTo(row, program) }));
 
 export const etcdSettings: SettingsTable<EtcdTrait> = settingsTable(rows);
 

@@ -90,7 +90,7 @@ const ADDED: readonly VersionedSetting[] = variables.flatMap(({ name, since, ins
 });
 
 /** The feature gates that were added in 3.7. etcd 3.6 exits on a gate that it does not know. */
-const LATER_GATES = namedRows.flatMap(({ name, since }) => since === undefined ? [] : gateIn(name) ?? []);
+const LATER_GATES = namedRows.flatMap(({ name, since }) => since === "3.7.0" ? gateIn(name) ?? [] : []);
 
 /** Values with which etcd exits. */
 const FATAL_VALUES = [

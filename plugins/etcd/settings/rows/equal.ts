@@ -104,6 +104,7 @@ export const EQUAL: readonly EtcdRow[] = [
   {
     names: [gate("AllAlpha")],
     ...OFF,
+    since: "3.6.0",
     why: "it turns on lease checkpoints and the leader's check for corrupt data",
   },
   { names: ["ETCD_CIPHER_SUITES"], kind: "equal", default: "", type: "set", why: NO_COMMON_TLS },

@@ -65,8 +65,8 @@ function clusterOf(
   );
   const seen: Observation = {
     ...seeing({}),
-    members: [1, 2].map((index) =>
-      voterOn(`n${index}`, { id: `a${index}`, peerUrls: [`http://10.0.0.${index}:2380`] })
+    members: [first, second].map(({ version = "3.6.17" }, at) =>
+      voterOn(`n${at + 1}`, { id: `a${at + 1}`, version, peerUrls: [`http://10.0.0.${at + 1}:2380`] })
     ),
     nodes: {
       n1: factsOf(host(1), first, true),
@@ -139,6 +139,19 @@ Deno.test("members of two versions agree on a renamed setting and on a gate, and
   assert.deepEqual(disputed(clusterOf([older, { settings: { ETCD_CORRUPT_CHECK_TIME: "1h" } }])), [
     "ETCD_FEATURE_GATES.LeaseCheckpoint",
   ]);
+});
+
+Deno.test("a node is not compared on a setting that its version lacks", () => {
+  const older = { version: "3.5.33", settings: { "--enable-v2": "true" } };
+  const newer = { settings: { ETCD_MAX_LEARNERS: "2", ETCD_FEATURE_GATES: "AllAlpha=true" } };
+  const joining = (version: string) => clusterOf([newer, older], { version, settings: {} });
+  assert.deepEqual([disputed(joining("3.5.33")), written(joining("3.5.33"))], [[], {
+    ETCD_ENABLE_V2: "true",
+  }]);
+  assert.deepEqual([disputed(joining("3.6.17")), written(joining("3.6.17"))], [[], newer.settings]);
+  assert.deepEqual(disputed(clusterOf([{ settings: { ETCD_ENABLE_V2: "true" } }, { settings: {} }])), []);
+  const withoutV2 = { version: "3.5.33", settings: {} };
+  assert.deepEqual(disputed(clusterOf([older, withoutV2], withoutV2)), ["ETCD_ENABLE_V2"]);
 });
 
 Deno.test("a gate that the config has under a name which 3.7 ignores is written as a gate", () => {

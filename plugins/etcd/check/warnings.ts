@@ -25,6 +25,8 @@ import {
   IN_LATER_FILE,
   shadowed,
 } from "../settings/sources.ts";
+import { etcdSettings } from "../settings/table.ts";
+import { tableNameOf } from "../settings/table_names.ts";
 import { layoutProblem } from "../settings/nested_data.ts";
 import { etcdFaults } from "../versions/advisories.ts";
 import { crlWarnings } from "../versions/crl.ts";
@@ -174,7 +176,8 @@ function overriddenByLaterFile(settings: EtcdSettings, options: EtcdOptions): re
   const later = (key: string): string | undefined => settings[IN_LATER_FILE + key];
   const isPlain = (key: string, side: "peers" | "clients"): boolean =>
     tlsFor(options, side) !== undefined && later(key)?.includes("https:") === false;
-  const isOverridden = (key: string): boolean => later(key) !== undefined && later(key) !== options.env[key];
+  const isOverridden = (key: string): boolean =>
+    !etcdSettings.isSame(tableNameOf(key), later(key) ?? options.env[key], options.env[key]);
   const keys = Object.keys(options.env).filter(isOverridden);
   if (isPlain(LISTEN_PEER, "peers")) keys.push(LISTEN_PEER);
   if (isPlain(LISTEN_CLIENT, "clients")) keys.push(LISTEN_CLIENT);
@@ -189,11 +192,11 @@ function overriddenByFlag(settings: EtcdSettings, options: EtcdOptions): readonl
   const { configureMembers, env, unit } = options;
   if (!configureMembers || configFileOf(settings) !== undefined) return [];
   const overridden = Object.entries(env).filter(([key, wanted]) =>
-    (flagged(settings, key) ?? wanted) !== wanted
+    !etcdSettings.isSame(tableNameOf(key), flagged(settings, key) ?? wanted, wanted)
   );
   return overridden.map(([key, wanted]) =>
     `${flagText(unit, settings, key)}, but the config asks for ${wanted}: remove the flag from the unit ` +
-    `and from the files that the unit reads. Then restart etcd (${ONE_AT_A_TIME}). The next run sets the matching ETCD_* variable`
+    `and from the files that the unit reads. Then restart etcd (${ONE_AT_A_TIME}). Quorate can then set the variable`
   );
 }
 

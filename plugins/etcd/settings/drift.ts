@@ -36,8 +36,8 @@ import {
  * they are not compared, unless the start guard has no effect. The data directory is not compared either,
  * because a member that restarts on another directory has lost its data (S3).
  *
- * A switch that the file lacks counts as off, although it may be on by default or through the unit. `isDue` says that the process
- * differs from a value that the config orders. Without that order, an upgrade of Quorate alone would restart members.
+ * Two kinds of missing keys are added only if `isDue`: a switch with the value false, and any key of a member that flags configure.
+ * `isDue` says that the process differs from a value that the config orders, so an upgrade of Quorate alone restarts no member.
  */
 export function etcdDrift(
   options: EtcdOptions,
@@ -65,11 +65,14 @@ export function etcdDrift(
   // If the file has no listening address, flags configure the member, unless the host has lost its settings.
   const isManagedFile = inFile(present) || lost;
   const env = namedForVersion(options.env, parseVersion(facts.view?.version ?? facts.installed), present);
-  const mustTurnOff = (key: string, wanted: string): boolean =>
-    isManagedFile && wanted === "false" && overriding(present, key) === undefined &&
-    !valueInFile(present, key) && isDue(key, wanted);
+  // If the unit has all variables itself, an operator changes them there, and the file must not override that.
+  const mayAdd = (key: string): boolean =>
+    !valueInFile(present, key) && overriding(present, key) === undefined &&
+    (isManagedFile || present[IN_UNIT + key] === undefined);
   const differing = Object.entries(ownSettings({ ...options, env }, node))
-    .filter(([key, wanted]) => differs(present, key, wanted, isManagedFile) || mustTurnOff(key, wanted))
+    .filter(([key, wanted]) =>
+      differs(present, key, wanted, isManagedFile) || (wanted !== "" && mayAdd(key) && isDue(key, wanted))
+    )
     .map(([key, wanted]) => [key, keepingAddresses(key, present[key], wanted)]);
   const fixedListener = overriding(present, LISTEN_PEER);
   const willListen = fixedListener === undefined || sameSetting(LISTEN_PEER, fixedListener, wantedPeer);

@@ -9,7 +9,7 @@ import { etcdDrift } from "./drift.ts";
 import { lostSettings, type SettingsContext } from "./member_settings.ts";
 import { configFileOf } from "./sources.ts";
 import { etcdSettings } from "./table.ts";
-import { tableNameOf } from "./table_names.ts";
+import { orderedBy } from "./table_names.ts";
 
 export function memberDrift(
   facts: NodeFacts,
@@ -22,9 +22,11 @@ export function memberDrift(
   if (configFileOf(facts.settings ?? {}) !== undefined) return configFileDrift(options, facts, node, seen);
   const lost = lostSettings(node, cluster);
   if (Object.keys(lost).length > 0) return { settings: lost };
-  return etcdDrift(options, facts, node, member, (key, wanted) => {
-    const name = tableNameOf(key);
-    return facts.running !== undefined && isOrdered(seen, node.name, name) &&
-      !etcdSettings.isSame(name, wanted, facts.running[name]?.value);
-  });
+  const { running } = facts;
+  const isDue = (key: string, wanted: string): boolean =>
+    running !== undefined &&
+    Object.entries(orderedBy({ [key]: wanted })).some(([name, value]) =>
+      isOrdered(seen, node.name, name) && !etcdSettings.isSame(name, value, running[name]?.value)
+    );
+  return etcdDrift(options, facts, node, member, isDue);
 }

@@ -68,6 +68,7 @@ Deno.test("a difference from the config that Quorate does not correct is reporte
   );
   assert.deepEqual(said(flag, { env, configureMembers: false }), []);
   assert.deepEqual(said({ "--quota-backend-bytes": "8" }, { env }), []);
+  assert.deepEqual(said({ "--quota-backend-bytes": "0x8" }, { env }), []);
   const open = { tls: { ...tls, clientCertAuth: false } };
   const asking = { ETCD_TRUSTED_CA_FILE: tls.ca };
   assert.match(said(asking, open)[0] ?? "", /so clients need a certificate although/);

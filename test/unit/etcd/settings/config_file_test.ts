@@ -10,6 +10,7 @@ import {
 } from "../../../../plugins/etcd/settings/config_file/keys.ts";
 import { memberDrift } from "../../../../plugins/etcd/settings/member_drift.ts";
 import { lostSettings, unwritableConfigFile } from "../../../../plugins/etcd/settings/member_settings.ts";
+import { UNREAD } from "../../../../plugins/etcd/settings/sources.ts";
 import { orderedBy } from "../../../../plugins/etcd/settings/table_names.ts";
 import type { HostNode, NodeFacts } from "../../../../src/model/node.ts";
 import type { Member, Observation } from "../../../../src/model/observation.ts";
@@ -188,6 +189,18 @@ Deno.test("a switch that is on by default is turned off in an environment file, 
   assert.deepEqual(drift({ settings: { ...own(3), "--pre-vote": "true" } }), {});
   const of34 = { ETCD_PRE_VOTE: { value: "false", source: "etcd's default" } };
   assert.deepEqual(drift({ running: of34 }, "inEffect"), {});
+});
+
+Deno.test("a member that flags configure gets an ordered key in the environment file that its unit reads", () => {
+  const drift = (more: Settings, state: ConfiguredSetting["state"] = "ordered") => {
+    const settings = { "--listen-peer-urls": "http://10.0.0.3:2380", ...more };
+    return driftIn({ facts: { settings, running: {} }, options: { env }, state });
+  };
+  assert.deepEqual(drift({}), env);
+  assert.deepEqual(drift({}, "found"), {});
+  for (const key of ["--max-wals", "unit:ETCD_MAX_WALS", UNREAD]) {
+    assert.deepEqual(drift({ [key]: "7" }), {}, key);
+  }
 });
 
 Deno.test("the check reports a TLS option of the config that a member's config file lacks", () => {

@@ -56,9 +56,7 @@ zk_process_properties() {
 
 # UNIT CONFIG: prints those that the next start seems to get. They are searched in the unit, in the files that its start script reads,
 # and in argument files. No script is run, so a value may still have a variable.
-# Reads: zk_properties (from zk_property_names).
 zk_unit_properties() (
-	zk_property_names
 	text=$(zk_unit_words "$1" "${2%/*}" 2>/dev/null)
 	[ -n "$text" ] || exit 0
 	{
@@ -78,6 +76,7 @@ zk_unit_properties() (
 # Reads: zk_properties (from zk_property_names).
 # shellcheck disable=SC2016 # The quoted text is for awk.
 zk_server_properties() {
+	zk_property_names
 	sed -E -e '/^[[:blank:]]*(#|echo )/d' -e 's/CLIENT_JVMFLAGS="?[^"]*//g' | LC_ALL=C awk -v wanted="$zk_properties=[^ \t\r\"';]*" '
 		/^[ \t]*(export[ \t]+)?[A-Za-z_][A-Za-z0-9_]*=/ {
 			name = substr($0, 1, index($0, "=") - 1)

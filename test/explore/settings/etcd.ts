@@ -76,6 +76,7 @@ export const etcd: Subject = {
     return byTableName(Object.fromEntries(keys.map(([key, value]) => [variable(key), `${value}`])));
   },
 
+  configKey: (flag) => ["options", "env", variable(flag)],
   strip: () => `rm -f ${ENV_FILE} ${UNIT_FILE} ${CONFIG_FILE}`,
 
   async elect({ cluster, lab }, host, whileLeading) {

@@ -46,6 +46,7 @@ export const kafka: Subject = {
     return files.pairsIn([await cluster.lab.must(host, `cat ${path}`), ...overrides].join("\n"));
   },
 
+  configKey: (name) => ["options", "settings", name],
   strip: () => `rm ${UNIT_FILE} ${PROPERTIES}`,
   keysOfNode: (host) => [[["options", "ids", host], host.slice(1)]],
 };

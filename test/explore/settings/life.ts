@@ -12,7 +12,7 @@ import { endOf } from "../manager.ts";
 import { init } from "../play.ts";
 import type { Stage } from "../stage.ts";
 import { eventually } from "../witness.ts";
-import { give, leaderOf, outrunPeers, restartInTurn, serve, systemctl, wayOf } from "./by_hand.ts";
+import { give, leaderOf, outrunPeers, restartInTurn, serve, systemctl, valuesOn, wayOf } from "./by_hand.ts";
 import { converge, judgedRefusal, Refused, runsLikePeers, sparing } from "./judge.ts";
 import { subjectOf } from "./subjects.ts";
 import type { Life, Subject } from "./types.ts";
@@ -88,6 +88,11 @@ export class Living {
     });
     const late = life.given.filter(({ isLate }) => isLate);
     await give(stage, THREE, late);
+    // As the manual says, Quorate would revert the edit of a setting that the config has.
+    for (const [name, value] of Object.entries(valuesOn(stage, "n1", late))) {
+      const key = this.#subject.configKey?.(name);
+      if (key !== undefined && stage.manager.get(key) !== undefined) stage.set([key, value]);
+    }
     if (late.some((one) => !wayOf(stage, one).isStored)) await restartInTurn(stage);
     if (!await serve(stage, THREE)) throw new Error("The members do not serve with the late settings");
   }

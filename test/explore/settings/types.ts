@@ -72,6 +72,8 @@ export interface Subject {
   comparable?(value: string): string;
   /** A script that leaves a free host with only the service's programs and secrets. Undefined if such a host cannot join. */
   strip(setUp: SetUp): string | undefined;
+  /** The path under which `init` copies a setting into the config. Left out if it copies none. */
+  configKey?(name: string): readonly string[];
   /** The keys that the config needs for a new node. */
   keysOfNode?(host: string): readonly Setting[];
   /** Whether the service changes its members only by restarting them. */

@@ -51,6 +51,7 @@ export const zookeeper: Subject = {
     return { ...files.withKeys(properties, (name) => name.replace("-Dzookeeper.", "")), ...config };
   },
 
+  configKey: (name) => ["options", "settings", name],
   strip: (setUp) =>
     setUp.layout === "debian" && setUp.security === "none"
       ? `rm -r ${UNIT_FILE} ${UNIT_FILE}.d ${configOf(setUp)} /var/lib/zookeeper/myid`

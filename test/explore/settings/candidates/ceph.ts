@@ -57,6 +57,7 @@ export const candidates: readonly Candidate[] = [
     osd_pool_default_size=2
     mon_clock_drift_allowed=1`,
   ),
+  ...each({ risk: "high", ways: AT_START, when: "early", needs: CEPHX }, "ms_crc_data=false"),
   ...each(
     { risk: "high", ways: AT_START },
     `mon_initial_members=n1
@@ -65,7 +66,6 @@ export const candidates: readonly Candidate[] = [
     mon_rocksdb_options=write_buffer_size=1048576,compression=kSnappyCompression
     ms_bind_msgr1=false
     ms_mon_cluster_mode=crc
-    ms_crc_data=false
     log_to_file=false
     public_network=@ADDRESS1@/24`,
   ),

@@ -77,6 +77,7 @@ export async function sparing(
   stage: Stage,
   hosts: readonly string[],
   work: () => Promise<void>,
+  isRestartPlanned = false,
 ): Promise<void> {
   const { lab, cluster, scenario } = stage;
   const pids = () => lab.each(hosts, `pgrep -xo ${cluster.process} || true`);
@@ -86,7 +87,7 @@ export async function sparing(
   const failure = await work().then(() => undefined, (error: Error) => error);
   const after = await pids();
   const steps = stepsSince(stage, since);
-  const mayRestart = subjectOf(scenario.service).restartsToChange?.(scenario.setUp) ?? false;
+  const mayRestart = isRestartPlanned || subjectOf(scenario.service).restartsToChange?.(scenario.setUp);
   const hit = hosts.filter((host, index) =>
     steps.includes(`kill:${host}`) || !mayRestart && before[index] !== after[index]
   );

@@ -13,7 +13,7 @@ import { init } from "../play.ts";
 import type { Stage } from "../stage.ts";
 import { eventually } from "../witness.ts";
 import { give, leaderOf, outrunPeers, restartInTurn, serve, systemctl, valuesOn, wayOf } from "./by_hand.ts";
-import { converge, judgedRefusal, Refused, runsLikePeers, sparing } from "./judge.ts";
+import { converge, judgedRefusal, namedIn, Refused, runsLikePeers, sparing } from "./judge.ts";
 import { subjectOf } from "./subjects.ts";
 import type { Life, Subject } from "./types.ts";
 
@@ -28,6 +28,7 @@ export class Living {
   readonly #subject: Subject;
   readonly #random: Random;
   readonly #free: string[];
+  #stripped: string | undefined;
   /** The members that Quorate has made, and that have not led yet. */
   readonly #untried = new Set<string>();
 
@@ -71,7 +72,8 @@ export class Living {
     if (afterStart.length > 0) await systemctl(stage, "restart", THREE);
     const strip = this.#subject.strip(life.setUp);
     if (strip !== undefined) {
-      await stage.lab.each(this.#free.slice(-1), `${strip} && systemctl daemon-reload`);
+      this.#stripped = this.#free.at(-1) ?? "";
+      await stage.lab.must(this.#stripped, `${strip} && systemctl daemon-reload`);
     }
     await stage.lab.flush(...this.#free);
     if (!await serve(stage, THREE)) throw new Error("The members do not serve with the drawn settings");
@@ -99,6 +101,19 @@ export class Living {
 
   #converge(): Promise<void> {
     return converge(this.stage, this.life.given);
+  }
+
+  /** If Quorate cannot give the joiners a setting, the operator does that, as the refusal asks. */
+  async #convergeWith(joiners: readonly string[]): Promise<void> {
+    const { stage, life } = this;
+    await this.#converge().catch(async (error) => {
+      const hosts = joiners.filter((host) => host !== this.#stripped);
+      if (!(error instanceof Refused) || hosts.length === 0) throw error;
+      stage.notes.add(`an operator was needed ${error.message}`);
+      const named = life.given.filter((one) => !wayOf(stage, one).isStored && namedIn(error.message, [one]));
+      await give(stage, hosts, named);
+      await this.#converge();
+    });
   }
 
   /** The leader for half of the seeds, and otherwise any voter. */
@@ -138,7 +153,9 @@ export class Living {
     const staying = members.filter((host) => !joiners.includes(host));
     const keys = joiners.flatMap((host) => this.#subject.keysOfNode?.(host) ?? []);
     const takeBack = stage.edit(...stage.asMembers(members), ...keys);
-    await sparing(stage, staying, () => this.#converge()).catch((error) => {
+    const isRestartPlanned = members.length === 1 &&
+      this.life.given.some(({ candidate }) => candidate.restartsToShrink);
+    await sparing(stage, staying, () => this.#convergeWith(joiners), isRestartPlanned).catch((error) => {
       if (error instanceof Refused) takeBack();
       throw error;
     });

@@ -26,6 +26,8 @@ export interface Candidate {
   readonly when?: "early" | "late";
   /** With it, the service does not promise that a write survives a power cut. */
   readonly givesUpDurability?: true;
+  /** Quorate changes it before the cluster shrinks, and restarts the members for that. */
+  readonly restartsToShrink?: true;
 }
 
 /** A drawn candidate. A late one is given by hand after the adoption. */

@@ -13,7 +13,7 @@ const DYNAMIC = { membership: ["dynamic"] };
 
 export const candidates: readonly Candidate[] = [
   ...each({ risk: "limit" }, "leaderServes=no"),
-  ...each({ risk: "limit", ways: IN_FILE, needs: DYNAMIC }, "standaloneEnabled=true"),
+  ...each({ risk: "limit", ways: IN_FILE, needs: DYNAMIC, restartsToShrink: true }, "standaloneEnabled=true"),
   ...each({ risk: "limit", needs: DYNAMIC }, "DigestAuthenticationProvider.enabled=false"),
   ...each({ risk: "high", givesUpDurability: true }, "forceSync=no"),
   ...each({ risk: "high", when: "early" }, "multiAddress.enabled=true"),

@@ -89,7 +89,12 @@ zk_cli() (
 	exec 2>&1
 	# The arguments collect Java's flags for the login and for TLS.
 	set --
-	case $zk_host in *:*) zk_address=[$zk_host] ;; *) zk_address=$zk_host ;; esac
+	case $zk_host in
+	# The client picks one address of a name at random. A server with java.net.preferIPv4Stack does not listen on ::1.
+	localhost) zk_address=127.0.0.1 ;;
+	*:*) zk_address=[$zk_host] ;;
+	*) zk_address=$zk_host ;;
+	esac
 	if zk_by_login; then
 		zk_java_user "$zk_java" "$zk_classes" "$zk_jaas"
 		quorate_lend 5 "$zk_jaas" || exit

@@ -86,6 +86,12 @@ Deno.test("after a lost reply, the result of a reconfig is read from the member 
   assert.match(err, /ConnectionLoss/);
 });
 
+Deno.test("ZooKeeper's client gets an address at which a server with java.net.preferIPv4Stack listens", async () => {
+  await using node = new Node(before, "", record("abc 2", one));
+  assert.equal((await node.change("zk_remove abc 2 100000005")).code, 0);
+  assert.match(node.read("argv"), / -server 127\.0\.0\.1:2181$/m);
+});
+
 Deno.test("a step suggests likely causes if ZooKeeper's client gives no reason", async () => {
   await using node = new Node(before, "Connecting to localhost:2181");
   const { code, err } = await node.change("zk_remove abc 2 100000005");

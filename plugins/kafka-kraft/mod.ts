@@ -8,7 +8,7 @@ import { listedEndpoints } from "./advertised.ts";
 import { adoptControllers } from "./adopt/adopt.ts";
 import { namedControllers } from "./adopt/named_controllers.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
-import { restartBeforeRemoval } from "./auto_join/removal.ts";
+import { afterStart, restartBeforeRemoval } from "./auto_join/removal.ts";
 import { displacedByPredecessor, mayEvictSuccessor } from "./auto_join/succession.ts";
 import brokerShell from "./broker/broker.sh" with { type: "text" };
 import { judgeReplicas } from "./broker/replica_check.ts";
@@ -182,6 +182,7 @@ export const kafkaKraft = definePlugin({
       configured: () => options.settings,
       joiner: (node, seen) => joinerOn(node, seen, options),
       neededFirst: restartBeforeRemoval,
+      forecast: afterStart,
       writes: (change, node, seen) => controllerWrites(change, node, { seen, nodes, options }),
       effective: controllerEffective(options),
       settingsFile: { path: options.config },

@@ -130,7 +130,8 @@ const operations = {
       : removeVoter(member, context),
   resume,
   reconfigure,
-  latch: (node, context) => [latchStep(node, context), ...disableForNextStart(node, context)],
+  // The latch comes last, because only a missing latch makes the next run repeat the edit.
+  latch: (node, context) => [...disableForNextStart(node, context), latchStep(node, context)],
 
   configureNew: (node, context, change) => [configureNew(node, context, change)],
   startNew: (node, context, change) => [startNew(node, context, change)],

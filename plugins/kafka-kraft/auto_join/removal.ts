@@ -3,12 +3,22 @@
  *
  * @module
  */
-import { advise, type Change, type Member, type Objection, type Observation, voters } from "quorate";
+import {
+  advise,
+  type Change,
+  type Forecast,
+  type Member,
+  type Objection,
+  type Observation,
+  type PlannedStart,
+  voters,
+} from "quorate";
 import { isBroker } from "../broker/broker.ts";
+import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { isStatic } from "../static/ids.ts";
 import { AUTO_JOIN } from "../wire/requests.ts";
-import { AUTO_JOIN_OFF, DISABLE_AUTO_JOIN, isAutoJoinForced, mayAutoJoin } from "./setting.ts";
+import { AUTO_JOIN_OFF, DISABLE_AUTO_JOIN, hasAutoJoin, isAutoJoinForced, mayAutoJoin } from "./setting.ts";
 
 /**
  * Whether the controller will stay stopped until the removal fences it, because systemd does not restart it.
@@ -41,6 +51,13 @@ export function restartBeforeRemoval(change: Change, seen: Observation) {
   return [{ member, settings: AUTO_JOIN_OFF, why: "with auto-join, it would undo its removal" }];
 }
 
+/** What a check finds after that restart. Without this, a plan would repeat it. */
+export function afterStart({ facts, change }: PlannedStart): Forecast | undefined {
+  if (change.case !== "repairConfig" || !(AUTO_JOIN in change.settings)) return undefined;
+  const { runsWithAutoJoin: _runs, restartDue: _due, ...details } = detailsOf(facts);
+  return { details, settings: { ...facts.settings, ...change.settings } };
+}
+
 export function forbidsRemoval(
   change: Change,
   seen: Observation,
@@ -49,13 +66,16 @@ export function forbidsRemoval(
   const member = returningVoter(change, seen);
   const node = member?.node;
   if (member === undefined || node === undefined || canRestartWithout(member, seen)) return undefined;
-  const isForced = isAutoJoinForced(seen.nodes[node]);
+  const facts = seen.nodes[node];
+  const withoutOverride = hasAutoJoin(facts?.settings)
+    ? DISABLE_AUTO_JOIN
+    : advise({ restart: unit, on: node }, { note: "the properties file already turns it off" });
   return {
     rule: "S22",
     evidence: `the controller on ${node} has auto-join (${AUTO_JOIN}), so it would undo its removal`,
-    unblock: isForced
+    unblock: isAutoJoinForced(facts)
       ? advise({ unset: ["that --override", unit], on: node, which: "needs a restart" })
-      : DISABLE_AUTO_JOIN,
+      : withoutOverride,
     effect: { does: "restarts", nodes: [node] },
     reason: { kind: "unsupported", what: "autoJoin", node },
     preconditions: [{ kind: "hostSetting", node, setting: AUTO_JOIN, value: null, file: config }],

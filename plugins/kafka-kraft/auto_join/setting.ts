@@ -37,7 +37,8 @@ export function autoJoinNotices(nextStart: Settings, isRunningWithIt: boolean): 
   const notice = { code: "setting", certainty: "proven", effect: { does: "restarts" } } as const;
   const harm = "it would make itself a voter again if it returns after its replacement";
   if (hasAutoJoin(nextStart)) {
-    const text = `the controller starts with ${AUTO_JOIN}, so ${harm}. To fix it: ${DISABLE_AUTO_JOIN}`;
+    const text = `the controller starts with ${AUTO_JOIN}, so ${harm}. ` +
+      "Set it to false in the properties file, or in the tool that generates that file, and restart the controller";
     return [{ ...notice, text }];
   }
   const text = `the controller runs with ${AUTO_JOIN} until its next restart. After a network fault, ${harm}`;

@@ -25,9 +25,15 @@ export function autoJoinAtLatch({ name }: Pick<HostNode, "name">, seen: Observat
   return isVoter && !isStatic(seen) && detailsOf(facts).generated === undefined ? withoutAutoJoin(facts) : {};
 }
 
+/** A file that cannot be written must not keep the voter from its latch. `status` then reports the setting. */
+const disableOrWarn = (config: string): q.Command =>
+  sh`kafka_configure ${config} ${
+    toLines(AUTO_JOIN_OFF)
+  } || quorate_warn ${`${config} still enables auto-join, because Quorate cannot write it`}`;
+
 export const disableForNextStart = (node: HostNode, { seen, options }: Context) =>
   q.given(AUTO_JOIN in autoJoinAtLatch(node, seen), () => [
-    step(`no-auto-join:${node.name}`, run(sh`kafka_configure ${options.config} ${toLines(AUTO_JOIN_OFF)}`), {
+    step(`no-auto-join:${node.name}`, run(disableOrWarn(options.config)), {
       title: `set ${AUTO_JOIN}=false on ${node.name}, for its next start`,
       on: q.node(node),
       effect: q.configures(node, "unchanged"),

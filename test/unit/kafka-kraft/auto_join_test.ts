@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import type { Change, NodeFacts, Observation } from "quorate";
 import { autoJoinNotices } from "../../../plugins/kafka-kraft/auto_join/setting.ts";
+import { afterStarts } from "../../../src/plan/forecast.ts";
 import { AUTO_JOIN, memberOf, N3, n3, n4, quorumOf, serviceWith, withFacts } from "./quorum.ts";
 
 const RUNS_WITH_IT: Partial<NodeFacts> = { details: { runsWithAutoJoin: true } };
@@ -71,6 +72,36 @@ Deno.test("a healthy controller with auto-join is restarted without it before it
   const three = quorumOf({ isHealthy: true });
   const two = { ...three, members: three.members.slice(1), quorum: { ...three.quorum, healthy: 2 } };
   assert.deepEqual(outcomeOf(RUNS_WITH_IT, two), refused);
+});
+
+Deno.test("a plan expects one restart to turn auto-join off", () => {
+  const seen = withFacts(quorumOf({ isHealthy: true }), { n3: { ...RUNS_WITH_IT, settings: IN_FILE } });
+  const onN3 = { member: memberOf(seen, "n3"), node: n3 };
+  const neededIn = (state: Observation) => service.neededFirst?.({ case: "remove", ...onN3 }, state) ?? [];
+  const { settings } = neededIn(seen)[0] ?? assert.fail();
+  const restart: Change = { case: "repairConfig", ...onN3, settings, latchOnly: false };
+  assert.deepEqual(neededIn(afterStarts(service, [n3], restart, seen, seen).seen), []);
+
+  const withoutEdit = afterStarts(service, [n3], { ...restart, settings: {} }, seen, seen);
+  assert.equal(neededIn(withoutEdit.seen).length, 1);
+});
+
+Deno.test("a refused removal asks only for a restart if the file already turns auto-join off", () => {
+  const three = quorumOf({ isHealthy: true });
+  const two = { ...three, members: three.members.slice(1), quorum: { ...three.quorum, healthy: 2 } };
+  const change: Change = { case: "remove", member: memberOf(two, "n3"), node: n3 };
+  const adviceFor = (n3: Partial<NodeFacts>) =>
+    service.forbids(change, withFacts(two, { n3 }))?.unblock ?? "";
+  assert.match(adviceFor(RUNS_WITH_IT), /^restart \S+ on n3/);
+  assert.match(adviceFor({ settings: IN_FILE }), /enable=false/);
+});
+
+Deno.test("auto-join is turned off before the latch is written, so that a killed run is repeated", () => {
+  const seen = withFacts(quorumOf({ isHealthy: true }), { n3: { settings: IN_FILE } });
+  const member = memberOf(seen, "n3");
+  const change: Change = { case: "repairConfig", member, node: n3, settings: {}, latchOnly: true };
+  const steps = service.steps(change, { seen, desired: [n3], backup: false, joinTimeoutMs: 1 });
+  assert.deepEqual(steps.map(({ id }) => id), ["no-auto-join:n3", "latch:n3"]);
 });
 
 Deno.test("a latch turns auto-join off in the file, unless another tool generates that", () => {

@@ -5,7 +5,6 @@
  */
 import {
   type GivenSetting,
-  type GivenSettings,
   type HostNode,
   type Joiner,
   mayBeSecret,
@@ -18,8 +17,9 @@ import {
 import { isBroker } from "../broker/broker.ts";
 import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
+import { stricterNames, valuesOfKind } from "./broker_settings.ts";
 import { CLUSTER_WIDE } from "./running.ts";
-import { EQUAL_NAMES, kafkaKraftSettings as table, namesWith } from "./table.ts";
+import { EQUAL_NAMES, kafkaKraftSettings as table, namesWith, valueIn } from "./table.ts";
 
 const SUPER_USERS = "super.users";
 /** A value such as `${env:TIMEOUT}`, whose config provider may be missing on another host. */
@@ -45,11 +45,10 @@ export function joinerOn(node: HostNode, seen: Observation, options: KafkaKraftO
   // A cluster-wide value overrides whatever the joiner has, but a learner may not have loaded it yet.
   const clusterWide = peers.flatMap(({ running = {} }) => Object.entries(running))
     .filter(([name, { source }]) => source === CLUSTER_WIDE && EQUAL_NAMES.includes(name));
-  // The values of dedicated controllers say nothing about how a broker should treat its topics.
   const keepsTopicSettings = joinsAsBroker && !peers.some(({ settings }) => isBroker(settings));
   const kept = [...clusterWide.map(([name]) => name), ...keepsTopicSettings ? namesWith("alsoOfBroker") : []];
 
-  const needingPlugins = (joinsAsBroker ? namesWith("needsPlugin") : [])
+  const forOperator = (joinsAsBroker ? [...namesWith("needsPlugin"), ...stricterNames(given, peers)] : [])
     .filter((name) => !Object.hasOwn(options.settings, name))
     .map((name) => [name, { ...inFile(valueIn(given, name)), isFixed: true }] as const);
   // The join writes the config's settings even into a generated file.
@@ -58,27 +57,38 @@ export function joinerOn(node: HostNode, seen: Observation, options: KafkaKraftO
   return {
     node,
     configured: {
+      ...valuesOfKind(joinsAsBroker, peers),
       ...Object.fromEntries(kept.map((name) => [name, valueIn(given, name)])),
       ...options.settings,
     },
-    found: { ...given, ...Object.fromEntries([...needingPlugins, ...ofConfig, ...clusterWide]) },
+    found: { ...given, ...Object.fromEntries([...forOperator, ...ofConfig, ...clusterWide]) },
     hasOwnFile,
     unwritable,
   };
 }
 
-function valueIn(given: GivenSettings, name: string): string {
-  const row = table.rowOf(name);
-  return given[name]?.value ?? (row?.kind === "equal" ? row.default : "");
-}
-
 const isKnown = (name: string, value: string): boolean =>
   !FROM_PROVIDER.test(value) && !mayBeSecret(name, value);
+
+/** The entries of `configured` that do not come from the config, and that the joiner lacks. */
+function derivedCorrections({ configured, found, unwritable }: Joiner, options: KafkaKraftOptions): Settings {
+  if (unwritable !== undefined) return {};
+  return Object.fromEntries(
+    Object.entries(configured).filter(([name, value]) =>
+      !Object.hasOwn(options.settings, name) && !found[name]?.isFixed &&
+      !table.isSame(name, value, found[name]?.value)
+    ),
+  );
+}
 
 /** The properties that make a joiner equal to its peers. They override those of the config. */
 export function propertiesLikePeers(node: HostNode, seen: Observation, options: KafkaKraftOptions): Settings {
   const joiner = joinerOn(node, seen, options);
-  const wanted = { ...settingsLikePeers(table, joiner, seen), ...superUsersLikePeers(joiner, seen) };
+  const wanted = {
+    ...derivedCorrections(joiner, options),
+    ...settingsLikePeers(table, joiner, seen),
+    ...superUsersLikePeers(joiner, seen),
+  };
   return Object.fromEntries(Object.entries(wanted).filter(([name, value]) => isKnown(name, value)));
 }
 
@@ -106,12 +116,12 @@ function superUsersLikePeers({ node, configured, found, unwritable }: Joiner, se
  */
 export function brokerCorrections(node: HostNode, seen: Observation, options: KafkaKraftOptions): Settings {
   const facts = seen.nodes[node.name];
-  const { found, configured, unwritable } = joinerOn(node, seen, options);
+  const { found, unwritable } = joinerOn(node, seen, options);
   // The file may be right already, while the process still has an earlier value.
-  const inFile = unwritable === undefined ? EQUAL_NAMES : [];
+  const inFile = unwritable === undefined ? EQUAL_NAMES.filter((name) => !found[name]?.isFixed) : [];
   const wanted = {
     ...Object.fromEntries(inFile.map((name) => [name, valueIn(found, name)])),
-    ...Object.fromEntries(Object.entries(configured).filter(([name]) => EQUAL_NAMES.includes(name))),
+    ...Object.fromEntries(Object.entries(options.settings).filter(([name]) => EQUAL_NAMES.includes(name))),
     ...propertiesLikePeers(node, seen, options),
   };
   const differs = (name: string, value: string): boolean =>

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { settingsTable } from "quorate";
+import { type GivenSettings, settingsTable } from "quorate";
 import { activeControllerRows } from "./rows/active_controller.ts";
 import { brokerRows } from "./rows/broker.ts";
 import { serverRows } from "./rows/server.ts";
@@ -26,6 +26,12 @@ export const namesWith = (trait: Trait): readonly string[] =>
 /** The settings that must be equal on all controllers. */
 export const EQUAL_NAMES: readonly string[] = kafkaKraftSettings.rows
   .flatMap(({ names, kind }) => kind === "equal" ? names : []);
+
+/** The given value of a setting, or else its default. */
+export function valueIn(given: GivenSettings, name: string): string {
+  const row = kafkaKraftSettings.rowOf(name);
+  return given[name]?.value ?? (row?.kind === "equal" ? row.default : "");
+}
 
 const patternOf = (names: readonly string[]): string => names.join("|").replaceAll(".", "\\.");
 

@@ -4,7 +4,8 @@ import type { Change, GivenSettings, NodeFacts, Observation, Settings } from "qu
 import { brokerCorrections } from "../../../plugins/kafka-kraft/settings/joiner.ts";
 import { CLUSTER_WIDE } from "../../../plugins/kafka-kraft/settings/running.ts";
 import type { KafkaKraftOptions } from "../../../plugins/kafka-kraft/options.ts";
-import { runsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
+import { joinsUnlikePeers, runsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
+import { input, target } from "../core_samples.ts";
 import { n4, quorumOf, serviceWith, withFacts } from "./quorum.ts";
 
 const SESSION = "broker.session.timeout.ms";
@@ -79,10 +80,44 @@ Deno.test("a broker gets the topic settings of combined peers, and keeps its own
   const broker = withFile({ ...COMBINED, "min.insync.replicas": "2" });
   const running = given({ [SESSION]: "18000", "remote.log.storage.system.enable": "true" });
   assert.deepEqual(writesIn(clusterOf({ running, settings: DEDICATED }, broker)), { [SESSION]: "18000" });
-  assert.deepEqual(writesIn(clusterOf({ running, settings: COMBINED }, broker)), {
+  const stricter = { ...running, ...given({ "min.insync.replicas": "3" }) };
+  assert.deepEqual(writesIn(clusterOf({ running: stricter, settings: COMBINED }, broker)), {
     [SESSION]: "18000",
-    "min.insync.replicas": "1",
+    "min.insync.replicas": "3",
   });
+});
+
+function unlikePeers(seen: Observation): string | undefined {
+  const state = input(target("n1 n2 n4"), seen);
+  return joinsUnlikePeers({ ...state, judge: { ...state.judge, ...service } }, ADD)?.evidence;
+}
+
+Deno.test("a safeguard that a broker's file sets is never weakened to its peers' value", () => {
+  const options = { config: "file", settings: {} } as KafkaKraftOptions;
+  const safeguards = [["min.insync.replicas", "2", "1"], ["allow.everyone.if.no.acl.found", "false", "true"]];
+  for (const [name = "", own = "", weaker = ""] of safeguards) {
+    const broker = { ...withFile({ ...COMBINED, [name]: own }), running: given({ [name]: own }) };
+    const peers = { running: given({ [name]: weaker }) };
+    const seen = clusterOf({ ...peers, settings: COMBINED }, broker);
+    assert.deepEqual([writesIn(seen), brokerCorrections(n4, seen, options)], [{}, {}]);
+    assert.ok(unlikePeers(seen)?.startsWith(`${name} is ${own} in `), name);
+    assert.equal(unlikePeers(clusterOf({ ...peers, settings: DEDICATED }, broker)), undefined);
+  }
+});
+
+Deno.test("where combined and dedicated voters differ, a joiner follows those of its kind", () => {
+  const forTopics = { "min.insync.replicas": "2", "default.replication.factor": "3" };
+  const outcomeOf = (joiner: Partial<NodeFacts>, ofBroker: Settings = forTopics) => {
+    const seen = withFacts(clusterOf({ running: {}, settings: DEDICATED }, joiner), {
+      n1: { running: given(ofBroker), settings: COMBINED },
+    });
+    return unlikePeers(seen) ?? writesIn(seen);
+  };
+  assert.deepEqual(outcomeOf(withFile(COMBINED)), forTopics);
+  assert.deepEqual(outcomeOf(withFile({ ...COMBINED, ...forTopics })), {});
+  assert.deepEqual(outcomeOf({}), {});
+  assert.match(String(outcomeOf(withFile(COMBINED, { generated: { by: "Chef" } }))), /cannot change it/);
+  assert.match(String(outcomeOf({}, { [SESSION]: "18000" })), /the members disagree on broker\.session/);
 });
 
 Deno.test("a running broker needs a correction if its file or its process differs from its peers", () => {

@@ -21,6 +21,8 @@ const UNIT_FAILED = /Failed with result|Failed to start|Main process exited|repe
 const NOT_SPAWNED = /Failed to (run|spawn) '[\w-]+' task/;
 /** Java's launcher prints these after the line that has the reason. */
 const JVM_GIVES_UP = /^Error: (Could not create the Java|A fatal exception has occurred)/;
+/** ZooKeeper logs this for the bytes 0xFF that Quorate's own test of large packets sends to the election port. */
+const PACKET_TEST = /unrecognized protocol version -1\b/;
 const [ERROR_LEVEL, WARNING_LEVEL] = LEVELS;
 
 /**
@@ -45,6 +47,7 @@ export function scoreOf(entry: LogEntry, process: string): number {
 
 function scoreOfMemberEntry({ text, thrown, isUrgent }: LogEntry): number {
   if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
+  if ([text, ...thrown ?? []].some((line) => PACKET_TEST.test(line))) return 0;
   if (JVM_GIVES_UP.test(text)) return 40;
   if (isUrgent || limitNamedBy(text) !== undefined) return 80;
   if (thrown !== undefined || ERROR_LEVEL?.test(text)) return ERROR_SCORE;

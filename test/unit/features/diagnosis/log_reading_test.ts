@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Gathered } from "../../../../src/features/diagnosis/gather.ts";
 import { recentLines } from "../../../../src/features/diagnosis/log_reading.ts";
-import { kindOf } from "../../../../src/features/diagnosis/log_scores.ts";
+import { kindOf, scoreOf } from "../../../../src/features/diagnosis/log_scores.ts";
 import { Secrets } from "../../../../src/features/diagnosis/secrets.ts";
 import { settingFacts } from "../../../../src/features/diagnosis/setting_facts.ts";
 import { host, journal, NOW_MS } from "./answers.ts";
@@ -56,4 +56,15 @@ Deno.test("the namespace of a static pod is not masked", () => {
   const secrets = new Secrets([]);
   settingFacts(host(1, { manifest: "  namespace: kube-system\n  other: private-word" }), secrets);
   assert.equal(secrets.scrub("kube-system/etcd private-word"), "kube-system/etcd (hidden)");
+});
+
+Deno.test("scoreOf() never quotes the error that Quorate's own test of large packets causes", () => {
+  const scoreWith = (version: number) =>
+    scoreOf({
+      from: "log",
+      text: "ERROR Initial message parsing error!",
+      thrown: [`InitialMessageException: Got unrecognized protocol version ${version}`],
+    }, "java");
+  assert.equal(scoreWith(-1), 0);
+  assert.ok(scoreWith(-65535) > 0);
 });

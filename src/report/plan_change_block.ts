@@ -79,8 +79,9 @@ function whyOf(change: Change): string {
         ...Object.keys(change.settings),
         ...(change.peerUrl === undefined ? [] : ["the peer URL"]),
       ];
-      return keys.length === 0
-        ? `the identity record on ${change.node.name} is missing or outdated`
+      if (keys.length === 0) return `the identity record on ${change.node.name} is missing or outdated`;
+      return change.latchOnly
+        ? `these are set for a later start, without a restart: ${keys.join(", ")}`
         : `settings differ from the config: ${keys.join(", ")}`;
     }
     case "upgrade":

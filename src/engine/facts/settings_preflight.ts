@@ -94,6 +94,7 @@ async function ask(
   }
   const { ignored, known, rejected } = answer;
   const [first] = ignored;
+  const [names, pronoun] = ignored.length > 1 ? ["those names", "them"] : ["that name", "it"];
   const renames = ignored.flatMap((key) => {
     const meant = nearest(key, known) ??
       known.find((one) => one.endsWith(`.${key}`) || key.endsWith(`.${one}`));
@@ -113,13 +114,13 @@ async function ask(
     ...first !== undefined && {
       ignored: inConfig(
         ignored,
-        `${service.plugin} has no setting ${ignored.join(", ")}, and would ignore ${
-          ignored.length > 1 ? "them" : "it"
-        }${renames.join("")}`,
+        `${service.plugin} has no setting ${ignored.join(", ")}, and would ignore ${pronoun}${
+          renames.join("")
+        }`,
         advise(
-          { correct: `${ignored.length > 1 ? "those names" : "that name"} under ${test.option}` },
+          { correct: `${names} under ${test.option}` },
           "or",
-          { removeKey: ignored.length > 1 ? "them" : "it" },
+          { removeKey: pronoun },
           { if: "an extension of the service reads it", set: "policy.startCheck: false for one apply" },
         ),
       ),

@@ -110,7 +110,9 @@ function unequal(
 }
 
 function withoutRow(table: SettingsTable, { node, running }: RunningVoter): readonly Warning[] {
-  const names = Object.keys(running).filter((name) => table.rowOf(name) === undefined).sort();
+  const unknown = Object.keys(running).filter((name) => table.rowOf(name) === undefined).sort();
+  const names = [...Map.groupBy(unknown, (name) => running[name]?.source)]
+    .map(([source, group]) => `${group.join(", ")} (in ${source})`);
   return names.length === 0 ? [] : [{
     code: "setting",
     nodes: [node],

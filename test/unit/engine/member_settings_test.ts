@@ -1,14 +1,23 @@
 /** What `apply` and `status` do with a plugin's table of settings, on scripted hosts. */
 import assert from "node:assert/strict";
-import { isOrdered, settingsLikePeers, settingsTable } from "../../../mod.ts";
+import {
+  type GivenSettings,
+  isOrdered,
+  type Joiner,
+  type Service,
+  settingsLikePeers,
+  settingsTable,
+} from "../../../mod.ts";
+import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { outOfSync } from "../../../src/model/assessment.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
 import type { Policy } from "../../../src/model/observation.ts";
+import type { Refusal } from "../../../src/model/refusal.ts";
 import { assessmentJson } from "../../../src/report/assessment_json.ts";
 import { joinsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
-import { cluster, clusterId, empty, host, sick, target } from "../core_samples.ts";
+import { cluster, clusterId, empty, host, input, sick, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World } from "./world.ts";
 
@@ -27,9 +36,11 @@ const table = settingsTable([
   { names: ["log.*"], kind: "harmless", why: "it only affects the log" },
 ]);
 
-const nodeTests = [{ when: "settings", option: "options.env", keys: [] }];
+const nodeTests: NonNullable<Service["nodeTests"]> = [
+  { when: "settings", option: "options.env", keys: [], ask: () => "", read: () => ({ untested: "no node" }) },
+];
 
-const given = (values: Values = {}, source = "/etc/kv.conf", isFixed = false) =>
+const given = (values: Values = {}, source = "/etc/kv.conf", isFixed = false): GivenSettings =>
   Object.fromEntries(
     Object.entries(values).map(([name, value]) => [name, { value, source, ...isFixed && { isFixed } }]),
   );
@@ -64,7 +75,7 @@ class Hosts extends World {
     for (const node of this.running) Object.assign(this.files[node] ?? {}, values);
   }
 
-  override async check(node) {
+  override async check(node: HostNode): Promise<NodeFacts> {
     const facts = { ...await super.check(node), aside: this.aside[node.name] ?? [] };
     if (facts.process !== "yes") return facts;
     if (this.unreadable.has(node.name)) return { ...facts, hasUnreadSettings: true };
@@ -74,14 +85,16 @@ class Hosts extends World {
     };
   }
 
-  override get run() {
-    const joiner = (node) => ({
-      node,
-      configured: this.config,
-      found: this.#nextStart(node.name),
-      hasOwnFile: node.name in this.files,
-    });
-    const drift = (facts, node, _member, seen) => ({
+  readonly joiner = (node: HostNode): Joiner => ({
+    node,
+    configured: this.config,
+    found: this.#nextStart(node.name),
+    hasOwnFile: node.name in this.files,
+  });
+
+  override get run(): ServiceRun {
+    const { joiner } = this;
+    const drift: Service["drift"] = (facts, node, _member, seen) => ({
       settings: Object.fromEntries(
         Object.entries(this.config).filter(([name, value]) =>
           (this.configures === "always" ||
@@ -90,13 +103,16 @@ class Hosts extends World {
         ),
       ),
     });
-    const steps = (change, context) => {
-      this.#toWrite = change.case === "repairConfig"
-        ? change.settings
-        : change.node && { ...this.config, ...settingsLikePeers(table, joiner(change.node), context.seen) };
+    const steps: Service["steps"] = (change, context) => {
+      if (change.case === "repairConfig") this.#toWrite = change.settings;
+      if (change.case === "add" || change.case === "replace") {
+        this.#toWrite = { ...this.config, ...settingsLikePeers(table, joiner(change.node), context.seen) };
+      }
       // The fake service transfers no leadership before a restart.
       return fakeService.steps(change, context)
-        .map((step) => step.id === "restart" ? { ...step, effect: { ...step.effect, elects: true } } : step);
+        .map((step) =>
+          step.effect.does === "restarts" ? { ...step, effect: { ...step.effect, elects: true } } : step
+        );
     };
     return {
       ...super.run,
@@ -113,18 +129,23 @@ class Hosts extends World {
     };
   }
 
-  async addN4(outcome = "converged") {
+  async addN4(outcome: Parameters<typeof ends>[1] = "converged") {
     this.desired = "n1 n2 n3 n4";
     await ends(this, outcome);
   }
 
+  async assessment() {
+    return (await checkReadOnly(this.run)).assessment ?? assert.fail("there is no assessment");
+  }
+
   async warnings() {
-    return (await checkReadOnly(this.run)).assessment.warnings
+    return (await this.assessment()).warnings
       .filter(({ code }) => code === "setting" || code === "notInEffect");
   }
 
   get refusal() {
-    return this.told("refused").at(-1)?.refusals[0];
+    return this.events.findLast((one) => one.event === "refused")?.refusals[0] ??
+      assert.fail("nothing was refused");
   }
 
   #nextStart(node: string) {
@@ -179,7 +200,7 @@ Deno.test("a joiner gets the config's value if Quorate is about to give it to th
   world.editByHand({ quota: "8" });
   world.configures = "always";
   const joinersValue = async () =>
-    settingsLikePeers(table, world.run.service.joiner(host("n4")), (await checkReadOnly(world.run)).seen);
+    settingsLikePeers(table, world.joiner(host("n4")), (await checkReadOnly(world.run)).seen);
   assert.deepEqual(await joinersValue(), {});
   world.policy = { allow: ["add"] };
   assert.deepEqual(await joinersValue(), { quota: "8" });
@@ -202,7 +223,7 @@ Deno.test("a joiner gets its peers' value although the config lists none of them
   world.editByHand({ quota: "8" });
   world.desired = "n4 n5";
   const { seen } = await checkReadOnly(world.run);
-  assert.deepEqual(settingsLikePeers(table, world.run.service.joiner(host("n4")), seen), { quota: "8" });
+  assert.deepEqual(settingsLikePeers(table, world.joiner(host("n4")), seen), { quota: "8" });
 });
 
 Deno.test("an outdated value of the config does not decide between peers that have other values", async () => {
@@ -285,15 +306,27 @@ Deno.test("a disagreement blocks no restart of a stopped member", async () => {
   await ends(world, "converged");
 });
 
+/** A service whose joiner has a flag with another quota than its peers. */
+const judgeWithFlag = (hasOwnFile: boolean): Service => ({
+  ...fakeService,
+  settingsTable: table,
+  joiner: (node) => ({ node, configured: {}, found: given({ quota: "1" }, "kv.service", true), hasOwnFile }),
+});
+
+const limitOf = (refusal: Refusal | undefined) =>
+  refusal?.reason?.kind === "unsupported" ? refusal.reason.what : refusal?.evidence;
+
 Deno.test("the repair of a member that keeps its own settings is never refused for them", () => {
-  const flags = given({ quota: "1" }, "kv.service", true);
   const objectionTo = (n3: Partial<NodeFacts>, hasOwnFile: boolean) => {
     const config = target("n1 n2 n3");
     const nodes = { n1: { running: given({ quota: "8" }) }, n2: { running: given({ quota: "8" }) }, n3 };
     const seen = cluster(config, "n1 n2 n3", { members: { n3: sick }, nodes });
-    const joiner = (node) => ({ node, configured: {}, found: flags, hasOwnFile });
-    const change = { case: "repairWiped", member: seen.members[2], node: host("n3") };
-    return joinsUnlikePeers({ seen, judge: { settingsTable: table, joiner } }, change)?.reason.what;
+    const change = {
+      case: "repairWiped",
+      member: seen.members[2] ?? assert.fail(),
+      node: host("n3"),
+    } as const;
+    return limitOf(joinsUnlikePeers(input(config, seen, { judge: judgeWithFlag(hasOwnFile) }), change));
   };
   assert.equal(objectionTo(empty, true), undefined);
   assert.equal(objectionTo(empty, false), "unequalSetting");
@@ -302,16 +335,24 @@ Deno.test("the repair of a member that keeps its own settings is never refused f
 
 Deno.test("data that was set aside shows an earlier vote only if it is a former voter's", () => {
   const objectionAfter = (aside: { clusterId: string; memberId: string }) => {
-    const seen = cluster(target("n1 n2 n3"), "n1 n2", {
-      nodes: { n1: { running: given({ quota: "8" }) }, n3: { ...empty, latch: "none", aside: [aside] } },
+    const config = target("n1 n2 n3");
+    const own = cluster(config, "n1 n2").nodes.n1?.latch;
+    assert.ok(typeof own === "object");
+    const seen = cluster(config, "n1 n2", {
+      nodes: {
+        n1: {
+          running: given({ quota: "8" }),
+          latch: {
+            ...own,
+            history: { clusterId, position: {}, atMs: 0, acceptance: 0, removed: ["mon-3"] },
+            former: ["restored"],
+          },
+        },
+        n3: { ...empty, latch: "none", aside: [{ ...aside, path: "/data.old", at: "20260101T120000Z" }] },
+      },
     });
-    seen.nodes.n1.latch = { ...seen.nodes.n1.latch, history: { removed: ["mon-3"] }, former: ["restored"] };
-    const found = given({ quota: "1" }, "kv.service", true);
-    const judge = {
-      settingsTable: table,
-      joiner: (node) => ({ node, configured: {}, found, hasOwnFile: true }),
-    };
-    return joinsUnlikePeers({ seen, judge }, { case: "add", node: host("n3") })?.reason.what;
+    const change = { case: "add", node: host("n3") } as const;
+    return limitOf(joinsUnlikePeers(input(config, seen, { judge: judgeWithFlag(true) }), change));
   };
   assert.equal(objectionAfter({ clusterId, memberId: "mon3" }), undefined);
   assert.equal(objectionAfter({ clusterId: "restored", memberId: "7" }), undefined);
@@ -338,7 +379,7 @@ Deno.test("a learner that keeps differing is removed after policy.joinTimeout, s
   // The removed learner leaves its data and its settings file, and then joins again.
   world.aside.n4 = [{ clusterId, memberId: world.idOf("n4"), path: "/data.old", at: "20260101T120000Z" }];
   await world.apply();
-  assert.match(world.log[0], /: remove /);
+  assert.match(world.log[0] ?? "", /: remove /);
   assert.ok(world.log.includes("n4: start n4"), world.log.join("\n"));
   assert.ok(!world.log.some((line) => line.includes("promote")));
 });
@@ -350,7 +391,7 @@ Deno.test("a key of the config that Quorate will not apply is reported, and the 
   const warnings = await world.warnings();
   assert.deepEqual(warnings.map(({ nodes }) => nodes), [["n1", "n2", "n3"]]);
   assert.match(
-    warnings[0].evidence,
+    warnings[0]?.evidence ?? "",
     /quota is 16 in the config, but the running member has 4 from \/etc\/kv\.conf/,
   );
   assert.equal(outOfSync({ warnings }), "quota of the config is not in effect");
@@ -358,7 +399,7 @@ Deno.test("a key of the config that Quorate will not apply is reported, and the 
 
 Deno.test("a read-only service is not in sync while a key of the config differs, also in JSON", async () => {
   const world = await adopted();
-  const inJson = async () => assessmentJson((await checkReadOnly(world.run)).assessment).outOfSync;
+  const inJson = async () => assessmentJson(await world.assessment()).outOfSync;
   world.configures = "always";
   world.policy = { readOnly: "another tool manages it" };
   assert.equal(await inJson(), undefined);
@@ -384,7 +425,7 @@ Deno.test("a warning does not show the value of a secret in the config", async (
 Deno.test("settings without a row are named", async () => {
   const [warning, ...more] = await new Hosts({ extra: "1", "log.level": "debug" }).warnings();
   assert.deepEqual(more, []);
-  assert.match(warning.evidence, /does not know.*: extra$/);
+  assert.match(warning?.evidence ?? "", /does not know.*: extra \(in \/etc\/kv\.conf\)$/);
 });
 
 /** The members have another value than the config when Quorate first sees both. */
@@ -396,12 +437,12 @@ async function withOlderDifference() {
   return world;
 }
 
-const quotas = (world) => Object.values(world.files).map(({ quota }) => quota).join();
+const quotas = (world: Hosts) => Object.values(world.files).map(({ quota }) => quota).join();
 
 Deno.test("an older difference is reported with the command that applies it, and restarts nothing", async () => {
   const world = await withOlderDifference();
   await ends(world, "steady");
-  assert.match((await world.warnings())[0].unblock, /quorate apply kv --allow settings/);
+  assert.match((await world.warnings())[0]?.unblock ?? "", /quorate apply kv --allow settings/);
   assert.ok(memoryOf(JSON.stringify(world.memory))?.configured);
   world.policy = { approved: ["settings"] };
   await ends(world, "converged");
@@ -423,7 +464,7 @@ Deno.test("a secret counts as ordered once it is edited, and not because the mem
   const stateWith = async (secret: string) => {
     world.config = { "peer.token": secret };
     await ends(world, "steady");
-    return world.memory.configured.n1["peer.token"].state;
+    return world.memory.configured?.n1?.["peer.token"]?.state;
   };
   assert.equal(await stateWith("first"), "found");
   assert.equal(await stateWith("second"), "ordered");

@@ -209,5 +209,7 @@ Deno.test("a plan knows the list of a leader that it restarts with leaderServes=
     latchOnly: false,
   } as const;
   const start = { node: node("n1"), facts: seen.nodes.n1!, change, before: seen, after: seen };
-  assert.equal(zookeeperForecast(lists.options, start).details?.running, lists.list(1, 2, 3));
+  assert.partialDeepStrictEqual(zookeeperForecast(lists.options, start).details, {
+    running: lists.list(1, 2, 3),
+  });
 });

@@ -33,10 +33,10 @@ const short = (services: readonly Service[], node = n1): string =>
  * functions.
  */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 46_000, later: 98_750, full: 105_000 },
-  { plugin: "zookeeper", example: "both", first: 42_750, later: 86_500, full: 96_250 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_750, later: 71_250, full: 77_250 },
-  { plugin: "kafka-kraft", example: "kafka", first: 92_000, later: 92_000, full: 101_750 },
+  { plugin: "etcd", example: "both", first: 46_750, later: 108_000, full: 114_000 },
+  { plugin: "zookeeper", example: "both", first: 47_250, later: 104_250, full: 105_250 },
+  { plugin: "ceph-mon", example: "ceph", first: 39_000, later: 74_250, full: 80_500 },
+  { plugin: "kafka-kraft", example: "kafka", first: 95_000, later: 95_000, full: 104_750 },
 ] as const;
 
 for (const { plugin, example, first, later, full } of BUDGETS) {

@@ -50,8 +50,7 @@ export const HANDLED_ROWS: readonly ZooKeeperRow[] = [
     kind: "forbids",
     type: "boolean",
     traits: ["onlyInFile", "derived"],
-    changes:
-      "shrinking a dynamic ensemble to one voter, if Quorate cannot restart the servers with `false` first",
+    changes: "shrinking a dynamic ensemble to one voter, if Quorate cannot set it to `false` first",
     why: "the leader rejects such a list",
     test: LIMITS,
   },

@@ -136,7 +136,7 @@ releaseTest("a static quorum is kept, upgraded and made dynamic", async (test) =
     await site.mustBeSteady(upgraded);
   });
 
-  await test.step("an interrupted conversion is finished, with the same ids and processes", async () => {
+  await test.step("an interrupted rise of kraft.version is finished, with the same ids and processes", async () => {
     const dynamic = site.config(THREE, { options: { convertStaticQuorum: true } });
     const before = [await latches(), await onAll("pgrep -x java")];
     assert.match((await site.quorate(dynamic, "plan")).out, /cannot be undone/);

@@ -57,7 +57,7 @@ export const quorumRows: readonly KafkaRow[] = [
     names: ["controller.quorum.voters"],
     kind: "forbids",
     changes: "adding and removing voters of a static quorum",
-    test: "test/unit/kafka-kraft/differing_lists_test.ts",
+    test: "test/lab/kafka_static_test.ts",
     type: "set",
     traits: ["checked", "placing", "address", "uncompared"],
     why: "each controller of a static quorum counts a majority by its own list",

@@ -344,7 +344,7 @@ Deno.test("data that was set aside shows an earlier vote only if it is a former 
           running: given({ quota: "8" }),
           latch: {
             ...own,
-            history: { clusterId, position: {}, atMs: 0, acceptance: 0, removed: ["mon-3"] },
+            history: { clusterId, position: {}, atMs: 0, acceptance: 0, served: [], removed: ["mon-3"] },
             former: ["restored"],
           },
         },

@@ -37,7 +37,11 @@ const stepsSince = (stage: Stage, since: number): readonly string[] =>
 
 /** Returns `Refused` for a refusal that names a drawn setting and has come before the first step, and otherwise a violation. */
 export function judgedRefusal(stage: Stage, text: string, given: readonly Given[], since: number): Error {
-  const steps = stepsSince(stage, since);
+  // Each join is a change of its own, so the completed join of another node is no step of the refused one.
+  const join = eventsSince(stage, since).findLast((event) =>
+    event.event === "changeDone" && event.case === "add"
+  );
+  const steps = stepsSince(stage, join === undefined ? since : Date.parse(join.time) + 1);
   if (steps.length > 0) return new Violation("late-refusal", `after the steps ${steps.join(", ")}: ${text}`);
   const name = namedIn(text, given);
   if (name === undefined) return new Violation("needless-call", `no drawn setting justifies this: ${text}`);

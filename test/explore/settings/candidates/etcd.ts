@@ -10,6 +10,8 @@ const UNTIL_3_5 = { version: ["3.4", "3.5"] };
 const ONLY_3_5 = { version: ["3.5"] };
 const FROM_3_5 = { version: ["3.5", "3.6", "3.7"] };
 const FROM_3_6 = { version: ["3.6", "3.7"] };
+/** The config file has these settings in sections, and etcd ignores them at its top level. */
+const NOT_IN_FILE = ["variable", "flag", "unit"];
 const ALL_HOSTS = "@ADDRESS1@,@ADDRESS2@,@ADDRESS3@,@ADDRESS4@,@ADDRESS5@,@ADDRESS6@";
 const CIPHERS = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
 
@@ -55,10 +57,14 @@ export const candidates: readonly Candidate[] = [
   ...each(
     { risk: "high", needs: FROM_3_5 },
     `pre-vote=false
-    listen-client-http-urls=http://@ADDRESS@:2382
-    socket-reuse-port=true
+    listen-client-http-urls=http://@ADDRESS@:2382`,
+  ),
+  ...each(
+    { risk: "high", needs: FROM_3_5, ways: NOT_IN_FILE },
+    `socket-reuse-port=true
     socket-reuse-address=true`,
   ),
+  ...each({ risk: "high", needs: FROM_3_6, ways: NOT_IN_FILE }, "peer-skip-client-san-verification=true"),
   ...each(
     { risk: "high", needs: FROM_3_6 },
     `max-learners=2
@@ -66,7 +72,6 @@ export const candidates: readonly Candidate[] = [
     corrupt-check-time=5s
     compact-hash-check-time=5s
     compaction-batch-limit=10
-    peer-skip-client-san-verification=true
     bootstrap-defrag-threshold-megabytes=1
     feature-gates=InitialCorruptCheck=true,CompactHashCheck=true,LeaseCheckpoint=true,LeaseCheckpointPersist=true`,
   ),

@@ -5,11 +5,12 @@
  */
 
 // The short form of a plugin.
-export { raftService } from "./src/released/raft_service.ts";
-export type { RaftService, RaftStatus } from "./src/playbook/short/spec.ts";
+export { raftService } from "./src/playbook/short/raft_service.ts";
+export type { FirstStart, RaftService, RaftStatus } from "./src/playbook/short/spec.ts";
 
 // The standard playbook, and its steps.
 export { fullBackupTitles } from "./src/playbook/standard/backup.ts";
+export { notNow } from "./src/playbook/dsl/not_now.ts";
 export {
   backupSource,
   clearLatch,
@@ -72,6 +73,7 @@ export { type Upgrades, upgradesBy } from "./src/playbook/standard/next_member_t
 export type { ChangeOf, JoinCase, Operations } from "./src/playbook/standard/operations.ts";
 export {
   endUpgradeStep,
+  installForJoin,
   packageOptions,
   type PackageUpgrade,
   packageUpgrade,
@@ -118,7 +120,6 @@ export {
   derived,
   judged,
   type Late,
-  latesOf,
   memberId,
   type Secret,
   type SecretSource,
@@ -127,6 +128,7 @@ export {
   type Text,
   text,
 } from "./src/playbook/dsl/command.ts";
+export { local, webhook } from "./src/playbook/dsl/management_steps.ts";
 export { secret } from "./src/playbook/dsl/secret.ts";
 export {
   configures,
@@ -137,7 +139,6 @@ export {
   movesLeaderFrom,
   nothing,
   pauses,
-  preflightNodeOf,
   preflightOn,
   reboots,
   removes,
@@ -145,22 +146,7 @@ export {
   setsAside,
   starts,
 } from "./src/playbook/dsl/effect.ts";
-export {
-  changesMembership,
-  changesRecord,
-  effectTraits,
-  hostOf,
-  interrupts,
-  irreversible,
-  keepsMarks,
-  putsAway,
-  quiet,
-  sideBySide,
-  touchesVotes,
-  votesByItself,
-  writes,
-  type Written,
-} from "./src/playbook/dsl/effect_traits.ts";
+export { writes } from "./src/playbook/dsl/effect_traits.ts";
 export {
   type Amendment,
   type CaseContext,
@@ -168,7 +154,6 @@ export {
   type CaseSteps,
   extend,
   type Facts,
-  isCases,
   overrideIf,
   playbook,
   stepsOf,
@@ -195,7 +180,6 @@ export {
   member,
   not,
   type Probe,
-  probeText,
   quorumHeld,
   recorded,
   running,
@@ -208,13 +192,8 @@ export {
 } from "./src/playbook/dsl/probe.ts";
 export { type LateText, quote, renderCommand, terse } from "./src/playbook/dsl/render.ts";
 export {
-  type Acting,
-  type Asking,
-  baseId,
-  type Common,
   fetch,
   given,
-  isActing,
   must,
   put,
   refuse,
@@ -225,14 +204,11 @@ export {
   type Step,
   step,
   type StepInput,
-  titleOf,
-  transferText,
   wait,
-  withInputText,
 } from "./src/playbook/dsl/step.ts";
 export type { BackupCommands, BackupFacts, Task, TaskFacts } from "./src/playbook/dsl/task.ts";
 export { withTasks } from "./src/playbook/dsl/with_tasks.ts";
-export { anyVoter, management, node, onLeader, type Where, whereText } from "./src/playbook/dsl/where.ts";
+export { anyVoter, management, node, onLeader, type Where } from "./src/playbook/dsl/where.ts";
 
 // The plugin contract.
 export { issueOption } from "./src/playbook/certificates.ts";
@@ -277,7 +253,6 @@ export type {
 } from "./src/playbook/contract/capabilities/inspection.ts";
 export type { MembershipCapability } from "./src/playbook/contract/capabilities/membership.ts";
 export type { Need, NodeTest, Outlook, TestOn } from "./src/playbook/contract/node_tests.ts";
-export type { ReadinessCapability } from "./src/playbook/contract/capabilities/readiness.ts";
 export type {
   Consequences,
   DiskLoad,
@@ -292,10 +267,10 @@ export type { Upgrade, UpgradeCapability } from "./src/playbook/contract/capabil
 export {
   type Binding,
   type Capabilities,
+  definePlugin,
   type Described,
   type Plugin,
 } from "./src/playbook/contract/define_plugin.ts";
-export { definePlugin } from "./src/released/plugin_hooks.ts";
 export {
   type DetailsOf,
   type PluginDetails,
@@ -389,7 +364,7 @@ export { type AdviceStep, advise, adviseAll, adviseOn } from "./src/model/advise
 export { afterFailedUpgrade, NEXT_RUN, NO_RESTART } from "./src/model/usual_advice.ts";
 export { decide } from "./src/model/decision.ts";
 export { followProcedure } from "./src/model/procedures.ts";
-export { type Quorum, quorumOf, quorumText } from "./src/model/quorum.ts";
+export { type Quorum, quorumOf } from "./src/model/quorum.ts";
 export type { Emergency } from "./src/model/readiness.ts";
 export type { Reason, ReasonKind, Reasons } from "./src/model/reason.ts";
 export type { Objection, Refusal } from "./src/model/refusal.ts";
@@ -430,7 +405,7 @@ export {
 export { environmentFilesOf, type MemberStart, parseMemberStart } from "./src/playbook/checks/start.ts";
 export { type Unitless, withoutOwnUnit } from "./src/playbook/checks/without_unit.ts";
 export { type Launch, type Launched, launchVariables } from "./src/playbook/contract/launch.ts";
-export { adoptWith, runningOn, type Stop, stopOn } from "./src/released/adoption.ts";
+export { adoptWith, runningOn, type Stop, stopOn } from "./src/playbook/checks/remarks.ts";
 export { answeringHosts, askHosts, askPorts, hostsProbed, noLogEnd } from "./src/playbook/checks/survey.ts";
 
 // Supervisors other than systemd.
@@ -449,25 +424,3 @@ export {
   type StaticPod,
   staticPod,
 } from "./src/supervisors/static_pod/mod.ts";
-
-// The former names of renamed exports, kept for existing playbooks and plugins.
-export {
-  again,
-  type Kept,
-  leaveLatch,
-  makeReady,
-  mustBeServed,
-  putAway,
-  type SceneOf,
-  sceneOf,
-  type Sight,
-  standardCases,
-  succeed,
-  type Successor,
-  type Surroundings,
-  takeIntentAway,
-  toLatch,
-  triedBy,
-  tries,
-  well,
-} from "./src/playbook/deprecated.ts";

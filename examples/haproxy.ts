@@ -1,5 +1,5 @@
 // Sends HAProxy's clients only to etcd members that serve, and that Quorate is not about to stop.
-import { type Command, management, nothing, run, sh, step, withHooks } from "quorate";
+import { local, sh, withHooks } from "quorate";
 import { etcdPlaybook } from "quorate/plugins/etcd";
 
 // HAProxy answers with an empty line or with an error.
@@ -12,19 +12,13 @@ const setState = (server: string, state: string) => ask(`set server etcd/${serve
 const drain = (server: string) =>
   sh`${setState(server, "drain")} && sleep 2 && ${ask(`shutdown sessions server etcd/${server}`)}`;
 
-const onBalancer = (id: string, command: Command) =>
-  step(id, run(command), {
-    on: management,
-    effect: nothing,
-    idempotent: true,
-    optional: true, // If HAProxy is down, Quorate reports that and continues.
-    timeoutMs: 10_000,
-  });
+// If HAProxy is down, Quorate reports that and continues.
+const optional = { optional: true, timeoutMs: 10_000 };
 
 export default withHooks(etcdPlaybook, {
-  beforeStop: ({ name }) => [onBalancer("lb-drain", drain(name))],
-  afterStart: ({ name }) => [onBalancer("lb-ready", setState(name, "ready"))],
+  beforeStop: ({ name }) => [local("lb-drain", drain(name), optional)],
+  afterStart: ({ name }) => [local("lb-ready", setState(name, "ready"), optional)],
   // A learner can pass HAProxy's health check, but rejects the clients' requests.
-  beforeJoin: ({ node }) => [onBalancer("lb-maint", setState(node.name, "maint"))],
-  afterJoin: ({ node }) => [onBalancer("lb-ready", setState(node.name, "ready"))],
+  beforeJoin: ({ node }) => [local("lb-maint", setState(node.name, "maint"), optional)],
+  afterJoin: ({ node }) => [local("lb-ready", setState(node.name, "ready"), optional)],
 });

@@ -4,7 +4,7 @@
  * in the same run, alternating with Quorate, so that load affects both equally. Even so, read the load
  * average beside the numbers.
  *
- * - `--against DIR` names the source of another version. `steady`, `operations`, `diagnosis`, `recover` and
+ * - `--against DIR` names the source of another version. `steady`, `reports`, `operations`, `diagnosis`, `recover` and
  *   `check-cost` measure both versions. `release` uses it instead of the last release, and `timeline`
  *   measures only that version.
  * - `--service`, `--size` and `--kind` select the rows of `repair`. Each takes a comma-separated list.
@@ -44,6 +44,8 @@ const benches: Readonly<Record<string, Bench>> = {
   "steady": async ({ rounds, against }) => await (await import("./bench/steady.ts")).steady(rounds, against),
   "single": async ({ rounds }) => await (await import("./bench/single.ts")).single(rounds),
   "audit": async ({ rounds }) => await (await import("./bench/audit.ts")).audit(rounds),
+  "reports": async ({ rounds, against }) =>
+    await (await import("./bench/reports.ts")).reports(rounds, against),
   "silent-host": async ({ rounds }) => await (await import("./bench/silent_host.ts")).silentHost(rounds),
   "check-cost": async ({ rounds, against }) =>
     await (await import("./bench/check_cost.ts")).checkCost(rounds, against),

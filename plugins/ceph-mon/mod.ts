@@ -29,6 +29,7 @@ import { monitorSurvey } from "./recovery/survey.ts";
 import { cephMonOptions } from "./options_spec.ts";
 import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
+import { joinerVersionOf } from "./upgrade/steps.ts";
 import { monitorLoad } from "./recovery/load.ts";
 import { monitorConsequences } from "./recovery/osd_maps.ts";
 import newClientShell from "./check/new_client.sh" with { type: "text" };
@@ -118,7 +119,7 @@ export const cephMon = definePlugin({
           lostLine: "calling (new|fresh|monitor) election|starting mon[.]",
         },
       },
-      upgrade: { upgrades: upgradesOf(name, options, nodes) },
+      upgrade: { upgrades: upgradesOf(name, options, nodes), joinerVersion: joinerVersionOf(name, options) },
       nodeTests: [
         { when: "member", on: memberNeeds(name, options) },
         { when: "join", on: joinNeeds(options) },

@@ -32,7 +32,7 @@ import { etcdForbids, startOf } from "./versions/rules.ts";
 import { unreadableCrl } from "./versions/crl.ts";
 import { unverifiedRecovery } from "./recovery/verified_releases.ts";
 import { rejectedSettingsForbid } from "./versions/rejected_settings.ts";
-import { besideSelfSigned } from "./settings/tls_transition.ts";
+import { besideSelfSigned, undecidedPlainClients } from "./settings/tls_transition.ts";
 
 /**
  * All of etcd's objections to a change. Objections to a start are based on the version that the change
@@ -53,6 +53,7 @@ export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, 
     staleSettings(options, change, seen),
     movesToMissingAddress(change, seen),
     besideSelfSigned(options, change, seen),
+    undecidedPlainClients(options, change, seen),
     ...[
       unmovableData(options, change, afterInstall),
       etcdForbids(change, afterInstall),

@@ -7,6 +7,6 @@ import type { Launch } from "quorate";
 import directories from "./launch.sh" with { type: "text" };
 
 export const launch: Launch = {
-  command: "^([^ ]*/)?etcd( -| $)",
+  command: "^([^ ]*/)?etcd([-_.]?v?[0-9][^ /]*)?( -| $)",
   directories,
 };

@@ -42,6 +42,7 @@ import { etcdOptions } from "./options_spec.ts";
 import { etcdLoad, etcdSurvey } from "./recovery/survey.ts";
 import { leftover } from "./upgrade/leftovers.ts";
 import { upgradesOf } from "./upgrade/path.ts";
+import { joinerVersionOf } from "./upgrade/steps.ts";
 import { cannotRestore } from "./versions/rules.ts";
 import { detailsOf } from "./details.ts";
 import backupShell from "./tasks/backup.sh" with { type: "text" };
@@ -53,7 +54,8 @@ import { unsupportedForPods } from "./kubeadm/forbids.ts";
 import { orStaticPod } from "./kubeadm/service.ts";
 import { findingTools, withToolsDir } from "./tools_dir.ts";
 import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
-import { inTransition } from "./settings/tls_transition.ts";
+import { settingsInFiles } from "./settings/settings_in_files.ts";
+import { beforeDecision, inTransition } from "./settings/tls_transition.ts";
 import { etcdConsequences } from "./recovery/clients.ts";
 import { etcdOutlook } from "./readiness/outlook.ts";
 
@@ -102,6 +104,7 @@ export const etcd = definePlugin({
   unsupportedOptions: unsupportedForPods,
   backup: etcdBackup,
   defrag: defragTasks,
+  settingsInFiles,
   // This describes etcd under systemd. Each wrapper adapts the description if its option is set.
   describe: withOptionsOfOtherNodes(
     orStaticPod(orInContainer(withToolsDir(({ name, options, nodes, version }) => ({
@@ -158,12 +161,17 @@ export const etcd = definePlugin({
           { settingsFile: { path: options.envFile, variable: "etcd_config" } },
         drift: (facts, node, member, seen) => {
           const now = inTransition(options, seen);
-          const drift = memberDrift(facts, node, member, { seen, nodes, options: now });
+          const drift = beforeDecision(
+            now,
+            member,
+            seen,
+            (options) =>
+              keepingLikePeers(memberDrift(facts, node, member, { seen, nodes, options }), node, seen),
+          );
           const left = leftover(facts, member, seen);
-          const toApply = keepingLikePeers(drift, node, seen);
           return Object.keys(left).length === 0
-            ? toApply
-            : { ...toApply, firstStart: { ...toApply.firstStart, ...left } };
+            ? drift
+            : { ...drift, firstStart: { ...drift.firstStart, ...left } };
         },
       },
       inspection: {
@@ -182,6 +190,7 @@ export const etcd = definePlugin({
       upgrade: {
         exchanged: (facts) => detailsOf(facts).age !== undefined,
         upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
+        joinerVersion: joinerVersionOf({ service: name, options }),
       },
       nodeTests: [
         { when: "member", on: (node, seen) => memberNeeds(inTransition(options, seen), node, seen) },

@@ -146,7 +146,7 @@ export const etcdOptions = {
       plainClients: {
         kind: "boolean",
         doc:
-          "Whether the client port also serves http. By default, an existing cluster keeps serving http, and a new one serves only https.",
+          "Whether the client port also serves http. Required to turn TLS on in a running cluster. A new cluster serves only https by default.",
       },
       issue: issueOption,
     },

@@ -4,6 +4,7 @@
  * @module
  */
 import { diskIdShell } from "./check/disk_identity.ts";
+import binary from "./binary.sh" with { type: "text" };
 import check from "./check/check.sh" with { type: "text" };
 import listeners from "./check/listeners.sh" with { type: "text" };
 import readSettings from "./check/read_settings.sh" with { type: "text" };
@@ -34,6 +35,7 @@ import tools from "./tools.sh" with { type: "text" };
 import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string = [
+  binary,
   check,
   listeners,
   readSettings,

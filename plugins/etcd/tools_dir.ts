@@ -35,25 +35,24 @@ export const withToolsDir =
 
 /**
  * If etcdctl is not on the PATH, this probe looks for it beside the binary of each etcd process, and reports
- * that folder as `tools`. `quorate_processes` prints `PID host UNIT` for a process outside a container, so
- * `owner` is the unit.
+ * that folder as `tools`. It reads the answer `processes` of the usual probe.
  *
  * Any user can name a process `etcd`. So etcdctl counts only if root owns it, or if that process is the main
  * process of a system unit.
  */
-const PROBE = `command -v etcdctl || for id in $(quorate_processes etcd | sed -n 's| host .*||p'); do
-\towner=$(quorate_processes etcd | sed -n "s|^$id host ||p")
+const PROBE = `command -v etcdctl || while read -r id where owner; do
+\t[ "$where" = host ] || continue
 \tfor binary in "$(quorate_started_as "$id")" "$(readlink -- "/proc/$id/exe")"; do
 \t\t{ [ -O "\${binary%/*}/etcdctl" ] && [ -O "\${binary%/*}" ]; } || [ "$(sv_value "$owner" MainPID 2>/dev/null)" = "$id" ] || continue
 \t\t[ -x "\${binary%/*}/etcdctl" ] && tell tools "$(quorate_unversioned "\${binary%/*}")" && break
 \tdone
-done
+done <processes.out
 `;
 
 /** Finds the tools beside the running binary, unless `--option toolsDir=…` names their folder. */
 export const findingTools = (usual: Discovery): Discovery => ({
   ...usual,
-  probe: `${PROBE}${usual.probe}`,
+  probe: `${usual.probe}${PROBE}`,
   read(found, given, yaml) {
     // The usual discovery looks for etcdctl only on the PATH. On a host with a known tools folder, this successful
     // result replaces that of the lookup, so that etcdctl is not reported as missing.

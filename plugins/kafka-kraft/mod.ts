@@ -94,6 +94,7 @@ export const kafkaKraft = definePlugin({
   playbook: kafkaKraftPlaybook,
   adopt: adoptControllers,
   unsupportedOptions: ({ options }) => sameIds(options),
+  settingsInFiles: ({ settings, config }) => ({ settings, files: sh`${config}` }),
   describe: ({ name, options, nodes }) => ({
     facts: { kafka: options, nodes },
     unit: options.unit,

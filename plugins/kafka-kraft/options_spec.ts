@@ -17,8 +17,7 @@ const RESERVED_KEYS = [
   "metadata\\.max\\.idle\\.interval\\.ms",
 ];
 /**
- * The keys that may hold secrets. The config format rejects them, because a plan's commands contain the
- * values of `settings`. This pattern does no masking (src/model/secret.ts does). It must not grow, because a
+ * Keys of secrets that the config format rejects. This pattern does no masking (src/model/secret.ts does). It must not grow, because a
  * config that a release has accepted has to keep loading.
  */
 const SECRET_KEYS = ".*(password|secret|jaas\\.config|\\.key)";

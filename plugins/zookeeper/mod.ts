@@ -9,6 +9,7 @@ import {
   definePlugin,
   initScriptSupervisor,
   type ServiceView,
+  sh,
   type Tri,
 } from "quorate";
 import { listedAddresses } from "./address.ts";
@@ -62,6 +63,7 @@ import { zookeeperSurvey } from "./recovery/survey.ts";
 import { unverifiedForbids } from "./recovery/verified_releases.ts";
 import { unsettled } from "./upgrade/interrupted.ts";
 import { unprovenForbids, upgradesOf } from "./upgrade/path.ts";
+import { installBeforeJoin } from "./upgrade/steps.ts";
 import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { detailsOf, type ZooKeeperDetails } from "./details.ts";
 import { zookeeperConsequences } from "./recovery/clients.ts";
@@ -101,6 +103,8 @@ export const zookeeper = definePlugin({
   playbook: zookeeperPlaybook,
   adopt: adoptContainers(adoptZooKeeper),
   readSnapshot,
+  settingsInFiles: ({ configureMembers, settings, config }) =>
+    configureMembers ? { settings, files: sh`${config}` } : undefined,
   unsupportedOptions: ({ options, nodes, optionsOn }) => {
     const all = optionsOn === undefined ? [options] : nodes.map((n) => optionsOn(n.name));
     return portsForbid(all) ??
@@ -229,6 +233,9 @@ export const zookeeper = definePlugin({
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,
       upgrades: upgradesOf(name, options, nodes),
+      joinerVersion: {
+        install: (node, version) => installBeforeJoin(node, version, { service: name, options }),
+      },
     },
     nodeTests: [
       { when: "member", on: memberNeeds(name, options) },

@@ -119,7 +119,7 @@ async function backups(
   const config = await cluster.config({}, {
     copyTo: [bucket],
     verify: false,
-    ...recipient && { encryptTo: [recipient] },
+    encryptTo: recipient === undefined ? "none" : [recipient],
   });
   const leader = await site.leader(cluster.members);
   const host = cluster.members.find((name) => name !== leader) ?? "";
@@ -149,7 +149,7 @@ async function restores(cluster: Cluster, bucket: Bucket, rounds: number): Promi
   const { site, dir, members } = cluster;
   const file = `${dir}/snapshot.db`;
   // `deadAfter` is short, because Quorate deliberately waits that long, while the script leaves that wait to its operator.
-  const config = await cluster.config({ deadAfter: "0s" }, { copyTo: [bucket] });
+  const config = await cluster.config({ deadAfter: "0s" }, { copyTo: [bucket], encryptTo: "none" });
   const afterLoss = async (restore: () => Promise<Run>): Promise<Restore> => {
     await site.lab.each(members, `systemctl disable --now etcd; rm -rf ${DATA} /var/lib/quorate`);
     await site.lab.mustExec(["rm", "-rf", site.state, `${dir}/snapshots`, file]);

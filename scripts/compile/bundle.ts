@@ -154,7 +154,7 @@ const authorLibrary = (hasTypes: boolean): esbuild.Plugin => ({
   setup(build) {
     build.onLoad({ filter: /\/src\/authoring\/types\/library\.ts$/ }, async () => {
       const body = hasTypes
-        ? `(${JSON.stringify((await import("../../src/authoring/types/library.ts")).library())})`
+        ? `(${JSON.stringify(await (await import("../../src/authoring/types/library.ts")).library())})`
         : '{ throw new Error("this bundle was built without types"); }';
       return { contents: `export const library = () => ${body};` };
     });

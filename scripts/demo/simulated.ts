@@ -22,7 +22,7 @@ import { plain } from "../../src/report/run_log_lines.ts";
 import { withImpacts } from "../../src/report/impact.ts";
 import { planSummary, planText } from "../../src/report/plan_text.ts";
 import { renderStatusPage } from "../../src/cli/status_page.ts";
-import { reassess } from "../../src/features/audit/examine.ts";
+import { assessVerdict } from "../../src/classify/assess.ts";
 import { statusText } from "../../src/features/status/text.ts";
 import { draw, type Screen } from "../../src/report/terminal.ts";
 import { withoutInput } from "../../src/sim/input.ts";
@@ -138,7 +138,7 @@ class Simulated implements Stage {
 
   async plan(): Promise<void> {
     const { service, target } = this.#bound;
-    const checked = await this.#passing(checkReadOnly(this.#run()));
+    const checked = await this.#checked();
     const plan = withImpacts(planService(service, target, checked), service, target);
     this.print([...planText(plan), [], planSummary([plan], false)]);
   }
@@ -172,7 +172,7 @@ class Simulated implements Stage {
     const { service: { plugin }, target } = this.#bound;
     const run = this.#run();
     const checked = await this.#passing(checkReadOnly(run));
-    return { plugin, target, ...checked, assessment: reassess(run, checked) };
+    return { plugin, target, ...checked, assessment: assessVerdict(checked.input, checked.verdict) };
   }
 
   async status(): Promise<void> {

@@ -5,17 +5,6 @@
  */
 import { code, row } from "./markdown.ts";
 
-/**
- * Internal helpers of the rules and reports. They are still exported only because an earlier release exported
- * them.
- */
-export const INTERNAL: readonly string[] = [
-  ...["changesMembership", "changesRecord", "effectTraits", "hostOf", "interrupts", "irreversible"],
-  ...["keepsMarks", "putsAway", "quiet", "sideBySide", "touchesVotes", "preflightNodeOf", "votesByItself"],
-  ...["Acting", "Asking", "baseId", "Common", "isActing", "isCases", "latesOf", "Written"],
-  ...["probeText", "quorumText", "titleOf", "transferText", "whereText", "withInputText"],
-];
-
 /** The exports that most authors need, by purpose. */
 const FIRST: readonly (readonly [purpose: string, names: readonly string[]])[] = [
   ["write a [plugin](plugins.md)", ["raftService", "sh"]],
@@ -23,6 +12,8 @@ const FIRST: readonly (readonly [purpose: string, names: readonly string[]])[] =
     "extend",
     "withHooks",
     "withTable",
+    "local",
+    "webhook",
     "step",
     "run",
     "node",
@@ -46,14 +37,8 @@ const listOf = (names: readonly string[]): string =>
   `${names.toSorted((a, b) => a.localeCompare(b, "en")).map(code).join(", ")}.`;
 
 export function exportsPage(): string {
-  const deprecated = new Map(
-    [...read("src/playbook/deprecated.ts").matchAll(/@deprecated Use (`\w+`)[^]*?^export \w+ (\w+)/gm)]
-      .map(([, successor = "", name = ""]) => [name, successor]),
-  );
   const supported = exportGroups().flatMap(({ title, names }) => {
-    const own = names.filter((name) =>
-      !INTERNAL.includes(name) && !deprecated.has(name) && !FIRST.some(([, first]) => first.includes(name))
-    );
+    const own = names.filter((name) => !FIRST.some(([, first]) => first.includes(name)));
     return own.length === 0 ? [] : [`### ${title}`, listOf(own)];
   });
   return [
@@ -63,14 +48,7 @@ export function exportsPage(): string {
     [row("to", "import"), row("-", "-"), ...FIRST.map(([to, names]) => row(to, names.map(code).join(", ")))]
       .join("\n"),
     "## Advanced",
-    "These are supported too, and serve [the full contract](plugin-contract.md). Internal and deprecated names keep working, " +
-    "but new code should not use them.",
+    "These are supported too, and serve [the full contract](plugin-contract.md).",
     ...supported,
-    "## Internal",
-    "Quorate's own rules and reports use these names. A playbook or plugin does not need them.",
-    listOf(INTERNAL),
-    "## Deprecated",
-    [row("name", "use instead"), row("-", "-"), ...[...deprecated].map(([name, use]) => row(code(name), use))]
-      .join("\n"),
   ].join("\n\n");
 }

@@ -99,6 +99,11 @@ export function simulatedSeeds(share: number, processes = ""): Tasks {
       (name) => `${RUN} test/sim/spares_schedule.ts ${name} ${many}`,
     ),
     ...each(
+      "seeds/approvals",
+      "etcd zookeeper static ceph-mon",
+      (name) => `${RUN} test/sim/approval_schedule.ts ${name} ${many}`,
+    ),
+    ...each(
       "seeds/blind",
       "etcd zookeeper static ceph-mon kafka-kraft",
       (name) => `${RUN} test/sim/blind/schedule.ts ${name} ${many}`,

@@ -78,6 +78,7 @@ export const gateFiles: readonly string[] = [
   "lab/clients/patroni",
   "lab/clients/zookeeper",
   // Real-world faults that an earlier release handled in a harmful way.
+  "lab/advice",
   "lab/empty_disk",
   "lab/etcd_field",
   "lab/false_damage",

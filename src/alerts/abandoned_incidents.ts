@@ -7,7 +7,7 @@ import type { Receivers } from "../config/alerts.ts";
 import type { ProtectionName } from "../model/protection.ts";
 import { sentence } from "../report/sentence.ts";
 import { sendInBatches } from "./batches.ts";
-import { afterDelivery, CHANNELS, resolve, SERVICE } from "./incident.ts";
+import { afterDelivery, audienceOf, resolve, SERVICE } from "./incident.ts";
 import { type Message, messageOf } from "./message.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { openSentRecord } from "./sent_record.ts";
@@ -42,17 +42,13 @@ export async function endAbandoned(
   const { record, write } = await openSentRecord(dir, summary.service);
   // The incidents of another config are not abandoned: its next run would raise them again.
   if (config === undefined || (record.config ?? managedBy) !== config) return;
-  const audience = {
-    channels: CHANNELS.filter((channel) => receivers[channel] !== undefined),
-    on: receivers.on,
-  };
   const ends = Object.entries(record.incidents).map(([subject, incident]) => {
     const message = (about: Pick<Message, "fingerprint" | "since">): Message => ({
       ...messageOf("recovery", { ...summary, changes: [], refusals: [] }, { host, ...about }),
       ...subject !== SERVICE && { protection: subject as ProtectionName },
       text: `${summary.service}: This incident has ended. ${sentence(why)} (quorate on ${host})`,
     });
-    return { subject, ...resolve(incident, audience, {}, (_, about) => message(about)) };
+    return { subject, ...resolve(incident, audienceOf(receivers), {}, (_, about) => message(about)) };
   });
   if (ends.length === 0) return;
   const alerts = ends.flatMap((end) => end.alerts);

@@ -4,12 +4,12 @@
  * @module
  */
 import type { Receivers } from "../config/alerts.ts";
+import { receiversOf } from "../config/receivers.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type Risk, riskTexts } from "../model/risk.ts";
 import type { ServiceState } from "../model/service_state.ts";
 import { serviceStateText } from "../report/state_text.ts";
 import { deliver } from "./delivery.ts";
-import { CHANNELS } from "./incident.ts";
 import type { Message } from "./message.ts";
 
 export const acceptedText = (
@@ -50,7 +50,7 @@ export async function alertAccepted(
     refusals: [],
     accepted: refusal,
   };
-  const errors = await Promise.all(CHANNELS.map((channel) => deliver(channel, receivers, message, dir)));
+  const errors = await Promise.all(receiversOf(receivers).map((receiver) => deliver(receiver, message, dir)));
   return errors.flatMap((error) =>
     error === undefined ? [] : [`the alert about the accepted risk of ${service} was not sent: ${error}`]
   );

@@ -11,8 +11,8 @@ export interface AlertOptions extends Audience {
   readonly host: string;
   /** How long a problem that may clear without an operator must last before it is alerted. */
   readonly alertAfterMs: number;
-  /** Completed routine tasks send a change alert, too. */
-  readonly tasks?: boolean | undefined;
+  /** The channels that also get a change alert for completed routine tasks. */
+  readonly tasks?: readonly AlertChannel[] | undefined;
   /** Changes of earlier runs whose alert has not arrived. */
   readonly missed?: MissedChanges | undefined;
   /**

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Receivers } from "../config/alerts.ts";
+import { destinationOf, receiverNamed } from "../config/receivers.ts";
 import { deliver } from "./delivery.ts";
 import type { Alert } from "./incident.ts";
 import { joined, withClusterKey } from "./message.ts";
@@ -32,11 +33,13 @@ export const waitsForOthers = (alerts: readonly Alert[]): boolean =>
 
 function batchKey({ alert, receivers, clusterKey }: Delivery): string | Alert {
   const { channel, message: { kind, protection, changes } } = alert;
-  const goesToPager = channel === "webhook" && isPager(receivers.format);
+  const receiver = receiverNamed(receivers, channel);
+  if (receiver === undefined) return alert;
+  const goesToPager = isPager(receiver.format);
   // Do not merge the alert if it reports changes, which belong to one service, or if it goes to a pager, which keeps a
   // state for each service.
   if (!isCommon(alert) || changes.length > 0 || goesToPager || clusterKey !== undefined) return alert;
-  return JSON.stringify([channel, receivers[channel], kind, protection]);
+  return JSON.stringify([channel, destinationOf(receiver), kind, protection]);
 }
 
 /** Sends the alerts, and returns the error of each alert that did not arrive. `dir` is the state directory. */
@@ -51,7 +54,8 @@ export async function sendInBatches(
     if (first === undefined) return [];
     const { alert: { channel, message }, receivers, clusterKey } = first;
     const messages = joined([message, ...others.map((delivery) => delivery.alert.message)]);
-    const error = await deliver(channel, receivers, withClusterKey(messages, clusterKey), dir);
+    const receiver = receiverNamed(receivers, channel);
+    const error = receiver && await deliver(receiver, withClusterKey(messages, clusterKey), dir);
     if (error === undefined) return [];
     const names = group.map((delivery) => delivery.alert.message.service).join(", ");
     warn(`the ${message.kind} alert of ${names} was not sent: ${error}`);

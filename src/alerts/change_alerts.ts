@@ -27,11 +27,11 @@ export function changeAlerts(
   const missed = options.missed?.[channel];
   const whole = withMissed(summary, missed);
   const isNews = (change: NamedChange): boolean =>
-    tasks === true || change.case !== "task" || change.subject.startsWith(`${EXPIRY_TASK} `);
+    tasks?.includes(channel) || change.case !== "task" || change.subject.startsWith(`${EXPIRY_TASK} `);
   const pause = summary.refusals.find(isUpgradePause)?.reason;
   const continues = summary.end?.outcome === "unfinished" && !hasProblems && pause === undefined;
   const changes = (continues ? whole.changes : whole.done).filter(isNews);
-  if ((changes.length === 0 && pause === undefined) || !on.includes("change")) return [];
+  if ((changes.length === 0 && pause === undefined) || !on(channel).includes("change")) return [];
   const fingerprint = hashOf(
     pause === undefined ? [summary.service, summary.end?.outcome, changes.at(-1)] : [summary.service, pause],
   );

@@ -1,18 +1,23 @@
 /**
- * Decides the alerts about the files of a config that do not load. Each file has one incident. It does no I/O.
+ * Decides the alerts about the files of a config that do not load, look cut off, or have lost their receivers. Each file has one incident. It does no I/O.
  *
  * @module
  */
 import type { ReadableParts } from "../config/readable_parts.ts";
+import { advise } from "../model/advise.ts";
+import { isAboutCutOff } from "../model/cut_off_config.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { ServiceState } from "../model/service_state.ts";
 import { sentence } from "../report/sentence.ts";
 import { serviceStateText, statesText } from "../report/state_text.ts";
 import type { ConfigRecord, Destinations, FileRecord } from "./config_record.ts";
 import {
+  ageOf,
   type Alert,
   type AlertChannel,
-  CHANNELS,
+  type AlertIncident,
+  audienceOf,
+  channelsToRemind,
   newIncident,
   raise,
   resolve,
@@ -25,7 +30,7 @@ import { hashOf } from "./problems.ts";
 export interface LoadedFile extends ReadableParts {
   /** The absolute path of the file. */
   readonly path: string;
-  /** Why the file does not load. Undefined if it has loaded. */
+  /** Why the file does not load, or is unconfirmed. Undefined if it is accepted. */
   readonly refusal: Refusal | undefined;
   /** True if only playbooks have errors, so that the file's services can still be checked. */
   readonly isCheckable: boolean;
@@ -46,6 +51,8 @@ export interface FileTransition extends Transition {
   readonly valid: Destinations | undefined;
   /** Where the alerts go. */
   readonly destinations: Destinations;
+  /** No alert will report the end of this incident, so it is forgotten once its alerts have arrived. */
+  readonly isLastAlert?: true;
 }
 
 /** The change of each file's incident, for every file that exists now or is in the record. */
@@ -59,15 +66,13 @@ export function fileTransitions(
     ...Object.values(record).flatMap(({ valid }) => valid ?? []),
   ];
   const present = files.map((file) =>
-    file.refusal === undefined
-      ? afterLoad(file.path, destinationsIn(file), record[file.path], occasion)
-      : afterError(
-        file,
-        file.refusal,
-        record[file.path],
-        others.find(({ alerts }) => alerts !== undefined),
-        occasion,
-      )
+    file.refusal === undefined ? afterAcceptance(file, record[file.path], occasion) : afterError(
+      file,
+      file.refusal,
+      record[file.path],
+      others.find(({ alerts }) => alerts !== undefined),
+      occasion,
+    )
   );
   // If the folder itself cannot be read, its files are not known to be gone.
   const isInBrokenFolder = (path: string): boolean => files.some((file) => path.startsWith(`${file.path}/`));
@@ -83,13 +88,46 @@ const destinationsIn = ({ services = [], alerts, metrics }: ReadableParts): Dest
   textfile: metrics?.textfile,
 });
 
-const audienceOf = ({ alerts }: Destinations) => ({
-  channels: CHANNELS.filter((channel) => alerts?.[channel] !== undefined),
-  on: alerts?.on ?? [],
-});
+const hasReceiver = (destinations: Pick<Destinations, "alerts"> | undefined): boolean =>
+  audienceOf(destinations?.alerts).channels.length > 0;
+
+/** The key of the problem that a file has lost its receivers. */
+const RECEIVERS = "receivers";
+/** The former receivers may no longer exist, so the last alert is given up after this time. */
+const LAST_ALERT_MS = 86_400_000;
+
+/** Updates the incident of an accepted file. If the file has lost its receivers, they get one last alert. */
+function afterAcceptance(file: LoadedFile, record: FileRecord = {}, occasion: Occasion): FileTransition {
+  const { path } = file;
+  const { valid: former, reported, incident } = record;
+  const valid = destinationsIn(file);
+  const since = incident?.firstSeen[RECEIVERS];
+  const destinations = since === undefined ? former : reported;
+  if (hasReceiver(valid) || destinations === undefined || !hasReceiver(destinations)) {
+    return afterLoad(path, valid, record, occasion);
+  }
+  // End the earlier incident first. The next run still finds the former receivers.
+  if (incident !== undefined && since === undefined) return afterLoad(path, destinations, record, occasion);
+
+  const ended = { path, isBroken: false, valid, destinations, isLastAlert: true } as const;
+  if (since !== undefined && ageOf(since, occasion.time) > LAST_ALERT_MS) {
+    return { ...ended, alerts: [], incident: undefined };
+  }
+  const refusal: Refusal = {
+    rule: "config",
+    evidence: `${path} no longer has a receiver under \`alerts:\`, so this is its last alert`,
+    unblock: advise({ unless: "that is intended", restore: "`alerts:`" }),
+    preconditions: [{ kind: "configured", key: "alerts" }],
+  };
+  const open = incident ?? { ...newIncident(occasion.time), firstSeen: { [RECEIVERS]: occasion.time } };
+  return {
+    ...report({ path, destinations, refusal, key: RECEIVERS, isForced: true }, open, occasion),
+    ...ended,
+  };
+}
 
 /**
- * Updates the incident of a file that does not load. `sibling` is another file in the folder. Its receivers are used
+ * Updates the incident of a file that does not load, or looks cut off. `sibling` is another file in the folder. Its receivers are used
  * for a file that has never loaded, and for the folder itself.
  */
 function afterError(
@@ -100,38 +138,59 @@ function afterError(
   occasion: Occasion,
 ): FileTransition {
   const { path, isCheckable } = file;
+  const isCutOff = isAboutCutOff(refusal);
+  // What is left of `alerts:` may be half a URL.
+  const formerAlerts = isCutOff ? reported?.alerts ?? valid?.alerts : undefined;
   const destinations = {
     // Keep the service names that were first reported, because pagers identify an incident by the name of its first
     // service.
     services: reported?.services ?? valid?.services ?? file.services ?? [],
-    alerts: file.alerts ?? valid?.alerts ?? reported?.alerts ??
+    alerts: formerAlerts ?? file.alerts ?? valid?.alerts ?? reported?.alerts ??
       (valid === undefined ? sibling?.alerts : undefined),
     textfile: reported?.textfile ?? valid?.textfile ?? file.metrics?.textfile,
   };
   const incident = recorded === undefined || recorded.ended !== undefined
     ? newIncident(occasion.time)
     : recorded;
-  const problem = {
-    ...refusal,
-    kind: "refusal",
-    key: isCheckable ? "playbook" : "file",
-    mayPass: false,
-  } as const;
+  if (!isCutOff) {
+    const key = isCheckable ? "playbook" : "file";
+    const transition = report({ path, destinations, refusal, key, isForced: false }, incident, occasion);
+    return { ...transition, path, isBroken: true, valid, destinations };
+  }
+  // This alert also reports the loss of `alerts:`, so the receivers get no second one after the confirmation.
+  const isForced = !hasReceiver(file);
+  const transition = report({ path, destinations, refusal, key: "cutOff", isForced }, incident, occasion);
+  return { ...transition, path, isBroken: true, valid: destinationsIn(file), destinations };
+}
+
+interface FileProblem {
+  readonly path: string;
+  readonly destinations: Destinations;
+  readonly refusal: Refusal;
+  readonly key: string;
+  /** The alert is sent even if `alerts.on` does not list refusals, because no other alert will follow. */
+  readonly isForced: boolean;
+}
+
+function report(
+  { path, destinations, refusal, key, isForced }: FileProblem,
+  incident: AlertIncident,
+  occasion: Occasion,
+): Transition {
+  const problem = { ...refusal, kind: "refusal", key, mayPass: false } as const;
   const text = `${sentence(refusal.evidence)} Fix: ${refusal.unblock}.`;
   const message = configMessage(path, destinations, text, [refusal], incident.since, occasion);
   const alertOf = (channel: AlertChannel): Alert => ({ channel, message, reports: [problem.key] });
-  // Alertmanager forgets its alerts when it restarts, and expects clients to repeat them.
-  const repeats = destinations.alerts?.format === "alertmanager";
+  const reminded = channelsToRemind(destinations.alerts);
   const sent = {
-    [problem.key]: (incident.sent[problem.key] ?? []).filter((channel) => !repeats || channel !== "webhook"),
+    [problem.key]: (incident.sent[problem.key] ?? []).filter((channel) => !reminded.includes(channel)),
   };
-  const transition = raise(
+  return raise(
     { ...incident, sent: { ...incident.sent, ...sent } },
-    audienceOf(destinations),
+    { ...audienceOf(destinations.alerts), ...isForced && { on: () => ["refusal"] } },
     () => [problem],
     alertOf,
   );
-  return { ...transition, path, isBroken: true, valid, destinations };
 }
 
 /** Ends the incident of a file that loads again. `valid` is undefined if the file was removed from its folder instead. */
@@ -141,13 +200,16 @@ function afterLoad(
   { reported, incident }: FileRecord = {},
   occasion: Occasion,
 ): FileTransition {
-  const destinations = { services: [], ...reported, alerts: valid?.alerts ?? reported?.alerts };
-  const text = valid === undefined
-    ? `Resolved: ${path} no longer has an error.`
-    : `Resolved: ${path} loads again.`;
+  const destinations = {
+    services: [],
+    ...reported,
+    alerts: hasReceiver(valid) ? valid?.alerts : reported?.alerts,
+  };
+  const state = incident?.sent["cutOff"] === undefined ? "loads again" : "is complete";
+  const text = `Resolved: ${path} ${valid === undefined ? "no longer has an error" : state}.`;
   const transition = resolve(
     incident,
-    audienceOf(destinations),
+    audienceOf(destinations.alerts),
     {},
     (_, { since }) => configMessage(path, destinations, text, [], since, occasion),
   );

@@ -53,8 +53,11 @@ function recordAfter(
   const after: Record<string, FileRecord> = { ...before };
   for (const transition of transitions) {
     const { path, valid, destinations } = transition;
-    const hasDestination = [valid, destinations].some((one) => (one?.alerts ?? one?.textfile) !== undefined);
-    const incident = afterDelivery(transition, delivered);
+    const isOver = transition.isLastAlert && transition.alerts.every((alert) => delivered.has(alert));
+    const incident = isOver ? undefined : afterDelivery(transition, delivered);
+    const hasDestination = [valid, incident && destinations].some((one) =>
+      (one?.alerts ?? one?.textfile) !== undefined
+    );
     if (!hasDestination || (valid ?? incident) === undefined) delete after[path];
     else after[path] = { valid, ...incident && { incident, reported: destinations } };
   }

@@ -3,11 +3,13 @@
  *
  * @module
  */
-import type { Receivers } from "../config/alerts.ts";
+import { HTTP_URL } from "../config/alerts.ts";
+import type { Receiver } from "../config/receivers.ts";
+import { readSecret } from "../config/secret_sources.ts";
+import { secretBehind } from "../config/secret_url.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { type PostRequest, requestsOf } from "./slack_pagerduty_alertmanager.ts";
 import { type CommandWrapper, runCommand } from "./command_delivery.ts";
-import type { AlertChannel } from "./incident.ts";
 import type { Message } from "./message.ts";
 import { fetchWithSystemTrust, isCertificateError } from "./system_trust.ts";
 
@@ -16,27 +18,36 @@ import { fetchWithSystemTrust, isCertificateError } from "./system_trust.ts";
  * while it runs.
  */
 export function deliver(
-  channel: AlertChannel,
-  alerts: Receivers,
+  receiver: Receiver,
   message: Message,
   dir: string,
   launch: CommandWrapper = (words) => words,
 ): Promise<string | undefined> {
-  const { webhook, command, timeoutMs } = alerts;
-  if (channel === "webhook" && webhook !== undefined) return postAll(webhook, alerts, message);
-  if (channel === "command" && command !== undefined) {
-    return runCommand(command, message, timeoutMs, dir, launch);
-  }
-  return Promise.resolve(undefined);
+  const { webhook = "", command, timeoutMs } = receiver;
+  if (command !== undefined) return runCommand(command, message, timeoutMs, dir, launch);
+  return withUrl(webhook, (url) => postAll(url, receiver, message));
+}
+
+/** Makes a request to a URL of the config, which may be a secret. Returns why it has failed. */
+export async function withUrl(
+  configured: string,
+  request: (url: string) => Promise<string | undefined>,
+): Promise<string | undefined> {
+  const secret = secretBehind(configured);
+  if (secret === undefined) return await request(configured);
+  const { value, error } = await readSecret(secret.source, secret.folder);
+  if (value === undefined) return error;
+  const url = value.trim();
+  return HTTP_URL.test(url) ? await request(url) : `${hostOf(configured)} is not an http or https URL`;
 }
 
 export type { CommandWrapper };
 
-async function postAll(url: string, alerts: Receivers, message: Message): Promise<string | undefined> {
-  const { format = "json", routingKeyFile, timeoutMs } = alerts;
+async function postAll(url: string, receiver: Receiver, message: Message): Promise<string | undefined> {
+  const { format = "json", routingKeyFile, timeoutMs } = receiver;
   let key = "";
   if (format === "pagerduty") {
-    if (routingKeyFile === undefined) return "the format pagerduty needs alerts.routingKeyFile";
+    if (routingKeyFile === undefined) return "the format pagerduty needs routingKeyFile";
     try {
       key = (await Deno.readTextFile(routingKeyFile)).trim();
     } catch (error) {
@@ -90,7 +101,11 @@ export function unreachedText(error: unknown, url: string, timeoutMs: number): s
 }
 
 /** Names the receiver of a message, without the secret parts of its URL or command. */
-export const placeOf = (channel: AlertChannel, { webhook = "", command = [] }: Receivers): string =>
-  channel === "webhook" ? `the webhook at ${hostOf(webhook)}` : `the command ${command[0]}`;
+export const placeOf = ({ webhook = "", command }: Receiver): string =>
+  command === undefined ? `the webhook at ${hostOf(webhook)}` : `the command ${command[0]}`;
 
-export const hostOf = (url: string): string => URL.parse(url)?.host ?? "an invalid URL";
+export function hostOf(url: string): string {
+  const { env, file } = secretBehind(url)?.source ?? {};
+  const name = env ?? file;
+  return name === undefined ? URL.parse(url)?.host ?? "an invalid URL" : `the address in ${name}`;
+}

@@ -4,7 +4,16 @@
  * @module
  */
 import type { Receivers } from "../config/alerts.ts";
-import { afterDelivery, ageOf, type Alert, CHANNELS, only, SERVICE } from "./incident.ts";
+import { receiversOf } from "../config/receivers.ts";
+import {
+  afterDelivery,
+  type Alert,
+  type AlertChannel,
+  audienceOf,
+  channelsToRemind,
+  only,
+  SERVICE,
+} from "./incident.ts";
 import { matchesConfig, type RunSummary } from "./run_summary.ts";
 import { outageAfter, withOutage, withoutProvisional, withProvisional } from "./outage.ts";
 import {
@@ -36,8 +45,8 @@ export function dueAlerts(record: SentRecord, run: AlertedRun, host: string): Du
   const { incidents, outage, missed, begun } = record;
   const { receivers, alertAfterMs } = run;
   const summary = withOutage(withoutProtectionProblems(run.summary), outage);
-  const channels = CHANNELS.filter((channel) => receivers[channel] !== undefined);
-  const options = { channels, on: receivers.on, tasks: receivers.tasks, host, alertAfterMs, missed, begun };
+  const tasks = receiversOf(receivers).filter((receiver) => receiver.tasks).map(({ name }) => name);
+  const options = { ...audienceOf(receivers), tasks, host, alertAfterMs, missed, begun };
 
   const service = serviceAlerts(withoutProvisional(incidents[SERVICE], summary, outage), summary, options);
   const protections = decidedProtections(summary).map((protection) => ({
@@ -51,11 +60,10 @@ export function dueAlerts(record: SentRecord, run: AlertedRun, host: string): Du
       alert.message.kind === "change" && channel === alert.channel && message.changes.length > 0
     ) ?? alert
   );
-  // Alertmanager forgets its alerts when it restarts, and expects clients to repeat them.
-  const reminders = receivers.format !== "alertmanager" ? [] : [
-    ...serviceReminders(service, summary, options),
-    ...protections.flatMap((one) => protectionReminders(one, one.protection, summary, options)),
-  ];
+  const reminders = channelsToRemind(receivers).flatMap((channel) => [
+    ...serviceReminders(channel, service, summary, options),
+    ...protections.flatMap((one) => protectionReminders(channel, one, one.protection, summary, options)),
+  ]);
   const alerts = [...new Set([...ofService, ...ofProtections]), ...reminders];
   return {
     alerts,
@@ -75,23 +83,10 @@ export function dueAlerts(record: SentRecord, run: AlertedRun, host: string): Du
         outage: outageAfter(summary, outage, service.alerts, delivered),
         missed: missedAfter(missed, summary, ofService, delivered),
         begun: begunAfter(record, summary, delivered),
-        unsent: unsentAfter(record, summary, alerts, errors),
+        unsent: unsentAfter(options.channels, record, summary, alerts, errors),
       };
     },
   };
-}
-
-/** Whether every channel has rejected the due alerts for `policy.alertAfter`. `record` is the record after the run. */
-export function reachesNobody(
-  { unsent }: SentRecord,
-  { summary, receivers, alertAfterMs }: AlertedRun,
-): boolean {
-  // A time in the future, as after the clock was set back, must not keep the heartbeat going.
-  const overdue = unsent.filter(({ since }) => Math.abs(ageOf(since, summary.time)) >= alertAfterMs);
-  return overdue.length > 0 &&
-    CHANNELS.every((channel) =>
-      receivers[channel] === undefined || overdue.some((one) => one.channel === channel)
-    );
 }
 
 function begunAfter(
@@ -108,12 +103,13 @@ function begunAfter(
 }
 
 function unsentAfter(
+  channels: readonly AlertChannel[],
   { unsent }: SentRecord,
   { time, end }: RunSummary,
   alerts: readonly Alert[],
   errors: ReadonlyMap<Alert, string>,
 ): SentRecord["unsent"] {
-  return CHANNELS.flatMap((channel) => {
+  return channels.flatMap((channel) => {
     const former = unsent.find((one) => one.channel === channel);
     const own = alerts.filter((one) => one.channel === channel);
     // Keep the earlier failure if this run has yielded or is still running, because it has not retried the delivery.

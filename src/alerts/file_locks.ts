@@ -16,11 +16,12 @@ export async function withLocks<Result>(
   patienceMs: number,
   work: () => Promise<Result>,
 ): Promise<Result> {
-  const files = await Promise.all(paths.map((path) => lock(path, patienceMs)));
+  const files = await Promise.all(paths.map((path) => takeLock(path, patienceMs)));
   return await work().finally(() => files.forEach((file) => file?.close()));
 }
 
-async function lock(path: string, patienceMs: number): Promise<Deno.FsFile | undefined> {
+/** Like `withLocks`, for one lock that the caller releases by closing the file. */
+export async function takeLock(path: string, patienceMs: number): Promise<Deno.FsFile | undefined> {
   try {
     await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
     const file = await Deno.open(path, { write: true, create: true, mode: 0o600 });

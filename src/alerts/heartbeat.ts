@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { hostOf, unreachedText } from "./delivery.ts";
+import { hostOf, unreachedText, withUrl } from "./delivery.ts";
 import { fetchWithSystemTrust } from "./system_trust.ts";
 
 /** Healthchecks.io answers a request that it ignores with status 200, and one of these bodies. */
@@ -20,7 +20,10 @@ const PAUSE_MS = 500;
  * Sends the heartbeat. Returns why it has failed, without the secret path of the URL. All attempts share `timeoutMs`.
  * Never throws.
  */
-export async function sendHeartbeat(url: string, timeoutMs: number): Promise<string | undefined> {
+export const sendHeartbeat = (configured: string, timeoutMs: number): Promise<string | undefined> =>
+  withUrl(configured, (url) => sendTo(url, timeoutMs));
+
+async function sendTo(url: string, timeoutMs: number): Promise<string | undefined> {
   const signal = AbortSignal.timeout(timeoutMs);
   const monitor = `the heartbeat monitor at ${hostOf(url)}`;
   for (let attempt = 1;; attempt++) {

@@ -7,11 +7,13 @@
  *
  * @module
  */
+import type { Receivers } from "../config/alerts.ts";
+import { receiverNamed, receiversOf } from "../config/receivers.ts";
 import type { Message, MessageKind } from "./message.ts";
 import type { TrackedProblem } from "./problems.ts";
 
-export const CHANNELS = ["webhook", "command"] as const;
-export type AlertChannel = typeof CHANNELS[number];
+/** The name of a receiver. */
+export type AlertChannel = string;
 
 /** The subject of a service's own incident. Every other subject is the name of a protection. */
 export const SERVICE = "service";
@@ -64,10 +66,19 @@ export interface Transition {
 /** The configured channels, and the kinds of alert that they receive. */
 export interface Audience {
   readonly channels: readonly AlertChannel[];
-  readonly on: readonly MessageKind[];
+  on(channel: AlertChannel): readonly MessageKind[];
 }
 
-/** Whether `alerts.on` asks for this problem. An unknown quorum may be a lost one, so `quorumLost` includes it. */
+export const audienceOf = (alerts: Receivers | undefined): Audience => ({
+  channels: receiversOf(alerts).map(({ name }) => name),
+  on: (channel) => receiverNamed(alerts, channel)?.on ?? [],
+});
+
+/** Alertmanager forgets its alerts when it restarts, and expects clients to repeat them. */
+export const channelsToRemind = (alerts: Receivers | undefined): readonly AlertChannel[] =>
+  receiversOf(alerts).filter(({ format }) => format === "alertmanager").map(({ name }) => name);
+
+/** Whether a receiver's `on` asks for this problem. An unknown quorum may be a lost one, so `quorumLost` includes it. */
 export const isSubscribed = (on: readonly MessageKind[], { kind, reason }: TrackedProblem): boolean =>
   on.includes(kind) || (reason?.kind === "quorumUnknown" && on.includes("quorumLost"));
 
@@ -156,7 +167,7 @@ export function raise(
 ): Transition {
   const alerts = channels.flatMap((channel) => {
     const news = due(channel).find((problem) =>
-      isSubscribed(on, problem) && !wasSent(incident, problem.key, channel)
+      isSubscribed(on(channel), problem) && !wasSent(incident, problem.key, channel)
     );
     return news === undefined ? [] : [alertOf(channel, news)];
   });
@@ -176,9 +187,11 @@ export function resolve(
     about: { readonly fingerprint: string; readonly since: string },
   ) => Message,
 ): Transition {
-  if (incident === undefined || !on.includes("recovery")) return hold(undefined, firstSeen);
+  if (incident === undefined) return hold(undefined, firstSeen);
   const { since, ended = [] } = incident;
-  const notified = channels.filter((c) => incident.notified.includes(c) && !ended.includes(c));
+  const notified = channels.filter((c) =>
+    incident.notified.includes(c) && !ended.includes(c) && on(c).includes("recovery")
+  );
   if (notified.length === 0) return hold(undefined, firstSeen);
   const about = { fingerprint: fingerprintOf(incident) ?? "", since };
   return {

@@ -4,6 +4,8 @@
  *
  * @module
  */
+import { caseNames } from "../model/change.ts";
+import { CERTIFICATES } from "../playbook/certificates.ts";
 import type { Outcome } from "../model/event.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import { matchesConfig, type RunSummary } from "./run_summary.ts";
@@ -28,6 +30,11 @@ const families = {
   ],
   quorate_runs_total: ["counter", "Runs by how they ended."],
   quorate_changes_total: ["counter", "Changes that were completed."],
+  quorate_changes_by_kind_total: ["counter", "Changes that were completed, by their case."],
+  quorate_member_healthy: [
+    "gauge",
+    "Whether the member is healthy. The metric is absent while that is unknown.",
+  ],
   quorate_quorum_held: ["gauge", "Whether Quorate found that the members have a quorum."],
   quorate_voters: ["gauge", "Voters in the member record."],
   quorate_voters_healthy: ["gauge", "Voters that were seen healthy."],
@@ -62,6 +69,8 @@ const families = {
   quorate_spares_ready: ["gauge", "Spares that could replace a member now."],
 } as const;
 type Family = keyof typeof families;
+
+const KINDS = [...caseNames.filter((name) => name !== "quorumLost"), CERTIFICATES];
 
 const outcomes: readonly Outcome[] = [
   "steady",
@@ -157,6 +166,14 @@ function addRun(samples: Map<string, number>, own: readonly string[], summary: R
     count("quorate_runs_total", outcome === end.outcome ? 1 : 0, { outcome });
   }
   count("quorate_changes_total", end.changed);
+  // Each kind starts at 0, because `increase` misses the first sample of a series.
+  for (const kind of KINDS) {
+    count(
+      "quorate_changes_by_kind_total",
+      summary.done.filter((one) => one.case === kind).length,
+      { kind },
+    );
+  }
   // A protection in an unknown state keeps its last value, just as its incident stays open.
   for (const { name: protection, state, spares } of summary.protections ?? []) {
     if (spares !== undefined) set("quorate_spares_ready", spares.ready.length);
@@ -170,7 +187,7 @@ function addRun(samples: Map<string, number>, own: readonly string[], summary: R
   // Do not count a wait as a refusal: the pause before the next try of a change, or the wait for a spare.
   for (const { rule, reason, actionable } of refusals) {
     const isWait = reason?.kind === "triedJustNow" ||
-      (reason?.kind === "memberSilent" && actionable === false);
+      ((reason?.kind === "memberSilent" || reason?.kind === "unreachable") && actionable === false);
     if (!isWait) set("quorate_refused", 1, { rule });
   }
 }
@@ -180,6 +197,7 @@ function addCheck(samples: Map<string, number>, own: readonly string[], summary:
   const { service, seen } = summary;
   if (seen === undefined) return;
   clear(samples, own, [
+    "quorate_member_healthy",
     "quorate_node_manageable",
     "quorate_voters_in_maintenance",
     "quorate_voters_unproven",
@@ -202,6 +220,9 @@ function addCheck(samples: Map<string, number>, own: readonly string[], summary:
   if (seen.state !== "unknown" || refusesWrites) set("quorate_writes_refused", refusesWrites ? 1 : 0);
   if (seen.state === "held") {
     set("quorate_unstable", seen.troubles.some(({ reason }) => reason?.kind === "unstable") ? 1 : 0);
+  }
+  for (const [member, isHealthy] of Object.entries(seen.health ?? {})) {
+    set("quorate_member_healthy", isHealthy ? 1 : 0, { member: escaped(member) });
   }
   for (const [node, isManageable] of Object.entries(seen.manageable)) {
     set("quorate_node_manageable", isManageable ? 1 : 0, { node });

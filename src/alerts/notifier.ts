@@ -11,12 +11,15 @@ import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import { add, interimOf, type RunSummary } from "./run_summary.ts";
 import { type AbandonedIncidents, endAbandoned } from "./abandoned_incidents.ts";
-import { type AlertedRun, dueAlerts, reachesNobody } from "./due_alerts.ts";
+import type { AlertedRun } from "./due_alerts.ts";
 import { sendInBatches, waitsForOthers } from "./batches.ts";
 import { PATIENCE_MS, withLocks } from "./file_locks.ts";
-import type { Alert } from "./incident.ts";
+import { whyWithheld } from "./heartbeat_alarm.ts";
+import type { Alert, AlertChannel } from "./incident.ts";
 import { updated } from "./metrics.ts";
 import { updateMetricsFile } from "./metrics_file.ts";
+import { type AlertRound, Outbox } from "./outbox.ts";
+import type { SentRecord } from "./sent_format.ts";
 import { openSentRecord } from "./sent_record.ts";
 import type { Protection } from "../model/protection.ts";
 import { servicePaths } from "../state/paths.ts";
@@ -57,8 +60,8 @@ interface SignalOptions {
    * original cluster.
    */
   readonly unconfirmedCopies?: ReadonlySet<string>;
-  /** Receives the services whose alerts reach nobody. */
-  readonly unheard?: Set<string>;
+  /** Receives, for each service, why it withholds the heartbeat. */
+  readonly withheld?: Map<string, string | undefined>;
   readonly host: string;
   readonly version: string;
   readonly warn: (text: string) => void;
@@ -98,31 +101,56 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     runs: readonly AlertedRun[],
     waits: (alerts: readonly Alert[]) => boolean,
   ): Promise<boolean> {
-    const locks = runs.map(({ summary }) => servicePaths(dir, summary.service).alertsLock);
-    return await withLocks(locks, patienceMs, async () => {
-      const decided = await Promise.all(runs.map(async (run) => {
-        const file = await openSentRecord(dirOf(run.summary.service), run.summary.service);
-        return { ...run, ...dueAlerts(file.record, run, host), file };
-      }));
-      if (waits(decided.flatMap(({ alerts }) => alerts))) return false;
-      const deliveries = decided.flatMap(({ alerts, receivers, summary }) =>
+    using stack = new DisposableStack();
+    const opened = runs.map((run) => {
+      const { service } = run.summary;
+      const lock = servicePaths(dir, service).alertsLock;
+      return { run, outbox: stack.use(Outbox.at({ dir: dirOf(service), service, lock, patienceMs, host })) };
+    });
+    await Promise.all(opened.map(({ outbox }) => outbox.opened));
+    if (waits(opened.flatMap(({ run, outbox }) => outbox.due(run)))) return false;
+    const added = opened.map(({ run, outbox }) => ({
+      outbox,
+      ...outbox.add(run, (record) => store(run, record)),
+    }));
+    const channels = new Set(added.flatMap(({ round }) => [...round.turns.keys()]));
+    await Promise.all([
+      ...[...channels].map((channel) => sendTo(channel, added)),
+      ...added.map(({ stored }) => stored),
+    ]);
+    return true;
+  }
+
+  /** Sends one receiver its alerts of these rounds. */
+  async function sendTo(
+    channel: AlertChannel,
+    rounds: readonly { readonly outbox: Outbox; readonly round: AlertRound }[],
+  ): Promise<void> {
+    try {
+      const due = await Promise.all(
+        rounds.map(async (one) => ({ ...one, alerts: await one.outbox.turnOf(channel, one.round) })),
+      );
+      const deliveries = due.flatMap(({ alerts, round: { run: { receivers, summary } } }) =>
         alerts.map((alert) => ({ alert, receivers, clusterKey: options.clusterKeyOf?.(summary.service) }))
       );
       const errors = await sendInBatches(deliveries, dir, warn);
-      for (const { file, recordAfter, ...run } of decided) {
-        const { summary } = run;
-        const record = recordAfter(errors);
-        options.unheard?.[reachesNobody(record, run) ? "add" : "delete"](summary.service);
-        const { config } = configured.get(summary.service) ?? {};
-        await file.write({ ...record, config }).catch((error) =>
-          warnUnwritten(
-            `which alerts of ${summary.service} were sent (each run sends these alerts again until ${dir} can be written)`,
-            error,
-          )
-        );
-      }
-      return true;
-    });
+      for (const { outbox, round, alerts } of due) outbox.sent(channel, round, alerts, errors);
+    } finally {
+      // After a defect, later rounds must not wait for this turn.
+      for (const { round } of rounds) round.turns.get(channel)?.end([]);
+    }
+  }
+
+  async function store(run: AlertedRun, record: SentRecord): Promise<void> {
+    const { service } = run.summary;
+    options.withheld?.set(service, whyWithheld(record, run));
+    const file = await openSentRecord(dirOf(service), service);
+    await file.write({ ...record, config: configured.get(service)?.config }).catch((error) =>
+      warnUnwritten(
+        `which alerts of ${service} were sent (each run sends these alerts again until ${dir} can be written)`,
+        error,
+      )
+    );
   }
 
   async function endIncidentsOfOthers(summary: RunSummary, receivers: Receivers): Promise<void> {

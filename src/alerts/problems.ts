@@ -6,7 +6,8 @@
  */
 import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
-import { isUrgent, type Problem } from "../model/problem.ts";
+import { hasUntrustedHostKey, isUrgent, nodesOf, type Problem } from "../model/problem.ts";
+import { isAboutCutOff } from "../model/cut_off_config.ts";
 import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
 import { failedByHook, type RunSummary } from "./run_summary.ts";
 import { isUpgradePause } from "../report/headline.ts";
@@ -60,6 +61,8 @@ function decisiveProblems(summary: RunSummary): readonly TrackedProblem[] {
     case "refused":
     case "unfinished":
       return refusals.filter((refusal) => needsOperator(refusal) && !isUpgradePause(refusal))
+        // A config that looks cut off has its own incident.
+        .filter((refusal) => !isAboutCutOff(refusal))
         .map((refusal) => tracked(service, refusal, isTransient(refusal, summary)));
     default:
       return [];
@@ -70,7 +73,7 @@ const tracked = (service: string, refusal: Refusal, mayPass: boolean): TrackedPr
   ...refusal,
   kind: "refusal",
   key: hashOf([service, aboutOf(refusal)]),
-  mayPass,
+  mayPass: mayPass && !hasUntrustedHostKey(refusal),
 });
 
 /** The keys that an alert about this problem reports. A host that is missing from a lost quorum gets no alert of its own. */
@@ -109,7 +112,10 @@ function changeOf({ changes }: RunSummary): string | undefined {
 }
 
 /** What identifies a refusal across runs. A host that is down stays one problem, although its error text varies. */
-function aboutOf({ rule, reason, evidence }: Refusal): unknown {
+function aboutOf(refusal: Refusal): unknown {
+  const { rule, reason, evidence } = refusal;
+  // A host that was down and returns with a new key needs another action, and so another alert.
+  if (hasUntrustedHostKey(refusal)) return ["hostKey", ...nodesOf(refusal)];
   switch (reason?.kind) {
     case undefined:
       return [rule, lasting(evidence)];

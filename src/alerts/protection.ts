@@ -11,6 +11,7 @@ import { metricsFailure } from "./metrics_failure.ts";
 import { openSentRecord } from "./sent_record.ts";
 import { broken, notConfigured, type ProtectionState, unknown, working } from "../model/protection.ts";
 import type { Config } from "../config/config.ts";
+import { receiversOf } from "../config/receivers.ts";
 
 interface AlertedRun {
   readonly service: { readonly name: string };
@@ -68,8 +69,7 @@ export async function alertsState(
   { config, service }: AlertedRun,
   { dir }: Sources,
 ): Promise<ProtectionState> {
-  const { webhook, command } = config?.alerts ?? {};
-  if (webhook === undefined && command === undefined) return notConfigured("the config has no `alerts:`");
+  if (receiversOf(config?.alerts).length === 0) return notConfigured("the config has no `alerts:`");
   const { record: { unsent } } = await openSentRecord(dir, service.name);
   if (unsent.length === 0) return working("no alert is undelivered");
   return broken(

@@ -100,19 +100,20 @@ export function protectionAlerts(
   );
 }
 
-/** Repeats the first problem that the webhook has received, unless this run sends it an alert anyway. */
+/** Repeats the first problem that the channel has received, unless this run sends it an alert anyway. */
 export function protectionReminders(
+  channel: AlertChannel,
   { incident, alerts }: Transition,
   protection: Protection,
   summary: RunSummary,
   { host }: AlertOptions,
 ): readonly Alert[] {
-  const sent = protection.problems?.find(({ subject }) => wasSent(incident, subject, "webhook"));
-  if (incident === undefined || sent === undefined || alerts.some(({ channel }) => channel === "webhook")) {
+  const sent = protection.problems?.find(({ subject }) => wasSent(incident, subject, channel));
+  if (incident === undefined || sent === undefined || alerts.some((one) => one.channel === channel)) {
     return [];
   }
   const about = aboutOf(incident, protection, sent.subject, summary, host);
-  return [{ channel: "webhook", message: protectionMessage(protection, summary, about), reports: [] }];
+  return [{ channel, message: protectionMessage(protection, summary, about), reports: [] }];
 }
 
 /**

@@ -30,10 +30,10 @@ export function withQuorumReturn(
   }
   const notified = channels.filter((channel) => wasSent(recorded, fingerprint, channel));
   if (notified.length === 0) return transition;
-  const waiting = on.includes("recovery") ? notified : [];
-  const remaining = due.filter((t) => on.includes(t.kind)).map((t) => t.key);
-  const about = { host, fingerprint, since: recorded.since, remaining };
+  const waiting = notified.filter((channel) => on(channel).includes("recovery"));
   const returns = waiting.map((channel): Alert => {
+    const remaining = due.filter((t) => on(channel).includes(t.kind)).map((t) => t.key);
+    const about = { host, fingerprint, since: recorded.since, remaining };
     const changes = alerts.some((one) => one.channel === channel) ? undefined : missed?.[channel];
     return {
       channel,

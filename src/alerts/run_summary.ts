@@ -53,6 +53,7 @@ export interface RunSummary {
     readonly isInSync?: true;
     readonly maintenance?: number;
     readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
+    readonly health?: Readonly<Record<string, boolean>>;
     readonly manageable: Readonly<Record<string, boolean>>;
     /** Problems that need an operator, although no change is due. */
     readonly troubles: readonly Refusal[];
@@ -88,11 +89,12 @@ export function add(before: RunSummary | undefined, event: Event): RunSummary {
   const summary: RunSummary = { changes: [], done: [], refusals: [], ...before, service, run, time };
   switch (event.event) {
     case "observed": {
-      const { state, quorum, manageable = {}, troubles = [], maintenance, expiries } = event;
+      const { state, quorum, manageable = {}, troubles = [], maintenance, expiries, health } = event;
       const outage = outageAfter(summary.seen?.outage, event);
       const optional = {
         ...(event.case === "steady" && { isInSync: true as const }),
         ...(maintenance && { maintenance }),
+        ...(health && { health }),
         ...(expiries && { expiries }),
         ...(outage && { outage }),
       };

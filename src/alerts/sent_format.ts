@@ -30,8 +30,8 @@ export interface Unsent {
   readonly why: string;
 }
 
-// Accept any string, because a newer release may have further channels and cases.
-const channel = v.custom<AlertChannel>((value) => typeof value === "string");
+const channel = v.string();
+// Accept any object, because a newer release may have further cases.
 const change = v.custom<NamedChange>((value) => typeof value === "object" && value !== null);
 const channels = v.array(channel);
 const times = v.record(v.string(), v.string());

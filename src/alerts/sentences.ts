@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { changeTitle } from "../model/change.ts";
+import { changeTitle, type NamedChange } from "../model/change.ts";
 import { summaryOf } from "../model/diagnosis.ts";
 import { duration } from "../model/duration.ts";
 import type { Assessed } from "../model/event.ts";
@@ -39,10 +39,16 @@ export function changeSentences(
       summary.done.length === 0 ? undefined : `Completed before: ${titlesOf(summary.done)}.`,
     ];
   }
-  const state = matchesConfig(summary) || summary.failure?.hook !== undefined ? "Completed" : "In progress";
+  // A later change that fails does not undo the earlier ones.
+  const isComplete = (change: NamedChange): boolean =>
+    summary.done.some((done) => changeTitle(done) === changeTitle(change));
+  const hasEnded = matchesConfig(summary) || summary.failure?.hook !== undefined;
+  const completed = summary.changes.filter((change) => hasEnded || isComplete(change));
+  const pending = summary.changes.filter((change) => !completed.includes(change));
   const start = since === undefined ? "" : ` since ${since}`;
   return [
-    `${state}${start}: ${titlesOf(summary.changes)}.`,
+    completed.length === 0 ? undefined : `Completed${start}: ${titlesOf(completed)}.`,
+    pending.length === 0 ? undefined : `In progress${start}: ${titlesOf(pending)}.`,
     outageText(summary),
     sparesText(summary),
   ];

@@ -5,10 +5,12 @@
  */
 import type { AlertOptions } from "./alert_options.ts";
 import { changeAlerts } from "./change_alerts.ts";
+import { isDeferral } from "../model/deferral.ts";
 import { isRecovery, isUpgradePause } from "../report/headline.ts";
 import {
   ageOf,
   type Alert,
+  type AlertChannel,
   type AlertIncident,
   fingerprintOf,
   firstSeenOf,
@@ -51,7 +53,7 @@ export function serviceAlerts(
 ): Transition {
   if (servesAgain(summary)) return afterRecovery(recorded, summary, options);
   const missedRecovery = options.channels.filter((channel) =>
-    options.on.includes("recovery") && summary.end?.outcome !== "quorumLost" &&
+    options.on(channel).includes("recovery") && summary.end?.outcome !== "quorumLost" &&
     options.missed?.[channel]?.changes.some(isRecovery)
   );
   // Channels that missed the alert about a recovery get that alert first. An incident that has started since then stays
@@ -63,21 +65,22 @@ export function serviceAlerts(
   return { alerts: [...retried, ...alerts], incident };
 }
 
-/** Repeats the worst problem that the webhook has received, unless this run sends it a problem anyway. */
+/** Repeats the worst problem that the channel has received, unless this run sends it a problem anyway. */
 export function serviceReminders(
+  channel: AlertChannel,
   { incident, alerts }: Transition,
   summary: RunSummary,
   { on, host }: AlertOptions,
 ): readonly Alert[] {
   if (incident === undefined || incident.ended !== undefined) return [];
-  if (alerts.some(({ channel, reports }) => channel === "webhook" && reports.length > 0)) return [];
+  if (alerts.some((one) => one.channel === channel && one.reports.length > 0)) return [];
   const sent = problemsOf(summary).filter((problem) =>
-    isSubscribed(on, problem) && wasSent(incident, problem.key, "webhook")
+    isSubscribed(on(channel), problem) && wasSent(incident, problem.key, channel)
   );
   return sent.slice(0, 1).map(({ kind, key }) => {
     const about = { host, fingerprint: key, since: incident.since };
     return {
-      channel: "webhook",
+      channel,
       message: messageOf(kind, summary, about, standingOf(sent, summary)),
       reports: [],
     };
@@ -94,20 +97,17 @@ function afterRecovery(
   options: AlertOptions,
 ): Transition {
   const { channels, on, host, missed } = options;
-  if (!on.includes("recovery")) {
-    return {
-      alerts: channels.flatMap((channel) => changeAlerts(channel, summary, options, true)),
-      incident: undefined,
-    };
-  }
   const fingerprint = fingerprintOf(before) ?? quorumFingerprint(summary.service);
   const about = { host, fingerprint, ...before && { since: before.since } };
   return {
-    alerts: channels.map((channel) => ({
-      channel,
-      message: messageOf("recovery", withMissed(summary, missed?.[channel]), about),
-      reports: [],
-    })),
+    alerts: channels.flatMap((channel) => {
+      if (!on(channel).includes("recovery")) return changeAlerts(channel, summary, options, true);
+      return {
+        channel,
+        message: messageOf("recovery", withMissed(summary, missed?.[channel]), about),
+        reports: [],
+      };
+    }),
     incident: before && { ...before, ended: [], firstSeen: {} },
   };
 }
@@ -140,11 +140,11 @@ function findingsOf(
   return { problems, due, firstSeen };
 }
 
-/** Whether nothing is left to do, except to continue an upgrade that the config has paused. */
+/** Whether nothing is left to do, except to continue an upgrade that the config has paused, and work that waits. */
 const isSettled = (summary: RunSummary): boolean =>
   matchesConfig(summary) ||
   (summary.end?.outcome !== "failed" && summary.refusals.length > 0 &&
-    summary.refusals.every(isUpgradePause));
+    summary.refusals.every((one) => isUpgradePause(one) || isDeferral(one)));
 
 function afterCheck(
   recorded: AlertIncident | undefined,
@@ -174,7 +174,7 @@ function afterCheck(
     return withQuorumReturn(ongoing, recorded, summary, due, options);
   };
   const { alerts, incident } = transition();
-  const tasks = options.tasks === true || (isOver && fingerprintOf(before) !== undefined);
+  const tasks = isOver && fingerprintOf(before) !== undefined ? options.channels : options.tasks;
   const changes = options.channels.filter((channel) => alerts.every((alert) => alert.channel !== channel))
     .flatMap((channel) => changeAlerts(channel, summary, { ...options, tasks }, due.length > 0));
   const keepsChecked = seen === undefined || (sinceCheckMs >= 0 && sinceCheckMs < CHECKED_EVERY_MS) ||
@@ -207,13 +207,13 @@ function raiseProblems(
   const added = due.filter(({ key }) => open.sent[key] === undefined)
     .filter(({ kind }, index) => kind === "quorumLost" || index < freeSlots);
   const sent = { ...open.sent, ...Object.fromEntries(added.map(({ key }) => [key, []])) };
-  const listed = problems.filter((problem) => isSubscribed(on, problem));
   return raise(
     { ...open, sent, ...Object.keys(firstSeen).length > 0 && { firstSeen } },
     options,
     () => due.filter(({ key }) => key in sent),
     (channel, problem) => {
       const { kind, key } = problem;
+      const listed = problems.filter((one) => isSubscribed(on(channel), one));
       const isFollowUp = kind === "refusal" && listed.some((one) => wasSent(open, one.key, channel));
       const about = { host, fingerprint: key, since: open.since };
       const whole = withMissed(summary, missed?.[channel]);

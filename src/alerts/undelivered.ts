@@ -45,7 +45,7 @@ export function missedAfter(
       const tooLate = Date.parse(summary.time) - Date.parse(former?.since ?? summary.time) > GIVE_UP_AFTER_MS;
       const missed = tooLate ? undefined : former;
       const changes = withMissed(summary, missed).done.slice(-MAX_CHANGES);
-      const run = summary.done.length === 0 ? missed?.run : summary.run;
+      const run = summary.done.length === 0 ? missed?.run ?? summary.run : summary.run;
       return changes.length === 0 ? [] : [[channel, { since: missed?.since ?? summary.time, run, changes }]];
     }),
   );

@@ -145,8 +145,11 @@ function sortJoiners(input: Input, nodes: readonly HostNode[], nextToLeave: Memb
   }
   // Put the nodes that the plugin would refuse last, so that they do not block a replacement by another node.
   const rank = (node: HostNode): number => nextToLeave && pluginObjection(input, nextToLeave, node) ? 1 : 0;
+  // A spare comes before a node of the config, whose join may have to wait for a window or an approval.
+  const isSpare = ({ name }: HostNode): number =>
+    Number(input.target.spares?.some((one) => one.name === name) === true);
   return {
-    ready: ready.sort((one, other) => rank(one) - rank(other)),
+    ready: ready.sort((one, other) => rank(one) - rank(other) || isSpare(other) - isSpare(one)),
     toProvision,
     refusals,
     reservedPlaces,

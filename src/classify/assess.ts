@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Assessment, Availability } from "../model/assessment.ts";
+import type { Assessment, Availability, Warning } from "../model/assessment.ts";
 import { causesIn } from "../model/causes.ts";
 import type { Change, Verdict } from "../model/change.ts";
-import { loggedDamageText, logsDamage } from "../model/member_process.ts";
+import { hasFailed, loggedDamageText, logsDamage, mayRunElsewhere } from "../model/member_process.ts";
 import { memberOn, neverStarted, type Observation } from "../model/observation.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import {
@@ -20,8 +20,10 @@ import {
   type Refusal,
 } from "../model/refusal.ts";
 import { failedWriteProbes } from "../model/write_probe.ts";
+import { unconfirmedConfig } from "../rules/cut_off_config.ts";
 import { lacksRootEverywhere } from "../rules/node_fit.ts";
 import { alarms, lastingProblems, refusesWrites } from "../rules/reports/refused_writes_and_alarms.ts";
+import { stoppedJoiners } from "../rules/s03_stopped_joiner.ts";
 import { joinBlocked } from "../rules/s28_network.ts";
 import { servesOldData } from "../rules/s32_rollback.ts";
 import { classify } from "./classify.ts";
@@ -44,14 +46,25 @@ import { curesAlarm, lastFailureOf } from "./advice/of_verdict.ts";
 import { testedCauses } from "./advice/tested_causes.ts";
 import { clientProblems, clientWarnings, shownClientProblems } from "../rules/clients/reports.ts";
 import { settingWarnings } from "../rules/reports/member_settings.ts";
+import { spanText } from "../model/protection.ts";
+import { startsNewCluster } from "../model/way.ts";
+import { type FailedRuns, historyOf, type lastRefusalsIn } from "./failed_runs.ts";
 
-export { type Background, judgeAdvice as assessAdvice };
+export { judgeAdvice as assessAdvice };
+
+/** All that an examination knows beyond the node checks. */
+interface Examined extends Background {
+  /** They refuse a pending change, as they would in a run, and count as problems in any case. */
+  readonly obstacles?: readonly Refusal[];
+  readonly failedRuns?: FailedRuns | undefined;
+  readonly lastRefusals?: ReturnType<typeof lastRefusalsIn>;
+}
 
 /**
  * Assesses a real or a hypothetical state. `configured` has the desired members of the config, and this function
  * substitutes the spares.
  */
-export function assess(configured: Input, background: Background = {}): Assessment {
+export function assess(configured: Input, background: Examined = {}): Assessment {
   const { input, explained } = withSpares(configured);
   return assessVerdict(input, explained(classify(input)), background);
 }
@@ -64,36 +77,96 @@ export const assessChange = (input: Input, change: Change): readonly Objection[]
  * Assesses a state whose verdict is already known. It is passed in, because a run can end with refusals that came from
  * a step or a lock.
  */
-export function assessVerdict(input: Input, verdict: Verdict, background: Background = {}): Assessment {
+export function assessVerdict(input: Input, checked: Verdict, background: Examined = {}): Assessment {
   const { seen, target } = input;
-  const decisive = decisiveState(input, verdict);
-  const problems = problemsOf(input, decisive.verdict).map((problem) => judgeAdvice(input, problem));
+  const { obstacles = [], decisions = [], failedRuns } = background;
+  const verdict = withObstacles(checked, obstacles);
+  const remembered = lastFailureOf(input, verdict);
+  const failure = remembered === undefined && !isInBackoff(verdict) ? failedRuns?.why : undefined;
+  // While the cluster serves, the next run would end as the last one did. So this shows the screen of that run.
+  const expected = failure !== undefined && seen.state === "held" ? refusedBy([failure], verdict) : verdict;
+  const decisive = decisiveState(input, expected);
+  const problems = problemsOf(input, decisive.verdict, distinct([failure, ...obstacles]))
+    .map((problem) => judgeAdvice(input, problem));
   // `withSpares` adds its note only to the refusals of a refused verdict.
-  const areSparesExplained = verdict.kind === "refused";
+  const areSparesExplained = checked.kind === "refused";
   const warnings = [
-    ...warningsOf(seen, target.policy, problems, areSparesExplained),
+    ...lastRunWarnings(background, problems),
+    // No spare replaces a member while an obstacle lasts.
+    ...warningsOf(seen, target.policy, problems, areSparesExplained)
+      .filter(({ code }) => code !== "spare" || verdict === checked),
     ...clientWarnings(input, problems),
     ...merged(settingWarnings(input)),
   ];
-  const ranked = [...background.decisions ?? [], ...problems, ...slowProblems(seen.slow ?? [], problems)];
+  const history = failedRuns === undefined ? [] : [historyOf(failedRuns, input.wallMs)];
+  const ranked = [
+    ...decisions,
+    ...problems.toSpliced(remembered === undefined ? 1 : 2, 0, ...history),
+    ...slowProblems(seen.slow ?? [], problems),
+  ];
   const { causes: known = [] } = knownCauses(input, problems);
   const tested = testedCauses(input, ranked[0], background.unmet ?? []);
   // Prefer the causes that the plugin knows, because they are more specific. For example, a loopback address in a Ceph
   // monitor's map also shows up as a closed port.
   const hasKnownCure = known.some(({ unblock }) => unblock !== undefined);
-  const causes = hasKnownCure ? [...known, ...tested] : [...tested, ...known];
+  // Without a cure, the plugin's finding is only a guess.
+  const causes = hasKnownCure || tested.length === 0 ? [...known, ...tested] : tested;
   const assessment = {
     availability: availabilityOf(input),
-    verdict,
+    verdict: checked.kind === "steady" ? checked : verdict,
     problems: ranked,
     ...causes.length > 0 && { causes },
     warnings: warnings.map((warning) => judgeAdvice(input, warning)),
     ways: waysOf({ ...decisive, problems, failedTests: hasKnownCure ? [] : tested, background }),
-    outage: outageOf(seen, verdict),
-    standing: standingProblems(input),
-    lastFailure: lastFailureOf(input, verdict),
+    outage: outageOf(seen, checked),
+    standing: [...decisions, ...standingProblems(input), ...obstacles],
+    lastFailure: remembered ?? failure,
   };
-  return { ...assessment, severity: severityOf(assessment) };
+  return { ...assessment, severity: severityOf({ ...assessment, verdict }, decisions) };
+}
+
+const refusalsOf = (verdict: Verdict): readonly Refusal[] =>
+  verdict.kind === "refused" ? verdict.refusals : [];
+
+const refusedBy = (first: readonly Refusal[], verdict: Verdict): Verdict => ({
+  kind: "refused",
+  refusals: [...first, ...refusalsOf(verdict)],
+});
+
+/** The refusal of a back-off has the last error already. */
+const isInBackoff = (verdict: Verdict): boolean =>
+  refusalsOf(verdict).some(({ reason }) => reason?.kind === "triedJustNow" || reason?.kind === "triedInVain");
+
+/** The obstacles replace a verdict only if its advice is to let Quorate do the work. */
+function withObstacles(verdict: Verdict, obstacles: readonly Refusal[]): Verdict {
+  const isOperatorNeeded = verdict.kind === "quorumLost" || refusalsOf(verdict).some(needsOperator);
+  return obstacles.length === 0 || isOperatorNeeded ? verdict : refusedBy(obstacles, verdict);
+}
+
+const lastRunWarnings = ({ lastRefusals = [] }: Examined, problems: readonly Problem[]): readonly Warning[] =>
+  lastRefusals.filter(({ refusal }) => !problems.some((problem) => isSameRefusal(problem, refusal)))
+    .map(({ refusal: { evidence, unblock }, ageMs }) => ({
+      code: "tool",
+      nodes: [],
+      evidence: `the last run, ${spanText(ageMs)} ago, was blocked: ${evidence}`,
+      unblock,
+    }));
+
+/** Whether the cluster has existed, and now gives no reliable service. */
+export function isDown(input: Input): boolean {
+  const availability = availabilityOf(input);
+  if (availability === "notCreated") return input.seen.state !== "never-formed";
+  return availability !== "serving" ||
+    lastingProblems(input.seen).some(({ reason }) => reason?.kind === "diverged");
+}
+
+/**
+ * Whether the advice in an outage depends on reading the disks. Reading ranks them for a new cluster, and shows whether
+ * a failed member's data is usable.
+ */
+export function dependsOnDisks(input: Input, verdict: Verdict): boolean {
+  if (input.seen.state === "held" || Object.values(input.seen.nodes).some(hasFailed)) return true;
+  return assessVerdict(input, verdict).ways.some((way) => startsNewCluster(way) && !way.isLastResort);
 }
 
 /** The causes that the plugin knows for the members with the most urgent problem. */
@@ -122,7 +195,9 @@ function failedJoinText(seen: Observation, { reason }: Problem): string | undefi
 
 /** The problems that exist whatever the verdict is. A run reports them after each check, for the alerts. */
 export const standingProblems = (input: Input): readonly Refusal[] =>
-  [...lastingProblems(input.seen), ...clientProblems(input)].map((problem) => judgeAdvice(input, problem));
+  [...stoppedJoiners(input), ...lastingProblems(input.seen), ...clientProblems(input)].map((problem) =>
+    judgeAdvice(input, problem)
+  );
 
 /**
  * The state whose verdict is shown to the operator. That is normally the present state. If the pending change is known
@@ -142,6 +217,8 @@ function decisiveState(
 
 function availabilityOf(input: Input): Availability {
   const { seen, target, memory } = input;
+  const mayServeUnseen = target.policy.existing && Object.values(seen.nodes).some(mayRunElsewhere);
+  if (seen.state !== "held" && mayServeUnseen) return "unknown";
   switch (seen.state) {
     case "held":
       if (refusesWrites(seen).length > 0) return "refusesWrites";
@@ -156,9 +233,9 @@ function availabilityOf(input: Input): Availability {
 }
 
 /** Ranks what is wrong: first what decides the verdict, then other unhealthy members, then what can wait. */
-function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
+function problemsOf(input: Input, verdict: Verdict, further: readonly Refusal[]): readonly Problem[] {
   const decisive = decisiveProblems(input, verdict);
-  if (lacksRootEverywhere(input.seen) !== undefined) return decisive;
+  if (lacksRootEverywhere(input.seen) !== undefined) return [...decisive, ...further];
   // Refusals already name an outdated config.
   const outdated = verdict.kind === "change" ? outdatedConfig(input) : undefined;
   const covered = decisive.flatMap(nodesOf);
@@ -169,10 +246,13 @@ function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
     ...servesOldData(input.seen),
     ...outdated === undefined ? [] : [outdated],
     ...decisive,
+    ...stoppedJoiners(input),
     ...others,
+    ...distinct([unconfirmedConfig(input.target)]),
     ...blockedVoters(input),
     ...lastingProblems(input.seen),
     ...shownClientProblems(input),
+    ...further,
   ];
   return all.filter((problem, at) => !all.slice(0, at).some((earlier) => isSameRefusal(earlier, problem)));
 }

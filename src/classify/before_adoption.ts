@@ -7,18 +7,29 @@
 import { advise } from "../model/advise.ts";
 import type { Assessment } from "../model/assessment.ts";
 import { withCaution } from "../model/manual_work.ts";
-import { conditionOf } from "../model/member_process.ts";
+import { conditionOf, mayRunElsewhere } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
-import type { AdvisedProblem, FailedTest, Problem } from "../model/problem.ts";
+import {
+  type AdvisedProblem,
+  type FailedTest,
+  nodesOf,
+  type Problem,
+  withUnblock,
+} from "../model/problem.ts";
 import { eachOf } from "../model/refusal.ts";
 import type { SetupObstacle, SetupProblem } from "../playbook/contract/adopt.ts";
+import { afterStop } from "./advice/host_state.ts";
+import { toWork } from "./advice/own_errors.ts";
 import { assess, assessAdvice, knownCauses } from "./assess.ts";
 import type { Input } from "./input.ts";
 
 /** Returns the remark after the rules have judged the restart that it advises. */
 export function assessRemark<Remark extends SetupProblem>(input: Input, remark: Remark): Remark {
-  if (remark.effect === undefined) return remark;
+  if (remark.effect === undefined) {
+    const nodes = remark.host === undefined ? nodesOf(remark) : [remark.host];
+    return withUnblock(remark, afterStop(input.seen, remark.unblock, toWork(nodes)));
+  }
   // Ignore two objections of the plugin: the limitation that this very restart removes, and a missing name, which the
   // first `apply` assigns.
   const lifted = ["unnamed", ...remark.reason?.kind === "unsupported" ? [remark.reason.what] : []];
@@ -61,13 +72,19 @@ export function assessUnmanaged(
   const down = input === undefined ? [] : membersDown(input.seen, missed);
   const urgent = judged.find(({ comesFirst }) => comesFirst) ?? (down.length === 0 ? judged[0] : undefined);
   const causes = input === undefined || down.length === 0 ? [] : causesOf(input, down, unmet);
+  const next = urgent ?? causes.find(({ unblock }) => unblock !== undefined) ?? down[0];
   return {
     availability,
     ...causes.length > 0 && { causes },
     problems: urgent === undefined ? down : [...down, urgent],
-    next: urgent ?? causes.find(({ unblock }) => unblock !== undefined) ?? down[0],
+    next: next && input ? withStop(input.seen, next, down) : next,
     later: judged.filter((obstacle) => obstacle !== urgent),
   };
+}
+
+function withStop(seen: Observation, next: AdvisedProblem, down: readonly Problem[]): AdvisedProblem {
+  const toEdit = toWork(down.flatMap(nodesOf));
+  return next.unblock === undefined ? next : { ...next, unblock: afterStop(seen, next.unblock, toEdit) };
 }
 
 const causesOf = (
@@ -103,7 +120,7 @@ function stateOf(seen: Observation, facts: NodeFacts): keyof typeof STATES | und
   const isUnhealthy = memberOn(seen, facts.node)?.health === "unhealthy";
   const condition = conditionOf(facts);
   if (condition === "unreachable") return isUnhealthy ? "silent" : undefined;
-  if (facts.view?.local === "yes") return undefined;
+  if (facts.view?.local === "yes" || mayRunElsewhere(facts)) return undefined;
   if (condition === "failed" || condition === "stopped") return condition;
   return seen.state === "lost" || isUnhealthy ? "out" : undefined;
 }

@@ -10,6 +10,7 @@ import { allObjections, eachOf, type Objection, type Refusal } from "../model/re
 import { toRebuild } from "../model/request.ts";
 import { project } from "../playbook/projection.ts";
 import { heldByPerson } from "../rules/node_fit.ts";
+import { whileDiverged } from "../rules/s27_diverged.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { dataFault } from "./data_fault.ts";
 import { backoff, due, dueUnless, type Finding, type Input, isChangeOf, refused } from "./input.ts";
@@ -62,7 +63,8 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
   const change = { ...found.change, diskMayReturn: true } as const;
   const objection = input.judge.forbids(change, input.seen) ?? objectionToJoin(input, member, node);
   if (objection !== undefined && !objection.passes) {
-    return refused(withoutNewId(input, member, facts, objection));
+    // Diverged data forbids the removal anyway, and may be why the plugin objects: no member list changes meanwhile.
+    return refused(whileDiverged(input.seen, change) ?? withoutNewId(input, member, facts, objection));
   }
   const [ofPolicy] = policyObjections(input, change);
   if (ofPolicy !== undefined) return refused(ofPolicy);

@@ -5,9 +5,13 @@
  */
 import type { Change, Verdict } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
+import { holdsPlannedWork, verdictOf } from "../model/deferral.ts";
 import { distinct, eachOf, plain, type Refusal } from "../model/refusal.ts";
+import { isPlannedWork } from "../rules/planned_work.ts";
 import { isDead } from "../rules/s05_health.ts";
+import { isAboutShrinking } from "../rules/s10_shrink.ts";
 import { due, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
+import { withKeptVersions } from "./kept_versions.ts";
 import { objectionsTo, policyObjections } from "./objections.ts";
 import { findSettingsNeededBy } from "./settings_drift.ts";
 
@@ -18,11 +22,16 @@ import { findSettingsNeededBy } from "./settings_drift.ts";
 export function choose(input: Input, findings: readonly Finding[]): Verdict {
   const refusals: Refusal[] = [];
   let joinAwaitsApproval = false;
-  for (const finding of failingLast(input, findings)) {
+  let isJoinHeld = false;
+  for (const finding of failingLast(input, withKeptVersions(input, findings))) {
     const results = finding.kind === "change" ? askRules(input, finding.change) : [finding];
     // A healthy member stays until all new members have joined.
     if (joinAwaitsApproval && results.some(removesHealthyVoter)) continue;
     if (isChangeOf(finding, "add", "replace") && results.some(awaitsApproval)) joinAwaitsApproval = true;
+    if (isJoinHeld && results.some((one) => isChangeOf(one, "remove") && isPlannedWork(input, one.change))) {
+      continue;
+    }
+    if (isChangeOf(finding, "add", "replace") && results.some(isHold)) isJoinHeld = true;
 
     for (const result of results) {
       if (result.kind === "change") return result;
@@ -32,8 +41,22 @@ export function choose(input: Input, findings: readonly Finding[]): Verdict {
       refusals.push(...eachOf(result.refusal).map(plain));
     }
   }
-  return refusals.length === 0 ? { kind: "steady" } : { kind: "refused", refusals: distinct(refusals) };
+  // Ask for the permission to shrink last, so that no operator gives it for a removal that is unsafe.
+  const isLast = (refusal: Refusal): number => Number(isAboutShrinking(refusal));
+  return verdictOf(distinct(refusals).toSorted((one, other) => isLast(one) - isLast(other)));
 }
+
+/** Whether the finding is planned work that may not begin now. */
+export const isHeldBack = (input: Input, finding: Finding): boolean =>
+  finding.kind === "change"
+    ? askRules(input, finding.change).some((result) => holdsBack(input, finding.change, result))
+    : isHold(finding);
+
+/** `policy.allow` may also hold back a repair, so it counts only if planned work awaits approval. */
+const holdsBack = (input: Input, change: Change, result: Finding): boolean =>
+  isHold(result) || (awaitsApproval(result) && isPlannedWork(input, change));
+
+const isHold = (finding: Finding): boolean => finding.kind === "refusal" && holdsPlannedWork(finding.refusal);
 
 /**
  * Returns the change, or every objection to it. The policy is asked last, so that no operator approves an unsafe change.
@@ -44,13 +67,24 @@ function askRules(input: Input, change: Change): readonly Finding[] {
   if (objections[0]?.passes) return objections.map((objection) => wait(objection.evidence, plain(objection)));
   if (objections.length > 0) return objections.map(plain).map(refused);
   const ofPolicy = policyObjections(input, change);
+  if (change.case === "replace" && mayHaveToWait(input, change, ofPolicy)) {
+    // The new node may be a voter that the cluster lacks, as after an interrupted repair. Then only the removal waits.
+    const join = { case: "add", node: change.node } as const;
+    if (!isPlannedWork(input, join)) return askRules(input, join);
+  }
   if (ofPolicy.length > 0) return ofPolicy.map(refused);
   const corrections = change.case === "repairConfig" ? [] : findSettingsNeededBy(input, change);
   if (corrections.length === 0) return [due(change)];
   return corrections.flatMap((finding) =>
-    finding.kind === "change" ? askRules(input, finding.change) : [finding]
+    isChangeOf(finding, "repairConfig") ? askRules(input, { ...finding.change, neededBy: change }) : [finding]
   );
 }
+
+/** The playbook is asked only about the chosen change, so its answer is still unknown. */
+const mayHaveToWait = (input: Input, change: Change, ofPolicy: readonly Refusal[]): boolean =>
+  ofPolicy.length > 0
+    ? ofPolicy.some((one) => holdsBack(input, change, refused(one)))
+    : input.judge.hooks?.includes("beforeChange") === true && isPlannedWork(input, change);
 
 const awaitsApproval = (finding: Finding): boolean =>
   finding.kind === "refusal" && finding.refusal.reason?.kind === "notAllowed";

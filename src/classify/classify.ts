@@ -7,6 +7,7 @@ import { stoppedIn, type Verdict } from "../model/change.ts";
 import { showsNoQuorum } from "../model/observation.ts";
 import { keyOf, preconditionsOf, type Refusal } from "../model/refusal.ts";
 import { type ExclusiveRequest, isExclusive } from "../model/request.ts";
+import { withUnconfirmedConfig } from "../rules/cut_off_config.ts";
 import { lacksRootEverywhere } from "../rules/node_fit.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";
 import { undeclaredEffect } from "../rules/s13_undeclared_effect.ts";
@@ -47,7 +48,8 @@ export function classify(unconfirmed: Input): Verdict {
   if (isExclusive(request)) {
     return unlessRootless(input, explainMaintenance(input, forRequest(input, request)));
   }
-  return unlessRootless(input, withAlarms(input, explainMaintenance(input, forConfig(input))));
+  const verdict = withAlarms(input, explainMaintenance(input, forConfig(input)));
+  return unlessRootless(input, withUnconfirmedConfig(input.target, verdict));
 }
 
 /** Without root on any node, every other refusal would be a guess. Stopped units still prove a lost quorum. */
@@ -125,7 +127,7 @@ function underPolicy(input: Input, verdict: Verdict): Verdict {
 function withAlarms(input: Input, verdict: Verdict): Verdict {
   const raised = [servesOldData(input.seen), undeclaredEffect(input) ?? [], alarms(input.seen)].flat();
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
-  if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
+  if (verdict.kind === "steady") return { kind: "refused", refusals: [...raised, ...verdict.deferred ?? []] };
 
   const others = verdict.refusals.filter((refusal) => !raised.map(keyOf).includes(keyOf(refusal)));
   // Put the doubts about the cluster's identity first. They block every command, including the one that an alarm

@@ -29,7 +29,7 @@ import {
   wait,
 } from "./input.ts";
 import { findProvision } from "./provision.ts";
-import { damaged, holdsNothing } from "./rebuild.ts";
+import { damaged, holdsNothing, testOfExiting } from "./rebuild.ts";
 import { correction, driftOf } from "./settings_drift.ts";
 import { isStalled, notServing } from "./stalled.ts";
 import { cannotRepair, cannotStartAgain } from "./start_objection.ts";
@@ -44,11 +44,18 @@ export function findRepairs(input: Input): readonly Finding[] {
 }
 
 function needsRepair(input: Input, member: Member): boolean {
-  if (member.health === "healthy" || member.maintenance || !isDesired(input, member.node)) return false;
+  if (member.health === "healthy" || member.maintenance) return false;
+  if (!isDesired(input, member.node) && !isResumed(input, member)) return false;
   // `findUnfinishedJoins` handles learners, and observers are not managed.
   if (member.role !== "voter" || neverStarted(member)) return false;
   // No restart helps a running member whose data has diverged. S27 reports it.
   return !member.diverged || input.seen.nodes[member.node ?? ""]?.process !== "yes";
+}
+
+/** The end of a maintenance also starts a member that is about to leave, because the cluster counts its vote until then. */
+function isResumed({ request, seen }: Input, { id, node = "" }: Member): boolean {
+  const facts = seen.nodes[node];
+  return request?.do === "resume" && request.node === node && facts !== undefined && dataOwner(facts) === id;
 }
 
 /**
@@ -117,7 +124,10 @@ function repairOf(input: Input, member: Member): Finding {
     return refused(allObjections([objection, dataFault(input, member, facts)]) ?? objection);
   }
   if (facts.data.state === "damaged") return damaged(input, member, node, facts);
-  if (isToStart && owner === member.id) return afterBackoff(input, member, node, "repairCrashed");
+  if (isToStart && owner === member.id) {
+    const test = startHasFailed(input, node.name) ? testOfExiting(input, member, node) : undefined;
+    return test ?? afterBackoff(input, member, node, "repairCrashed");
+  }
   if (isWiped) return afterBackoff(input, member, node, "repairWiped");
   // A running default instance of a package is not the member, so treat it like an empty directory.
   if (facts.process === "no" || facts.view?.pristine === "yes") {

@@ -7,17 +7,16 @@ import type { DataCopy } from "../model/audit.ts";
 import type { LogEnd, NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
-import { mayBeBehind, type NewestSnapshot } from "../playbook/survey/newer_snapshot.ts";
 import { isAhead, survivorsOf } from "../playbook/survey/survivors.ts";
 import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
+import { dataSources, orderOn } from "./data_sources.ts";
 import type { Input } from "./input.ts";
 
 /** The copies of the data on all nodes. Usable copies come first, starting with the newest. */
 export function copiesOf(
-  { target }: Pick<Input, "target">,
+  { target, memory = { attempts: {} } }: Pick<Input, "target"> & Partial<Pick<Input, "memory">>,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
-  snapshot?: NewestSnapshot,
 ): readonly DataCopy[] {
   const { current } = survivorsOf(target, seen, surveyed);
   const [best] = current;
@@ -26,17 +25,20 @@ export function copiesOf(
   // Logs also cannot be compared if they hold different histories, or may still be growing.
   const isRanked = isOneCluster && divergedOnDisk(seen, Object.keys(seen.nodes)) === undefined &&
     (seen.state !== "unknown" || seen.unseen?.every((node) => !seen.nodes[node]?.reached) === true);
-  const rankOf = (log: LogEnd): DataCopy["state"] => {
+  const sources = dataSources({ seen, memory }, surveyed);
+  const rankOf = (node: string, log: LogEnd): DataCopy["state"] => {
+    if (orderOn(sources, node) === "older") return "older";
     if (!isRanked || best === undefined) return "unknown";
     return isAhead(best.log, log) ? "older" : "newest";
   };
-  const newer = (node: string): readonly string[] =>
-    snapshot && mayBeBehind(snapshot, seen.nodes[node], surveyed[node])
-      ? [`may be behind snapshot ${snapshot.name}`]
-      : [];
+  const newer = (node: string): readonly string[] => {
+    const behind = `behind snapshot ${sources.backups[0]?.name}`;
+    if (orderOn(sources, node) === "older") return [behind];
+    return orderOn(sources, node) === "mayBeOlder" ? [`may be ${behind}`] : [];
+  };
   const usable = current.map(({ node, log, gap, clusterId }): DataCopy => ({
     node: node.name,
-    state: rankOf(log),
+    state: rankOf(node.name, log),
     text: [
       ...newer(node.name),
       log.called ?? `term ${log.term}, index ${log.index}`,

@@ -6,12 +6,14 @@
 import { type ExclusiveRequest, isExclusive } from "../model/request.ts";
 import { findMembership } from "./add_remove_replace.ts";
 import { findUnfinishedBootstrap } from "./bootstrap.ts";
+import { isHeldBack } from "./choose.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
 import { findImpostors } from "./impostors.ts";
 import type { Finding, Input } from "./input.ts";
 import { findKeptDisks } from "./kept_disk.ts";
 import { findLateData } from "./late_data.ts";
 import { findExpired, findMaintain, findResume } from "./maintenance.ts";
+import { withPlanRecord } from "./plan_record.ts";
 import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findLeaderTransfer, findRestart } from "./requests.ts";
@@ -20,6 +22,7 @@ import { findAcceptance, findGivenUpVoters } from "./rollback_acceptance.ts";
 import {
   findDriftOfLeavingMembers,
   findFirstLatches,
+  findJoinsToConfirm,
   findLatchesAndSettings,
   findLatchesBeforeJoin,
 } from "./settings_drift.ts";
@@ -78,14 +81,19 @@ export function findAll(input: Input): readonly Finding[] {
   if (input.target.policy.readOnly !== undefined) return findWith(READ_ONLY_FINDERS);
 
   const rebuild = requestedRebuild(input);
-  if (rebuild !== undefined) return [...findWith([findReplacedClusters, findFirstLatches]), rebuild];
+  if (rebuild !== undefined) {
+    // The member that is rebuilt may be the last witness of a join.
+    return [...findWith([findReplacedClusters, findFirstLatches, findJoinsToConfirm]), rebuild];
+  }
   if (isExclusive(input.request)) return findRequested(input, input.request, findWith(FINDERS));
 
   const differences = findWith([...FINDERS, findLateData]);
-  const isSettled = differences.length === 0;
+  // Planned work may wait for days, and the renewal of a certificate must not wait behind it.
+  const isSettled = differences.every((finding) => isHeldBack(input, finding));
   // A member without a record is reported, but holds back no other work.
   const unrecorded = findUnrecordedMembers(input);
-  return [...isSettled ? findSurplus(input) : differences, ...findTasks(input, isSettled), ...unrecorded];
+  const upkeep = [...isSettled ? findSurplus(input) : [], ...findTasks(input, isSettled)];
+  return [...withPlanRecord(input, differences, upkeep), ...unrecorded];
 }
 
 /**

@@ -21,6 +21,7 @@ export interface Judge extends
     | "selfJoin"
     | "writes"
     | "neededFirst"
+    | "hooks"
     | "settingsTable"
     | "configured"
     | "joiner"
@@ -31,9 +32,11 @@ export interface Judge extends
     | "withoutData"
     | "provision"
     | "installerIds"
+    | "joinerVersion"
     | "consequences"
   > {
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
+  readonly cannotRestore?: Service["cannotRestore"];
   readonly claims?: Service["claims"];
   outdated?(facts: NodeFacts): boolean;
   exchanged?(facts: NodeFacts): boolean;

@@ -11,7 +11,7 @@ import { formerClusters } from "../model/observation.ts";
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { allObjections, needsOperator, type Refusal } from "../model/refusal.ts";
-import { toFindData, toReadFiles } from "../model/usual_advice.ts";
+import { toFindData, toIdentifyHolder, toReadFiles } from "../model/usual_advice.ts";
 import { fewerVotersText } from "../rules/leaving.ts";
 import { isFullyChecked, noRoomFor } from "../rules/node_fit.ts";
 import { foreignJoin } from "./foreign_join.ts";
@@ -134,7 +134,9 @@ function hasProcess({ node, process, view, lock }: NodeFacts): Refusal | undefin
   if (process === "no" && view === undefined) return undefined;
   // A package's default instance has no data to lose.
   if (view?.pristine === "yes") return undefined;
-  const stop = advise({ identify: "that process" }, "and", { stop: "it", on: node });
+  const stop = process === "no"
+    ? toIdentifyHolder(node)
+    : advise({ identify: "that process" }, "and", { stop: "it", on: node });
   const unblock = lock === "held"
     ? advise({ wait: "for another run, which may be adding this node" }, { if: "nothing changes", do: stop })
     : stop;

@@ -5,12 +5,13 @@
  * @module
  */
 import { caseKey } from "../model/change_key.ts";
-import { servedMemberIds } from "../model/latch_history.ts";
+import { hasMarks } from "../model/latch_history.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { type Member, type Observation, takesPart, voters } from "../model/observation.ts";
 import { dataOwner } from "./data_fault.ts";
 import { backoff, dueUnless, type Finding, hostNode, type Input, isDesired } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
+import { hasNewSystem } from "./reinstalled.ts";
 
 export function findKeptDisks(input: Input): readonly Finding[] {
   const { seen } = input;
@@ -28,15 +29,9 @@ export function findKeptDisks(input: Input): readonly Finding[] {
   });
 }
 
-/**
- * Whether the unit is disabled because the package was reinstalled, and not because an operator disabled it. The sign
- * is that the member has also lost its marks.
- */
+/** Whether the unit is disabled because the package was reinstalled, and not because an operator disabled it. */
 function hasPackageUnit(seen: Observation, member: Member, facts: NodeFacts): boolean {
   if (facts.process !== "no" || facts.unit.enabled !== "disabled") return false;
-  const hasMark = facts.latch !== "none" || facts.started !== "none" || facts.intent !== "none" ||
-    facts.joining === true || facts.fenced !== "no";
-  // Require that the member once had a latch. A member that was already stopped when the cluster was adopted never had
-  // one.
-  return !hasMark && servedMemberIds(seen).includes(member.id);
+  const isUnread = [facts.latch, facts.started, facts.intent, facts.fenced].includes("unknown");
+  return !isUnread && !hasMarks(facts) && hasNewSystem(seen, member, facts);
 }

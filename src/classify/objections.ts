@@ -60,9 +60,9 @@ export function objectionsTo(input: RuleInput, change: Change): readonly Objecti
   return distinct([...objections, nodeObjection(change.node, input.seen.nodes[change.node.name])]);
 }
 
-/** Why a safe change may not be made now. */
+/** Why a safe change may not be made now. The id of a plan covers the change anyway, because that may differ by manager. */
 export const policyObjections = (input: RuleInput, change: Change): readonly Objection[] =>
-  askAboutChange("policy", input, change);
+  input.target.policy.previewsPlan ? [] : askAboutChange("policy", input, change);
 
 /**
  * Evaluates all rules for a change that is made outside the loop of `apply`. Returns the objections of the first kind

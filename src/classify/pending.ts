@@ -15,13 +15,14 @@ import { ownErrorOf } from "./advice/own_errors.ts";
 
 /** Whether the change is upkeep, which is due although nothing is wrong. */
 export function isRoutine(change: Change): boolean {
+  if (change.case === "task" && change.requested?.do === "approval") return true;
   if (change.case === "task") return change.cures === undefined && change.requested === undefined;
   return change.case === "prune" || (change.case === "repairConfig" && change.latchOnly);
 }
 
 export function problemBehind(input: Input, change: Change): Problem {
   const problem = { nodes: affectedNodes(change), evidence: evidenceFor(input, change) };
-  return change.case === "rebuild" && !change.requested
+  return change.case === "rebuild" && !change.requested && change.why === undefined
     ? { ...problem, certainty: "probable" }
     : { ...problem, certainty: "proven" };
 }

@@ -9,6 +9,7 @@ import { advise } from "../model/advise.ts";
 import type { Change } from "../model/change.ts";
 import { caseKey } from "../model/change_key.ts";
 import { hostnameOf } from "../model/inventory.ts";
+import { holdsPlannedWork } from "../model/deferral.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -64,7 +65,7 @@ export function provisionReason(
   if (facts.unit.load === "not-found" && facts.fenced !== "yes") {
     return `${node.name} lacks the service's unit`;
   }
-  return failedTest?.evidence;
+  return failedTest === undefined || holdsPlannedWork(failedTest) ? undefined : failedTest.evidence;
 }
 
 /** The refusal if the `provision` command has failed too recently to be tried again. */
@@ -77,18 +78,21 @@ export const despiteProvision = (
   node: HostNode,
   refusal: Refusal | undefined,
 ): Refusal | undefined =>
-  refusal === undefined || input.judge.provision === undefined || !wasProvisioned(input, node) ? refusal : {
-    ...refusal,
-    evidence: `${refusal.evidence}, although the provision command has succeeded`,
-    unblock: advise(
-      refusal.unblock,
-      "alternatively",
-      { correct: "the provision command" },
-      "and",
-      { run: "quorate apply --retry" },
-    ),
-    remedies: [refusal.remedies?.[0] ?? RETRY, ...refusal.remedies?.slice(1) ?? []],
-  };
+  refusal === undefined || holdsPlannedWork(refusal) || input.judge.provision === undefined ||
+    !wasProvisioned(input, node)
+    ? refusal
+    : {
+      ...refusal,
+      evidence: `${refusal.evidence}, although the provision command has succeeded`,
+      unblock: advise(
+        refusal.unblock,
+        "alternatively",
+        { correct: "the provision command" },
+        "and",
+        { run: "quorate apply --retry" },
+      ),
+      remedies: [refusal.remedies?.[0] ?? RETRY, ...refusal.remedies?.slice(1) ?? []],
+    };
 
 /** The change that provisions this node, if it is due. `replaced`: the member whose place the node is going to take. */
 export function findProvision(

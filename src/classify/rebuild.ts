@@ -6,14 +6,15 @@
  */
 import { advise } from "../model/advise.ts";
 import { caseKey } from "../model/change_key.ts";
-import { damageError } from "../model/member_process.ts";
+import { damageError, hasMoved, ownErrorOf } from "../model/member_process.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { toRebuild } from "../model/request.ts";
 import { dataStays } from "../rules/s15_unproven_damage.ts";
+import { dataOwner } from "./data_fault.ts";
 import { backoff, due, type Finding, hostNode, type Input, isDesired, refused } from "./input.ts";
-import { nodeObjection } from "./objections.ts";
+import { nodeObjection, objectionsToRunning } from "./objections.ts";
 import { provisionReason } from "./provision.ts";
 import { hasPackageDefault } from "./reinstalled.ts";
 
@@ -26,6 +27,25 @@ export function unprovenDamage(input: Input, member: Member, node: HostNode): Re
     backoff(input, key);
   return isRecent &&
     dataStays(input.target.service, node.name, error, damageError(input.seen.nodes[node.name]));
+}
+
+/**
+ * The test of the data of a member that exits at each start, whatever its log says. An unattended rebuild begins with that test, and
+ * changes nothing unless it proves damage. It is due once per fault, and only if the rules permit the rebuild.
+ */
+export function testOfExiting(input: Input, member: Member, node: HostNode): Finding | undefined {
+  const { seen, memory } = input;
+  const facts = seen.nodes[node.name];
+  if (facts === undefined || caseKey("rebuild", node.name) in memory.attempts) return undefined;
+  const hasKnownCause = hasMoved(facts) || facts.notices.some(({ cure }) => cure !== undefined);
+  const error = ownErrorOf(facts);
+  const crashesSilently = facts.activity?.crashLoop !== undefined && facts.unit.result !== "timeout";
+  const exits = error !== undefined || crashesSilently;
+  const canRejoin = isDesired(input, node.name) && dataOwner(facts) === member.id;
+  if (!exits || hasKnownCause || !canRejoin) return undefined;
+  const why = `it exits at each start${error === undefined ? "" : `; its last error: ${error}`}`;
+  const change = { case: "rebuild", member, node, why } as const;
+  return objectionsToRunning(input, change).length === 0 ? due(change) : undefined;
 }
 
 /** The repair of a member whose data seems damaged. Without proof that the data is this member's, an operator decides. */

@@ -14,14 +14,15 @@ import type { Consequences, Service } from "../playbook/contract/plugin.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import {
   type DefaultSnapshot,
-  type NewestSnapshot,
-  withSnapshotCaveats,
-} from "../playbook/survey/newer_snapshot.ts";
-import { logIsUsable, type MemberDatabase } from "../rules/recovery/s19_member_database.ts";
+  logIsUsable,
+  type MemberDatabase,
+} from "../rules/recovery/s19_member_database.ts";
 import { cannotBeginOn, type RecoveryOptions } from "../rules/recovery/s19_new_cluster.ts";
 import { judgeRecovery, type Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import { judgeRestore, type Restore } from "../rules/recovery/s19_restore.ts";
 import { readOnly } from "../rules/s23_paused.ts";
+import { dataSources, isBehind, orderOfDisk, orderOn, writesOnlyInBackups } from "./data_sources.ts";
+import type { StoredBackup } from "../model/stored_backups.ts";
 import { type Input, lacks } from "./input.ts";
 import { objectionsToRunning } from "./objections.ts";
 
@@ -34,22 +35,32 @@ type Disks = Readonly<Record<string, Surveyed>>;
 /** Why the config alone rules out a recovery. It is known before a snapshot is downloaded, or a host is checked. */
 export const recoveryRuledOut = ({ target }: Recovered): Refusal | undefined => readOnly(target);
 
-/**
- * Chooses the disk to recover from, or refuses. `snapshot` is the newest backup; the operator is warned if the disks
- * may be older than it.
- */
+/** Chooses the disk to recover from, or refuses. The result names the writes that only a backup may have. */
 export function chooseRecovery(
   { target, service }: Recovered,
   seen: Observation,
   disks: Disks,
   wishes: RecoveryOptions,
-  snapshot?: NewestSnapshot,
 ): Recovery | readonly Refusal[] {
   const lastResorts = { withoutData: service.withoutData, lacksRestore: lacks(service, "cannotRestore") };
-  return judgeRecovery(target, seen, withSnapshotCaveats(seen, disks, snapshot), wishes, lastResorts);
+  const recovery = judgeRecovery(target, seen, disks, wishes, lastResorts);
+  if (!("kind" in recovery) || recovery.kind !== "disk") return recovery;
+  const sources = dataSources({ seen, memory: wishes.known ?? {} }, disks);
+  const order = orderOn(sources, recovery.node.name);
+  const onlyInBackups = writesOnlyInBackups(sources, order);
+  if (onlyInBackups.length === 0) return recovery;
+  const backup = isBehind(order) ? sources.backups[0] : undefined;
+  return {
+    ...recovery,
+    onlyInBackups,
+    ...backup && { laterBackup: { ...backup, isProven: order === "older" } },
+  };
 }
 
-/** Chooses the node to restore on, or refuses. `byDefault` is set if the operator has named no snapshot. */
+/**
+ * Chooses the node to restore on, or refuses. `byDefault` is set if the operator has named no snapshot. `stored` describes the
+ * snapshot if it is one of Quorate's own.
+ */
 export function chooseRestore(
   { target, service }: Recovered,
   seen: Observation,
@@ -57,12 +68,19 @@ export function chooseRestore(
   wishes: RecoveryOptions,
   snapshot: SnapshotSight,
   byDefault?: DefaultSnapshot,
+  stored?: StoredBackup,
 ): Restore | readonly Refusal[] {
   const restore = judgeRestore(target, seen, disks, wishes, byDefault);
   if (!("kind" in restore)) return restore;
   const facts = seen.nodes[restore.node.name];
   const objection = facts && service.cannotRestore?.(snapshot, facts);
-  return objection === undefined ? restore : [plain(objection)];
+  if (objection !== undefined) return [plain(objection)];
+  const evidence = { seen, memory: wishes.known ?? {} };
+  const olderDisks = Object.values(seen.nodes)
+    .filter((one) => stored && orderOfDisk(evidence, one, disks[one.node], stored) === "older").map((
+      { node },
+    ) => node);
+  return { ...restore, ...olderDisks.length > 0 && { olderDisks } };
 }
 
 /** The change of a recovery. */

@@ -7,9 +7,11 @@
 import type { AdviceText } from "../model/advice_text.ts";
 import { advise } from "../model/advise.ts";
 import { firstName } from "../model/member_name.ts";
+import { servedMemberIds } from "../model/latch_history.ts";
 import type { HostNode, Machine, MountedDisk, NodeFacts } from "../model/node.ts";
-import type { Member } from "../model/observation.ts";
-import { isSameMachine, recordedEntries } from "../model/roster.ts";
+import type { Member, Observation } from "../model/observation.ts";
+import { hasPlaceholder, isSameMachine, recordedEntries } from "../model/roster.ts";
+import { systemctl } from "../model/unit_command.ts";
 import { pointOf } from "../node/mount_proof.ts";
 import { canonicalIp } from "../playbook/formats/ip_address.ts";
 import { isDead } from "../rules/s05_health.ts";
@@ -73,7 +75,33 @@ export function compareWithRoster(
   const [doubt] = entries.flatMap(({ disks }) =>
     disks.flatMap((disk, at) => doubtAbout(disk, machine.disks[at], host) ?? [])
   );
-  return doubt ?? otherDiskDoubt(entries.flatMap((entry) => entry.otherDisks ?? []), host) ?? "reinstalled";
+  return doubt ?? otherDiskDoubt(entries.flatMap((entry) => entry.otherDisks ?? []), host) ??
+    disabledUnitDoubt(seen, member, facts) ?? "reinstalled";
+}
+
+/**
+ * Whether the missing marks on the member's host prove a new system: the host had marks before, or it is another machine.
+ * A host that Quorate has never written to has no marks either.
+ */
+export function hasNewSystem(seen: Observation, member: Member, { machine }: NodeFacts): boolean {
+  if (servedMemberIds(seen).includes(member.id)) return true;
+  const recordedIds = recordedEntries(seen).filter((entry) => entry.member === member.id)
+    .map((entry) => entry.machine);
+  const isOther = (id: string | undefined): boolean =>
+    id !== undefined && id !== machine?.id && !hasPlaceholder(machine, id);
+  return machine?.id !== undefined && recordedIds.length > 0 && recordedIds.every(isOther);
+}
+
+/** An operator may have disabled the unit, and moved the data for offline work. */
+function disabledUnitDoubt(seen: Observation, member: Member, facts: NodeFacts): Doubt | undefined {
+  const { node, unit, process } = facts;
+  const isDisabled = process === "no" && unit.load === "loaded" && unit.enabled === "disabled";
+  if (!isDisabled || hasNewSystem(seen, member, facts)) return undefined;
+  return {
+    needs: "operator",
+    why: "its unit is disabled, and nothing shows that the host was reinstalled",
+    unblock: advise({ enable: "the unit", on: node, with: systemctl("enable", unit) }),
+  };
 }
 
 export const reinstalledText = ({ node, id }: Member): string =>

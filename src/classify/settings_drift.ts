@@ -6,7 +6,8 @@
 import type { Change, Changes } from "../model/change.ts";
 import { caseKey } from "../model/change_key.ts";
 import { hasCurrentHistory } from "../model/latch_history.ts";
-import { latchHolds, type Member } from "../model/observation.ts";
+import { latchHolds, type Member, voters } from "../model/observation.ts";
+import { MIN_MEMBERS } from "../model/quorum.ts";
 import { isInBootstrap } from "./bootstrap.ts";
 import { backoff, dueUnless, type Finding, hostNode, type Input, isChangeOf, isDesired } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
@@ -57,6 +58,10 @@ export function findLatchesBeforeJoin(input: Input): readonly Finding[] {
   );
 }
 
+/** Finds the interrupted joins that can be confirmed now. */
+export const findJoinsToConfirm = (input: Input): readonly Finding[] =>
+  findDrift(input, ({ node = "" }) => input.seen.nodes[node]?.join !== undefined).filter(writesLatch);
+
 const isUnhealthyAndLeaving = (input: Input, { node, health }: Member): boolean =>
   health !== "healthy" && !isDesired(input, node);
 const writesLatch = (finding: Finding): boolean =>
@@ -64,12 +69,18 @@ const writesLatch = (finding: Finding): boolean =>
 const nodeOf = (finding: Finding): string | undefined =>
   isChangeOf(finding, "repairConfig", "upgrade", "downgrade") ? finding.change.node.name : undefined;
 
-/** The corrections for the selected voters. The leader comes last (S11). */
+/**
+ * The corrections for the selected voters. A missing latch comes first, because the other latches record it. The leader
+ * comes last (S11).
+ */
 function findDrift(input: Input, isSelected: (member: Member) => boolean): readonly Finding[] {
+  const isFirstLatch = ({ latchOnly, node }: MemberDrift): boolean =>
+    latchOnly && input.seen.nodes[node.name]?.latch === "none";
   return input.seen.members.filter(isSelected)
     .flatMap((member) => correctableDrift(input, member))
     .sort((one, other) =>
       Number(other.latchOnly) - Number(one.latchOnly) ||
+      Number(isFirstLatch(other)) - Number(isFirstLatch(one)) ||
       Number(one.member.leader) - Number(other.member.leader)
     )
     .map((drift) => correction(input, drift));
@@ -124,12 +135,14 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   // A latch must list the current voters. Otherwise it would give the wrong cluster size during an outage.
   const isLatched = typeof facts.latch === "object" && latchHolds(facts.latch, member, input.seen) &&
     hasCurrentRoster(facts.latch, input.seen) && hasCurrentHistory(facts, input.seen);
-  // The change that writes the latch also confirms a join whose run was interrupted.
+  // The change that writes the latch also confirms a join whose run was interrupted. A member that is to leave needs
+  // that too, because it may first have to confirm the join of its successor.
   const confirmsJoin = facts.join !== undefined && member.health === "healthy";
   const firstStartDiffers = Object.keys(firstStart).length > 0;
-  const needsLatch = isStaying
-    ? !isLatched || firstStartDiffers || confirmsJoin
-    : firstStartDiffers && awaited;
+  const needsLatch = confirmsJoin ||
+    (isStaying
+      ? !isLatched || firstStartDiffers
+      : (firstStartDiffers && awaited) || (facts.latch === "none" && replacesInSmallCluster(input)));
   // A latch records where the data is, so the data has to be there (S3).
   if (needsLatch && facts.data.state === "present") {
     found.push({ member, node, settings: firstStart, latchOnly: true });
@@ -150,3 +163,7 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   }
   return found;
 }
+
+/** Whether a leaving member needs a latch with the cluster's size. Without it, its removal would look like a shrink (S10). */
+const replacesInSmallCluster = ({ target: { desired }, seen }: Input): boolean =>
+  desired.length < MIN_MEMBERS && voters(seen).length === desired.length;

@@ -11,9 +11,14 @@ import { needsOperator, type Refusal } from "../model/refusal.ts";
 
 export function severityOf(
   { verdict, outage, lastFailure, standing }: Omit<Assessment, "severity">,
+  decisions: readonly Refusal[] = [],
 ): Severity {
   if (outage !== undefined) return "outage";
-  if (lastFailure !== undefined || standing.some(harmsClients)) return "needsOperator";
+  // A change that waits for its time has no next try that could show a cure, so its failure would stay urgent for days.
+  const isFailing = lastFailure !== undefined && verdict.kind !== "steady";
+  if (isFailing || decisions.length > 0 || standing.some(harmsClients)) {
+    return "needsOperator";
+  }
   // These problems are a unit that does not belong to the service, or data that is not where its latch records it.
   if (standing.some(({ reason }) => reason?.kind === "unsupported")) return "needsOperator";
   switch (verdict.kind) {
@@ -25,6 +30,8 @@ export function severityOf(
     case "wait":
       return "waiting";
     case "change":
+      // This task is the first half of a repair.
+      if (verdict.change.case === "task" && verdict.change.requested?.do === "install") return "pending";
       return verdict.change.case === "task" || verdict.change.case === "prune" ? "none" : "pending";
     default:
       return "none";

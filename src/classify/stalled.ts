@@ -21,7 +21,7 @@ import { dataOwner } from "./data_fault.ts";
 import { backoff, due, dueUnless, type Finding, type Input, refused, wait } from "./input.ts";
 import { nodeObjection, objectionsToRunning } from "./objections.ts";
 import { progressMark } from "./progress.ts";
-import { unprovenDamage } from "./rebuild.ts";
+import { testOfExiting, unprovenDamage } from "./rebuild.ts";
 
 /**
  * Whether a healthy member names this running member as its leader. The member then works, even if it does not answer
@@ -130,8 +130,11 @@ export function notServing(input: Input, member: Member, node: HostNode, facts: 
   const toHost = nodeObjection(node, facts) ?? heldByPerson(node, facts, "masked");
   // With Restart=always, a check almost never finds a crashing member without a process. One more restart would not help.
   if (facts.activity.crashLoop !== undefined) {
-    if (!facts.activity.crashLoop.damaged) return awaitHealth(node, diagnosis);
-    return toHost === undefined ? rebuild(input, member, node) : refused(toHost);
+    if (facts.activity.crashLoop.damaged) {
+      return toHost === undefined ? rebuild(input, member, node) : refused(toHost);
+    }
+    const mayTest = toHost === undefined && !input.mayWait;
+    return (mayTest ? testOfExiting(input, member, node) : undefined) ?? awaitHealth(node, diagnosis);
   }
   if (restartAfterMs === undefined || readOnly !== undefined) return awaitHealth(node, diagnosis);
   if (isFollowed(input.seen, member)) {

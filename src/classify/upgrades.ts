@@ -8,7 +8,7 @@ import { tryKey } from "../model/change_key.ts";
 import { allObjections, allPlain } from "../model/refusal.ts";
 import type { Upgrade } from "../playbook/contract/plugin.ts";
 import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
-import { pausedBefore } from "../rules/s23_paused.ts";
+import { pausedAfterFirst, pausedBefore } from "../rules/s23_paused.ts";
 import { forbidsUpgrade } from "../rules/s26_upgrade.ts";
 import { backoff, dueUnless, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
 import { nodeObjection, objectionsTo } from "./objections.ts";
@@ -27,6 +27,9 @@ export function findUpgrades(input: Input): readonly Finding[] {
   const [first] = upgrades;
   const unhealthy = first && forbidsUpgrade(input.seen, first);
   if (unhealthy !== undefined) return [wait("not all members are healthy", unhealthy)];
+  // A downgrade is not paused, because it is the way to abandon a bad canary.
+  const pause = pausedAfterFirst(input.target, input.seen, upgrades.filter(({ down }) => !down));
+  if (pause !== undefined) return [refused(pause)];
   const begun = upgrades.filter((one) => isBegun(input, one));
   const rest = upgrades.filter((one) => !begun.includes(one));
   const found = [...leaderToTheEnd(begun), ...leaderToTheEnd(rest)].map(({ down, ...one }) =>

@@ -13,7 +13,7 @@ import { memberOn, type Observation, type Policy } from "../model/observation.ts
 import { surplus } from "../model/old_data.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import { systemctl } from "../model/unit_command.ts";
-import { fromNotice } from "../released/notices.ts";
+import { fromNotice } from "./notices.ts";
 
 /** All warnings that `problems` do not already state. `areSparesExplained`: they say whether a spare replaces a host. */
 export function warningsOf(
@@ -74,9 +74,9 @@ const serviceWarnings = ({ blocked = [], notices = [] }: Observation): readonly 
  */
 function isAboutSameHost({ code, nodes, about }: Warning, problem: Problem): boolean {
   const { reason } = problem;
-  if (code === "spare") return reason?.kind === "memberSilent" && reason.node === about;
-  const isOutOfReach = reason?.kind === "unreachable" || reason?.kind === "notRoot" ||
-    reason?.kind === "memberSilent";
+  const isSilent = reason?.kind === "memberSilent" || reason?.kind === "unreachable";
+  if (code === "spare") return isSilent && reason.node === about;
+  const isOutOfReach = isSilent || reason?.kind === "notRoot";
   return code === "reach" && isOutOfReach && nodesOf(problem).some((node) => node === nodes[0]);
 }
 

@@ -1,5 +1,5 @@
 /**
- * `--allow` approves, for one command, work that `policy.allow` does not list.
+ * `--allow` approves, for one command, work that `policy.allow` or `policy.window` holds back.
  *
  * @module
  */
@@ -18,7 +18,7 @@ export const allowFlag = {
     }),
   optional: true,
   placeholder: "KINDS",
-  brief: "Also permit these kinds of work, or all, beyond policy.allow",
+  brief: "Permit these kinds of work, or all, despite policy.allow and policy.window",
 } as const;
 
 export const withApproved = (services: readonly Chosen[], { allow }: AllowFlag): readonly Chosen[] =>

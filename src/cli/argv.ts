@@ -5,8 +5,8 @@
  */
 
 const WITH_VALUE = ["-c", "--config", "--color", "-o", "--output", "--state"];
-/** Matches a flag with an empty value, such as `--config=`, which the parser would mistake for an argument. */
-const EMPTY = /^(--[a-z][a-z-]+|-[a-z])=$/;
+/** Matches a flag whose value is empty, as in `--config=`, or has several lines. The parser would mistake it for an argument. */
+const MISREAD = /^(--[a-z][a-z-]+|-[a-z])=(|.*[\n\r\u2028\u2029].*)$/s;
 /** Short flags whose value may be glued to them: `-ojson`, `-n5`. */
 const GLUED = /^-([con])([^=].*)$/;
 
@@ -17,8 +17,8 @@ const GLUED = /^-([con])([^=].*)$/;
 export function normalise(args: readonly string[]): readonly string[] {
   const end = args.indexOf("--");
   const own = (end === -1 ? args : args.slice(0, end)).flatMap((arg) => {
-    const empty = EMPTY.exec(arg)?.[1];
-    if (empty !== undefined) return [empty, ""];
+    const misread = MISREAD.exec(arg);
+    if (misread !== null) return misread.slice(1);
     const glued = GLUED.exec(arg);
     return glued === null ? [arg] : [`-${glued[1]}`, glued[2] ?? ""];
   });

@@ -3,14 +3,16 @@
  *
  * @module
  */
+import { resolve } from "node:path";
 import type { Chosen, Config, ConfigProblem, OwnFiles, ServiceConfig } from "../config/config.ts";
 import { loadConfigs } from "../config/folder.ts";
 import type { Loaded } from "../config/find_file.ts";
 import { nearest } from "../model/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
 import { type ConfigFinding, limited } from "../config/source_positions.ts";
-import { type Cli, coloured, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
+import { type Cli, coloured, EXIT, Exit, type GlobalFlags, stateDir, UsageError } from "./cli.ts";
 import { raiseOpenFilesFor } from "./process/open_files.ts";
+import { comparedWithAccepted } from "../manager/accepted_config.ts";
 import { configFormat } from "../manager/registry.ts";
 
 /** The usable part of a config, which is one file or a folder of them. */
@@ -59,17 +61,22 @@ export interface ReadFiles {
   readonly files: readonly ReadFile[];
 }
 
+interface ReadFlags extends GlobalFlags {
+  /** Whether the operator confirms that this file is not cut off. */
+  readonly isComplete?: (config: Config) => boolean;
+}
+
 /** Reads the config. It prints the errors, and the warnings only with `warn`. */
 export async function readFiles(
   cli: Cli,
-  flags: GlobalFlags,
+  flags: ReadFlags,
   warn = !flags.quiet,
   review?: Review,
 ): Promise<ReadFiles> {
   const { path, files: loaded } = await loadFiles(cli, flags);
   const colour = coloured(cli, cli.err, flags);
   const files: ReadFile[] = [];
-  for (const file of loaded) {
+  for (const file of loaded.map((one) => asRunsUseIt(cli, flags, one))) {
     const all = [...file.problems, ...await rehearsed(file), ...await reviewed(file, review)];
     const errors = all.filter(isError);
     const problems = warn ? all : errors;
@@ -81,6 +88,17 @@ export async function readFiles(
   }
   if (Deno.build.standalone) await raiseOpenFilesFor(loaded.flatMap(({ config }) => config ?? []));
   return { path, files };
+}
+
+function asRunsUseIt(cli: Cli, flags: ReadFlags, file: Loaded): Loaded {
+  const config = file.config ?? file.checkable;
+  if (config === undefined) return file;
+  const compared = comparedWithAccepted(
+    { path: resolve(cli.cwd, file.path), text: file.text, config },
+    stateDir(cli, flags),
+    flags.isComplete?.(config) === true,
+  );
+  return { ...file, ...file.config === undefined ? { checkable: compared } : { config: compared } };
 }
 
 const isError = ({ severity }: ConfigProblem): boolean => severity === "error";

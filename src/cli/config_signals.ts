@@ -1,5 +1,5 @@
 /**
- * What `apply` and `watch` report about the config itself: the files that do not load, and the heartbeats of the others.
+ * What `apply` and `watch` report about the config itself: the files that do not load or look cut off, and the heartbeats of the others.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import { loadRefusal } from "../config/load_error.ts";
 import { readableParts } from "../config/readable_parts.ts";
 import { clock } from "../manager/compose.ts";
 import type { Manager } from "../manager/manager.ts";
+import { cutOffRefusal } from "../model/cut_off_config.ts";
 import type { Event } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
@@ -75,12 +76,12 @@ export class ConfigSignals {
   }
 
   /**
-   * Requests the heartbeat of each config once, unless a file with the same URL does not load, or its alerts reach nobody.
+   * Requests the heartbeat of each config once, unless a file with the same URL does not load, or a service withholds it.
    * A failure is a warning.
    */
   async heartbeat(
     configs: readonly Config[],
-    { unconfirmedCopies, unheard }: Pick<Manager, "unconfirmedCopies" | "unheard">,
+    { unconfirmedCopies, withheld }: Pick<Manager, "unconfirmedCopies" | "withheld">,
   ): Promise<void> {
     // A copy of a cluster sends no heartbeat, because that would hide that the original's runs have stopped.
     const isManaged = ({ name, brokenPlaybook }: ServiceConfig): boolean =>
@@ -94,9 +95,9 @@ export class ConfigSignals {
     if (timeouts.size === 0) return;
     for (const url of await this.#withheld) timeouts.delete(url);
     for (const { alerts, services } of configs) {
-      const silent = services.find(({ name }) => unheard.has(name));
-      if (silent === undefined || !timeouts.delete(alerts?.heartbeat ?? "")) continue;
-      this.options.warn(`the heartbeat is withheld, because the alerts of ${silent.name} reach nobody`);
+      const [why] = services.flatMap(({ name }) => withheld.get(name) ?? []);
+      if (why === undefined || !timeouts.delete(alerts?.heartbeat ?? "")) continue;
+      this.options.warn(`the heartbeat is withheld, because ${why}`);
     }
     const { sendHeartbeat } = await import("../alerts/heartbeat.ts");
     const errors = await Promise.all([...timeouts].map(([url, timeoutMs]) => sendHeartbeat(url, timeoutMs)));
@@ -121,6 +122,12 @@ export function refusalOfFile({ errors: [error], checkable }: ReadFile): Refusal
   return error && loadRefusal(checkable === undefined ? "the config" : "the playbook", error);
 }
 
+function cutOffRefusalOf({ services }: Config): Refusal | undefined {
+  // Only the last service can have lost its playbook.
+  const last = services.at(-1);
+  return last?.policy.cutOff && cutOffRefusal(last.policy.cutOff, last.name);
+}
+
 function loadedFile(file: ReadFile, cwd: string, textfile: string | undefined): LoadedFile {
   const config = file.config ?? file.checkable;
   const parts = config === undefined
@@ -131,7 +138,7 @@ function loadedFile(file: ReadFile, cwd: string, textfile: string | undefined): 
     ...parts,
     metrics: parts.metrics ?? (textfile === undefined ? undefined : { textfile }),
     path: resolve(cwd, file.path),
-    refusal: refusalOfFile({ ...file, errors }),
+    refusal: refusalOfFile({ ...file, errors }) ?? (config && cutOffRefusalOf(config)),
     isCheckable: file.checkable !== undefined,
   };
 }

@@ -22,6 +22,8 @@ export interface MeantCluster {
   readonly otherIds: readonly string[];
   /** Set if the cluster is a copy. */
   readonly copyName?: string | undefined;
+  /** For an unconfirmed copy: its original's newest backup, if that may be later, or the operator may mean the original. */
+  readonly ofOriginal?: string | undefined;
   /** Set if a confirmed copy has taken the cluster's place: that copy's name, and that of its folders, `SERVICE@KEY`. */
   readonly standIn?: { readonly name: string; readonly folder: string } | undefined;
 }
@@ -46,7 +48,7 @@ export function defaultSnapshots(
     return whyAmbiguous(service, kept) ?? { kept, copies };
   }
   const doubt = meant.isUnconfirmedCopy
-    ? whyCopyIsStale({ own, others, copies })
+    ? whyCopyIsStale(own, meant)
     : whyStandInIsLater(meant, newestOf(own, ownCopies), { own, others, copies });
   return doubt ?? { kept: own, copies: ownCopies };
 }
@@ -88,12 +90,11 @@ function whyAmbiguous(service: string, snapshots: readonly SnapshotKept[]): stri
   return `several clusters named ${service} have snapshots, so choose one with --snapshot. The newest of each: ${newest}`;
 }
 
-/** A copy's snapshots are recent files with old data, if the original has kept serving since the copy was made. */
-function whyCopyIsStale({ own, others, copies }: Stored): string | undefined {
-  const [newest, oldest] = [finished(own)[0], finished(own).at(-1)];
-  const ofOther = newestOf(others, copies);
-  if (!newest || !oldest || !ofOther || ofOther.takenMs <= oldest.takenMs) return undefined;
-  return "this cluster is a copy, and another cluster with its name has been backed up since. " +
-    `For that cluster's data, add --snapshot ${basename(ofOther.path)}. ` +
+/** A copy's snapshots are recent files with old data, so their times say nothing about the original's backups. */
+function whyCopyIsStale(own: readonly SnapshotKept[], { ofOriginal }: MeantCluster): string | undefined {
+  const [newest] = finished(own);
+  if (newest === undefined || ofOriginal === undefined) return undefined;
+  return "these hosts have a cluster copy, such as a rehearsal, whose snapshots may lack writes of its original. " +
+    `For the original's data, add --snapshot ${ofOriginal}. ` +
     `For the copy's own data, add --snapshot ${basename(newest.path)}`;
 }

@@ -3,15 +3,11 @@
  *
  * @module
  */
-import { viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { adopt } from "../features/adopt/adopt.ts";
 import { withoutCache } from "../features/audit/tool_cache.ts";
-import { testRequirements, withRequirements } from "../features/diagnosis/requirements/mod.ts";
-import { ratesOf, withRates } from "../features/diagnosis/slow.ts";
-import { EXPLAIN_LIMIT_MS } from "../features/diagnosis/time_limit.ts";
-import { diagnosesOf } from "../features/diagnosis/unhealthy.ts";
-import { compose } from "../manager/compose.ts";
+import { compose, type Composition } from "../manager/compose.ts";
+import { findCause } from "../model/diagnosis.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
 import { withCaution } from "../model/manual_work.ts";
@@ -20,10 +16,17 @@ import { diagnosisText } from "../report/diagnosis_text.ts";
 import { blank, type Line } from "../report/lines.ts";
 import { pathMatrixText } from "../report/path_matrix.ts";
 import { ratesText } from "../report/rates_text.ts";
+import { assessmentJson } from "../report/assessment_json.ts";
+import { screenBody, type ScreenOptions } from "../report/first_screen.ts";
+import { screenOptions } from "./screen_options.ts";
+import { asApplyWould } from "../manager/own_cluster.ts";
 import { type Cli, errorLine, EXIT, printDocument, say, stateDir, UsageError, viaSsh } from "./cli.ts";
 import { selectServices } from "./config.ts";
 import { firstAnswers } from "./first_answers.ts";
 import { connectionsOf, type FromFlags, refusalCodes, searchOf } from "./from_hosts.ts";
+import { checkForReport } from "../engine/report_check.ts";
+import type { Scope } from "../manager/examination/evidence.ts";
+import { examine } from "../manager/examination/examine.ts";
 
 type NodeFlags = FromFlags & { readonly output: string };
 
@@ -43,13 +46,14 @@ export async function explainNode(
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags), {
     onSlowHosts: firstAnswers(cli, flags),
   });
+  const runs = await Promise.all(composed.runs().map(asApplyWould));
   const checked = await Promise.all(
-    composed.runs().map(async (run) => {
+    runs.map(async (run) => {
       const node = nodeIn(run, name);
-      return node === undefined ? [] : [{ run, node, seen: await viewOf(run).observe() }];
+      return node === undefined ? [] : [{ run, node, checked: await checkForReport(run, Infinity) }];
     }),
   );
-  const members = checked.flat().filter(({ run, node, seen }) =>
+  const members = checked.flat().filter(({ run, node, checked: { seen } }) =>
     memberOn(seen, node.name) !== undefined || run.target.desired.some((one) => one.name === node.name)
   );
   const chosen = members.length > 0 ? members : checked.flat();
@@ -58,8 +62,9 @@ export async function explainNode(
     cli,
     flags,
     await Promise.all(
-      chosen.map((one) => explanationOf(one.run, one.seen, one.node, one.run.stateDir ?? dir)),
+      chosen.map((one) => explanationOf(one.run, one.node, { checked: one.checked, dir })),
     ),
+    screenOptions(flags, cli.out),
   );
 }
 
@@ -72,10 +77,10 @@ export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Pro
   const found = await adopt(outside, search.from, search.wishes);
   const plan = found.kind === "config" ? found.plan : found.provisional?.plan;
   if (plan !== undefined) {
-    const { run } = search.checked(plan);
+    const { run, checked } = search.checked(plan);
     const node = nodeIn(run, name);
     if (node !== undefined) {
-      return await report(cli, flags, [await explanationOf(run, plan.seen, node, undefined)]);
+      return await report(cli, flags, [await explanationOf(run, node, { checked })]);
     }
   }
   if (found.kind === "config") {
@@ -90,22 +95,23 @@ export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Pro
   return refusalCodes[found.kind];
 }
 
-async function explanationOf(run: ServiceRun, seen: Observation, node: HostNode, dir: string | undefined) {
-  const [diagnoses, requirements, rates] = await Promise.all([
-    diagnosesOf(run, seen, dir, [node], EXPLAIN_LIMIT_MS),
-    testRequirements(run, seen, { allPaths: true }),
-    seen.nodes[node.name]?.process === "yes" ? ratesOf(run, seen) : new Map(),
-  ]);
-  const [diagnosis = { node: node.name, findings: [], peers: [], gaps: [] }] = withRates(
-    withRequirements(diagnoses, requirements, seen),
-    rates,
-    seen,
-  );
-  const { paths } = requirements;
+async function explanationOf(run: Composition, node: HostNode, scope: Pick<Scope, "checked" | "dir">) {
+  const { seen, assessment, evidence, diagnoses } = await examine(run, {
+    ...scope,
+    depth: "report",
+    shows: ["paths"],
+    nodes: [node],
+    isThorough: true,
+  });
+  const [diagnosis = { node: node.name, findings: [], peers: [], gaps: [] }] = diagnoses;
+  const paths = evidence.requirements?.paths;
   const { name, plugin } = run.service;
   const health = memberOn(seen, node.name)?.health ?? null;
+  // Do not advise the command that is running. The other options are only alternatives to it.
+  const ways = assessment.ways[0]?.instruction === findCause(node.name) ? [] : assessment.ways;
   return {
     headline: health === null ? unlistedText(seen, node.name) : HEALTH[health],
+    screen: { seen, assessment: { ...assessment, ways } },
     service: { name, plugin, health, diagnosis, ...paths && { paths } },
   };
 }
@@ -131,10 +137,17 @@ async function report(
   cli: Cli,
   flags: NodeFlags,
   explanations: readonly Awaited<ReturnType<typeof explanationOf>>[],
+  options?: ScreenOptions,
 ): Promise<number> {
-  const services = explanations.map(({ service }) => service);
+  const services = explanations.map(({ service, screen }) => ({
+    ...service,
+    ...options && { assessment: assessmentJson(screen.assessment, options) },
+  }));
   const text = () =>
-    explanations.flatMap(({ headline, service: { name, plugin, diagnosis, paths } }, at): readonly Line[] => [
+    explanations.flatMap((
+      { headline, screen, service: { name, plugin, diagnosis, paths } },
+      at,
+    ): readonly Line[] => [
       ...at === 0 ? [] : [blank],
       [
         ["bold", `${name} (${plugin}): `],
@@ -144,6 +157,7 @@ async function report(
       ...diagnosisText(diagnosis),
       ...diagnosis.rates === undefined ? [] : [blank, ...ratesText(diagnosis.node, diagnosis.rates)],
       ...paths === undefined ? [] : [blank, ...pathMatrixText(paths)],
+      ...options && screen.assessment.problems.length > 0 ? screenBody(screen, options) : [],
     ]);
   await printDocument(cli, flags, { schemaVersion: 1, checked: new Date().toISOString(), services }, text);
   return services.some(({ diagnosis: { findings, gaps } }) => findings.length === 0 && gaps.length > 0)

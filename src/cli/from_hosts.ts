@@ -12,25 +12,25 @@ import { readYaml } from "../features/adopt/yaml.ts";
 import { type LoadedFiles, parseConfig } from "../config/read.ts";
 import { advise } from "../model/advise.ts";
 import { loadPluginFile } from "./plugin_file.ts";
-import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
-import { findOtherQuorum } from "../engine/facts/other_quorums.ts";
-import { inputOf } from "../engine/read_only_check.ts";
+import { askOn, nodeChecks } from "../engine/view/node_checks.ts";
+import { findOtherQuorum } from "../engine/probes/other_quorums.ts";
+import type { Checked } from "../engine/read_only_check.ts";
 import { checkForReport } from "../engine/report_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
 import { fleetWithSecrets } from "../manager/secrets/delivery.ts";
 import { configFormat, plugins } from "../manager/registry.ts";
-import type { CheckResult, ServicePlan } from "../model/plan.ts";
+import type { ServicePlan } from "../model/plan.ts";
 import type { Readiness } from "../model/readiness.ts";
 import { planService } from "../plan/plan.ts";
 import type { Wishes } from "../playbook/contract/adopt.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { checkReadiness } from "../features/readiness/readiness.ts";
-import { discoveryOf } from "../released/adoption.ts";
-import type { Input } from "../classify/input.ts";
+import { discoveryOf } from "../playbook/checks/remarks.ts";
 import { parseHop } from "../ssh/config/endpoint.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { type Cli, EXIT, type GlobalFlags, stateDir, UsageError, viaSsh } from "./cli.ts";
 import { firstAnswers, provisionalScreen, reportingSlowHosts } from "./first_answers.ts";
+import { examine } from "../manager/examination/examine.ts";
 
 export type FromFlags = GlobalFlags & {
   readonly from?: readonly string[];
@@ -39,17 +39,16 @@ export type FromFlags = GlobalFlags & {
 };
 
 /** The service of a candidate config, and the last check with it. */
-interface Checked {
+interface Candidate {
   readonly run: Composition;
-  readonly checked: CheckResult;
-  readonly input: Input;
+  readonly checked: Checked;
   readonly readiness?: Readiness | undefined;
 }
 
 /** The last check of a search, if it has found the quorum lost. */
 interface OutageCheck {
   readonly text: string;
-  readonly checked: CheckResult;
+  readonly checked: Checked;
   readonly isPartial: boolean;
   /** When the checks first found no quorum, on the monotonic clock. */
   readonly sinceMs: number;
@@ -79,7 +78,7 @@ export interface AdoptionSearch {
   readonly wishes: Wishes;
   /** The custom plugin that the generated configs name. */
   readonly named: LoadedFiles | undefined;
-  checked(plan: ServicePlan): Checked;
+  checked(plan: ServicePlan): Candidate;
 }
 
 /** Sets up the search for a cluster from the command's flags. Throws a {@linkcode UsageError} for invalid flags. */
@@ -106,7 +105,7 @@ export async function searchOf(
       `there is no plugin ${flags.service}: --service takes ${plugins.map(({ name }) => name).join(" or ")}`,
     );
   }
-  const checks = new Map<CheckResult["seen"], Checked>();
+  const checks = new Map<Checked["seen"], Candidate>();
   let outage: OutageCheck | undefined;
   const onSlowHosts = firstAnswers(cli, flags);
   const onElectionWait = provisionalScreen(cli, flags);
@@ -160,12 +159,9 @@ export async function searchOf(
     );
     const sinceMs = previous?.sinceMs ?? checked.seen.at;
     outage = checked.seen.state === "lost" ? { text, checked, isPartial, sinceMs } : undefined;
-    checks.set(checked.seen, {
-      run: { ...run, service: own.service },
-      checked,
-      input: inputOf(run, checked.seen, checked.memory, false),
-    });
-    return planService(run.service, run.target, checked);
+    checks.set(checked.seen, { run: { ...run, service: own.service }, checked });
+    const { assessment } = await examine(run, { depth: "check", checked });
+    return planService(run.service, run.target, { ...checked, assessment });
   };
   const readiness: Adopting["readiness"] = async (_text, seen) => {
     const stored = checks.get(seen);
@@ -173,7 +169,7 @@ export async function searchOf(
     if (stored !== undefined) checks.set(seen, { ...stored, readiness });
     return readiness;
   };
-  const checked = ({ seen }: Pick<ServicePlan, "seen">): Checked => {
+  const checked = ({ seen }: Pick<ServicePlan, "seen">): Candidate => {
     const found = checks.get(seen);
     if (found === undefined) throw new RangeError("Cannot find the check of a plan that was made elsewhere");
     return found;

@@ -10,8 +10,7 @@ import { namesakes } from "../features/adopt/names.ts";
 import { checkNotes } from "../features/adopt/notes.ts";
 import { manualEventLines, remarkLines } from "../features/adopt/report.ts";
 import { assessRemark } from "../classify/before_adoption.ts";
-import { examine } from "../features/audit/examine.ts";
-import { newestSnapshot } from "../features/backup/newest_snapshot.ts";
+import { examine } from "../manager/examination/examine.ts";
 import { subjectOf } from "../model/change.ts";
 import type { SetupProblem } from "../playbook/contract/adopt.ts";
 import { quote } from "../playbook/dsl/render.ts";
@@ -59,7 +58,8 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
     ]);
     return refusalCodes[adoption.kind];
   }
-  const { run, input, checked: result } = checked(adoption.plan);
+  const { run, checked: result } = checked(adoption.plan);
+  const { input } = result;
   const known = (await run.outside.store.readMemory()).clusterId;
   const { adopted, closing } = flags.unattended
     ? await unattended(new Interview(cli, flags, adoption.text, file, named), adoption, from)
@@ -68,15 +68,8 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   const code = onlyLatches(plan) ? EXIT.ok : exitCode([{ ...plan, changes: beyondLatches(plan) }], true);
   if (flags.quiet && onlyLatches(plan)) return code;
 
-  // Look for a snapshot that an earlier config of this service may have stored.
-  const snapshot = await newestSnapshot(run);
   const { areMembersGuessed = false } = adopted;
-  const assessed = await examine(run, result, {
-    areMembersGuessed,
-    listsCopies: isVerbose(flags),
-    snapshot,
-    hasSnapshot: snapshot !== undefined,
-  });
+  const assessed = await examine(run, { depth: "deep", checked: result, areMembersGuessed });
   const { availability, problems } = assessed.assessment;
   const isOutage = availability !== "serving" && !flags.unattended;
   // If there is no problem, offer no repair, because the next action is to review the config.

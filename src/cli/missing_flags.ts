@@ -5,7 +5,8 @@
  * @module
  */
 import { snapshotHosts } from "../manager/former_hosts/old_cluster.ts";
-import { inStateOfGoneHosts, SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
+import { inStateOfGoneHosts } from "../manager/former_hosts/gone_hosts.ts";
+import { SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
 import { addressOf, type OldHost, type UnlistedCluster } from "../model/old_cluster.ts";
 import type { Target } from "../model/observation.ts";
 import { goneFlagsText, goneOrTestLines } from "../report/succession_text.ts";
@@ -34,7 +35,7 @@ export async function completeFlags(
   { identity, foreign }: MissingFlags,
   mayAsk: boolean,
 ): Promise<Completed> {
-  const { snapshot } = typed.wishes;
+  const { snapshot } = typed.attempt;
   const missing = [identity, foreign].filter((text) => text !== undefined);
   const silent = mayAsk || missing.length > 0 ? await typed.silentCluster() : undefined;
   if (silent === undefined) return { succession: typed, missing };
@@ -46,11 +47,11 @@ export async function completeFlags(
   if (!mayAsk || !isAnswerEnough) {
     return { succession: typed, missing: missing.length === 0 ? [] : [...missing, goneFlagsText(silent)] };
   }
-  const gone = askGoneOrTest(cli, flags, typed.run.target, silent);
+  const gone = askGoneOrTest(cli, flags, typed.attempt.run.target, silent);
   if (gone.length === 0) return { succession: typed, missing: [] };
-  const run = inStateOfGoneHosts(typed.run, gone);
+  const run = inStateOfGoneHosts(typed.attempt.run, gone);
   return {
-    succession: new SuccessionOfCluster(run, run.origin ?? typed.origin, { gone, snapshot }),
+    succession: new SuccessionOfCluster(run, run.origin ?? typed.attempt.origin, { gone, snapshot }),
     missing: [],
   };
 }

@@ -51,7 +51,9 @@ export async function printPlans(
 /** The worst exit code of the plans. Pending changes count only with `detailed`. */
 export function exitCode(plans: readonly ShownPlan[], detailed: boolean): number {
   const worst = worstExit(plans.map(exitCodeOfPlan));
-  const hasWork = plans.some(({ changes, certificates }) => changes.length > 0 || certificates);
+  const hasWork = plans.some(({ changes, certificates, deferred }) =>
+    changes.length > 0 || certificates || deferred
+  );
   return worst === EXIT.ok && detailed && hasWork ? PENDING : worst;
 }
 

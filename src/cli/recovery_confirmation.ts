@@ -55,7 +55,8 @@ import { completeFlags, type MissingFlags } from "./missing_flags.ts";
 import { printPlans } from "./plan_output.ts";
 import { managerOf, openSession } from "./session.ts";
 import { VERSION } from "./version.ts";
-import { inStateOfGoneHosts, SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
+import { inStateOfGoneHosts } from "../manager/former_hosts/gone_hosts.ts";
+import { SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
 import { outsideHostLines, successionLines } from "../report/succession_text.ts";
 import { alertKeyOf } from "../manager/own_cluster.ts";
@@ -127,13 +128,13 @@ export async function confirmAndRun(
     gone: flags.gone ?? [],
     snapshot: prepared.snapshot,
   });
-  const mayAsk = asks && !dryRun && !flags.yesLoseWrites && typed.wishes.gone.length === 0;
+  const mayAsk = asks && !dryRun && !flags.yesLoseWrites && typed.attempt.gone.length === 0;
   const { succession, missing } = await completeFlags(cli, flags, typed, prepared.missing ?? {}, mayAsk);
   const run = await succession.inOwnState();
   const known = succession.withPredecessor(await run.outside.store.readMemory());
   const { how, snapshot } = prepared;
   const { from } = flags;
-  const judge: RecoveryMethod["judge"] = (seen, surveyed, gone = succession.wishes.gone) =>
+  const judge: RecoveryMethod["judge"] = (seen, surveyed, gone = succession.attempt.gone) =>
     how.judge(seen, surveyed, { gone, known, ...from !== undefined && { from } });
   const certificates = hasSigner(run)
     ? (await import("../features/certs/upkeep.ts")).issuedFirst(run)

@@ -15,6 +15,9 @@ import { type Cli, coloured, type GlobalFlags, isVerbose, say, warningLine } fro
 
 export type RunFlags = GlobalFlags & { readonly output: "text" | "json" };
 
+/** Selects which of an event's lines are printed. */
+export type LineFilter = (event: Event, lines: readonly Line[]) => readonly Line[];
+
 export interface Reporter {
   /** Reports one event. Never throws, because a closed pipe or a full disk must not end a change halfway. */
   onEvent(event: Event): void;
@@ -29,14 +32,14 @@ export interface Reporter {
 }
 
 /** The reporter that suits the flags and the terminal. With `screen`, a refused run ends with the first screen. */
-export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Reporter {
+export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions, filter?: LineFilter): Reporter {
   const { env, err } = cli;
   const warned = new Set<string>();
   const live = flags.output === "text" && !flags.quiet && err.terminal && env["TERM"] !== "dumb";
   const muted = new Set<string>();
-  const withScreen = screen && endingInScreen(screen);
+  const filtered = screen ? endingInScreen(screen) : filter;
   const shown: LineFilter = (event, lines) =>
-    muted.has(event.service) ? [] : withScreen?.(event, lines) ?? lines;
+    muted.has(event.service) ? [] : filtered?.(event, lines) ?? lines;
   const list = liveList({ verbose: isVerbose(flags), unicode: supportsUnicode(env) });
   const base = live
     ? draw({ ...list, onEvent: (event, now) => shown(event, list.onEvent(event, now)) }, {
@@ -67,9 +70,6 @@ export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Rep
     },
   };
 }
-
-/** Selects which of an event's lines are printed. */
-type LineFilter = (event: Event, lines: readonly Line[]) => readonly Line[];
 
 function plainReporter(cli: Cli, flags: RunFlags, shown: LineFilter): Omit<Reporter, "warn" | "busy"> {
   const { quiet } = flags;

@@ -5,6 +5,7 @@
  */
 import { resolve } from "node:path";
 import type { Chosen } from "../config/config.ts";
+import { cutOffRefusal } from "../model/cut_off_config.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Request } from "../model/request.ts";
 import { operator } from "../features/history/origin.ts";
@@ -96,10 +97,15 @@ export async function performOrShow(
   );
 }
 
-/** Selects all services. Exits if a config file has errors, because that file may have a service on the same host. */
+/** Selects all services. Exits if a config file has errors, or has lost a service, which may be on the same host. */
 export async function allServices(cli: Cli, flags: GlobalFlags): Promise<Selection> {
   const selection = await selectServices(cli, flags, [], false);
   if (selection.broken > 0) throw new Exit(EXIT.config);
+  for (const { service: { name, policy: { cutOff } } } of selection.services) {
+    if (!cutOff?.lostServices?.length) continue;
+    const { evidence, unblock } = cutOffRefusal(cutOff, name);
+    throw new Exit(EXIT.config, `${evidence}. Fix: ${unblock}`);
+  }
   return selection;
 }
 

@@ -9,11 +9,12 @@ import type { ServiceRun } from "../engine/outside.ts";
 import { backupsOf } from "../features/backup/paths_of_service.ts";
 import { revisionOf } from "../features/backup/rebuilt_cluster.ts";
 import { localBackups } from "../features/backup/records.ts";
-import { doubtAboutNewest } from "../features/backup/restore_choice.ts";
+import { doubtAboutNewest, laterBackupText } from "../features/backup/restore_choice.ts";
 import { restorePoints, type SnapshotReader } from "../features/backup/restore_points.ts";
 import { isFuture } from "../features/backup/retention.ts";
 import { Descent } from "../model/descent.ts";
 import type { Memory } from "../model/observation.ts";
+import type { StoredBackup } from "../model/stored_backups.ts";
 import type { HashedPrefix } from "../state/snapshot_file.ts";
 import { allSnapshots, type SnapshotKept } from "../state/snapshots.ts";
 import { type Cli, EXIT, Exit, say } from "./cli.ts";
@@ -47,10 +48,13 @@ interface Found {
   readonly revisions: readonly bigint[];
   /** The cluster id in the chosen backup's manifest. */
   readonly clusterId?: string | undefined;
+  /** The chosen snapshot, unless it is a file from elsewhere. */
+  readonly point?: StoredBackup | undefined;
   /** Set if the chosen copy cannot be read without `--identity`. There is then no candidate. */
   readonly encrypted?: { readonly url: string; readonly why: string };
 }
 
+/** `ofOriginal` names the backup of a copy's original, if the operator may want that instead of the copy's own. */
 export async function findSnapshots(
   cli: Cli,
   flags: RestoreFlags,
@@ -58,6 +62,7 @@ export async function findSnapshots(
   readSnapshot: SnapshotReader,
   memory: Memory,
   downloads: Downloads,
+  ofOriginal?: string,
 ): Promise<Found> {
   const { chosen, state: { dir, owner } } = place;
   const { name, policy, policy: { backup } } = chosen.service;
@@ -81,7 +86,7 @@ export async function findSnapshots(
   const allCopies = listing?.copies ?? [];
   const meant = meantCluster(place, isHeld);
   const eligible = snapshot === undefined
-    ? defaultSnapshots(name, { own, others, copies: allCopies }, meant)
+    ? defaultSnapshots(name, { own, others, copies: allCopies }, meant && { ...meant, ofOriginal })
     : { kept: [...own, ...others], copies: allCopies };
   if (typeof eligible === "string") throw refused(eligible);
   const folders = new Set(eligible.kept.map(({ path }) => dirname(path)));
@@ -111,7 +116,9 @@ export async function findSnapshots(
           "It lacks every write since that recovery, however recent the backup is",
       );
     }
-    return { candidates, revisions, clusterId: point?.clusterId };
+    const rival = snapshot === undefined ? undefined : laterBackupText(point, points, descent);
+    if (rival !== undefined) warn(rival);
+    return { candidates, revisions, point, clusterId: point?.clusterId };
   };
   if (backups === undefined || listing === undefined) return foundAs(localCandidates);
   let identities: string | undefined;
@@ -131,7 +138,17 @@ export async function findSnapshots(
     nowMs,
   );
   if (copy === undefined) return foundAs(localCandidates);
-  if (!("why" in copy)) return foundAs([copy, ...local]);
+  if (!("why" in copy)) {
+    // Copies are not signed, so show that this one rests only on the target's word.
+    if (snapshot === undefined && local[0] !== undefined) {
+      warn(
+        `this machine has not taken that backup. Unless another management node has, add --snapshot ${
+          basename(local[0].path)
+        }`,
+      );
+    }
+    return foundAs([copy, ...local]);
+  }
   if (copy.encrypted === undefined) throw refused(copy.why);
   const { url, manifest: { clusterId } } = copy.encrypted;
   return { candidates: [], revisions, clusterId, encrypted: { url, why: copy.why } };

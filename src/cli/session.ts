@@ -10,7 +10,7 @@ import type { ScreenOptions } from "../report/first_screen.ts";
 import { type Cli, warningLine } from "./cli.ts";
 import type { Configs, Selection } from "./config.ts";
 import { stopSignals } from "./process/signals.ts";
-import { type Reporter, reporter, type RunFlags } from "./reporter.ts";
+import { type LineFilter, type Reporter, reporter, type RunFlags } from "./reporter.ts";
 import { VERSION } from "./version.ts";
 
 interface Session extends Disposable {
@@ -19,8 +19,8 @@ interface Session extends Disposable {
 }
 
 /** Reports events and listens for signals until it is disposed. */
-export function openSession(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Session {
-  const report = reporter(cli, flags, screen);
+export function openSession(cli: Cli, flags: RunFlags, screen?: ScreenOptions, filter?: LineFilter): Session {
+  const report = reporter(cli, flags, screen, filter);
   const stop = stopSignals(cli.signals, (text) => report.say([warningLine(text)]));
   return {
     report,

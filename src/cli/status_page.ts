@@ -4,7 +4,7 @@
  * @module
  */
 import { readHistory } from "../features/history/read.ts";
-import { nameOf, type StatusResult } from "../features/status/many_services.ts";
+import { serviceNameOf, type StatusResult } from "../features/status/many_services.ts";
 import { type StatusPage, statusPage } from "../features/status/page.ts";
 import { schedulerFacts } from "../features/status/protections.ts";
 import { gistOfRun } from "../report/journal_text.ts";
@@ -28,7 +28,7 @@ export async function renderStatusPage(
     ...schedulerFacts(services.flatMap((result) => "failed" in result ? [] : [result])),
   ];
   const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };
-  const names = services.map(nameOf);
+  const names = services.map(serviceNameOf);
   const nowMs = Date.parse(page.time);
   const [onlyService] = names.length === 1 ? names : [];
   /** Show a read error on the page instead of failing, so that it does not hide the present state. */

@@ -18,6 +18,8 @@ export interface ApplyWait {
   readonly stop: AbortSignal;
   /** Whether the config has changed. A run that has waited must not apply an outdated config. */
   readonly configChanged: () => boolean;
+  /** Checks the nodes without a lock, and returns whether this run would have had nothing to do. */
+  readonly hasNothingToDo: () => Promise<boolean>;
 }
 
 const isOnThisMachine = ({ host }: ApplyWait, other: OtherRun): boolean =>
@@ -29,16 +31,22 @@ export const applyWaits = (wait: ApplyWait, other: OtherRun, waitedMs: number): 
   !wait.configChanged();
 
 /**
- * The reason with which `apply` gives up and exits with 5. Undefined if it leaves the service to a manager on another
- * machine, and exits with 0.
+ * The reason with which `apply` gives up and exits with 5. Undefined if a manager on another machine holds the lease,
+ * and the members are already as the config says.
  */
-export function whyBusy(wait: ApplyWait, other: OtherRun, waitedMs: number): string | undefined {
-  if (!wait.toTheEnd && !isOnThisMachine(wait, other)) return undefined;
+export async function whyBusy(
+  wait: ApplyWait,
+  other: OtherRun,
+  waitedMs: number,
+): Promise<string | undefined> {
+  const isOnlyLeased = !wait.toTheEnd && !isOnThisMachine(wait, other) && other.changing === undefined;
+  if (isOnlyLeased && await wait.hasNothingToDo()) return undefined;
   const run = `another run (${otherRunText(other)})`;
   if (wait.stop.aborted) return `stopped waiting for ${run}: ${whyStopped(wait.stop)}`;
   if (wait.configChanged()) {
     return `the config changed while this command was waiting for ${run}; run the command again`;
   }
+  if (isOnlyLeased) return `the work is left to ${run}; to wait for that run: quorate apply --wait`;
   const state = other.changing === undefined
     ? `another run still holds its lock after ${duration(waitedMs)}`
     : "another run is changing the service";

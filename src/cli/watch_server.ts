@@ -6,12 +6,12 @@
 import type { Config } from "../config/config.ts";
 import { clock, type Composed } from "../manager/compose.ts";
 import { type Address, type Page, serve } from "../manager/watch/http.ts";
-import type { PageAudits } from "./auditor.ts";
 import { VERSION } from "./version.ts";
 import { metricsText, samplesIn } from "../alerts/metrics.ts";
-import { checkStatus } from "./status_facts.ts";
 import { statePaths } from "../state/paths.ts";
 import { asApplyWould } from "../manager/own_cluster.ts";
+import { STATUS_TABLES, statusOf } from "./status_results.ts";
+import { examineForPage } from "../manager/examination/page.ts";
 
 /** Gives the config a default metrics file, which each pass writes and `/metrics` serves. */
 export const withMetrics = (config: Config, dir: string): Config => ({
@@ -33,12 +33,13 @@ const PAGE_SECONDS = 10;
 
 export function serveStatus(address: Address, state: Served): AsyncDisposable | Error {
   let page: { readonly at: number; readonly text: Promise<string> } | undefined;
-  let auditor: PageAudits | undefined;
   const render = async (): Promise<string> => {
     const runs = await Promise.all(state.composed?.runs().map(asApplyWould) ?? []);
-    const results = await Promise.all(runs.map((run) => checkStatus(run, state.dir)));
-    auditor ??= new (await import("./auditor.ts")).PageAudits(state.dir, true);
-    const audits = await auditor.of(runs, results);
+    const all = await Promise.all(
+      runs.map((run) => statusOf(run, examineForPage(run, state.dir, [...STATUS_TABLES, "hosts"]))),
+    );
+    const results = all.map(({ result }) => result);
+    const audits = (await import("./auditor.ts")).pageAudits(all, state.dir, true);
     const { renderStatusPage } = await import("./status_page.ts");
     const facts = state.isValid ? [] : [["config", ["red", BROKEN_CONFIG]] as const];
     return await renderStatusPage(results, state.dir, runs, { audits, facts, refreshSeconds: PAGE_SECONDS });

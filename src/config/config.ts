@@ -82,6 +82,8 @@ export interface ServiceConfig {
   /** The options that differ on single nodes, by node. Default: none. */
   readonly nodeOptions?: Readonly<Record<string, Options>>;
   readonly policy: Policy;
+  /** Identifies the effective config and playbook. It is computed before any flag changes the policy. */
+  readonly digest?: string;
   /** The operator's own playbook instead of the plugin's. */
   readonly playbook?: OwnPlaybook;
   /** Why the operator's playbook does not load. The service is still checked and backed up, but no member may be changed. */
@@ -91,6 +93,8 @@ export interface ServiceConfig {
 /** A custom plugin or playbook. */
 interface Own {
   readonly path: string;
+  /** The text of the file, and of the files that it imports. */
+  readonly sources?: readonly string[];
   /** Turns the file's exceptions and invalid results into refusals of this service, so that other services continue. */
   guard(service: Service): Service;
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { durationText } from "../model/duration.ts";
-import type { WrittenAlerts } from "./alerts.ts";
+import { receiverBlocks, type WrittenAlerts } from "./alerts.ts";
 import type { ServiceConfig } from "./config.ts";
 import type { ConfigFinding, Place } from "./source_positions.ts";
 import { isMap } from "./unknown_keys.ts";
@@ -53,14 +53,16 @@ export function* policyWarnings(
 }
 
 export function* alertWarnings(alerts: WrittenAlerts | undefined): Generator<ConfigFinding> {
-  if (alerts?.on.length === 0) {
-    yield warn(["alerts", "on"], "no event sends an alert", "remove this key to get all alerts");
-  }
-  if (alerts?.routingKeyFile !== undefined && alerts.format !== "pagerduty") {
-    yield warn(
-      ["alerts", "routingKeyFile"],
-      "routingKeyFile has no effect with this format",
-      "add format: pagerduty",
-    );
+  for (const [{ on, routingKeyFile, format }, place] of receiverBlocks(alerts)) {
+    if (on?.length === 0) {
+      yield warn([...place, "on"], "no event sends an alert", "remove this key to get all alerts");
+    }
+    if (routingKeyFile !== undefined && format !== "pagerduty") {
+      yield warn(
+        [...place, "routingKeyFile"],
+        "routingKeyFile has no effect with this format",
+        "add format: pagerduty",
+      );
+    }
   }
 }

@@ -7,7 +7,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import type { ConfigFormat } from "./format.ts";
 import { messageOf } from "../state/state_error.ts";
 import type { ConfigProblem, OwnFiles } from "./config.ts";
-import { readLimited, TooLarge, withLineFeeds } from "./size_limit.ts";
+import { readLimited, TooLarge } from "./size_limit.ts";
 import { type ConfigReading, type LoadedFiles, namedFiles, parseConfig } from "./read.ts";
 
 export interface ConfigSearch {
@@ -154,7 +154,7 @@ export function reasonOf(error: unknown): string {
   return error instanceof Deno.errors.IsADirectory ? "it is a directory" : messageOf(error);
 }
 
-/** Decodes UTF-8, and drops a byte order mark. The first invalid byte is reported with its position. */
+/** Decodes UTF-8, and drops a byte order mark. */
 export function decode(
   bytes: Uint8Array,
   path: string,
@@ -162,20 +162,7 @@ export function decode(
   try {
     return { text: new TextDecoder("utf-8", { fatal: true }).decode(bytes) };
   } catch {
-    const text = new TextDecoder().decode(bytes);
-    const before = withLineFeeds(text.slice(0, text.indexOf("\uFFFD"))).split("\n");
-    const utf16 = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
-    return {
-      text,
-      problem: {
-        severity: "error",
-        path,
-        line: before.length,
-        column: (before.at(-1)?.length ?? 0) + 1,
-        message: "the file is not UTF-8",
-        expected: "text in UTF-8",
-        hint: utf16 ? "it was saved as UTF-16" : undefined,
-      },
-    };
+    const said = { message: "the file is not UTF-8", hint: "save it as UTF-8, not as UTF-16 or Latin-1" };
+    return { text: "", problem: { severity: "error", path, line: 0, column: 0, ...said } };
   }
 }

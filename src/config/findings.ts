@@ -63,6 +63,6 @@ const isQuoted = ({ type, input }: v.BaseIssue<unknown>): boolean =>
 
 function valueHint(issue: v.BaseIssue<unknown>): string | undefined {
   if (isQuoted(issue)) return "without quotes";
-  const isDuration = issue.message === A_DURATION && typeof issue.input !== "object";
+  const isDuration = issue.message.startsWith(A_DURATION) && typeof issue.input !== "object";
   return isDuration ? durationHint(String(issue.input)) : undefined;
 }

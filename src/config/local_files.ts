@@ -7,9 +7,11 @@
 import { dirname, resolve } from "node:path";
 import { checksumLine } from "../playbook/standard/install_source.ts";
 import { isOptions } from "../playbook/contract/options.ts";
-import type { Receivers } from "./alerts.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import { reasonOf } from "./find_file.ts";
+import { receiversOf } from "./receivers.ts";
+import { readStoredSecret } from "./secret_sources.ts";
+import { secretBehind } from "./secret_url.ts";
 import type { ConfigFinding, Place } from "./source_positions.ts";
 
 interface Needed {
@@ -36,7 +38,18 @@ export async function missingFiles(
     const hint = `correct the path, or provide the ${kind} on the management node; otherwise ${otherwise}`;
     findings.push({ severity: "warning", place, said: { message: `${path} ${flaw}`, hint } });
   }
-  return findings;
+  return [...findings, ...await Array.fromAsync(missingUrls(config))];
+}
+
+/** A scheduler does not inherit the operator's variables, so only the files count. */
+async function* missingUrls({ alerts }: Config): AsyncGenerator<ConfigFinding> {
+  const urls = receiversOf(alerts).map(({ webhook, place }) => [webhook, [...place, "webhook"]] as const);
+  for (const [url, place] of [...urls, [alerts?.heartbeat, ["alerts", "heartbeat"]] as const]) {
+    const secret = secretBehind(url);
+    const { error } = secret === undefined ? {} : await readStoredSecret(secret.source, secret.folder);
+    const hint = "write the URL into that file on the management node, with mode 600";
+    if (error) yield { severity: "warning", place, said: { message: `for a scheduled run, ${error}`, hint } };
+  }
 }
 
 async function flawOf(path: string, kind: Needed["kind"]): Promise<string | undefined> {
@@ -51,7 +64,6 @@ async function flawOf(path: string, kind: Needed["kind"]): Promise<string | unde
 
 function* neededBy(config: Config): Generator<Needed> {
   const { lock, metrics, nodes, services } = config;
-  const alerts: Receivers | undefined = config.alerts;
   const logins = [
     { above: [], ssh: config.ssh },
     ...nodes.map(({ name, ssh }) => ({ above: ["nodes", name], ssh })),
@@ -74,8 +86,10 @@ function* neededBy(config: Config): Generator<Needed> {
     otherwise: "no metrics are written until `quorate schedule install` creates it",
   };
   const otherwise = "alerts are not delivered";
-  yield { place: ["alerts", "routingKeyFile"], path: alerts?.routingKeyFile, kind: "file", otherwise };
-  yield { place: ["alerts", "command", 0], path: alerts?.command?.[0], kind: "program", otherwise };
+  for (const { place, routingKeyFile, command } of receiversOf(config.alerts)) {
+    yield { place: [...place, "routingKeyFile"], path: routingKeyFile, kind: "file", otherwise };
+    yield { place: [...place, "command", 0], path: command?.[0], kind: "program", otherwise };
+  }
   for (const service of services) yield* neededByService(service);
 }
 

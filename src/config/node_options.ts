@@ -20,7 +20,9 @@ export function* nodeOptionProblems(
   for (const [node, own] of Object.entries(service.nodeOptions ?? {})) {
     const here = [...place, "nodeOptions", node];
     if (!nodes.has(node)) {
-      yield badKey(here, `${node} is not a node`, "a name under nodes:");
+      const finding = badKey(here, `${node} is not a node`, "a name under nodes:");
+      const hint = `if you have replaced ${node}, delete this entry from nodeOptions:`;
+      yield { ...finding, said: { ...finding.said, hint } };
     }
     for (const [name, value] of Object.entries(own)) {
       if (!isOptions(value) || service.options[name] !== undefined) continue;

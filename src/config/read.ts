@@ -3,11 +3,12 @@
  *
  * @module
  */
+import { digestOf } from "./digest.ts";
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
 import type { Policy } from "../model/observation.ts";
 import type { SshSettings } from "../ssh/config/settings.ts";
-import { alertProblems, type WrittenAlerts } from "./alerts.ts";
+import { alertProblems, alertsOf } from "./alerts.ts";
 import {
   isFile,
   lockProblems,
@@ -20,7 +21,6 @@ import {
   warnings,
 } from "./checks.ts";
 import type {
-  Alerts,
   Config,
   ConfigProblem,
   LockSettings,
@@ -34,7 +34,7 @@ import { ConfigFindings } from "./findings.ts";
 import { optionProblems, sharedOnNodes } from "./shared_ports_and_paths.ts";
 import { type ConfigFormat, type PolicySection, readSections } from "./format.ts";
 import { outdentedKey } from "./outdented_key.ts";
-import { isMap } from "./unknown_keys.ts";
+import { isMap, type Shape } from "./unknown_keys.ts";
 import {
   fileSchema,
   nodeSchema,
@@ -134,6 +134,10 @@ const EMPTY = { message: "the file is empty", hint: "`quorate init` writes one t
 
 const isProblem = (one: OwnPlugin | OwnPlaybook | ConfigProblem): one is ConfigProblem => "severity" in one;
 
+/** Accepts any value, because each entry is parsed separately. It keeps the keys, for the hint about a misplaced one. */
+const unchecked = ({ entries }: Shape): v.GenericSchema =>
+  Object.assign(v.unknown(), { laterEntries: entries });
+
 function readValue(
   source: Source,
   path: string,
@@ -145,7 +149,11 @@ function readValue(
   const value = isMap(source.value)
     ? Object.fromEntries(Object.entries(source.value).filter(([key]) => !key.startsWith("x-")))
     : source.value;
-  const top = findings.parse(fileSchema(v.unknown(), v.unknown()), value, []);
+  const top = findings.parse(
+    fileSchema(unchecked(nodeSchema), unchecked(serviceSchema(format.sections, undefined))),
+    value,
+    [],
+  );
   const written = isMap(value) ? value : {};
   const folder = dirname(path);
   const ssh = withFilesIn(folder, top?.ssh ?? {});
@@ -196,7 +204,7 @@ function readValue(
     nodes,
     services,
     ...(top?.metrics === undefined ? {} : { metrics: top.metrics }),
-    ...(top?.alerts === undefined ? {} : { alerts: alertsOf(top.alerts) }),
+    ...(top?.alerts === undefined ? {} : { alerts: alertsOf(top.alerts, folder) }),
     written: new WrittenConfig(written),
   };
   const isComplete = entries(written.nodes).length === nodes.length &&
@@ -288,7 +296,7 @@ function readService(name: string, value: unknown, context: ServiceContext): Ser
     warnings(name, service.members.length, config.policy, place),
     policyWarnings(config, raw.policy, [...place, "policy"]),
   );
-  return config;
+  return { ...config, digest: digestOf(config) };
 }
 
 /** Whether every member that the service lists was found among the nodes. */
@@ -325,8 +333,6 @@ function sshSettings({ become, connectTimeout, ...same }: WrittenSsh): SshSettin
   };
 }
 
-const alertsOf = ({ timeout, ...same }: WrittenAlerts): Alerts => ({ ...same, timeoutMs: timeout });
-
 const policyOf = (written: WrittenPolicy, sections: readonly PolicySection[], folder: string): Policy => ({
   stabilizeMs: written.stabilize,
   deadAfterMs: written.deadAfter,
@@ -336,10 +342,12 @@ const policyOf = (written: WrittenPolicy, sections: readonly PolicySection[], fo
   ...readSections(sections, written, placedIn(folder)),
   paused: written.paused,
   ...(written.allow && { allow: written.allow }),
+  ...(written.window && { window: written.window }),
   ...(written.readOnly === undefined ? {} : { readOnly: written.readOnly }),
   removalWindowMs: written.removalWindow,
   replaceAfterMs: written.replaceAfter,
   replaceLimit: written.replaceLimit,
+  ...(written.minMembers === undefined ? {} : { minMembers: written.minMembers }),
   moveAll: written.moveAll,
   removeUnfenced: written.removeUnfenced,
   ...(written.stopDependents ? { stopDependents: written.stopDependents } : {}),

@@ -3,8 +3,9 @@
  *
  * @module
  */
+import { dirname } from "node:path";
 import * as v from "valibot";
-import { alertProblems, alertsSchema, type Receivers } from "./alerts.ts";
+import { alertProblems, alertsOf, alertsSchema, type Receivers } from "./alerts.ts";
 import type { Config } from "./config.ts";
 import { fileSchema } from "./schema.ts";
 import { readSource } from "./source_positions.ts";
@@ -25,14 +26,13 @@ export function readableParts(text: string, path: string): ReadableParts {
   const metrics = v.safeParse(entries.metrics, written.metrics);
   return {
     services: services.success ? Object.keys(services.output) : undefined,
-    alerts: validAlerts(written.alerts),
+    alerts: validAlerts(written.alerts, dirname(path)),
     metrics: metrics.success ? metrics.output : undefined,
   };
 }
 
-function validAlerts(written: unknown): Receivers | undefined {
+function validAlerts(written: unknown, folder: string): Receivers | undefined {
   const { success, output } = v.safeParse(alertsSchema, written);
   if (!success || [...alertProblems(output)].length > 0) return undefined;
-  const { timeout, ...same } = output;
-  return { ...same, timeoutMs: timeout };
+  return alertsOf(output, folder);
 }

@@ -18,6 +18,7 @@ import {
   promFile,
   setting,
   text,
+  timeWindow,
   versionText,
   WORD,
 } from "./value_types.ts";
@@ -100,6 +101,11 @@ const policySchema = (sections: readonly PolicySection[]) =>
         ),
         "The kinds of work that Quorate may do without approval; docs/unattended.md explains them. Default: all.",
       ),
+      window: optional(
+        timeWindow(
+          "Begin planned changes only in this window, such as `02:00-05:00` (UTC) or `Sat,Sun 02:00-05:00 Europe/Berlin`. Repairs never wait for it. Default: any time.",
+        ),
+      ),
       readOnly: setting(
         text("the reason, as text"),
         "Only check the service and take backups. Set the value to your reason, which Quorate quotes whenever it refuses a change.",
@@ -118,6 +124,10 @@ const policySchema = (sections: readonly PolicySection[]) =>
         integer(1, 1_000),
         "With `spares:`: the maximum number of members that spares replace in 24 hours.",
         2,
+      ),
+      minMembers: setting(
+        integer(1, 2),
+        "Let unattended runs shrink the cluster to this many members: 1 or 2. Default: they remove no healthy voter for a list of fewer than three.",
       ),
       moveAll: setting(flag, "Allow a change that replaces every member.", false),
       stopDependents: setting(
@@ -156,8 +166,8 @@ const policySchema = (sections: readonly PolicySection[]) =>
       upgrade: setting(
         v.strictObject({
           pause: setting(
-            v.literal("before-last", "before-last"),
-            "Pause an upgrade before the last member. Once that member is upgraded, the previous version can no longer start. To continue, remove this setting.",
+            v.picklist(["after-first", "before-last"], "after-first or before-last"),
+            "Pause an upgrade after the first member, or before the last one. Once the last member is upgraded, the previous version can no longer start. To continue, remove this setting.",
           ),
           downgrade: setting(
             flag,
@@ -167,7 +177,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
         "How Quorate applies the `version:` of the service.",
       ),
     },
-    "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, drill, reboot, paused, allow, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+    "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, drill, reboot, paused, allow, window, readOnly, removalWindow, replaceAfter, replaceLimit, minMembers, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
   );
 export type WrittenPolicy = v.InferOutput<ReturnType<typeof policySchema>>;
 
@@ -204,7 +214,7 @@ export const serviceSchema = (
     ),
     existing: setting(
       flag,
-      "The cluster exists, so never bootstrap it, even if no host has a trace of it. `init --from` sets this if it finds no quorum.",
+      "The cluster exists, so never bootstrap it, even if no host has a trace of it. `init --from` sets this.",
       false,
     ),
     confirmedCopy: setting(

@@ -3,16 +3,22 @@
  *
  * @module
  */
-import { INNER_KEY, isSecretName, isUsualPath } from "../model/secret.ts";
+import { INNER_KEY, isSecret, isSecretName, isUsualPath } from "../model/secret.ts";
 import { isMap } from "./unknown_keys.ts";
 
+/** `KEY: VALUE` in one line. A value in a flow map ends at a comma with a space. A URL is masked in parts. */
+const SETTING = /(([\w.-]+)["']?: +)(?!["']?https?:)("[^"\n]*"|'[^'\n]*'|[^\s{[#](?:(?!, | }| #|}$).)*)/gm;
+
 /**
- * Masks each URL except for its scheme, host and port, and masks a webhook or a heartbeat that is not a URL. The stars keep the length,
+ * Masks each URL except for its scheme, host and port, a webhook or a heartbeat that is not a URL, and the value of a secret setting. The stars keep the length,
  * so that error positions stay correct.
  */
 export const withoutSecrets = (text: string): string =>
-  text.replaceAll(
-    /(\b(?:webhook|heartbeat)["']?\s*:\s*)(?!["']?https?:\/\/)([^\s,}][^,}]*)/g,
+  text.replaceAll(SETTING, (whole, start: string, key: string, value: string) => {
+    const isFile = isUsualPath(value) || (FILE_KEYS.includes(key) && !isSecret("", value));
+    return isSecret(key, value) && !isFile ? start + "*".repeat(value.length) : whole;
+  }).replaceAll(
+    /(\b(?:webhook|heartbeat)["']?\s*:\s*)(?!["']?https?:\/\/|\{ *(?:env|file):)([^\s,}][^,}]*)/g,
     (_, key: string, value: string) => key + "*".repeat(value.length),
   ).replaceAll(
     /(https?:\/\/)([^\s/?#"'@]*@)?([^\s/?#"']*)([^\s"']*)/gi,

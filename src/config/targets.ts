@@ -43,6 +43,7 @@ export function targetIn({ nodes, services }: Config): (service: ServiceConfig) 
         .sort((a, b) => (position.get(a.name) ?? 0) - (position.get(b.name) ?? 0)),
       ...(service.version === undefined ? {} : { version: service.version }),
       policy: service.policy,
+      ...service.digest && { configDigest: service.digest },
     };
   };
 }

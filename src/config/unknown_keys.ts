@@ -12,6 +12,8 @@ import { badKey, type ConfigFinding, type Place } from "./source_positions.ts";
 export interface Shape {
   readonly type: string;
   readonly entries?: Readonly<Record<string, v.GenericSchema>>;
+  /** The `entries` of a value that is parsed separately. */
+  readonly laterEntries?: Shape["entries"];
   readonly key?: v.GenericSchema;
   readonly value?: v.GenericSchema;
   readonly wrapped?: v.GenericSchema;
@@ -70,13 +72,28 @@ function* unknownKeyProblems(entries: Entries, value: ConfigMap, place: Place): 
   const validKeys = Object.keys(entries);
   for (const key of unknownKeysIn(entries, value)) {
     const didYouMean = intendedKey(key, entries, value);
-    // The key may be valid one level deeper.
-    const parent = validKeys.find((name) => Object.hasOwn(innermost(entries[name]).entries ?? {}, key));
-    const hint = parent && `${key} goes under ${parent}:`;
+    const hint = placeHint(key, entries);
     const message = `unknown key "${key}"${place.length === 0 ? "" : ` in ${labelOf(place)}`}`;
     const finding = badKey([...place, key], message, `one of ${validKeys.join(", ")}`);
     yield { ...finding, said: { ...finding.said, didYouMean, hint } };
   }
+}
+
+/** Where a key belongs that is valid at a deeper level. Messages write `policy.moveAll` for a key under `policy:`. */
+function placeHint(key: string, entries: Entries): string | undefined {
+  const [outer = key, ...inner] = key.split(".");
+  const nested = inner.length === 0
+    ? ""
+    : `, as ${outer}: { ${inner.join(": { ")}: …${" }".repeat(inner.length)}`;
+  if (Object.hasOwn(entries, outer)) return `write this key in levels${nested}`;
+  const has = (schema: v.GenericSchema | undefined): boolean => {
+    const { entries: own, laterEntries } = innermost(schema);
+    return Object.hasOwn(own ?? laterEntries ?? {}, outer);
+  };
+  const parent = Object.keys(entries).find((name) => has(entries[name]));
+  if (parent !== undefined) return `${key} goes under ${parent}:`;
+  const map = Object.keys(entries).find((name) => has(innermost(entries[name]).value));
+  return map && `${outer} belongs under the ${map.slice(0, -1)} that it applies to, in ${map}:${nested}`;
 }
 
 /** Reports the problems inside each entry, and missing keys. A misspelt key is not reported again as missing. */

@@ -12,6 +12,10 @@ export class WrittenConfig {
     this.#document = document;
   }
 
+  get document(): Readonly<Record<string, unknown>> {
+    return this.#document;
+  }
+
   /** The value of a top-level key. */
   get(key: string): unknown {
     return this.#document[key];

@@ -3,16 +3,24 @@
  *
  * @module
  */
-import { type Change, disturbs, provisionedBy, subjectOf, type Verdict } from "../model/change.ts";
+import {
+  type Change,
+  disturbs,
+  isUnattendedRebuild,
+  provisionedBy,
+  subjectOf,
+  type Verdict,
+} from "../model/change.ts";
 import { completedKey, SAME_CHANGE_LIMIT } from "../model/change_key.ts";
+import { waitingText } from "../model/deferral.ts";
 import type { Failure, Happening } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isExclusive } from "../model/request.ts";
-import { withCutOffMembers } from "./facts/cut_off_members.ts";
-import { withAllMissing } from "./facts/join_needs.ts";
+import { withCutOffMembers } from "./probes/cut_off_members.ts";
+import { withAllMissing } from "./probes/join_needs.ts";
 import { dismissHooks, retryHooks } from "./failed_hooks.ts";
 import { Observer } from "./observer.ts";
 import { makeChange } from "./one_change.ts";
@@ -60,7 +68,7 @@ export async function runLoop(
     if (run.request?.do === "retry") ending = await retryHooks(state, ending);
     await hooks.finish(ending);
     await observer.finish();
-    const assessed = observer.assessEnd();
+    const assessed = await observer.assessEnd();
     if (assessed !== undefined) reportClients(state, assessed);
     // Skip the postponed snapshot after a failure, because reports name a failed run's last change as the cause. The
     // retry of the failed join takes the snapshot instead.
@@ -126,7 +134,7 @@ class Loop {
 
     switch (verdict.kind) {
       case "steady":
-        return await this.#onSteady(seen);
+        return await this.#onSteady(seen, waitingText(verdict));
       case "refused":
         return await this.#onRefused(verdict.refusals, seen);
       case "quorumLost":
@@ -148,13 +156,18 @@ class Loop {
     return await preparation.carryOut(seen) ?? "checkAgain";
   }
 
-  async #onSteady(seen: Observation): Promise<Ending> {
+  async #onSteady(seen: Observation, waiting: string | undefined): Promise<Ending> {
     const { stored, end, changed } = this.state;
-    await stored.write(withoutAttempts(stored.now));
+    // The failed tries of a change that waits still count in the next window.
+    if (waiting === undefined) await stored.write(withoutAttempts(stored.now));
     const refusals = await this.#publish(seen);
     if (refusals.length > 0) return await end.refused(refusals);
     const outcome = end.hasActed || changed > 0 ? "converged" : "steady";
-    return stored.unwritten === undefined ? { outcome } : { outcome, why: stored.unwritten };
+    return {
+      outcome,
+      ...stored.unwritten !== undefined && { why: stored.unwritten },
+      ...waiting && { waiting },
+    };
   }
 
   async #onRefused(refusals: readonly Refusal[], seen: Observation): Promise<Next> {
@@ -221,11 +234,24 @@ class Loop {
   async #afterFailure(change: Change, failure: Failure, failed: Ending): Promise<Next> {
     const { end } = this.state;
     if (end.stop.aborted) return failed;
-    const verdict = this.observer.classify(await this.observer.observe());
+    const seen = await this.observer.observe();
+    const verdict = this.observer.classify(seen);
+    // A member that has exited again has its data tested. Unless that proves damage, the failed start ends the run.
+    const isTestDue = change.case === "repairCrashed" && verdict.kind === "change" &&
+      isUnattendedRebuild(verdict.change) && subjectOf(verdict.change) === subjectOf(change);
+    if (isTestDue && !end.isDue()) {
+      const changedBefore = this.state.changed;
+      const next = await this.#change(verdict.change, seen);
+      if (next !== "checkAgain" || this.state.changed > changedBefore) return next;
+    }
     if (verdict.kind === "change" && verdict.change.case === "restart" && change.case !== "restart") {
       this.#phase = { name: "restoringQuorum", failed };
       return "checkAgain";
     }
+    // A joiner's own cluster may be why the change has failed. Only this run has seen that node empty (S3).
+    const isOwnCluster = verdict.kind === "change" && verdict.change.case === "retire" &&
+      verdict.change.impostor;
+    if (isOwnCluster && change.case !== "retire") return "checkAgain";
     if (end.outage === undefined) return failed;
     const cause = [failed.why, errorOf(failure)].filter((text) => text !== undefined).join(": ");
     return await end.quorumLost({

@@ -14,7 +14,7 @@ import { afterUpdate, stayingMembersOf } from "../observe/clients/track.ts";
 import { hasOutdatedList } from "../rules/clients/reports.ts";
 import { removesLiveVoter, strandedBy } from "../rules/clients/s31_last_address.ts";
 import { strandingText } from "../model/client_text.ts";
-import { checkedClients, hasReadableLists, withRecord, withSurveyedClients } from "./facts/client_survey.ts";
+import { checkedClients, hasReadableLists, withRecord, withSurveyedClients } from "./probes/client_survey.ts";
 import type { RunState } from "./run_state.ts";
 
 type Reviewing = Pick<RunState, "run" | "stored" | "emit" | "changed">;

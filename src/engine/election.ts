@@ -13,8 +13,8 @@ import type { NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { electionLimitMs } from "../observe/election_limits.ts";
 import { isFrozen } from "../rules/s24_unknown_quorum.ts";
-import { pollPause } from "./facts/poll_pause.ts";
-import type { View } from "./facts/view.ts";
+import { pollPause } from "./view/poll_pause.ts";
+import type { View } from "./view/view.ts";
 
 const POLL_MS = 500;
 

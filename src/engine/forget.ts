@@ -13,7 +13,7 @@ import { distinct, plain, type Refusal } from "../model/refusal.ts";
 import { hostChange, stepsFor } from "../plan/requests.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { judgeForget } from "../rules/s01_forget.ts";
-import { viewOf } from "./facts/view.ts";
+import { viewOf } from "./view/view.ts";
 import { nodeLocksOnly } from "./lease.ts";
 import { nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";

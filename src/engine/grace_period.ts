@@ -6,7 +6,7 @@
  */
 import type { Policy } from "../model/observation.ts";
 import { PLANNED_ELECTION_MS } from "../observe/election_limits.ts";
-import { pollPause } from "./facts/poll_pause.ts";
+import { pollPause } from "./view/poll_pause.ts";
 import type { Clock } from "./outside.ts";
 
 const SHORTEST_MS = 15_000;

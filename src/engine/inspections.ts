@@ -6,18 +6,21 @@
  */
 import { type Change, subjectOf } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
+import type { Memory, Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { Tri } from "../model/tri.ts";
+import type { Probe } from "../playbook/dsl/probe.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { badOrder } from "../rules/order.ts";
 import { adopts } from "../rules/s03_other_quorum.ts";
 import { joinsTooEarly } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
-import { backupsForbid } from "./facts/backups_check.ts";
-import { unresolvableAddress } from "./facts/dns_check.ts";
-import { afterOwnSteps } from "./facts/join_needs.ts";
-import { findOtherQuorum } from "./facts/other_quorums.ts";
-import { refuseWherever, testSettings } from "./facts/settings_preflight.ts";
+import { backupsForbid } from "./probes/backups_check.ts";
+import { unresolvableAddress } from "./probes/dns_check.ts";
+import { afterOwnSteps } from "./probes/join_needs.ts";
+import { playbookObjection } from "./probes/not_now.ts";
+import { findOtherQuorum } from "./probes/other_quorums.ts";
+import { refuseWherever, testSettings } from "./probes/settings_preflight.ts";
 import type { ServiceRun } from "./outside.ts";
 import type { FailedPreflights } from "./steps/failed_preflight.ts";
 
@@ -46,6 +49,8 @@ export interface DataAndNetworkResult {
 export interface Inspector {
   /** Collects the excluded changes, so that the next classification chooses another one. */
   readonly unable: FailedPreflights;
+  readonly memory: Memory;
+  ask(probe: Probe): Promise<Tri>;
   warn(text: string): void;
   testNeeds(candidate: NextChange): Promise<Refusal | undefined>;
   testDataAndNetwork(candidate: NextChange, joiners: readonly HostNode[]): Promise<DataAndNetworkResult>;
@@ -71,6 +76,7 @@ export async function inspectChange(candidate: NextChange, inspector: Inspector)
 
 const PREREQUISITES: readonly Inspect[] = [
   inspectStepOrder,
+  inspectTiming,
   inspectBackups,
   inspectAdoption,
   inspectAddresses,
@@ -98,6 +104,16 @@ function inspectStepOrder({ run, seen, listedSteps, steps }: NextChange): Inspec
   const effects = steps.map((step) => step.effect);
   const refusal = badOrder(listedSteps, needsSnapshot) ?? joinsTooEarly(seen, effects);
   return refusal === undefined ? PASSED : { kind: "refused", refusal };
+}
+
+/** The playbook may make a planned change wait. Other changes continue. */
+async function inspectTiming(candidate: NextChange, inspector: Inspector): Promise<InspectionResult> {
+  // A restart that another change needs first is the beginning of that change.
+  const change = (candidate.change.case === "repairConfig" && candidate.change.neededBy) || candidate.change;
+  const refusal = await playbookObjection({ ...candidate, change }, inspector);
+  if (refusal === undefined) return PASSED;
+  inspector.unable.refuse(change, joinersOf(change).map(({ name }) => name).join(), refusal);
+  return CLASSIFY_AGAIN;
 }
 
 /** S1: a backup proves that a cluster has existed, so an empty one must not be created in its place. */

@@ -9,8 +9,8 @@ import type { Refusal } from "../model/refusal.ts";
 import { type Effect, preflightNodeOf } from "../playbook/dsl/effect.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { joinersOf } from "../rules/s28_network.ts";
-import { LearnerPortTest } from "./facts/learner_ports.ts";
-import { hasLargeDatabase } from "./facts/member_hashes.ts";
+import { LearnerPortTest } from "./probes/learner_ports.ts";
+import { hasLargeDatabase } from "./probes/member_hashes.ts";
 import { checksNetworkLate, type InspectionResult, type NextChange } from "./inspections.ts";
 import type { EarlyEnd, ParallelChecks } from "./steps/step_context.ts";
 

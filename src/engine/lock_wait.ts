@@ -32,7 +32,7 @@ export interface Patience {
    * The failure message for a run that stops waiting, as one sentence. Undefined if it simply leaves the work to the
    * other run.
    */
-  why(other: OtherRun, waitedMs: number): string | undefined;
+  why(other: OtherRun, waitedMs: number): string | undefined | Promise<string | undefined>;
 }
 
 /**
@@ -68,7 +68,7 @@ export async function inTurn(
       if (waits()) continue;
     }
     const ms = clock.now() - startedAt;
-    const why = patience.why(other, ms);
+    const why = await patience.why(other, ms);
     emit({ event: "yielded", holder: other.holder });
     emit({ event: "runEnded", ...end, ms, ...(why === undefined ? {} : { why }) });
     return end;

@@ -25,7 +25,9 @@ import type { ServiceRun } from "./outside.ts";
 type LockReply =
   | { readonly kind: "held"; readonly session: Session }
   | { readonly kind: "busy"; readonly holder: string }
-  | { readonly kind: "refused"; readonly refusal: Refusal };
+  | { readonly kind: "refused"; readonly refusal: Refusal; readonly isStale?: true };
+
+const isTaken = (reply: LockReply): boolean => reply.kind === "busy" || "isStale" in reply;
 
 export interface Locks {
   /** Locks a majority of the nodes. Returns the obstacle, or undefined on success. */
@@ -49,16 +51,22 @@ export interface Locks {
 
 /** A node releases its lock after 45 s without a message. So a node that has answered this recently still holds it. */
 const HEARD_MS = 2_000;
+/** So a session that this manager has lost keeps its lock for 45 s after its last command. */
+const STALE_LOCK_MS = 60_000;
 
 /**
  * Creates the node locks of a run. `every` lists nodes that must all be locked, instead of a majority. After a lost
  * quorum no majority may be reachable, so a recovery locks every reachable node (S19).
  *
  * Locks are named after the unit, because two configs may give the same service different names.
+ *
+ * A lock that a lost session of this manager still holds is no reason to yield, because no other run does the work. It
+ * cannot be skipped either, because that session's last command may still be running. So it is waited for, until `stop`.
  */
 export function nodeLocks(
   { service, outside, target: { nodes } }: ServiceRun,
   every?: readonly string[],
+  stop?: AbortSignal,
 ): Locks {
   let narrowedTo: readonly string[] | undefined;
   // Each node that must be locked forms its own group, so that the group's majority is that node.
@@ -71,12 +79,21 @@ export function nodeLocks(
    * since.
    */
   const onceLost = new Set<string>();
-  const on = async (node: string): Promise<LockReply> => {
+  const on = async (node: string, sinceMs = outside.clock.now()): Promise<LockReply> => {
     const known = sessions.get(node);
     if (known?.held) return { kind: "held", session: known };
     if (known !== undefined) onceLost.add(node);
     const reply = await outside.fleet.lock(node, `/run/quorate/${placedAt(service, nodes, node).unit}.lock`);
-    if (reply.kind === "busy") return reply;
+    if (reply.kind === "busy") {
+      // A parallel step of this run has taken the lock meanwhile.
+      if (sessions.get(node)?.held) return await on(node);
+      if (reply.holder !== outside.holder || reply.isInUseHere || stop?.aborted) return reply;
+      if (outside.clock.now() - sinceMs > STALE_LOCK_MS) {
+        return { kind: "refused", refusal: stillHeld(node), isStale: true };
+      }
+      await outside.clock.sleep(500, stop);
+      return await on(node, sinceMs);
+    }
     if (reply.kind === "held") {
       sessions.set(node, reply.session);
       return reply;
@@ -102,9 +119,9 @@ export function nodeLocks(
       const reached = nodes.filter((node) => seen.nodes[node]?.reached === true);
       const [first, ...rest] = reached;
       const replies = first === undefined ? [] : [await on(first)];
-      if (replies[0]?.kind !== "busy") replies.push(...await Promise.all(rest.map(on)));
-      const busy = replies.find((reply) => reply.kind === "busy");
-      if (busy !== undefined) return busy;
+      if (!replies.some(isTaken)) replies.push(...await Promise.all(rest.map((node) => on(node))));
+      const taken = replies.find(isTaken);
+      if (taken !== undefined && taken.kind !== "held") return taken;
       const held = new Set([...sessions].filter(([, session]) => session.held).map(([node]) => node));
       const unmet = groups.find((group) => !hasMajority(group, held));
       if (unmet === undefined) return undefined;
@@ -199,6 +216,11 @@ const tooFew = (unmet: LockGroup, held: ReadonlySet<string>): Refusal => ({
     `${unmet.name}, but ${neededIn(unmet, held)} are needed`,
   unblock: advise({ check: "the network between this machine and the nodes" }, NEXT_RUN),
   reason: { kind: "notLocked" },
+});
+
+const stillHeld = (node: string): Refusal => ({
+  ...cannotLock(node, "an SSH session that Quorate has lost still holds it, and may be running a command"),
+  unblock: advise({ findOut: "which process hangs", on: node, with: "`lslocks | grep quorate`" }, NEXT_RUN),
 });
 
 const cannotLock = (node: string, why: string): Refusal => ({

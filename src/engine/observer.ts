@@ -6,6 +6,7 @@
 import { assessVerdict, standingProblems } from "../classify/assess.ts";
 import { classify } from "../classify/classify.ts";
 import type { Input } from "../classify/input.ts";
+import { withMemberVersions } from "../classify/kept_versions.ts";
 import { outageOf } from "../classify/outage.ts";
 import { withSpares } from "../classify/spares/desired.ts";
 import { countStalls } from "../classify/stalled.ts";
@@ -18,15 +19,17 @@ import { countOutages, withFlapping } from "../rules/quorum/s06_recent_outage.ts
 import { lastingProblems } from "../rules/reports/refused_writes_and_alarms.ts";
 import { unrelatedCluster } from "../rules/s01_bootstrap.ts";
 import { afterElection } from "./election.ts";
-import { withConfigured, withRecord } from "./facts/configured_settings.ts";
-import { isInDoubt } from "./facts/data_and_network_checks.ts";
-import { observedEvent } from "./facts/observed_event.ts";
-import { PositionTracker } from "./facts/position_tracker.ts";
-import { StabilityCounter } from "./facts/stability.ts";
+import { localBackupsOf } from "./newest_backup.ts";
+import { withConfigured, withRecord } from "./probes/configured_settings.ts";
+import { isInDoubt } from "./probes/data_and_network_checks.ts";
+import { observedEvent } from "./view/observed_event.ts";
+import { PositionTracker } from "./view/position_tracker.ts";
+import { StabilityCounter } from "./probes/stability.ts";
+import { matchedPlan } from "./plan_approval.ts";
 import { inputOf } from "./read_only_check.ts";
 import type { RunState } from "./run_state.ts";
 import type { Spares } from "./spares.ts";
-import { remember } from "./stored_memory.ts";
+import { remember, withUsualVoters } from "./stored_memory.ts";
 import { recordClients } from "./client_review.ts";
 
 export class Observer {
@@ -57,6 +60,7 @@ export class Observer {
     seen = counted.seen;
     const wallMs = clock.wall();
     await this.#updateMemory(seen, counted.memory, tracked.record, wallMs);
+    seen = this.#withMatchedPlan(seen);
     await recordClients(state, seen, () => this.classify(seen));
     this.#report(seen, wallMs, clock.now() - startedAt);
     return seen;
@@ -92,15 +96,16 @@ export class Observer {
   }
 
   /** Assesses the state in which the run ends, without another check. Undefined if the run has classified nothing. */
-  assessEnd(): Assessed | undefined {
+  async assessEnd(): Promise<Assessed | undefined> {
     if (this.#lastClassified === undefined) return undefined;
     const { input, verdict } = this.#lastClassified;
     const { view, run, stored, end } = this.state;
     // If the run ends within a change, its steps have seen a newer state than the classification.
     const newest = verdict.kind === "change" ? view.newest : input.seen;
-    // The advice to restore depends on whether a backup exists.
+    // The advice to restore depends on whether a backup exists, and on its data.
     const backups = newest.state === "held" ? undefined : run.backupStatus?.();
-    const final: Input = { ...input, seen: { ...newest, ...backups && { backups } }, memory: stored.now };
+    const seen = { ...newest, ...backups && { backups }, ...await localBackupsOf(run, newest) };
+    const final: Input = { ...input, seen, memory: stored.now };
     const causes = end.verdict?.kind === "quorumLost" ? end.preparation?.refusals ?? [] : [];
     const assessment = assessVerdict(final, end.verdict ?? verdict, { causes });
     return { seen: withFlapping(final), target: input.target, assessment, refusedCauses: causes };
@@ -136,6 +141,14 @@ export class Observer {
     return await afterElection(view, this.inputFor(seen), end.stop);
   }
 
+  /** Compares the id in `--plan` with the present plan. A repair may still make them match, so each check repeats that. */
+  #withMatchedPlan(seen: Observation): Observation {
+    const { target, service } = this.state.configured;
+    if (target.policy.planId === undefined) return seen;
+    const plan = matchedPlan(service, withSpares(this.inputFor(seen)).input);
+    return plan === undefined ? seen : { ...seen, matchedPlan: plan };
+  }
+
   async #updateMemory(
     seen: Observation,
     before: Memory,
@@ -145,7 +158,13 @@ export class Observer {
     const { stored, changed, run: { target } } = this.state;
     // A cluster that may belong to another service must not be remembered as this one's.
     const isOwnCluster = seen.conflicts.length === 0 && unrelatedCluster(target, seen).length === 0;
-    const remembered = isOwnCluster ? remember(withRecord(before, seen), seen, wallMs) : stored.now;
+    const remembered = isOwnCluster
+      ? remember(
+        withUsualVoters(withMemberVersions(withRecord(before, seen), seen, target), seen, target),
+        seen,
+        wallMs,
+      )
+      : stored.now;
     const isRecorded = committed === undefined || committed === remembered.committed;
     const memory = countStalls(
       isRecorded ? remembered : { ...remembered, committed },
@@ -164,7 +183,7 @@ export class Observer {
     outside.onObserved?.(seen);
     outside.onChecked?.(seen, outage);
     const shown = withFlapping({ seen, memory: stored.now, target, wallMs });
-    const event = observedEvent(shown, verdict.kind, durationMs, outage);
+    const event = observedEvent(shown, verdict.kind, durationMs, outage, target.desired);
     emit({ ...event, troubles: standingProblems(input) });
   }
 }

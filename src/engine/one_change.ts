@@ -11,6 +11,7 @@ import type { Failure } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { arranged } from "../plan/additions.ts";
+import { emptyJoinerOf } from "../plan/join_steps.ts";
 import { stepsFor } from "../plan/requests.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { noRoomFor } from "../rules/node_fit.ts";
@@ -18,8 +19,8 @@ import { keepsNobody } from "../rules/s10_move_all.ts";
 import { damageError } from "../model/member_process.ts";
 import { dataStays } from "../rules/s15_unproven_damage.ts";
 import { NOT_ACCEPTED } from "../classify/accepted_cluster.ts";
-import { lackingFor } from "./facts/join_needs.ts";
-import { causeInConfig, refuseWherever } from "./facts/settings_preflight.ts";
+import { lackingFor } from "./probes/join_needs.ts";
+import { causeInConfig, refuseWherever } from "./probes/settings_preflight.ts";
 import {
   inspectChange,
   inspectDataAndNetwork,
@@ -94,6 +95,8 @@ async function inspect(state: RunState, candidate: NextChange): Promise<Inspecti
 function inspectorOf(state: RunState): Inspector {
   return {
     unable: state.unable,
+    memory: state.stored.now,
+    ask: (probe) => state.view.ask(probe),
     warn: (text) => state.emit({ event: "warned", text }),
     testNeeds: ({ run, change, seen }) => lackingFor(run, change, seen),
     // Open no test ports if the checks run in parallel with the steps, because a preflight would find those ports in
@@ -182,6 +185,8 @@ async function execute(state: RunState, candidate: NextChange): Promise<ChangeEn
   const { run, view, stored } = state;
   const { clock } = run.outside;
   view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
+  const emptyJoiner = emptyJoinerOf(steps, seen);
+  if (emptyJoiner !== undefined) view.includeEmptyStart(emptyJoiner);
   const inspector = inspectorOf(state);
   const inspection = overlapsChecks(candidate) ? inspectDataAndNetwork(candidate, inspector) : undefined;
   await using parallelChecks = new JoinChecks(candidate, inspection, inspector.warn);

@@ -15,10 +15,10 @@ import type { Member, Observation, Target } from "../model/observation.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import type { Store } from "../model/store.ts";
 import type { ExistingBackups } from "../model/existing_backups.ts";
-import type { DatedBackups } from "../model/descent.ts";
+import type { StoredBackups } from "../model/stored_backups.ts";
 import type { Clock } from "./clock.ts";
 import type { Leases } from "./lease.ts";
-import type { Checks } from "./facts/node_checks.ts";
+import type { Checks } from "./view/node_checks.ts";
 
 export type { Clock };
 
@@ -62,7 +62,7 @@ export interface Outside {
   /** Searches the management node and the copy targets for backups. Omitted if there can be no backups. */
   existingBackups?(): Promise<ExistingBackups>;
   /** The backups among which `restore` chooses by default. Omitted if there can be no backups. */
-  ownBackups?(): Promise<DatedBackups>;
+  ownBackups?(seen: Observation | undefined, limitMs: number, only?: "local"): Promise<StoredBackups>;
   /** Runs `ask` lines (shell queries) about settings on a node. The simulator omits it. */
   ask?(service: Service, node: HostNode, text: string, timeoutMs: number): Promise<Asks | undefined>;
   /** Called with each observation on which the loop bases a decision. */

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { assessVerdict } from "../classify/assess.ts";
 import { classify } from "../classify/classify.ts";
 import type { Input } from "../classify/input.ts";
 import { withLacking, withMore } from "../classify/missing_needs.ts";
@@ -17,26 +16,27 @@ import type { CheckResult } from "../model/plan.ts";
 import { flappingNotices, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
 import { arranged } from "../plan/additions.ts";
 import { afterElection } from "./election.ts";
-import { backupStatusOf } from "./facts/backups_check.ts";
-import { withConfigured } from "./facts/configured_settings.ts";
-import { withCutOffMembers } from "./facts/cut_off_members.ts";
-import { checkNetwork } from "./facts/data_and_network_checks.ts";
-import { withAllMissing } from "./facts/join_needs.ts";
+import { backupStatusOf } from "./probes/backups_check.ts";
+import { withConfigured } from "./probes/configured_settings.ts";
+import { withCutOffMembers } from "./probes/cut_off_members.ts";
+import { checkNetwork } from "./probes/data_and_network_checks.ts";
+import { withAllMissing } from "./probes/join_needs.ts";
 import { newestBackupOf } from "./newest_backup.ts";
-import { withRollback } from "./facts/position_tracker.ts";
-import { withStability } from "./facts/stability.ts";
+import { withRollback } from "./view/position_tracker.ts";
+import { withStability } from "./probes/stability.ts";
 import { inspectChange } from "./inspections.ts";
 import { tooFewToLock } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
 import { ReadOnlyInspector } from "./read_only_inspector.ts";
 import { readReturns } from "./shared_returns.ts";
-import { viewOf } from "./facts/view.ts";
+import { viewOf } from "./view/view.ts";
 import { withSpares } from "../classify/spares/desired.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { changedSettingsNotices } from "../rules/reports/changed_settings.ts";
 import { zoneNotices } from "../rules/reports/zones.ts";
 import { holdText } from "../model/maintenance.ts";
-import { beginClientSurvey } from "./facts/client_survey.ts";
+import { beginClientSurvey } from "./probes/client_survey.ts";
+import type { TestedNetwork } from "../model/path_matrix.ts";
 
 /**
  * Builds the input of `classify` and `assess`. `mayWait`: a temporary condition may still give the verdict `wait`
@@ -61,20 +61,31 @@ export const inputOf = (
   request,
 });
 
+/** The result of a read-only check. */
+export interface Checked extends CheckResult {
+  /** The input that gave the verdict. Its judge knows the failed inspections. */
+  readonly input: Input;
+  readonly tested?: TestedNetwork | undefined;
+}
+
+/** Called before the network test if all members are healthy, so that further probes can run beside it. */
+export type OnHealthy = (seen: Observation) => void;
+
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
-export const checkReadOnly = (run: ServiceRun): Promise<CheckResult> => check(run, { awaitsElection: true });
+export const checkReadOnly = (run: ServiceRun): Promise<Checked> => check(run, true);
+
+/** Like `checkReadOnly`, for the examination behind `plan`. */
+export const checkForPlan = (run: ServiceRun, onHealthy: OnHealthy): Promise<Checked> =>
+  check(run, true, onHealthy);
 
 /**
  * Like `checkReadOnly`, but for a caller that polls. It does not wait for an election, which may then look like a lost
  * quorum.
  */
-export const checkWithoutWaiting = (run: ServiceRun): Promise<CheckResult> =>
-  check(run, { awaitsElection: false });
+export const checkWithoutWaiting = (run: ServiceRun, onHealthy?: OnHealthy): Promise<Checked> =>
+  check(run, false, onHealthy);
 
-async function check(
-  run: ServiceRun,
-  { awaitsElection }: { readonly awaitsElection: boolean },
-): Promise<CheckResult> {
+async function check(run: ServiceRun, awaitsElection: boolean, onHealthy?: OnHealthy): Promise<Checked> {
   const view = viewOf(run);
   const stored = await run.outside.store.readMemory();
   const first = await view.observe();
@@ -88,6 +99,9 @@ async function check(
     : await readReturns(run, checked, stored, stored);
   const wallMs = run.outside.clock.wall();
 
+  if (checked.state === "held" && checked.members.every(({ health }) => health === "healthy")) {
+    onHealthy?.(checked);
+  }
   const clientSurvey = await beginClientSurvey(run, checked, remembered);
   const inspector = new ReadOnlyInspector(view, clientSurvey.early, checked);
   const inspected = await classifyAndInspect(run, inspector);
@@ -115,14 +129,15 @@ async function check(
     ...await newestBackupOf(run, input),
   };
   const { lacking, network } = inspector;
+  const seen = { ...withFlapping(input), ...additions };
   return {
-    seen: { ...withFlapping(input), ...additions },
+    seen,
     memory,
     wallMs,
     target: input.target,
     verdict,
-    assessment: assessVerdict({ ...input, memory, seen: { ...input.seen, ...additions } }, verdict),
-    ...network?.tested && { testedPaths: network.tested },
+    input: { ...input, seen, memory },
+    tested: network?.tested,
     ...Object.keys(lacking).length > 0 && { lacking },
   };
 }

@@ -17,9 +17,11 @@ import {
   mergeFindings,
   type NetworkFindings,
   withIdentity,
-} from "./facts/data_and_network_checks.ts";
-import { lackingFor, lackingNodes } from "./facts/join_needs.ts";
-import type { View } from "./facts/view.ts";
+} from "./probes/data_and_network_checks.ts";
+import { lackingFor, lackingNodes } from "./probes/join_needs.ts";
+import type { Tri } from "../model/tri.ts";
+import type { Probe } from "../playbook/dsl/probe.ts";
+import type { View } from "./view/view.ts";
 import type { DataAndNetworkResult, Inspector, NextChange } from "./inspections.ts";
 import type { ServiceRun } from "./outside.ts";
 import { FailedPreflights } from "./steps/failed_preflight.ts";
@@ -41,6 +43,10 @@ export class ReadOnlyInspector implements Inspector {
   /** Tests in parallel what every report shows, and what the likely next `change` depends on. */
   async survey(run: ServiceRun, change: Change | undefined): Promise<void> {
     [this.lacking] = await Promise.all([lackingNodes(run, this.seen), this.#testWhatIsMissing(run, change)]);
+  }
+
+  ask(probe: Probe): Promise<Tri> {
+    return this.view.ask(probe);
   }
 
   warn(text: string): void {

@@ -31,7 +31,7 @@ import { whyStopped } from "./steps/step_context.ts";
 import { reasonOf, StateError } from "../state/state_error.ts";
 import { inTurn } from "./lock_wait.ts";
 import { isRefused, POLL_MS, type Proposal, propose, type RecoveryMethod } from "./recovery_proposal.ts";
-import { type View, viewOf } from "./facts/view.ts";
+import { type View, viewOf } from "./view/view.ts";
 import { loadSteps } from "../plan/load_steps.ts";
 import { stepsFor } from "../plan/requests.ts";
 import type { Step } from "../playbook/dsl/step.ts";

@@ -15,6 +15,7 @@ import { distinct, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
 import type { Consequences, Surveyed } from "../playbook/contract/plugin.ts";
 import { strandedByRecovery } from "../rules/clients/s31_last_address.ts";
+import { stoppedJoiners } from "../rules/s03_stopped_joiner.ts";
 import { type MemberDatabase, memberDatabases } from "../rules/recovery/s19_member_database.ts";
 import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import type { Restore } from "../rules/recovery/s19_restore.ts";
@@ -22,7 +23,7 @@ import { StateError } from "../state/state_error.ts";
 import { inputOf } from "./read_only_check.ts";
 import type { End, Held } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
-import { type View, viewOf } from "./facts/view.ts";
+import { type View, viewOf } from "./view/view.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import type { FromDisk } from "../playbook/survey/source.ts";
 import { behindOf } from "../playbook/survey/lost_writes.ts";
@@ -156,7 +157,7 @@ export async function propose(
     // nobody stops a cluster for a restore that would then fail.
     const [node] = run.target.desired;
     const isHeld = begins[0]?.reason?.kind === "quorumHeld";
-    if (!isHeld || node === undefined) return begins;
+    if (!isHeld || node === undefined) return [...begins, ...stoppedJoiners({ seen, target: run.target })];
     return [...await method.obstacles?.(seen, { node, others: [] }) ?? [], ...begins];
   }
   const change = withDisks(run, method.change(begins, token), begins, surveyed, loads);

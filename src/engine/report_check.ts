@@ -7,15 +7,20 @@
 import { isStarting } from "../model/member_process.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
-import type { CheckResult } from "../model/plan.ts";
 import { withoutElectionWait } from "../node/check.ts";
 import { leaderlessQuestion } from "../node/disturbance_log.ts";
 import { electionLimitMs } from "../observe/election_limits.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import { canVote, mayBeElecting } from "./election.ts";
-import { pollPause } from "./facts/poll_pause.ts";
+import { pollPause } from "./view/poll_pause.ts";
 import type { ServiceRun } from "./outside.ts";
-import { checkReadOnly, checkWithoutWaiting, inputOf } from "./read_only_check.ts";
+import {
+  type Checked,
+  checkReadOnly,
+  checkWithoutWaiting,
+  inputOf,
+  type OnHealthy,
+} from "./read_only_check.ts";
 
 const POLL_MS = 500;
 
@@ -23,11 +28,10 @@ const POLL_MS = 500;
  * Checks a service for a report. `lostMs` is how long earlier checks of this command have found no quorum. With
  * `Infinity`, it never waits for an election.
  */
-export async function checkForReport(run: ServiceRun, lostMs = 0): Promise<CheckResult> {
+export async function checkForReport(run: ServiceRun, lostMs = 0, onHealthy?: OnHealthy): Promise<Checked> {
   const quick = { ...run, service: withoutElectionWait(run.service) };
-  const mayChange = ({ seen, memory }: CheckResult): boolean =>
-    mayBeElecting(inputOf(run, seen, memory, true));
-  let checked = await checkWithoutWaiting(quick);
+  const mayChange = ({ seen, memory }: Checked): boolean => mayBeElecting(inputOf(run, seen, memory, true));
+  let checked = await checkWithoutWaiting(quick, (seen) => void (lacksLeader(seen) || onHealthy?.(seen)));
   if (checked.seen.state === "lost" && lostMs < electionLimitMs(run, checked.seen) && mayChange(checked)) {
     const { clock, onElectionWait } = run.outside;
     const startedAt = clock.now();
@@ -41,12 +45,12 @@ export async function checkForReport(run: ServiceRun, lostMs = 0): Promise<Check
     }
     await shown;
   }
-  // The quick check may have caught a member just before it learned of the leader.
-  const lacksLeader = Object.values(checked.seen.nodes).some(({ view }) =>
-    view?.leaderless === "yes" && view.identity
-  );
-  return checked.seen.state === "held" && lacksLeader ? await checkReadOnly(run) : checked;
+  return checked.seen.state === "held" && lacksLeader(checked.seen) ? await checkReadOnly(run) : checked;
 }
+
+/** The quick check may have caught a member just before it learned of the leader. */
+const lacksLeader = ({ nodes }: Observation): boolean =>
+  Object.values(nodes).some(({ view }) => view?.leaderless === "yes" && view.identity);
 
 /** For how long all running members are known to have had no leader. A member that has just started may still end the outage. */
 async function outageMs(run: ServiceRun, seen: Observation): Promise<number> {

@@ -7,7 +7,7 @@
  */
 import type { Change } from "../model/change.ts";
 import { memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
-import type { WrittenSetting } from "../model/settings.ts";
+import { storedValue, type WrittenSetting } from "../model/settings.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { differencesOn } from "../rules/reverted_settings.ts";
 
@@ -38,8 +38,9 @@ export function beforeWrite(
     )
     .map(({ key, wanted }): readonly [string, WrittenSetting] => {
       const last = written?.[name]?.[key];
-      if (isRetry || last?.value !== wanted) return [key, { value: wanted, reverts: 0 }];
-      return [key, { value: wanted, reverts: last.wasInPlace ? last.reverts + 1 : last.reverts }];
+      const value = storedValue(key, wanted);
+      if (isRetry || last?.value !== value) return [key, { value, reverts: 0 }];
+      return [key, { value, reverts: last.wasInPlace ? last.reverts + 1 : last.reverts }];
     });
   if (entries.length === 0) return memory;
   const ofNode = { ...written?.[name], ...Object.fromEntries(entries) };
@@ -51,11 +52,12 @@ export function beforeWrite(
  * nothing changed.
  */
 export function afterCheck(
-  memory: Memory,
+  stored: Memory,
   judge: Judge,
   { nodes }: Pick<Target, "nodes">,
   seen: Observation,
 ): Memory {
+  const memory = withoutClearSecrets(stored);
   const updated = nodes.flatMap((node) => {
     const keys = memory.written?.[node.name];
     const member = memberOn(seen, node.name);
@@ -69,4 +71,18 @@ export function afterCheck(
   return updated.length === 0
     ? memory
     : { ...memory, written: { ...memory.written, ...Object.fromEntries(updated) } };
+}
+
+/** Replaces the secrets that a record has in clear text. Returns the same object if it has none. */
+function withoutClearSecrets(memory: Memory): Memory {
+  if (memory.written === undefined) return memory;
+  const written = Object.fromEntries(
+    Object.entries(memory.written).map(([node, keys]) => [
+      node,
+      Object.fromEntries(
+        Object.entries(keys).map(([key, last]) => [key, { ...last, value: storedValue(key, last.value) }]),
+      ),
+    ]),
+  );
+  return JSON.stringify(written) === JSON.stringify(memory.written) ? memory : { ...memory, written };
 }

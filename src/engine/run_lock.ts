@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { planOfRun } from "../model/approved_plan.ts";
 import { ASSESSED, type Assessed, type Happening, type Outcome, type SideEffect } from "../model/event.ts";
 import { type Lease, nodeLocksOnly } from "./lease.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -13,6 +14,8 @@ export interface ApplyResult {
   readonly outcome: Outcome;
   /** Changes that were completed. */
   readonly changed: number;
+  /** The planned work that the run has left for its time, as a clause. */
+  readonly waiting?: string;
 }
 
 /** The result of a run. */
@@ -39,7 +42,7 @@ export async function begin(
   work: (held: Held) => Promise<End>,
 ): Promise<ApplyResult> {
   const startedAt = outside.clock.now();
-  const end = ({ outcome, changed, why, assessed, sideEffects = [] }: End): ApplyResult => {
+  const end = ({ outcome, changed, why, waiting, assessed, sideEffects = [] }: End): ApplyResult => {
     const ms = outside.clock.now() - startedAt;
     emit({
       event: "runEnded",
@@ -47,10 +50,13 @@ export async function begin(
       changed,
       ms,
       ...why !== undefined && { why },
+      ...waiting && { waiting },
       ...sideEffects.length > 0 && { sideEffects },
       ...assessed && { [ASSESSED]: assessed },
     });
-    return { outcome, changed };
+    // What waits after the end of an approved plan, such as the members after a canary, is no part of this command.
+    const isPlanFinished = assessed && planOfRun(assessed.seen, assessed.target)?.isFinished;
+    return { outcome, changed, ...waiting && !isPlanFinished && { waiting } };
   };
   const yielded = (holder: string): ApplyResult => {
     emit({ event: "yielded", holder });

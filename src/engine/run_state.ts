@@ -9,8 +9,8 @@ import type { Observation, Target } from "../model/observation.ts";
 import { isExclusive, type Request } from "../model/request.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { notAccepted } from "../classify/accepted_cluster.ts";
-import { Findings } from "./facts/findings.ts";
-import { type View, viewOf } from "./facts/view.ts";
+import { Findings } from "./view/findings.ts";
+import { type View, viewOf } from "./view/view.ts";
 import { GracePeriod } from "./grace_period.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -67,7 +67,7 @@ export class RunState {
       }
       emit(event);
     };
-    this.locks = nodeLocks(configured);
+    this.locks = nodeLocks(configured, undefined, stop);
     this.end = new RunEnd(clock, lease, emit, stop, clock.now() + policy.deadlineMs, preparation);
     this.stored = new RunMemory(store, unwritten);
     this.window = new RemovalWindow(policy, clock.wall());

@@ -15,7 +15,7 @@ import { plannedSettings } from "../plan/setting_changes.ts";
 import { startedBy } from "../plan/steps.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { reportText, unplannedDifferences, widerThanPeers } from "../rules/reports/changed_settings.ts";
-import { readEffectiveSettings } from "./facts/effective_settings.ts";
+import { readEffectiveSettings } from "./probes/effective_settings.ts";
 import { afterCheck, beforeWrite } from "./reverts.ts";
 import type { RunState } from "./run_state.ts";
 
@@ -40,7 +40,8 @@ export async function awaitSettings(
   if (outside.ask === undefined || started.length === 0 || change.case === "bootstrap") return;
   await review(state, started, seen);
   const title = changeTitle(namedChange(change));
-  const planned = plannedSettings(service, change, seen);
+  const planned = plannedSettings(service, change, seen)
+    .map((setting) => ({ ...setting, key: service.effective?.nameOf?.(setting.key) ?? setting.key }));
   const records = stored.now.settings ?? {};
   const noted = started.map(({ name }): readonly [string, SettingsRecord] => {
     // A new or reinstalled host has no latch. The record then describes a process on another machine.

@@ -6,14 +6,14 @@
 
 import type { Input } from "../classify/input.ts";
 import type { Change } from "../model/change.ts";
-import type { Step } from "../playbook/dsl/step.ts";
 import { stepsFor } from "../plan/requests.ts";
-import { isReusable, snapshotStepsIn } from "../rules/s18_snapshot.ts";
+import { snapshotStepsIn } from "../rules/s18_snapshot.ts";
 import { upcomingProvision, upcomingReplacement, withSpares } from "../classify/spares/desired.ts";
 import { afterPreparation, nextDue } from "../classify/spares/downtime.ts";
 import type { Next } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
 import { shareReturns } from "./shared_returns.ts";
+import { snapshotOfDowntime } from "./snapshot_reuse.ts";
 import { runChange } from "./steps/change.ts";
 import { failureText } from "./steps/runner.ts";
 
@@ -91,7 +91,7 @@ export class Spares {
     const backup = target.policy.backup !== false;
     const steps = stepsFor(service, target, change, { seen, desired, backup, joinTimeoutMs: 0 });
     const snapshot = snapshotStepsIn(steps);
-    if (snapshot.length === 0 || await reusedSnapshot(state, change, steps)) return "nothingDue";
+    if (snapshot.length === 0 || await snapshotOfDowntime(state, change, steps)) return "nothingDue";
 
     const locked = await state.lock(seen);
     if (locked !== "locked") return locked;
@@ -104,23 +104,4 @@ export class Spares {
     // If the snapshot was refused or interrupted, the run continues, and the replacement takes its own snapshot.
     return end.kind === "failed" ? { outcome: "failed", why: failureText(end.failure) } : "checkAgain";
   }
-}
-
-/**
- * S18: the snapshot steps that a replacement can skip, because a snapshot was taken during the wait for
- * `policy.replaceAfter`. The evidence is the snapshot file itself, which gets its final name only after it has been
- * verified.
- */
-export async function reusedSnapshot(
-  { run: { outside: { store, clock } }, stored: { now: memory } }: RunState,
-  change: Change,
-  steps: readonly Step[],
-): Promise<{ readonly steps: readonly Step[]; readonly why: string } | undefined> {
-  const snapshot = snapshotStepsIn(steps);
-  const download = snapshot[1]?.action;
-  if (memory.down === undefined || download?.do !== "fetch") return undefined;
-  const takenMs = await store.newestSnapshot?.(download.kind);
-  if (takenMs === undefined || !isReusable(takenMs, change, memory, clock.wall())) return undefined;
-  const seconds = Math.round((clock.wall() - takenMs) / 1000);
-  return { steps: snapshot, why: `a snapshot was verified ${seconds} s ago, while the member was down` };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Observation } from "../model/observation.ts";
-import { WHOLE_CHECK_MS } from "./facts/view.ts";
+import { WHOLE_CHECK_MS } from "./view/view.ts";
 import { Monitor } from "./steps/monitor.ts";
 import type { Execution } from "./steps/step_context.ts";
 

@@ -5,13 +5,13 @@
  */
 import type { Refusal } from "../model/refusal.ts";
 import { joinersOf, needsNetwork, stopsVoter } from "../rules/s28_network.ts";
-import { checkNetwork } from "./facts/data_and_network_checks.ts";
-import { afterOwnSteps, lackingFor } from "./facts/join_needs.ts";
+import { checkNetwork } from "./probes/data_and_network_checks.ts";
+import { afterOwnSteps, lackingFor } from "./probes/join_needs.ts";
 import { checksNetworkLate, type NextChange } from "./inspections.ts";
 import type { JoinChecks } from "./join_checks.ts";
 import { publishingFirst } from "./publish.ts";
 import type { RunState } from "./run_state.ts";
-import { reusedSnapshot } from "./spares.ts";
+import { snapshotOfDowntime, snapshotOfEarlierTry } from "./snapshot_reuse.ts";
 import type { StepCheck, StepChecks } from "./steps/step_context.ts";
 
 export async function stepChecksOf(
@@ -20,8 +20,9 @@ export async function stepChecksOf(
   joinChecks: JoinChecks,
 ): Promise<Required<Omit<StepChecks, "drainRecord">>> {
   const { run, view } = state;
-  const { change, steps } = candidate;
-  const reused = await reusedSnapshot(state, change, steps);
+  const { change, seen, steps } = candidate;
+  const reused = await snapshotOfEarlierTry(state, change, seen, steps) ??
+    await snapshotOfDowntime(state, change, steps);
   const publishBefore = publishingFirst(state, change);
   const firstAfterOwnSteps = afterOwnSteps(steps);
   return {

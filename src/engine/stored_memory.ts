@@ -16,6 +16,8 @@ import {
   neverStarted,
   type Observation,
   originalClusters,
+  type Target,
+  voters,
 } from "../model/observation.ts";
 
 /**
@@ -47,6 +49,14 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
     ...newJoins.map((key) => [key, { count: 0, lastMs: wallMs }] as const),
   ]);
   return { ...memory, clusterId: seen.clusterId, ...former.length > 0 && { former }, attempts };
+}
+
+/** Records the number of voters whenever it is the desired one. Returns the same object if nothing changed. */
+export function withUsualVoters(memory: Memory, seen: Observation, { desired }: Target): Memory {
+  const isComplete = seen.state === "held" && voters(seen).length === desired.length;
+  return isComplete && memory.usualVoters !== desired.length
+    ? { ...memory, usualVoters: desired.length }
+    : memory;
 }
 
 /** Records the result of a comparison of the members' data: the same object when nothing changed. */

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import pTimeout from "p-timeout";
 import { Buffer } from "node:buffer";
 import { isIP } from "node:net";
 import { checkServerIdentity } from "node:tls";
@@ -189,15 +190,8 @@ function renewOn(host: Host, lease: string, deadline: number): Promise<boolean> 
 }
 
 /** A second timeout, in case gRPC does not enforce its deadline. */
-async function within<T>(ms: number, answer: Promise<T>): Promise<T> {
-  const { promise, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(() => reject(Object.assign(new Error("no answer in time"), { code: 4 })), ms);
-  try {
-    return await Promise.race([answer, promise]);
-  } finally {
-    clearTimeout(timer);
-  }
-}
+const within = <T>(milliseconds: number, answer: Promise<T>): Promise<T> =>
+  pTimeout(answer, { milliseconds, message: Object.assign(new Error("no answer in time"), { code: 4 }) });
 
 const codeOf = (error: unknown): unknown =>
   typeof error === "object" && error !== null ? Reflect.get(error, "code") : undefined;

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { observedEvent } from "../engine/facts/observed_event.ts";
-import { viewOf } from "../engine/facts/view.ts";
+import { observedEvent } from "../engine/view/observed_event.ts";
+import { viewOf } from "../engine/view/view.ts";
 import { inTime, LIMIT_MS } from "../features/diagnosis/time_limit.ts";
 import type { Job, JobPass, Work } from "../features/job.ts";
 import type { Happening } from "../model/event.ts";

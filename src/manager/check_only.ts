@@ -4,16 +4,16 @@
  *
  * @module
  */
-import { observedEvent } from "../engine/facts/observed_event.ts";
-import type { ServiceRun } from "../engine/outside.ts";
+import { observedEvent } from "../engine/view/observed_event.ts";
 import { checkReadOnly } from "../engine/read_only_check.ts";
 import { type ApplyResult, begin, type End } from "../engine/run_lock.ts";
 import type { Happening } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { withObstacles } from "./obstacles.ts";
+import type { Composition } from "./compose.ts";
+import { examine } from "./examination/examine.ts";
 
 export const checkOnly = (
-  run: ServiceRun,
+  run: Composition,
   obstacle: Refusal,
   emit: (happening: Happening) => void,
 ): Promise<ApplyResult> =>
@@ -22,13 +22,18 @@ export const checkOnly = (
     const startedAt = outside.clock.now();
     const checked = await checkReadOnly(run);
     const { seen, verdict, target = run.target } = checked;
-    const { outage, standing = [] } = checked.assessment ?? {};
+    const { assessment } = await examine(run, { depth: "check", checked, known: { obstacles: [obstacle] } });
+    const { outage } = assessment;
+    const standing = assessment.standing.filter((problem) => problem !== obstacle);
     outside.onObserved?.(seen);
     outside.onChecked?.(seen, outage);
     const kind = verdict.kind === "change" || verdict.kind === "wait" ? "refused" : verdict.kind;
-    emit({ ...observedEvent(seen, kind, outside.clock.now() - startedAt, outage), troubles: standing });
+    emit({
+      ...observedEvent(seen, kind, outside.clock.now() - startedAt, outage, run.target.desired),
+      troubles: standing,
+    });
 
-    const assessed = { seen, target, assessment: withObstacles(run, checked, [obstacle]).assessment };
+    const assessed = { seen, target, assessment };
     const end = { changed: 0, why: obstacle.evidence, assessed };
     if (outage !== undefined) {
       emit({ event: "quorumLost", refusal: outage });

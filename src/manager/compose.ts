@@ -7,9 +7,10 @@ import { dirname } from "node:path";
 import { targetIn } from "../config/targets.ts";
 import type { Clock, Outside } from "../engine/outside.ts";
 import type { Fleet } from "../model/fleet.ts";
+import type { Observation } from "../model/observation.ts";
 import type { Request } from "../model/request.ts";
-import { askOn, type Checks, nodeChecks } from "../engine/facts/node_checks.ts";
-import { withPeerRenewal } from "../engine/facts/peer_renewal.ts";
+import { askOn, type Checks, nodeChecks } from "../engine/view/node_checks.ts";
+import { withPeerRenewal } from "../engine/view/peer_renewal.ts";
 import { fileStore } from "../state/store.ts";
 import type { OnFallback } from "../ssh/pool_and_jump_hosts.ts";
 import { sshFleet } from "../ssh/fleet.ts";
@@ -146,7 +147,8 @@ export function compose(
         };
         const { backup } = target.policy;
         const isHeld = isUnconfirmedCopy(target);
-        const backups = backupsOf({ config, service: one }, stateDir, ssh, isHeld);
+        const places = backupsOf({ config, service: one }, stateDir, ssh, isHeld);
+        const backups = places && { ...places, isFirstRun: state.owner === undefined };
         const configuredDir = backup === false ? undefined : backup.dir;
         const backupDir = isHeld ? undefined : configuredDir;
         const { readSnapshot } = one.plugin;
@@ -167,7 +169,8 @@ export function compose(
         const format = one.inventory ?? defaultInventory(one.name);
         const origin = originOf({ config, service: one }, state);
         const ownBackups = backups &&
-          (async () => (await import("./own_backups.ts")).ownBackups(origin, backups));
+          (async (seen: Observation | undefined, limitMs: number, only?: "local") =>
+            (await import("./own_backups.ts")).ownBackups(origin, backups, seen, limitMs, only));
         const outside = {
           fleet,
           dataBytes,
@@ -205,7 +208,8 @@ export function compose(
         return [{
           ...run,
           backupStatus,
-          ...backupStatus().isDue && { service: withBackupTask(run, backups) },
+          // A default backup is no difference between the config and the cluster, so `plan` omits it.
+          ...!backups.isDefault && backupStatus().isDue && { service: withBackupTask(run, backups) },
         }];
       });
     },

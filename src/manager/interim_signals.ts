@@ -21,20 +21,25 @@ type OfRun = Pick<Signals, "onEvent" | "ended">;
 export function withInterimSignals(notifier: Signals, clock: Clock): OfRun {
   const ended = new AbortController();
   const scheduled = new Set<string>();
-  let queue = Promise.resolve();
+  const begun: Promise<void>[] = [];
+  let metrics = Promise.resolve();
   let hasOutage = false;
   let hasAlarm = false;
-  const enqueue = (work: () => Promise<void>): void => {
-    // Avoid an unhandled rejection. The failure stays in the queue, and `ended` throws it.
-    queue = queue.then(work);
-    queue.catch(() => {});
+  // Alerts do not wait for each other here, because the notifier keeps their order for each receiver.
+  const begin = (work: () => Promise<void>): void => {
+    const result = work();
+    begun.push(result);
+    // Avoid an unhandled rejection. `ended` throws the failure.
+    result.catch(() => {});
   };
+  const writeMetrics = (service: string): Promise<void> =>
+    metrics = metrics.then(() => notifier.interimMetrics(service));
   const scheduleOnce = (name: string, ms: number, work: () => Promise<void>): void => {
     if (scheduled.has(name)) return;
     scheduled.add(name);
     void clock.sleep(ms, ended.signal).then(() => {
       scheduled.delete(name);
-      if (!ended.signal.aborted) enqueue(work);
+      if (!ended.signal.aborted) begin(work);
     });
   };
   return {
@@ -43,24 +48,23 @@ export function withInterimSignals(notifier: Signals, clock: Clock): OfRun {
       const { service } = event;
       if (event.event === "changeStarted" && event.cures && !hasAlarm) {
         hasAlarm = true;
-        enqueue(notifier.interimAlerts(service, "alarm"));
+        begin(notifier.interimAlerts(service, "alarm"));
       }
       if (event.event !== "observed") return;
       // With any other verdict the run ends now, and its own alert has the cause.
       const runContinues = event.case === "change" || event.case === "wait";
       if (event.outage !== undefined && runContinues && !hasOutage) {
         hasOutage = true;
-        enqueue(() => notifier.interimMetrics(service));
-        enqueue(notifier.interimAlerts(service));
+        begin(() => writeMetrics(service));
+        begin(notifier.interimAlerts(service));
       }
       if (event.state === "held") hasOutage = false;
-      scheduleOnce("metrics", METRICS_DELAY_MS, () => notifier.interimMetrics(service));
+      scheduleOnce("metrics", METRICS_DELAY_MS, () => writeMetrics(service));
       scheduleOnce("alerts", ALERTS_DELAY_MS, () => notifier.interimAlerts(service)());
     },
     async ended(service) {
       ended.abort();
-      await queue;
-      await notifier.ended(service);
+      await Promise.all([...begun, notifier.ended(service)]);
     },
   };
 }

@@ -8,13 +8,13 @@ import { applyService } from "../engine/apply.ts";
 import type { ApplyResult } from "../engine/run_lock.ts";
 import { backupJob } from "../features/backup/job.ts";
 import { certificateJob } from "../features/certs/job.ts";
-import { diagnosisJob } from "../features/diagnosis/job.ts";
 import { drillJob } from "../features/drill/job.ts";
 import type { ConfiguredRun, Job } from "../features/job.ts";
 import { rebootJob } from "../features/maintenance/job.ts";
 import { readinessJob } from "../features/readiness/job.ts";
 import type { Happening } from "../model/event.ts";
 import { checkAfterChangeJob } from "./check_after_change.ts";
+import { diagnosisJob } from "./examination/after_run.ts";
 
 /** The jobs, in the order in which they run. The drill comes after the backup, so that it tests the newest one. */
 export const jobs: readonly Job[] = [

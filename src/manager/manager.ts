@@ -47,7 +47,7 @@ interface Pass {
    * state directory.
    */
   readonly isTentative?: boolean;
-  /** Called when the run of a service has ended, and its alerts are sent. */
+  /** Called when the run of a service has ended. The next one need not wait for a receiver of its alerts. */
   onEnded?(service: string): void;
 }
 
@@ -55,8 +55,8 @@ export class Manager {
   readonly #isOutdated: () => boolean;
   /** The services that last ran as unconfirmed copies. Their config may still have the original's metrics file and heartbeat. */
   readonly unconfirmedCopies = new Set<string>();
-  /** The services whose due alerts no channel has accepted for `policy.alertAfter`. */
-  readonly unheard = new Set<string>();
+  /** By service: why it withholds the heartbeat, if it does. */
+  readonly withheld = new Map<string, string | undefined>();
 
   constructor(readonly composed: Composed, readonly settings: ManagerSettings) {
     this.#isOutdated = changeWatch(filesOf(settings.configs));
@@ -149,7 +149,7 @@ export class Manager {
       clusterKeyOf,
       abandonedBy: (service: string) => abandonedIncidents(ownRuns.get(service)?.origin),
       unconfirmedCopies,
-      unheard: this.unheard,
+      withheld: this.withheld,
       host: Deno.hostname(),
       version,
       warn,
@@ -208,9 +208,10 @@ export class Manager {
         if (!(error instanceof StateError)) throw error;
         return exitCodeOf.failed;
       } finally {
-        await alerts?.ended(run.service.name);
-        ended.add(run.service.name);
+        const sent = alerts?.ended(run.service.name);
         onEnded?.(run.service.name);
+        await sent;
+        ended.add(run.service.name);
       }
     };
     try {

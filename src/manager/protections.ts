@@ -16,7 +16,7 @@ import {
 import { readinessState } from "../features/readiness/protection.ts";
 import { backupsState, copiesState } from "../features/backup/protection.ts";
 import { drillState } from "../features/drill/protection.ts";
-import { schedulerState } from "../features/schedule/protection.ts";
+import { schedulerInWindowState } from "../features/schedule/windows.ts";
 import type { ProtectedRun, Sources } from "../features/protection_sources.ts";
 import { sparesState } from "../features/readiness/spare_protection.ts";
 import { hooksState } from "../features/hooks/protection.ts";
@@ -54,18 +54,24 @@ const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["ownership", ownershipState],
   ["metrics", unlessOnCopy(metricsState)],
   ["alerts", inClusterDir(alertsState)],
-  ["scheduler", schedulerState],
+  ["scheduler", schedulerInWindowState],
 ];
 
 /**
  * The state of each protection. It contacts no host, except for the original of a copy. It writes nothing, and never
- * throws: a check that fails gives `unknown`.
+ * throws: a check that fails gives `unknown`. `only` selects a single protection.
  */
-export const protectionsOf = (run: ProtectedRun, sources: Sources): Promise<readonly Protection[]> =>
-  Promise.all(CHECKS.map(async ([name, check]): Promise<Protection> => {
-    try {
-      return { name, ...await check(run, sources) };
-    } catch (error) {
-      return { name, ...unknown(messageOf(error)) };
-    }
-  }));
+export const protectionsOf = (
+  run: ProtectedRun,
+  sources: Sources,
+  only?: ProtectionName,
+): Promise<readonly Protection[]> =>
+  Promise.all(
+    CHECKS.filter(([name]) => name === (only ?? name)).map(async ([name, check]): Promise<Protection> => {
+      try {
+        return { name, ...await check(run, sources) };
+      } catch (error) {
+        return { name, ...unknown(messageOf(error)) };
+      }
+    }),
+  );

@@ -11,6 +11,7 @@ import { zookeeperOptions } from "../../plugins/zookeeper/options_spec.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import type { ConfigFormat } from "../config/format.ts";
 import { targetIn } from "../config/targets.ts";
+import { wantsDefaultBackups } from "../model/backup_policy.ts";
 import { backupSection } from "../features/backup/config.ts";
 import { defragSection } from "../features/defrag/config.ts";
 import { drillSection } from "../features/drill/config.ts";
@@ -85,7 +86,8 @@ export function bind(
 ): Bound {
   const serviceConfig = request?.do === "defrag" ? withDefragRequest(configured, request) : configured;
   const { own, playbook } = serviceConfig;
-  const described = serviceOf(config, serviceConfig, playbook?.cases);
+  const isDefaultBackup = request?.do !== "backup" && wantsDefaultBackups(serviceConfig.policy);
+  const described = serviceOf(config, serviceConfig, playbook?.cases, isDefaultBackup);
   const guarded = own?.guard(described) ?? described;
   const service = {
     ...playbook?.guard(guarded) ?? guarded,
@@ -122,9 +124,11 @@ export const serviceOf = (
   { nodes }: Config,
   { name, plugin, options, nodeOptions, version, policy }: ServiceConfig,
   playbook?: Cases<unknown>,
+  isDefaultBackup = false,
 ): Service => {
   const backup = {
     verify: policy.backup === false ? undefined : policy.backup.verify,
+    isDefault: isDefaultBackup,
     timeoutMs: policy.deadlineMs,
   };
   return bindPerNode(

@@ -26,6 +26,7 @@ export type AdviceStep =
     readonly onlyIf?: string | undefined;
     readonly once?: string | undefined;
     readonly unless?: string | undefined;
+    readonly before?: string | undefined;
     /** The purpose. */
     readonly to?: string | undefined;
     readonly for?: string | undefined;
@@ -142,6 +143,7 @@ function stepText(step: AdviceStep): string {
     step.onlyIf && `only if ${step.onlyIf}, `,
     step.once && `once ${step.once}, `,
     step.unless && `unless ${step.unless}, `,
+    step.before && `before ${step.before}, `,
     step.to && `to ${step.to}, `,
     step.for && `for ${step.for}, `,
     step.do ?? step.note ?? verbText(step),

@@ -25,17 +25,25 @@ export type WorkKind = typeof workKinds[number];
 
 interface Permissions {
   readonly allow?: readonly WorkKind[];
+  readonly requestedKinds?: readonly WorkKind[];
 }
 
 /** Without `policy.allow`, every kind is permitted. */
 export const allows = ({ allow }: Permissions, kind: WorkKind): boolean => allow?.includes(kind) ?? true;
 
 /** Returns the policy with `kinds` also allowed, for a run in which an operator has approved that work. */
-export const approving = <Policy extends Permissions>(
+export function approving<Policy extends Permissions>(
   policy: Policy,
   kinds: readonly WorkKind[] = workKinds,
-): Policy =>
-  policy.allow === undefined ? policy : { ...policy, allow: [...new Set([...policy.allow, ...kinds])] };
+): Policy {
+  if (kinds.length === 0) return policy;
+  const { allow, requestedKinds = [] } = policy;
+  return {
+    ...policy,
+    ...allow && { allow: [...new Set([...allow, ...kinds])] },
+    requestedKinds: [...new Set([...requestedKinds, ...kinds])],
+  };
+}
 
 /** The kinds of work that an operator approves by making this request. The approval covers every node, for one run. */
 export function approvedBy(request: Request | undefined): readonly WorkKind[] {
@@ -61,6 +69,6 @@ export function approvedBy(request: Request | undefined): readonly WorkKind[] {
   }
 }
 
-/** Whether nothing is wrong except that changes wait for approval. */
+/** Whether nothing is wrong except that changes wait for approval, or for their time. */
 export const awaitsApproval = (refusals: readonly Refusal[]): boolean =>
-  refusals.every(({ reason }) => reason?.kind === "notAllowed");
+  refusals.every(({ reason }) => reason?.kind === "notAllowed" || reason?.kind === "deferred");

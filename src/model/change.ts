@@ -18,7 +18,7 @@ export interface Changes {
    * (S27).
    */
   readonly restart: { readonly nodes: readonly HostNode[]; readonly later?: readonly HostNode[] };
-  readonly add: { readonly node: HostNode };
+  readonly add: { readonly node: HostNode } & JoinerVersion;
   /** Removes a member. `why` is set if the config still lists the member's node, which then joins again afterwards. */
   readonly remove: {
     readonly member: Member;
@@ -33,10 +33,10 @@ export interface Changes {
    * Replaces `member` with a member on `node`. A `dead` member is removed before the node joins, and a healthy member
    * afterwards.
    */
-  readonly replace: {
+  readonly replace: JoinerVersion & {
+    readonly node: HostNode;
     readonly member: Member;
     readonly oldNode?: HostNode;
-    readonly node: HostNode;
     readonly dead: boolean;
   };
   /**
@@ -50,7 +50,7 @@ export interface Changes {
    * playbook's steps.
    */
   readonly repairCrashed: { readonly member: Member; readonly node: HostNode; readonly stalled?: true };
-  readonly repairWiped: { readonly member: Member; readonly node: HostNode };
+  readonly repairWiped: { readonly node: HostNode; readonly member: Member } & JoinerVersion;
   /**
    * Sets the data of a current member aside while the other members hold the quorum; `repairWiped` follows. Either the
    * data is damaged, which is tested first, or an operator has `requested` the rebuild. `why` is set if the operator
@@ -83,6 +83,8 @@ export interface Changes {
     readonly repairs?: true;
     /** Set if another change needs these settings, and the config does not name them. */
     readonly why?: string;
+    /** That other change. */
+    readonly neededBy?: Change;
   };
   /** A member runs an earlier version than `version:` of the config asks for. */
   readonly upgrade: VersionChange;
@@ -117,6 +119,12 @@ export interface Changes {
   };
   readonly quorumLost: { readonly lost: readonly string[]; readonly refusal: Refusal };
 }
+
+/** For a change that starts a member without data. */
+type JoinerVersion = {
+  /** Why the member does not get the version that it had, although an upgrade is paused. */
+  readonly versionNote?: string;
+};
 
 /** A task is due on this member. */
 export interface Due {
@@ -243,7 +251,8 @@ export const provisionedBy = (change: Change): string | undefined =>
 
 /** What `apply` does next. */
 export type Verdict =
-  | { readonly kind: "steady" }
+  /** Nothing is due now. `deferred`: the planned work that waits for its time. */
+  | { readonly kind: "steady"; readonly deferred?: readonly Refusal[] }
   | { readonly kind: "change"; readonly change: Change }
   /** Check again. `refusals` are reported if the wait times out. */
   | { readonly kind: "wait"; readonly why: string; readonly refusals: readonly Refusal[] }
@@ -305,7 +314,7 @@ export function changeTitle({ case: kind, subject, latchOnly }: NamedChange): st
     case "task":
       return subject;
     case "certificates":
-      return `renew the certificates of ${subject}`;
+      return `issue certificates for ${subject}`;
     default:
       return `${kind} ${subject}`;
   }

@@ -117,6 +117,8 @@ export interface Client {
   readonly followsPublished?: boolean | undefined;
   /** The highest number of voters that the client's list has named at one time. */
   readonly mostListed: number;
+  /** When the list last lost a member. Omitted while it names as many voters as it ever has. */
+  readonly shortenedMs?: number | undefined;
   /** A dead member on this list was removed, possibly without an operator having seen the plan. */
   readonly lostDeadMember?: boolean | undefined;
 }

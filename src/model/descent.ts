@@ -14,12 +14,6 @@ interface DatedData {
   readonly takenMs: number;
 }
 
-export interface DatedBackups {
-  readonly found: readonly DatedData[];
-  /** False if a place could not be listed. */
-  readonly isComplete: boolean;
-}
-
 /** What the manager's memory and the latches say about which cluster has replaced which. */
 export class Descent {
   constructor(
@@ -57,6 +51,14 @@ export class Descent {
     const { former = [], replacement } = this.memory;
     if (!replacedClusters([...former, ...formerClusters(this.nodes)]).includes(clusterId)) return false;
     return replacement?.oldId !== clusterId || takenMs > replacement.atMs;
+  }
+
+  /** Orders backups by their history. Within one cluster, that is the order in which the manager has taken them. */
+  newestFirst<Backup extends DatedData>(backups: readonly Backup[]): readonly Backup[] {
+    const isSuperseded = (backup: Backup): number => Number(this.isSuperseded(backup, backups));
+    return backups.toSorted((one, other) =>
+      isSuperseded(one) - isSuperseded(other) || other.takenMs - one.takenMs
+    );
   }
 
   /** Whether this backup only looks new: it was taken after a backup of the cluster that has replaced its own. */

@@ -64,6 +64,8 @@ export type Happening =
     readonly ms: number;
     /** By node: whether Quorate could make a change there. Left out by earlier releases. */
     readonly manageable?: Readonly<Record<string, boolean>>;
+    /** By member: whether it is healthy. A member whose health is unknown is left out. */
+    readonly health?: Readonly<Record<string, boolean>>;
     /** The number of voters that count as unhealthy because they are in maintenance. Omitted if there are none. */
     readonly maintenance?: number;
     /** The voters that are not healthy. Omitted if there are none. */
@@ -146,6 +148,10 @@ export type Happening =
     readonly changed: number;
     readonly ms: number;
     readonly why?: string;
+    /** The run has only done scheduled backup work, so its outcome says nothing about the cluster. */
+    readonly isBackup?: true;
+    /** The planned work that waits for its time, as a clause. */
+    readonly waiting?: string;
     /** Omitted if there were none, and by earlier releases. */
     readonly sideEffects?: readonly SideEffect[];
     /**

@@ -18,6 +18,8 @@ export interface Trouble {
     | "becomeRefused"; // sudo asks for a password, or the user may not use sudo
   readonly detail: string;
   readonly unblock: string;
+  /** Despite `unreachable`, the host has answered, if only by rejecting the connection. It changes only the advice. */
+  readonly hasAnswered?: true;
 }
 
 /** The result of one script on one node. A `Fleet` returns failures, and does not throw them. */
@@ -100,7 +102,12 @@ export interface Session {
 export type SessionReply =
   | { readonly kind: "held"; readonly session: Session }
   /** Another process holds the lock. `holder` is the line that it wrote into the lock file ("host:pid since …"), or "". */
-  | { readonly kind: "busy"; readonly holder: string }
+  | {
+    readonly kind: "busy";
+    readonly holder: string;
+    /** The holder is other work of this process, whose session is still connected. */
+    readonly isInUseHere?: boolean;
+  }
   | { readonly kind: "failed"; readonly reply: Reply };
 
 export interface RunOptions {

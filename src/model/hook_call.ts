@@ -4,7 +4,7 @@
  * @module
  */
 
-/** The completed change for which the hook `afterChange` runs. */
+/** The change for which the hook `beforeChange` or `afterChange` runs. */
 export interface CompletedChange {
   /** The case of the change, such as `replace`. */
   readonly case: string;
@@ -14,8 +14,8 @@ export interface CompletedChange {
 
 /** One call of a hook for a node. If the config has no node for the member, `node` is the member's own name. */
 export interface HookCall {
-  readonly hook: "afterJoin" | "afterLeave" | "beforeStop" | "afterStart" | "afterChange";
+  readonly hook: "afterJoin" | "afterLeave" | "beforeStop" | "afterStart" | "beforeChange" | "afterChange";
   readonly node: string;
-  /** Only for `afterChange`. */
+  /** Only for `beforeChange` and `afterChange`. */
   readonly change?: CompletedChange | undefined;
 }

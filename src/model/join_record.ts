@@ -13,6 +13,8 @@ export interface JoinRecord {
   readonly witnesses: readonly string[];
   /** What the cluster had committed before the join. Empty if that was unknown. */
   readonly committed: Position;
+  /** The processes that Quorate has started on empty data, each as `Activity.run` names it. */
+  readonly processes?: readonly string[];
   /** The node has served a cluster of its own, and Quorate has begun to fence it. */
   readonly servedAlone?: true;
   /** Where the data of that cluster is, once it has been set aside. */

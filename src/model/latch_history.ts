@@ -30,17 +30,29 @@ const servingLatches = (seen: Observation): readonly Latch[] =>
   voters(seen).filter(takesPart).map(({ node = "" }) => seen.nodes[node]?.latch)
     .filter((latch) => typeof latch === "object").filter(({ clusterId }) => clusterId === seen.clusterId);
 
-const healthyVoterIds = (seen: Observation): readonly string[] =>
-  voters(seen).filter(({ health, node }) => health === "healthy" && node !== undefined).map(({ id }) => id);
+/** Whether the node has a file of Quorate for this service. A reinstallation deletes them all. */
+export const hasMarks = ({ latch, started, intent, join, joining, fenced }: NodeFacts): boolean =>
+  [latch, started, intent].some((mark) => typeof mark === "object") || join !== undefined ||
+  joining === true || fenced === "yes";
 
-function runsOnOwnData({ id, node = "" }: Member, { nodes }: Observation): boolean {
-  const identity = nodes[node]?.data.identity;
-  return nodes[node]?.process === "yes" && typeof identity === "object" && identity.memberId === id;
+/** Whether a check has found both the running member and a mark on its host. */
+function runsWithMarks({ id, node = "", health }: Member, { nodes }: Observation): boolean {
+  const facts = nodes[node];
+  if (facts === undefined || !hasMarks(facts)) return false;
+  // After a join, the latches are written before the new member is seen healthy.
+  const { identity } = facts.data;
+  const runsOnOwnData = facts.process === "yes" && typeof identity === "object" && identity.memberId === id;
+  return runsOnOwnData || health === "healthy";
 }
 
-/** The ids of the voters that the latches record as having run. Each of those voters got its own latch at that time. */
+/**
+ * The ids of the voters whose hosts had marks, according to the latches. Release 0.8.0 also listed a voter whose host it
+ * had never reached, and which is therefore not in the roster.
+ */
 export const servedMemberIds = (seen: Observation): readonly string[] =>
-  servingLatches(seen).flatMap(({ history }) => history?.served ?? []);
+  servingLatches(seen).flatMap(({ history, roster }) =>
+    (history?.served ?? []).filter((id) => roster?.some(({ member }) => member === id) ?? true)
+  );
 
 /**
  * Whether the history in a healthy member's latch is up to date. A newer committed position alone does not require a
@@ -52,7 +64,8 @@ export function hasCurrentHistory(facts: NodeFacts, seen: Observation): boolean 
   // machine ids.
   if (facts.machine === undefined) return true;
   const served = typeof facts.latch === "object" ? facts.latch.history?.served ?? [] : [];
-  return healthyVoterIds(seen).every((id) => served.includes(id));
+  return voters(seen).filter((member) => member.node !== facts.node && member.health === "healthy")
+    .every((member) => served.includes(member.id) || !runsWithMarks(member, seen));
 }
 
 /** The member ids in the latches of the serving voters: the present ones first, and then those that were removed. */
@@ -65,15 +78,19 @@ export function knownMemberIds(seen: Observation): readonly string[] {
 /** The history to record in a latch that is written now. */
 export function historyOf(seen: Observation, position: Position, wallMs: number): LatchHistory {
   const removed = knownMemberIds(seen).filter((known) => seen.members.every(({ id }) => id !== known));
-  // After a join, the latches are written before the new member is seen healthy, so count running voters too.
-  const running = voters(seen).filter((member) => runsOnOwnData(member, seen)).map(({ id }) => id);
-  const served = [...running, ...healthyVoterIds(seen), ...servedMemberIds(seen)];
+  const recorded = servedMemberIds(seen);
+  const hasServed = (member: Member): boolean => {
+    const facts = seen.nodes[member.node ?? ""];
+    // If this member is stopped before its latch is written, its host has lost nothing.
+    const servesWithoutMarks = member.health === "healthy" && facts?.latch === "none" && !hasMarks(facts);
+    return runsWithMarks(member, seen) || (recorded.includes(member.id) && !servesWithoutMarks);
+  };
   return {
     clusterId: seen.clusterId ?? "",
     position,
     atMs: Math.round(wallMs),
     acceptance: acceptanceOnNodes(seen),
     removed: removed.slice(0, REMOVED_LIMIT),
-    served: voters(seen).map(({ id }) => id).filter((id) => served.includes(id)),
+    served: voters(seen).filter(hasServed).map(({ id }) => id),
   };
 }

@@ -62,9 +62,17 @@ export function ownErrorOf(facts: NodeFacts | undefined): string | undefined {
   return isExitBySignal(error) ? undefined : error;
 }
 
+/** The member has failed, and there is no log that could say why. */
+export const hasExitedSilently = (facts: NodeFacts | undefined): boolean =>
+  /^exit code \d+$|\bhas no logger\b/.test(ownErrorOf(facts) ?? "");
+
 /** The process runs but does not respond, not even with "no leader". The process or its disk hangs. */
 export const isMute = (facts: NodeFacts | undefined): boolean =>
   facts?.process === "yes" && facts.view?.local === "unknown";
+
+/** A process outside the idle unit holds the service's port. Without a latch, the config may name the wrong unit. */
+export const mayRunElsewhere = ({ process, unit, view, latch }: NodeFacts): boolean =>
+  process === "no" && unit.active === "inactive" && view !== undefined && latch === "none";
 
 /** Whether the member is configured with an address that its host no longer has. */
 export const hasMoved = (facts: NodeFacts | undefined): boolean => facts?.staleAddress !== undefined;
@@ -74,9 +82,8 @@ export const movedText = ({ node, staleAddress }: NodeFacts): string =>
 
 /** The error that suggests that the data on a node is damaged. */
 export const damageError = (facts: NodeFacts | undefined): string | undefined =>
-  facts?.data.state === "damaged"
-    ? facts.data.why
-    : facts?.activity?.damage ?? facts?.activity?.crashLoop?.line;
+  facts?.data.state === "damaged" ? facts.data.why : facts?.activity?.damage ??
+    (facts?.activity?.crashLoop?.damaged ? facts.activity.crashLoop.line : undefined);
 
 /** The process that the check found logs that its data is damaged. This remains true in a prediction of its stop. */
 export const logsDamage = (facts: NodeFacts | undefined): boolean =>

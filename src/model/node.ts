@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { ApprovedPlan } from "./approval_record.ts";
 import type { AdviceText } from "./advice_text.ts";
 import type { Trouble } from "./fleet.ts";
 import type { GivenSettings } from "./settings.ts";
@@ -366,6 +367,8 @@ export interface NodeFacts {
   readonly boot?: string;
   /** This node's copy of the mark `maintenance`, by the node that each entry is about. */
   readonly maintenanceMark?: Readonly<Record<string, MaintenanceEntry>>;
+  /** This node's copy of the mark `approval`. */
+  readonly approvedPlan?: ApprovedPlan;
   /** The serial number of the last accepted rollback, from the node's mark `accepted` (S32). */
   readonly acceptance?: number;
   /** The ids of this node's data, if the accepted rollback has discarded the later history that this data contains. */

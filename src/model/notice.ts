@@ -43,6 +43,8 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly relayed?: true;
   /** Set if the whole service refuses writes until an operator acts. */
   readonly alarm?: Alarm;
+  /** Set if the condition needs an operator until the config states this key. */
+  readonly undecided?: { readonly key: string; readonly unblock: AdviceText };
   /** Set if the problem can keep the cluster from forming a quorum: what an operator has to do. */
   readonly cure?: AdviceText;
   /** The acknowledged writes that `cure` may discard, as a noun phrase. Omitted if that is unknown. */
@@ -53,7 +55,10 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly expiry?: Expiry;
   /** Certificates from the service's CA that are stored beside the member's own, and that the config does not name. */
   readonly nearby?: readonly Pick<Expiry, "path" | "untilMs">[];
-  /** For `spare`: the node that a spare replaces, or has replaced. For `unit`: "options", if the config's options have no effect. */
+  /**
+   * For `spare`: the node that a spare replaces, or has replaced. For `unit`: "options", if the config's options have no
+   * effect. For `notInEffect`: the setting.
+   */
   readonly about?: string;
 }
 

@@ -4,13 +4,16 @@
  * @module
  */
 import type { WorkKind } from "./allowed_work.ts";
+import type { ApprovedPlan } from "./approval_record.ts";
 import type { BackupPolicy, BackupStatus } from "./backup_policy.ts";
+import type { CutOffConfig } from "./cut_off_config.ts";
 import type { DefragPolicy } from "./defrag_thresholds.ts";
 import type { DrillPolicy } from "./drill.ts";
 import type { Maintenance } from "./maintenance.ts";
 import type { BlockedPath, Path } from "./network.ts";
 import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
 import type { Replacement, UnlistedCluster } from "./old_cluster.ts";
+import type { StoredBackups } from "./stored_backups.ts";
 import type { PositionRecord, Rollback } from "./position.ts";
 import type { Stall } from "./proof.ts";
 import type { Quorum } from "./quorum.ts";
@@ -63,14 +66,12 @@ export interface Observation {
   readonly notices?: readonly Notice[];
   /** Only for a command with `--accept`: the objections that its operator has accepted. */
   readonly accepted?: readonly Risk[];
+  /** Only for a run with `--plan`: the plan with that id, if it matches this state, and is not recorded yet. */
+  readonly matchedPlan?: ApprovedPlan;
   /** Only for `status` and `plan`, and only with scheduled backups. */
   readonly backups?: BackupStatus;
-  /** When the newest backup in any place was taken. Only read if all data seems lost, and older data is left. */
-  readonly newestBackupMs?: number;
-  /** The id of the cluster from which that backup was taken, if it has a manifest. */
-  readonly newestBackupOf?: string;
-  /** Set if that search has listed every place, and has found no backup. */
-  readonly hasNoBackup?: true;
+  /** The snapshots and backup copies. Only reports and recoveries list them, and only if the cluster does not serve. */
+  readonly storedBackups?: StoredBackups;
 }
 
 /** Members whose data differs at the same point of the history. */
@@ -115,6 +116,8 @@ export interface Target {
    */
   readonly version?: string;
   readonly policy: Policy;
+  /** Identifies the effective config and playbook in the id of a plan. Omitted if no file has this config. */
+  readonly configDigest?: string;
 }
 
 /** A host that the config no longer has. */
@@ -142,6 +145,14 @@ export interface Policy {
   readonly allow?: readonly WorkKind[];
   /** The kinds of work that an operator has approved for this run with `--allow`. */
   readonly approved?: readonly WorkKind[];
+  /** Like `approved`, but also with the kinds that a command such as `failback` implies. They need not wait for `window`. */
+  readonly requestedKinds?: readonly WorkKind[];
+  /** When planned work may begin (S23). If omitted, it may begin at any time. */
+  readonly window?: string;
+  /** The id in `--plan`. The run then makes the planned changes of that plan, and no others (S23). */
+  readonly planId?: string;
+  /** Set while the changes for a plan's id are listed. No rule of the policy holds them back. */
+  readonly previewsPlan?: true;
   /** Why Quorate may only check this service and take backups (S23). Omitted if Quorate may change the service. */
   readonly readOnly?: string;
   /** The period over which the limit on removals applies, across runs (S9). If omitted, the limit applies to each run. */
@@ -149,6 +160,10 @@ export interface Policy {
   /** How long a member must be down before a spare replaces it, and how many are replaced in 24 hours. */
   readonly replaceAfterMs?: number;
   readonly replaceLimit?: number;
+  /** S10: the shortest list of members to which a run may shrink the cluster. If omitted, that is three. */
+  readonly minMembers?: number;
+  /** Set while the config looks cut off, and no operator has confirmed it. */
+  readonly cutOff?: CutOffConfig;
   /** S10: one edit of the config may replace all members. */
   readonly moveAll: boolean;
   /** S1: the key `existing` of the service. The cluster may have no latches, and is never bootstrapped. */
@@ -170,8 +185,8 @@ export interface Policy {
   /** How long a host must be unreachable before Quorate sends an alert. */
   readonly alertAfterMs: number;
   readonly upgrade?: {
-    /** An upgrade stops before its last member (S23). If omitted, the last member is upgraded, too. */
-    readonly pause?: "before-last";
+    /** Where an upgrade stops (S23). If omitted, all members are upgraded. */
+    readonly pause?: "after-first" | "before-last";
     /** Downgrades are allowed: `version:` may name an earlier version than the members run. */
     readonly downgrade?: boolean;
   };
@@ -196,6 +211,8 @@ export interface Memory {
    * reboot.
    */
   readonly reboot?: { readonly change: string; readonly boot: string; readonly atMs: number };
+  /** The last change that began with a snapshot, and the time of the newest snapshot before its first try (S18). */
+  readonly snapshotsOf?: { readonly change: string; readonly afterMs: number };
   /** The removals of the last run that removed a member, and the wall-clock time at which that run started (S9). */
   readonly removals?: Removals & { readonly sinceMs: number };
   /**
@@ -232,6 +249,10 @@ export interface Memory {
   readonly written?: Readonly<Record<string, Readonly<Record<string, WrittenSetting>>>>;
   /** The clients of the service, and the addresses that they have (S31). */
   readonly clients?: ClientRecord;
+  /** The number of voters when it last equalled the number of desired members. */
+  readonly usualVoters?: number;
+  /** By node: the version that its member last ran. Only recorded while `policy.upgrade.pause` is set. */
+  readonly versions?: Readonly<Record<string, string>>;
   /** The wall-clock time of each recent replacement by a spare. */
   readonly replaced?: readonly number[];
   /** Set if a step had an effect that it did not declare. That blocks further changes until `apply --retry` (S13). */
@@ -342,7 +363,10 @@ export function formerClusters(nodes: Observation["nodes"]): ReadonlySet<string>
 }
 /** The name of a member in messages: its node, or else its name and id. */
 export const memberText = (member: Member): string =>
-  member.node ?? (member.name === "" ? `member ${member.id}` : `${member.name} (${member.id})`);
+  member.node ??
+    (member.name === ""
+      ? `member ${member.id}`
+      : `${member.name.replaceAll(/\p{Cc}+/gu, " ")} (${member.id})`);
 /** The context that a playbook receives when it plans the steps of a change. */
 export const stepContext = ({ desired, policy }: Target, seen: Observation) =>
   ({ seen, desired, backup: policy.backup !== false, joinTimeoutMs: policy.joinTimeoutMs }) as const;

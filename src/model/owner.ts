@@ -12,8 +12,8 @@ import { memberOn, type Observation } from "./observation.ts";
  */
 export interface Generated {
   readonly file: string;
-  /** The name of the tool: "Ansible", or "another tool". */
-  readonly by: string;
+  /** The name of the tool: "Ansible". Omitted if the file's comment names none, and so may mean people. */
+  readonly by?: string;
   /** True if the file is marked as generated. False if the tool is only known to have run on the host. */
   readonly isMarked: boolean;
   /** A change of the members has to edit the file on every member. */
@@ -31,10 +31,15 @@ const ownerDetailsOf = (facts: Pick<NodeFacts, "details"> | undefined): Partial<
   facts?.details ?? {};
 
 /** Describes a generated file, for example "Ansible generates /etc/zoo.cfg on n1, n2". */
-export const generatedText = ({ file, by, isMarked }: Generated, nodes: readonly string[]): string =>
-  isMarked
-    ? `${by} generates ${file} on ${nodes.join(", ")}`
-    : `${by} has run on ${nodes.join(", ")}, and may generate ${file}`;
+export function generatedText({ file, by, isMarked }: Generated, nodes: readonly string[]): string {
+  const hosts = nodes.join(", ");
+  if (by === undefined) return `a comment in ${file} on ${hosts} says that the file is managed elsewhere`;
+  return isMarked
+    ? `${by} generates ${file} on ${hosts}`
+    : `${by} has run on ${hosts}, and may generate ${file}`;
+}
+
+export const toolOf = ({ by }: Generated): string => by ?? "any tool that writes that file";
 
 /** The generated files among the facts of these nodes, each with the nodes that have it. */
 export function generatedOn(all: readonly NodeFacts[]): readonly (readonly [Generated, readonly string[]])[] {

@@ -83,3 +83,12 @@ export const isAnswered = ({ ports, fullSize }: PathCell): boolean =>
 
 export const cellOf = ({ cells }: PathMatrix, from: string, to: string): PathCell | undefined =>
   cells.find((cell) => cell.from === from && cell.to === to);
+
+/** The result of the packet test between two nodes. */
+export type ProbedPair = Omit<PathCell, "ports" | "expected">;
+
+/** What a network check has tested (S28), so that the same report need not test it again. */
+export interface TestedNetwork {
+  readonly ports: readonly TestedPath[];
+  readonly packets: readonly ProbedPair[];
+}

@@ -7,7 +7,6 @@ import type { Assessment } from "./assessment.ts";
 import type { Change, Verdict } from "./change.ts";
 import type { Memory, Observation, Target } from "./observation.ts";
 import type { Quorum } from "./quorum.ts";
-import type { TestedPath } from "./path_matrix.ts";
 import type { Refusal } from "./refusal.ts";
 import type { SettingChange } from "./settings.ts";
 import type { Stranding } from "./clients.ts";
@@ -22,8 +21,6 @@ export interface CheckResult {
   readonly memory: Memory;
   /** By node: why the node cannot join yet. */
   readonly lacking?: Readonly<Record<string, Refusal>>;
-  /** The connections that the network check has tried (S28). */
-  readonly testedPaths?: readonly TestedPath[];
   /** The wall-clock time of the check, in milliseconds since 1970. */
   readonly wallMs: number;
 }
@@ -73,6 +70,14 @@ export interface PlannedChange {
   readonly quorumAfter: Quorum;
 }
 
+/** The id of a plan, and the changes that it approves. */
+export interface PlanApproval {
+  readonly id: string;
+  /** An interrupted run has already recorded this id. */
+  readonly isBegun: boolean;
+  readonly changes: readonly PlannedChange[];
+}
+
 export interface ServicePlan {
   readonly name: string;
   readonly plugin: string;
@@ -83,6 +88,8 @@ export interface ServicePlan {
   readonly assessment?: Assessment | undefined;
   readonly changes: readonly PlannedChange[];
   readonly refusals: readonly Refusal[];
+  /** The planned work that waits for its time after these changes. Omitted if there is none. */
+  readonly deferred?: readonly Refusal[];
   /** `apply` may make further changes, which cannot be planned until the listed changes are done. */
   readonly isPartial?: true;
 }

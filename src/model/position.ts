@@ -47,7 +47,7 @@ export interface LatchHistory {
   readonly acceptance: number;
   /** The ids of the members that were removed last. */
   readonly removed: readonly string[];
-  /** The ids of the voters that have been seen running. */
+  /** The ids of the voters that have been seen running, on a host with marks of Quorate. */
   readonly served: readonly string[];
 }
 

@@ -128,7 +128,7 @@ const IMPLIED = {
   joinerServedAlone: works,
   memberTwice: noneForeign,
   runs: stopped,
-  answers: stopped,
+  answers: () => [{ kind: "configured", key: "options" }],
   unqueried: ({ nodes }) => nodes.flatMap((node) => stopped({ node })),
 
   notServing: works,

@@ -65,6 +65,10 @@ const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged"
  */
 export const isUrgent = ({ reason }: Problem): boolean => URGENT.includes(reason?.kind);
 
+/** Whether a host's SSH key is changed, unknown or revoked. Only an operator can end that, so its alert does not wait. */
+export const hasUntrustedHostKey = ({ reason }: Problem): boolean =>
+  reason?.kind === "unreachable" && reason.trouble?.startsWith("hostKey") === true;
+
 /** Whether two clusters serve at once. */
 export const isSplit = ({ reason }: Problem): boolean =>
   reason?.kind === "twoLeaders" || (reason?.kind === "twoClusters" && reason.clusters.length > 1);

@@ -49,6 +49,8 @@ export type ProtectionState =
     readonly evidence: string;
     /** Only for `spares`, and only while the member list can be read. */
     readonly spares?: SpareUse;
+    /** The config has not asked for this protection, so it changes no exit code. */
+    readonly isDefault?: true;
   }
   & (
     | { readonly state: "working" | "unknown" | "notConfigured"; readonly problems?: never }

@@ -42,3 +42,6 @@ export const quorumText = (quorum: Quorum): string =>
 /** Whether every majority of the voters includes one of `some` of them. Each acknowledged write is on a majority. */
 export const meetsEveryMajority = (some: number, voters: number): boolean =>
   voters > 0 && voters - some < quorumOf(voters, 0).needed;
+
+/** The default of `policy.minMembers`: the smallest cluster that tolerates a failure. */
+export const MIN_MEMBERS = 3;

@@ -187,6 +187,8 @@ export interface Reasons {
   readonly justRecovered: { readonly node: string; readonly outages: number; readonly waitMs: number };
   /** The limit on removals is reached, so the removal of the member `of` waits for a later run. */
   readonly enoughRemoved: { readonly of: string; readonly removed: number; readonly voters: number };
+  /** `members:` lists fewer than three nodes, and no operator has permitted the shrink. */
+  readonly tooFewMembers: { readonly listed: number };
   readonly keepsNobody: { readonly members: readonly string[] };
   readonly leaderStays: { readonly member: string };
   /** The member matches no node of the config, so Quorate cannot fence it. */
@@ -228,11 +230,21 @@ export interface Reasons {
   /** This manager does not hold the locks of a majority of the nodes, or cannot take the lock of `node`. */
   readonly notLocked: { readonly node?: string | undefined };
   readonly leaseUnknown: Readonly<Record<never, never>>;
+  /** The config is the last accepted one without its end, and no operator has confirmed that. */
+  readonly configCutOff: Readonly<Record<never, never>>;
   readonly paused: Readonly<Record<never, never>>;
   /** A change is due, and `policy.readOnly` is set. */
   readonly readOnly: Readonly<Record<never, never>>;
   /** A change is due and safe, and `policy.allow` lacks these kinds of work. `work`: the change in words. */
   readonly notAllowed: { readonly work: string; readonly kinds: readonly string[] };
+  /** Planned work waits for its time. `work`: the change in words. `until`: ISO 8601 in UTC, if the time is known. */
+  readonly deferred: {
+    readonly work: string;
+    readonly by: "window" | "plan" | "canary" | "playbook";
+    readonly until?: string;
+  };
+  /** The id in `--plan` does not match the present plan, or its plan is finished. */
+  readonly planDiffers: { readonly id: string };
   /** The node has the last member on the old version, and `policy.upgrade` pauses for an operator before that member. */
   readonly upgradePaused: { readonly node: string; readonly version: string };
   /** A backup, or its copy to `target`, has failed or is overdue. */

@@ -18,7 +18,11 @@ export type Remedy =
   /** Remove a node from `members:` of the service. `replace`: also add any free node in its place. */
   | { readonly do: "removeMember"; readonly node: string; readonly replace?: true }
   /** Set a key of the config. `key` is a path below the service, such as `policy.moveAll`, or starts with `nodes.` or `ssh.`. */
-  | { readonly do: "set"; readonly key: string; readonly value: string | boolean | readonly string[] };
+  | {
+    readonly do: "set";
+    readonly key: string;
+    readonly value: string | boolean | readonly string[];
+  };
 
 /** The remedy that runs `quorate` with these arguments. */
 export const quorate = (...args: readonly string[]): Remedy => ({ do: "quorate", args });

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { ApprovedPlan } from "./approval_record.ts";
 import type { HookCall } from "./hook_call.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { HostNode, Identity } from "./node.ts";
@@ -125,6 +126,10 @@ export type RequestedWork =
   | { readonly do: "unguard"; readonly units: readonly string[] }
   /** Stores the name with which an empty node joins. */
   | { readonly do: "rename"; readonly name: string }
+  /** Writes the record of an approved plan on these nodes. */
+  | { readonly do: "approval"; readonly plan: ApprovedPlan; readonly nodes: readonly HostNode[] }
+  /** Installs the version with which a node is to join. */
+  | { readonly do: "install"; readonly version: string }
   | { readonly do: "restart" | "transfer" }
   | {
     readonly do: "acceptRollback";

@@ -54,6 +54,10 @@ const isSwitch = matcher(SWITCH);
 export const isSecret = (key: string, value = ""): boolean =>
   value === HIDDEN_VALUE || isSecretName(key) || containsSecret(value);
 
+/** Stands for a secret in a record. Its 16-bit checksum is enough to show a change, and too little to identify the secret. */
+export const withChecksum = (secret: string): string =>
+  HIDDEN_VALUE + [...secret].reduce((sum, one) => (sum * 257 + (one.codePointAt(0) ?? 0)) % 65_521, 0);
+
 /** Whether a setting may hold a secret, or was masked on its node. A boolean, a duration or a path is not a secret. */
 export function mayBeSecret(name: string, value: string): boolean {
   if (containsSecret(value) || value.includes("***") || value.includes(HIDDEN_VALUE)) return true;

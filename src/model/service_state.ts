@@ -6,7 +6,8 @@
 import type { Availability } from "./assessment.ts";
 import type { Member } from "./member.ts";
 import { conditionOf, isDown } from "./member_process.ts";
-import { type Observation, voters } from "./observation.ts";
+import type { HostNode } from "./node.ts";
+import { memberOn, type Observation, voters } from "./observation.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -32,6 +33,24 @@ export const voterFaults = (seen: Observation): VoterFaults =>
       return fault === undefined ? [] : [[member.node ?? (member.name || `member ${member.id}`), fault]];
     }),
   );
+
+/**
+ * By node, or by name without one: whether each member is healthy. One whose health is unknown is left out. A node of
+ * the config is unhealthy if it is missing from the member list, or if the quorum is lost.
+ */
+export function memberHealth(
+  seen: Observation,
+  desired: readonly HostNode[],
+  isOutage: boolean,
+): Readonly<Record<string, boolean>> {
+  if (seen.state !== "held" && !isOutage) return {};
+  const absent = desired.filter(({ name }) => isOutage || memberOn(seen, name) === undefined);
+  const known = seen.members.filter(({ health }) => health !== "unknown");
+  return Object.fromEntries([
+    ...known.map(({ node, name, id, health }) => [node ?? (name || id), health === "healthy"]),
+    ...absent.map(({ name }) => [name, false]),
+  ]);
+}
 
 function voterFault({ nodes, state }: Observation, member: Member): VoterFault | undefined {
   if (member.health === "healthy") return undefined;

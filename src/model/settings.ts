@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { HIDDEN_VALUE, isSecret } from "./secret.ts";
+import { HIDDEN_VALUE, isSecret, withChecksum } from "./secret.ts";
 
 export { HIDDEN_VALUE, isSecret };
 
@@ -28,6 +28,10 @@ export const withoutSecrets = (given: GivenSettings): GivenSettings =>
       isSecret(name, setting.value) ? { ...setting, value: HIDDEN_VALUE } : setting,
     ]),
   );
+
+/** A written value as the state directory has it. A value that is already stored stays as it is. */
+export const storedValue = (key: string, value: string): string =>
+  isSecret(key, value) && !value.startsWith(HIDDEN_VALUE) ? withChecksum(value) : value;
 
 /** What a manager remembers of one key of the config; see "What the config orders" in docs/design/settings.md. */
 export interface ConfiguredSetting {
@@ -76,6 +80,7 @@ export interface SettingsRecord {
 
 /** A setting that Quorate has written on a node. */
 export interface WrittenSetting {
+  /** See {@linkcode storedValue}. */
   readonly value: string;
   /** How often something else had reverted the setting before Quorate last wrote it. */
   readonly reverts: number;

@@ -31,6 +31,8 @@ export interface Store {
   snapshot(kind: string): Promise<SnapshotFile>;
   /** The wall-clock time of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
   newestSnapshot?(kind: string): Promise<number | undefined>;
+  /** Of the snapshots of this kind that are newer than `afterMs`, keeps only the newest. Never throws. */
+  thinSnapshots?(kind: string, afterMs: number): Promise<void>;
   /** Opens a file on the management node for reading. Throws if that fails. */
   open(path: string): Promise<SnapshotBytes & Disposable>;
 }

@@ -31,6 +31,21 @@ export function inTimeWindow(window: string | undefined, nowMs: number): boolean
   return (from <= time && opensOn(day)) || (time < to && opensOn(yesterday));
 }
 
+/** Daylight saving time moves an opening by up to an hour. */
+const SHIFTS_MINUTES = [-60, -30, 0, 30, 60];
+
+/** When the window opens next, in milliseconds since 1970. That is `nowMs` while it is open. */
+export function nextOpeningMs(window: string, nowMs: number): number {
+  if (inTimeWindow(window, nowMs)) return nowMs;
+  const [, , from = "", , zone] = WINDOW.exec(window) ?? [];
+  const todayMinutes = Math.floor(nowMs / 60_000) - minutesIn(localTime(nowMs, zone).time) + minutesIn(from);
+  for (let day = 0;; day++) {
+    const openingMs = SHIFTS_MINUTES.map((shift) => (todayMinutes + day * DAY_MINUTES + shift) * 60_000)
+      .find((ms) => ms > nowMs && inTimeWindow(window, ms));
+    if (openingMs !== undefined) return openingMs;
+  }
+}
+
 /** Formats a window with its time zone, and adds "UTC" if it names none. */
 export const windowText = (window: string): string => WINDOW.exec(window)?.[4] ? window : `${window} UTC`;
 

@@ -49,5 +49,25 @@ export const toFindData = (node: string): AdviceText =>
     { set: "the same directory in the options and in the service's own settings", on: node },
   );
 
-export const toReach = (node: string, trouble: Trouble | undefined): AdviceText =>
-  advise(trouble === undefined ? { reach: node } : { restoreAccess: trouble });
+/**
+ * The advice if the service's port is in use, although its unit runs nothing. The holder may be a member under another name, so
+ * the unit's state is no reason to stop it.
+ */
+export const toIdentifyHolder = (node: string): AdviceText =>
+  advise(
+    { identify: "that process", on: node, with: "`ss -ltnp`" },
+    { if: "it is a member of this service", correct: "its unit and its data directory under `options:`" },
+    "otherwise",
+    { choose: "another host or other ports" },
+  );
+
+export function toReach(node: string, trouble: Trouble | undefined): AdviceText {
+  if (trouble === undefined) return advise({ reach: node });
+  return advise({ for: trouble.unblock.includes(node) ? undefined : node, restoreAccess: trouble });
+}
+
+/** Why a host that has answered could not be checked. Undefined if it was checked, or gave no sign of life. */
+export function failedLoginOf(facts: NodeFacts | undefined): Trouble | undefined {
+  const trouble = facts?.trouble;
+  return facts?.heard || trouble?.hasAnswered || trouble?.code !== "unreachable" ? trouble : undefined;
+}

@@ -35,6 +35,8 @@ export interface Way {
    * shows this option.
    */
   readonly isLastResort?: true;
+  /** The option consists of one refusal's own advice. */
+  readonly isOwnAdvice?: boolean;
   /** This option only lets Quorate query the cluster again, so the next command is another check. */
   readonly restoresView?: true;
   /** The next command repeats the search for the cluster with more hosts. */

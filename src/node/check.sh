@@ -27,34 +27,60 @@ tell() {
 }
 
 # Checks what all services have. Sets $pid for the plugin's part: one live process, or nothing.
-# Reads: asked (from ask); cgroup, main (from sv_check); dir (from etcd_check_data); process, service, unit (from the caller).
-# Reads: quorate_data_files, quorate_log_dir (from src/node/shell.ts); quorate_mounted (from quorate_mounted).
-# Reads: quorate_near, quorate_path (from quorate_near).
+# Reads: service, unit (from src/node/check.ts); quorate_log_dir (from src/node/shell.ts).
 look() {
-	free=''
+	marks=/var/lib/quorate/$service
+	look_host
+	look_disk
+	sv_check "$unit"
+	[ ! -s unit.out ] || quorate_note_unit_user "$unit" <unit.out
+	look_rare_marks
+	look_process
+	for mark in latch intent started fenced; do look_usual_mark "$mark"; done
+	quorate_check_guard
+	look_lock
+	look_free_space
+	[ -z "${quorate_log_dir-}" ] || look_log
+}
+
+look_host() {
 	# Process 1 is root's. To another user, every disk would look read-only.
 	[ -O /proc/1 ] || tell rights none
 	[ ! -e /run/quorate/rebooting ] || tell rebooting yes
 	[ ! -e /run/systemd/shutdown/scheduled ] || tell shutdown yes
-	if quorate_near "$dir"; then
-		tell path "$quorate_path"
-		looked_at=$quorate_near
-		quorate_mounted "$looked_at"
-		looked_mount=$quorate_mounted
-		own_dir=/var/lib/quorate
-		[ -d "$own_dir" ] || own_dir=/var/lib
-		# This runs in the background, because the disk may hang. A healthy disk answers before systemd does.
-		stat -f -c '%i %S %b %a %f %c %d %T' -- "$quorate_near" "$own_dir" /etc >.free 2>/dev/null &
-		free=$!
-		if look_writable "$quorate_near" "$looked_mount"; then tell mount rw; else tell mount ro; fi
-		ask aside 0 quorate_asides "$quorate_path"
-	fi
-	sv_check "$unit"
-	[ ! -s unit.out ] || quorate_note_unit_user "$unit" <unit.out
-	[ ! -e "/var/lib/quorate/$service/dependents" ] || tell stopped-dependents yes
-	[ ! -e "/var/lib/quorate/$service/maintenance" ] || ask maintenance 0 look_mark "/var/lib/quorate/$service/maintenance"
-	[ ! -e "/var/lib/quorate/$service/accepted" ] || ask acceptance 0 look_mark "/var/lib/quorate/$service/accepted"
-	[ ! -e "/var/lib/quorate/$service/witnesses" ] || ask witnesses 0 look_mark "/var/lib/quorate/$service/witnesses"
+}
+
+# Checks the disk of the data directory, and starts to measure its free space.
+# Reads: dir (from src/node/check.ts); quorate_mounted (from quorate_mounted); quorate_near, quorate_path (from quorate_near).
+look_disk() {
+	measuring=''
+	quorate_near "$dir" || return
+	tell path "$quorate_path"
+	looked_at=$quorate_near
+	quorate_mounted "$looked_at"
+	looked_mount=$quorate_mounted
+	own_dir=/var/lib/quorate
+	[ -d "$own_dir" ] || own_dir=/var/lib
+	# This runs in the background, because the disk may hang. A healthy disk answers before systemd does.
+	stat -f -c '%i %S %b %a %f %c %d %T' -- "$looked_at" "$own_dir" /etc >.free 2>/dev/null &
+	measuring=$!
+	if look_writable "$looked_at" "$looked_mount"; then tell mount rw; else tell mount ro; fi
+	ask aside 0 quorate_asides "$quorate_path"
+}
+
+# These marks have an answer only if they exist.
+# Reads: marks (from look).
+look_rare_marks() {
+	[ ! -e "$marks/dependents" ] || tell stopped-dependents yes
+	[ ! -e "$marks/maintenance" ] || ask maintenance 0 look_mark "$marks/maintenance"
+	[ ! -e "$marks/accepted" ] || ask acceptance 0 look_mark "$marks/accepted"
+	[ ! -e "$marks/approval" ] || ask approval 0 look_mark "$marks/approval"
+	[ ! -e "$marks/witnesses" ] || ask witnesses 0 look_mark "$marks/witnesses"
+}
+
+# Sets $pid, and checks that process.
+# Reads: cgroup, main (from sv_check); dir, process, unit (from src/node/check.ts); quorate_data_files (from src/node/shell.ts).
+look_process() {
 	pid='' name=''
 	[ -z "$main" ] || read -r name <"/proc/$main/comm"
 	# Usually the unit's main process is the member. Only otherwise is all of /proc searched.
@@ -67,40 +93,52 @@ look() {
 		read -r pid <pids.out
 		pid=${pid:-$main}
 	fi
-	[ -z "$pid" ] || ask activity 0 look_activity "$pid"
-	[ -z "$pid" ] || [ -z "${quorate_data_files-}" ] || ask unwritable 0 quorate_unwritable
-	for mark in latch intent started fenced; do
-		file=/var/lib/quorate/$service/$mark
-		ask "$mark" 0 look_mark "$file"
-		[ "$asked" = 0 ] || ! read -r line <"$mark.err" || case $line in
-		*": No such file"*)
-			# Plugins expect the error message of cat.
-			echo "cat: $file: No such file or directory" >"$mark.err"
-			echo 1 >"$mark.code"
-			;;
-		*) ask "$mark" 0 cat -- "$file" ;;
-		esac
-	done
-	quorate_check_guard
+	[ -n "$pid" ] || return 0
+	ask activity 0 look_activity "$pid"
+	[ -z "${quorate_data_files-}" ] || ask unwritable 0 quorate_unwritable
+}
+
+# NAME: reads a mark that always has an answer. Plugins expect the error message of cat, which runs only for an unusual error.
+# Reads: asked (from ask); marks (from look).
+look_usual_mark() {
+	ask "$1" 0 look_mark "$marks/$1"
+	if [ "$asked" = 0 ] || ! read -r line <"$1.err"; then return; fi
+	case $line in
+	*": No such file"*)
+		echo "cat: $marks/$1: No such file or directory" >"$1.err"
+		echo 1 >"$1.code"
+		;;
+	*) ask "$1" 0 cat -- "$marks/$1" ;;
+	esac
+}
+
+# Reads: unit (from src/node/check.ts).
+look_lock() {
 	line=none lock=/run/quorate/$unit.lock
 	[ ! -e "$lock" ] || { line=''; read -r line <"$lock"; }
 	tell lock "$line"
-	# On a busy host, the `stat` in the background may not have started yet.
-	[ -z "$free" ] || if { read -r line && look_own_room "$own_dir" /etc; } <.free; then
+}
+
+# Reads: looked_at, measuring, own_dir (from look_disk).
+look_free_space() {
+	[ -n "$measuring" ] || return 0
+	if { read -r line && look_own_room "$own_dir" /etc; } <.free; then
 		tell disk-free "$line"
 	else
-		kill "$free"
-		ask disk-free 3 stat -f -c '%i %S %b %a %f %c %d %T' -- "$quorate_near"
+		# On a busy host, the `stat` in the background may not have started yet.
+		kill "$measuring"
+		ask disk-free 3 stat -f -c '%i %S %b %a %f %c %d %T' -- "$looked_at"
 	fi
-	[ -z "${quorate_log_dir-}" ] || look_log
 }
 
 # DIR…: reads the free space of the disks with Quorate's own files. Root may use their reserved blocks. A read-only image is always full.
 look_own_room() {
 	for own; do
 		read -r _ _ blocks _ unused inodes spare _ || break
+		[ -w "$own" ] || continue
 		# A disk has room with more than 16 free blocks and more than 4 free inodes. A total of 0 means that it has no such limit.
-		{ [ "$blocks" = 0 ] || [ "$unused" -gt 16 ]; } && { [ "$inodes" = 0 ] || [ "$spare" -gt 4 ]; } || [ ! -w "$own" ] || tell no-room "$own"
+		[ "$blocks" = 0 ] || [ "$unused" -gt 16 ] || tell no-room "$own"
+		[ "$inodes" = 0 ] || [ "$spare" -gt 4 ] || tell no-room "$own"
 	done
 }
 
@@ -112,7 +150,7 @@ look_activity() {
 
 # For a plugin to call if its process runs and does not serve: the end of the supervisor's log, and of the process's own log files.
 # It also measures the data, without such files, because only growing data is progress (progress.ts).
-# Reads: dir, unit (from the caller); pid (from etcd_nested); quorate_log_dir (from src/node/shell.ts).
+# Reads: dir, unit (from the caller); pid (from look_process); quorate_log_dir (from src/node/shell.ts).
 look_errors() {
 	ask stored 1 du -skc --exclude='*[!0-9].log*' --exclude='*.out' --exclude='LOG*' -- "$dir/" ${quorate_log_dir:+"$quorate_log_dir/"}
 	ask running-log 0 sv_recent_log "$unit"
@@ -178,7 +216,7 @@ look_place() {
 }
 
 # Without a mark, only the host's own list of mounts can tell.
-# Reads: dir, service (from the caller); log_at, log_mount (from look_log); looked_at, looked_mount (from look).
+# Reads: dir, service (from the caller); log_at, log_mount (from look_log); looked_at, looked_mount (from look_disk).
 # Reads: quorate_log_dir (from src/node/shell.ts); quorate_path (from quorate_near).
 look_empty_place() {
 	mark=/var/lib/quorate/$service/latch

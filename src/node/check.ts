@@ -31,7 +31,7 @@ import { askConnections } from "./connections.ts";
 import machineShell from "./machine.sh" with { type: "text" };
 import { askMachine } from "./machine.ts";
 
-const checkShell =
+export const checkShell =
   `${lookShell}\n${dataFilesShell}\n${openDataShell}\n${settingsShell}\n${connectionsShell}\n${machineShell}`;
 
 /** Only `askScript` has this, so that a steady run does not pay for it. The readiness checks send such a script to every node. */
@@ -105,7 +105,8 @@ export const withoutElectionWait = (service: Service): Service => ({
 
 /** A script that runs only the given `ask NAME SECONDS COMMAND…` lines, such as those of {@linkcode Service.askPeers}. */
 export const askScript = (service: Service, text: string): string =>
-  removeAbandoned + script([{ service, text }], []);
+  removeAbandoned +
+  script([{ service, text }], [], (service.supervisor ?? systemd) === systemd ? calledOnly : formWith(""));
 
 /** What one plugin asks of a host that no config names yet. */
 export interface ProbeOf {
@@ -184,18 +185,33 @@ function sharingForm(stubs: string): Form {
 const forms = new Map<string, Form>();
 const formWith = (stubs: string): Form => forms.getOrInsertComputed(stubs, sharingForm);
 
+/** Builds a script form that sends only the functions that its text can reach. `shellOf` has their definitions. */
+function reachedForm(shellOf: (service: Part["service"]) => string): Pick<Form, "shared" | "preamble"> {
+  const functionsFor = (text: string, service: Part["service"]): string =>
+    terseCache.getOrInsertComputed(shellFor(text, shellOf(service)), terse);
+  return {
+    shared: ([first]) => first === undefined ? "" : functionsFor("pack", first.service),
+    preamble({ service, text }) {
+      const functions = functionsFor(text, service);
+      return variablesFor(functions + text, service) + functions;
+    },
+  };
+}
+
 const short: Form = {
-  shared: ([first]) => first === undefined ? "" : shortFunctions("pack", first.service),
-  preamble({ service, text }) {
-    const functions = shortFunctions(text, service);
-    return variablesFor(functions + text, service) + functions;
-  },
+  ...reachedForm((service) => withoutRareFunctions(checkShell, service)),
   beforeServices: markComplete,
   afterServices: exitIfIncomplete,
 };
 
-const shortFunctions = (text: string, service: Part["service"]): string =>
-  terseCache.getOrInsertComputed(shellFor(text, withoutRareFunctions(checkShell, service)), terse);
+/** A cache from a plugin's shell text to that text after `checkShell`. `shellFor` uses these long texts as keys. */
+const askShells = new Map<string, string>();
+
+const calledOnly: Form = {
+  ...reachedForm(({ shell }) => askShells.getOrInsertComputed(shell, () => `${checkShell}\n${shell}`)),
+  beforeServices: "",
+  afterServices: "",
+};
 
 function script(parts: readonly Part[], needed: readonly string[], form: Form = formWith("")): string {
   // A single service needs no subfolder, which saves a process.

@@ -1,7 +1,8 @@
 /**
  * The format of the mark `witnesses`, which holds a {@linkcode JoinRecord}. It has the lines `clusterId`, `witnesses` (member
- * ids with commas between) and one `committed.COUNTER` for each counter. If the node serves a cluster of its own, the fence
- * adds `servedAlone`, and data.sh adds `keptIn`.
+ * ids with commas between) and one `committed.COUNTER` for each counter. The start of the empty member adds a line `process`
+ * for each of its processes (marks.sh). If the node serves a cluster of its own, the fence adds `servedAlone`, and data.sh
+ * adds `keptIn`.
  *
  * @module
  */
@@ -12,11 +13,12 @@ import { isCounter } from "../model/position.ts";
 export const JOIN_MARK = "witnesses";
 
 export const joinLines = (
-  { clusterId, witnesses, committed, servedAlone }: JoinRecord,
+  { clusterId, witnesses, committed, processes = [], servedAlone }: JoinRecord,
 ): readonly string[] => [
   `clusterId=${clusterId}`,
   `witnesses=${witnesses.join(",")}`,
   ...Object.entries(committed).map(([counter, value]) => `committed.${counter}=${value}`),
+  ...processes.map((process) => `process=${process}`),
   ...servedAlone ? ["servedAlone=yes"] : [],
 ];
 
@@ -28,11 +30,13 @@ export function readJoinRecord(text = ""): Pick<NodeFacts, "join"> {
   if (clusterId === undefined || witnesses === undefined) return {};
   const keptIn = valueOf("keptIn");
   const counters = [...text.matchAll(/^committed\.(.+)=(.+)\n/gm)].filter(([, , value]) => isCounter(value));
+  const processes = text.match(/(?<=^process=).+(?=\n)/gm);
   return {
     join: {
       clusterId,
       witnesses,
       committed: Object.fromEntries(counters.map(([, counter, value]) => [counter, value])),
+      ...processes && { processes: [...processes] },
       ...valueOf("servedAlone") !== undefined && { servedAlone: true },
       ...keptIn !== undefined && { keptIn },
     },

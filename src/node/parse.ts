@@ -15,6 +15,7 @@ import { placedOn } from "../playbook/contract/placement.ts";
 import type { UnitReading } from "../playbook/contract/supervisor.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import { readAcceptance } from "./acceptance_mark.ts";
+import { readApproval } from "./approval_mark.ts";
 import { readActivity } from "./activity.ts";
 import { checkTimeoutMs, tools } from "./check.ts";
 import { clockNotices, diskNotices, memoryNotices, offsetOf, readDisk, type Sent } from "./disk_and_clock.ts";
@@ -124,6 +125,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     installed: byPlugin.installed,
     ...readTaskChecks(asks),
     ...readAcceptance(asks.acceptance?.out),
+    ...readApproval(asks.approval?.out),
     ...readJoinRecord(asks.witnesses?.out),
     ...(asks.maintenance && { maintenanceMark: readMaintenance(asks.maintenance, document.timeMs) }),
     ...(asks["no-room"] && { noRoomIn: asks["no-room"].out }),

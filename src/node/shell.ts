@@ -7,12 +7,11 @@
  *
  * @module
  */
-import { ABOUT_SECRET, SECRET_KEY, SUSPECT_NAME, SWITCH, USUAL_PATH } from "../model/secret.ts";
+import { ABOUT_SECRET, SECRET_KEY, SECRET_VALUE, SUSPECT_NAME, SWITCH, USUAL_PATH } from "../model/secret.ts";
 import { type Launched, launchVariables } from "../playbook/contract/launch.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";
 import type { Supervisor } from "../playbook/contract/supervisor.ts";
-import { keptFunctions, renamedFunctions } from "../released/shell_functions.ts";
 import { withOverrides } from "../supervisors/overrides.ts";
 import { startReader } from "../supervisors/start/mod.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
@@ -45,6 +44,7 @@ import runner from "./shell/runner.sh" with { type: "text" };
 import runnerNeeds from "./shell/runner_needs.sh" with { type: "text" };
 import samples from "./shell/samples.sh" with { type: "text" };
 import secretScan from "./shell/secret_scan.awk" with { type: "text" };
+import secretFiles from "./shell/secret_files.sh" with { type: "text" };
 import secrets from "./shell/secrets.sh" with { type: "text" };
 import users from "./shell/users.sh" with { type: "text" };
 import workDirs from "./shell/work_dirs.sh" with { type: "text" };
@@ -68,6 +68,9 @@ function writerPrinter(): string {
   return `quorate_print_writer() {\n\tcat <<-'quorate_end'\n${text}\n\tquorate_end\n}\n`;
 }
 
+/** Matches a line of a properties, environment, YAML or JSON file that gives a secret its value. */
+const SECRET_LINE = `^[^=:]*${SECRET_KEY}"? *[=:] *[^ ]|${SECRET_VALUE}`;
+
 /**
  * Defines a shell function that exports the patterns for secrets. The awk program is indented, so that none of its
  * braces ends the function.
@@ -78,6 +81,9 @@ const secretDefinition = `quorate_secret_patterns() {
 \texport quorate_about_secret=${quote(ABOUT_SECRET)}
 \texport quorate_switch=${quote(SWITCH)}
 \texport quorate_usual_path=${quote(USUAL_PATH)}
+}
+quorate_secret_line_pattern() {
+\tquorate_secret_line=${quote(SECRET_LINE)}
 }
 quorate_secret_scan() {
 \tLC_ALL=C awk ${quote(terse(secretScan).replaceAll(/\n+/g, "\n "))} "$@"
@@ -99,7 +105,6 @@ const core = [
   files,
   guard,
   javaFlags,
-  keptFunctions,
   lifecycle,
   links,
   marks,
@@ -115,6 +120,7 @@ const core = [
   runnerNeeds,
   samples,
   secretDefinition,
+  secretFiles,
   secrets,
   startReader,
   users,
@@ -135,7 +141,7 @@ export function variablesFor(functions: string, layout: Layout): string {
   const { unit, dataDir, logDir, supervisor, dataFiles } = layout;
   const set = (name: string, value: string | undefined): string =>
     value === undefined || !functions.includes(name) ? "" : `${name}=${quote(value)}\n`;
-  const guarded = supervisor?.capabilities?.startGuard === false ? undefined : dataFiles;
+  const guarded = supervisor?.capabilities.startGuard === false ? undefined : dataFiles;
   return set("quorate_service_unit", unit) + set("quorate_log_dir", logDir) +
     set("quorate_service_dir", dataDir) + launchVariables(layout, functions) +
     set("quorate_guarded", guarded && unit) +
@@ -185,15 +191,6 @@ const onlySystemd = (): string =>
 
 const MAY_ALWAYS_FENCE = "sv_can_fence() {\n\t:\n}\n";
 
-/** The default functions for a supervisor that declares no capabilities. Its own definitions replace these. */
-const DEFAULT_FUNCTIONS = Object.entries({
-  sv_can_start: ":",
-  sv_guard: ":",
-  sv_has_guard: "false",
-  sv_unguard: ":",
-  sv_check_guard: ":",
-}).map(([name, body]) => `${name}() {\n\t${body}\n}\n`).join("");
-
 /**
  * Makes sure that `quorate_trial` first calls `quorate_end_if_read_only`. systemd's version does, but one from another
  * supervisor or a plugin may not, so it is wrapped.
@@ -209,14 +206,10 @@ function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
   const byPlugin = functionsCache.get(supervisor) ?? new Map<string, Functions>();
   const cached = byPlugin.get(pluginShell);
   if (cached !== undefined) return cached;
-  const optional = supervisor.capabilities === undefined ? DEFAULT_FUNCTIONS : "";
   const shared = supervisor === systemd
     ? nodeShell
-    : `${core}\n${onlySystemd()}${MAY_ALWAYS_FENCE}${optional}${supervisor.shell}`;
+    : `${core}\n${onlySystemd()}${MAY_ALWAYS_FENCE}${supervisor.shell}`;
   const texts = new Map(definedIn(`${withOverrides(shared, supervisor.overrides ?? "")}\n${pluginShell}`));
-  for (const [former, name] of renamedFunctions) {
-    if (texts.has(name) && !texts.has(former)) texts.set(former, `${former}() {\n\t${name} "$@"\n}`);
-  }
   const functions: Functions = {
     texts: withReadOnlyEnd(texts),
     names: new Map(),

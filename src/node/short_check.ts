@@ -24,6 +24,8 @@ const rareCoreFunctions: readonly string[] = [
   // Needed only if the member is not the main process of its unit, and the unit has no start guard yet.
   "systemd_why_foreign",
   "systemd_check_stray_guard",
+  // Needed only if no process has the service's name.
+  "quorate_other_name",
   // Needed only if the plugin has found no data.
   "look_denied",
   "look_aside_times",

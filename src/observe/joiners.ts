@@ -7,11 +7,17 @@ import type { NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { hasOwnCluster } from "../rules/s03_joiner.ts";
 
-export function withOwnClusters(facts: Observation["nodes"]): Observation["nodes"] {
+/** `startedEmpty`: the nodes that this run has found empty, and whose join it has begun. */
+export function withOwnClusters(
+  facts: Observation["nodes"],
+  startedEmpty: readonly string[],
+): Observation["nodes"] {
   if (Object.values(facts).every(({ join }) => join === undefined)) return facts;
   const nodes = Object.values(facts).map(withoutVoidRecord);
   return Object.fromEntries(
-    nodes.map((one) => [one.node, hasOwnCluster(one, nodes) ? asImpostor(one) : one]),
+    nodes.map((
+      one,
+    ) => [one.node, hasOwnCluster(one, nodes, startedEmpty.includes(one.node)) ? asImpostor(one) : one]),
   );
 }
 

@@ -1,6 +1,6 @@
 /**
  * Finds the nodes that have a member's data at another address than the recorded one, and decides which of them may be copies
- * (docs/design/copies.md). Pure. `src/engine/facts/possible_copies.ts` makes the tests.
+ * (docs/design/copies.md). Pure. `src/engine/probes/possible_copies.ts` makes the tests.
  *
  * @module
  */

@@ -43,6 +43,8 @@ interface Answers {
   readonly lastingLeaders?: readonly string[];
   /** By node: the data that tests have not proven to be on its member's machine (S3). */
   readonly copies?: Readonly<Record<string, PossibleCopy>>;
+  /** The nodes that this run has found empty, and whose join it has begun (S3). */
+  readonly startedEmpty?: readonly string[];
 }
 
 /** The results of checks that are too expensive for every run: the network between the members, and hashes of their data. */
@@ -51,7 +53,10 @@ export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">
 /** Builds the observation from the nodes' answers. Pure. */
 export function observe(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
   const identified = withCompleteIds(answers.facts, reader.completeId);
-  const facts = withPossibleCopies(withOwnClusters(identified), answers.copies ?? {});
+  const facts = withPossibleCopies(
+    withOwnClusters(identified, answers.startedEmpty ?? []),
+    answers.copies ?? {},
+  );
   const views = sortViews(facts, answers.lastingLeaders ?? [], reader.name);
   const servingId = views.trusted[0]?.identity?.clusterId;
   const hasQuorum = servingId !== undefined;

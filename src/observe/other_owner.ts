@@ -4,7 +4,7 @@
  * @module
  */
 import type { Observation } from "../model/observation.ts";
-import { generatedOn, generatedText, memberFacts, sharedCertificates } from "../model/owner.ts";
+import { generatedOn, generatedText, memberFacts, sharedCertificates, toolOf } from "../model/owner.ts";
 import type { Problem } from "../model/problem.ts";
 
 export const hasGeneratedFiles = (seen: Observation): boolean => generatedOn(memberFacts(seen)).length > 0;
@@ -17,8 +17,9 @@ export const ownerProblems = (seen: Observation): readonly Problem[] => [
     }. Adoption, repairs, backups and restarts leave that file as it is${
       generated.listsMembers ? ", but a change of the members has to edit its list of servers" : ""
     }`,
-    unblock:
-      `change its settings in ${generated.by}. After a change of the members, give that tool the output of \`quorate inventory\``,
+    unblock: `change its settings in ${
+      toolOf(generated)
+    }. After a change of the members, give that tool the output of \`quorate inventory\``,
   })),
   ...sharedCertificates(seen).map(({ path, nodes }) => ({
     nodes,

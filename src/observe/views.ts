@@ -9,7 +9,7 @@ import { formerClusters, type Observation } from "../model/observation.ts";
 import { sameIdsOtherData, twoClusters } from "../rules/s03_identity.ts";
 import { leaderGroups, twoLeaders } from "../rules/s03_leaders.ts";
 import { isRunningCopy } from "../rules/s03_possible_copy.ts";
-import { isConfirmed, joinerServesAlone } from "../rules/s03_joiner.ts";
+import { isConfirmed, withLoneJoiners } from "../rules/s03_joiner.ts";
 import { type NodeView, sideOrder } from "./sides.ts";
 
 export interface SortedViews {
@@ -74,11 +74,7 @@ export function sortViews(
     trusted,
     rivals,
     accepted: current.map(([, view]) => view).filter((view) => !rivals.has(view)),
-    conflicts: [
-      ...idConflicts,
-      ...listConflicts,
-      ...nodes.flatMap((node) => joinerServesAlone(node, nodes, service)),
-    ],
+    conflicts: withLoneJoiners([...idConflicts, ...listConflicts], nodes, service),
   };
 }
 

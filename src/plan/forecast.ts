@@ -46,8 +46,13 @@ function withLoadedFiles(facts: NodeFacts): NodeFacts {
     : { ...facts, tasks: { ...facts.tasks, [CERTIFICATES]: `${output}\nrestarted=yes` } };
 }
 
-/** What a check would find once this work has written the maintenance marks. */
+/** What a check would find once this work has written its marks. */
 export function afterMarks(seen: Observation, work: RequestedWork | undefined): Observation {
+  if (work?.do === "approval") {
+    const holders = work.nodes.flatMap(({ name }) => seen.nodes[name] ?? [])
+      .map((facts) => [facts.node, { ...facts, approvedPlan: work.plan }]);
+    return { ...seen, nodes: { ...seen.nodes, ...Object.fromEntries(holders) } };
+  }
   if (work === undefined || !("entries" in work)) return seen;
   const nodes = Object.entries(seen.nodes).map(([name, { hold: _, ...facts }]): [string, NodeFacts] => {
     const isStopped = work.do === "stop" && work.entries[name]?.hold !== undefined;

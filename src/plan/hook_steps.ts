@@ -160,8 +160,12 @@ function maintenanceHook(change: Change, seen: Observation): HookCall | undefine
   return { hook: isMarked ? "beforeStop" : "afterStart", node };
 }
 
-/** A backup and a repeated hook change nothing. A reboot or a command belongs to a maintenance, whose beginning and end are changes. */
+/**
+ * A backup, a repeated hook and the record of a plan change nothing. A reboot or a command belongs to a maintenance, whose
+ * beginning and end are changes.
+ */
 function hasAfterChange(change: Change): boolean {
   if (change.case !== "task") return true;
-  return change.task !== BACKUP && !["hook", "rebootHost", "runOnHost"].includes(change.requested?.do ?? "");
+  return change.task !== BACKUP &&
+    !["hook", "approval", "rebootHost", "runOnHost"].includes(change.requested?.do ?? "");
 }

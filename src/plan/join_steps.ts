@@ -14,6 +14,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { configures, effect, setsAside } from "../playbook/dsl/effect.ts";
 import { all, healthy, voter } from "../playbook/dsl/probe.ts";
+import { renderCommand } from "../playbook/dsl/render.ts";
 import { given, run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
 import { setsOwnClusterAside } from "../rules/s03_joiner.ts";
@@ -30,18 +31,19 @@ export function withJoinRecord(
     return [confirmation(service, host), ...steps];
   }
 
-  const startAt = steps.findIndex(({ effect }) =>
-    effect.does === "starts" && effect.as === "existing" && effect.node === host.name
-  );
+  const startAt = steps.findIndex((one) => joinerStartedBy(one) === host.name);
   const witnesses = voters(seen).filter((member) => member.node !== host.name);
   if (startAt < 0 || seen.state !== "held" || seen.clusterId === undefined || witnesses.length === 0) {
     return steps;
   }
 
+  const processes = seen.nodes[host.name]?.join?.processes;
   const lines = joinLines({
     clusterId: seen.clusterId,
     witnesses: witnesses.map(({ id }) => id),
     committed: readPosition(seen, () => true)?.lowest ?? {},
+    // A join that is resumed keeps the proof of its first start.
+    ...processes && { processes },
   });
   const { lane } = steps[startAt] ?? {};
   const record = step(`witnesses:${host.name}`, run(sh`quorate_mark ${service.name} ${JOIN_MARK} ${lines}`), {
@@ -52,15 +54,41 @@ export function withJoinRecord(
     ...lane !== undefined && { lane },
   });
 
-  // The only witness has to confirm the join before it leaves.
+  // A witness that leaves by plan confirms the join first. The removal of a dead member waits for nothing.
+  const isPlanned = change.case === "replace" && !change.dead;
   const endsJoin = ({ effect, afterChange }: Step): boolean =>
-    afterChange === true || (effect.does === "removes" && witnesses.every(({ id }) => id === effect.member));
+    afterChange === true || (isPlanned && effect.does === "removes");
   const endAt = steps.findIndex((one, at) => at > startAt && endsJoin(one));
-  return steps.toSpliced(endAt < 0 ? steps.length : endAt, 0, confirmation(service, host)).toSpliced(
-    startAt,
-    0,
-    record,
-  );
+  const isEmpty = emptyJoinerOf(steps, seen) === host.name;
+  return steps.map((one, at) => at === startAt && isEmpty ? withProcessRecord(one, service, host) : one)
+    .toSpliced(endAt < 0 ? steps.length : endAt, 0, confirmation(service, host))
+    .toSpliced(startAt, 0, record);
+}
+
+const joinerStartedBy = ({ effect }: Step): string | undefined =>
+  effect.does === "starts" && effect.as === "existing" ? effect.node : undefined;
+
+/** The node that these steps start as a joiner, if it has no data of a member before them. */
+export function emptyJoinerOf(steps: readonly Step[], seen: Observation): string | undefined {
+  const facts = seen.nodes[steps.map(joinerStartedBy).find((name) => name !== undefined) ?? ""];
+  if (facts === undefined) return undefined;
+  // Before its first join, a process with another role has only the data of that role.
+  const hasOtherRoleOnly = facts.sharesProcess === true && facts.join === undefined;
+  const isEmpty = ["empty", "pristine", "blank"].includes(facts.data.state);
+  return isEmpty || hasOtherRoleOnly ? facts.node : undefined;
+}
+
+/** Matches a command that `&&` cannot continue: it has several lines or a comment, or it ends with a separator. */
+const CANNOT_BE_CONTINUED = /\n|\s#|[;&]\s*$/;
+
+/** Lets the start record its process. A step of its own would be lost if the run is killed during the start. */
+function withProcessRecord(start: Step, service: Service, host: HostNode): Step {
+  const { action, on } = start;
+  if (action.do !== "run" || action.command.judged || on.on !== "node" || on.node !== host.name) return start;
+  if (CANNOT_BE_CONTINUED.test(renderCommand(action.command, () => ""))) return start;
+  const { name, unit, process, dataDir } = placedOn(service, host);
+  const command = sh`${action.command} && quorate_note_joiner ${[name, unit, process, dataDir]}`;
+  return { ...start, action: { ...action, command } };
 }
 
 /** While the node has the record, its member counts as healthy only if an earlier voter confirms that. */

@@ -5,7 +5,7 @@
  */
 import type { Change } from "../model/change.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
-import { type Generated, generatedOn, generatedText } from "../model/owner.ts";
+import { type Generated, generatedOn, generatedText, toolOf } from "../model/owner.ts";
 import { settingChanges } from "../model/settings.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
@@ -23,9 +23,9 @@ function editedSettings(service: Service, change: Change, seen: Observation): re
     const edits = settingChanges(facts.settings ?? {}, written, Object.keys(written))
       .map(({ key, to = "", secret }) => secret ? key : `${key}=${to}`);
     return edits.length === 0 ? [] : [
-      `${generatedText(generated, nodes)}, and this change edits that file. Set ${
-        edits.join(", ")
-      } in ${generated.by} too, ` +
+      `${generatedText(generated, nodes)}, and this change edits that file. Set ${edits.join(", ")} in ${
+        toolOf(generated)
+      } too, ` +
       "or its next run undoes the edit",
     ];
   });
@@ -41,7 +41,9 @@ function editedLists(service: Service, change: Change, seen: Observation): reado
     `${generatedText(generated, nodes)}${
       generated.listsMembers ? ", and this change edits the list of servers in that file" : ""
     }. ` +
-    `Before the next run of ${generated.by}, give it the new members and their ids: \`quorate inventory\` prints them`
+    `Before the next run of ${
+      toolOf(generated)
+    }, give it the new members and their ids: \`quorate inventory\` prints them`
   );
 }
 

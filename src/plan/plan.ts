@@ -94,7 +94,8 @@ export function planService(
       judge: withLacking(judgeOfLaterChanges(service, settled, mayEndWithProvision), lacking),
       wallMs: checked.wallMs,
       token: "<token>",
-      removals: { done: removed, votersAtStart },
+      // An id also approves the removals that have to wait for a later run (S9).
+      removals: { done: target.policy.previewsPlan ? 0 : removed, votersAtStart },
       mayWait: false,
     });
   }
@@ -122,6 +123,7 @@ export function planService(
     ...checked.assessment && { assessment: checked.assessment },
     changes,
     refusals: areRefusalsPremature ? [] : withMore(refusals, isOfJoiner ? Object.values(lacking) : []),
+    ...verdict.kind === "steady" && verdict.deferred && { deferred: verdict.deferred },
     // Stopped members do not report their versions, nor the addresses in their member list.
     ...(restarted || verdict.kind === "change" || provisioned.length > 0) && { isPartial: true },
   };

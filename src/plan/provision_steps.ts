@@ -25,7 +25,7 @@ export function provisionSteps(
   seen: Observation,
 ): readonly Step[] {
   const { name, unit, dataDir, process, diskId, provision, supervisor } = placedOn(service, host);
-  if (provision === undefined || diskId === undefined || supervisor?.capabilities?.systemdUnit === false) {
+  if (provision === undefined || diskId === undefined || supervisor?.capabilities.systemdUnit === false) {
     const why = `Quorate cannot keep the provision command from starting ${name} on ${host.name}, because ${
       diskId === undefined ? "the plugin has no `diskId`" : "systemd does not run it"
     }`;

@@ -6,11 +6,13 @@
  */
 import { memberOrNone, requestedTask } from "../classify/requests.ts";
 import { advise } from "../model/advise.ts";
+import type { ApprovedPlan } from "../model/approval_record.ts";
 import type { Change, Changes } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { HostWork, RequestedWork } from "../model/request.ts";
 import { ACCEPTANCE_MARK, acceptanceLines } from "../node/acceptance_mark.ts";
+import { APPROVAL_MARK, approvalLines } from "../node/approval_mark.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service, StepContext } from "../playbook/contract/plugin.ts";
@@ -86,7 +88,13 @@ function requestedSteps(
   }
   if (requested.do === "unguard") return [unguardStep(task.node, requested.units)];
   if (requested.do === "rename") return [renameStep(service, task.node, requested.name, context.seen)];
+  if (requested.do === "install") {
+    return service.joinerVersion?.install(task.node, requested.version, context.seen) ?? [];
+  }
   if (requested.do === "provision") return provisionSteps(service, task.node, requested, context.seen);
+  if (requested.do === "approval") {
+    return requested.nodes.map((host) => approvalStep(service.name, host, requested.plan));
+  }
   if (requested.do === "acceptRollback") {
     return requested.nodes.map((host) =>
       acceptanceStep(service.name, host, acceptanceLines(requested.serial, requested.givenUp?.[host.name]))
@@ -113,6 +121,14 @@ function requestedSteps(
 const acceptanceStep = (service: string, host: HostNode, lines: readonly string[]): Step =>
   step(`accept:${host.name}`, run(sh`quorate_mark ${service} ${ACCEPTANCE_MARK} ${lines}`), {
     title: `record on ${host.name} that the cluster's present data is accepted`,
+    on: node(host),
+    effect: { does: "configures", node: host.name, join: "unchanged" },
+    idempotent: true,
+  });
+
+const approvalStep = (service: string, host: HostNode, plan: ApprovedPlan): Step =>
+  step(`approval:${host.name}`, run(sh`quorate_mark ${service} ${APPROVAL_MARK} ${approvalLines(plan)}`), {
+    title: `record on ${host.name} that the plan ${plan.id} is ${plan.isFinished ? "finished" : "approved"}`,
     on: node(host),
     effect: { does: "configures", node: host.name, join: "unchanged" },
     idempotent: true,

@@ -113,7 +113,7 @@ export function restartPreflightCommand(
   const checks = [
     ...isReadOnly ? [sh`quorate_read_only=yes`] : [],
     sh`quorate_can_return ${node.name} ${unit} ${process} ${dataDir}`,
-    ...supervisor.capabilities?.restartPreflight === false
+    ...supervisor.capabilities.restartPreflight === false
       ? []
       : [isReadOnly ? sh`sv_can_start` : sh`sv_can_start reload`],
     ...(certificates?.leaves ?? []).filter(({ cert }) => inUse.has(cert))

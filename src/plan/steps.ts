@@ -43,7 +43,8 @@ export function planChange(
     const stops = skip ? [] : stoppedBy(step.effect, now);
     const node = skip ? undefined : startedBy(step.effect);
     if (node !== undefined) started.add(node);
-    const restarts = node !== undefined && now.nodes[node]?.process === "yes";
+    // A process that this change has started itself serves no clients yet.
+    const restarts = node !== undefined && [seen, now].every(({ nodes }) => nodes[node]?.process === "yes");
     if (!skip) now = outcome(step, now, service, target.desired);
     return { ...text, ...(stops.length === 0 ? {} : { stops }), ...restarts && { restarts }, skip };
   });

@@ -203,6 +203,9 @@ function started(seen: Observation, effect: Extract<Effect, { readonly does: "st
     unit: { ...facts.unit, active: "active", enabled: as === "existing" ? "enabled" : facts.unit.enabled },
     data: as === "itself" ? facts.data : { state: "present", identity: "unknown", place },
     started: as === "new" ? place : facts.started,
+    // The record of the join precedes its start, and lasts until the latch is written.
+    ...as === "existing" &&
+      { join: facts.join ?? { clusterId: seen.clusterId ?? "", witnesses: [], committed: {} } },
   }));
   if (effect.inherits !== undefined) {
     return withMember(running, effect.inherits, (member) => ({ ...member, node }));

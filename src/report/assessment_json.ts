@@ -24,6 +24,8 @@ export interface AssessmentJson {
   readonly warnings: readonly ProblemJson[];
   /** Keys of the config that Quorate will not apply, or cannot verify. Omitted if there are none. */
   readonly outOfSync?: string | undefined;
+  /** The planned work that waits for its time, if nothing else is due. `reason.until` says until when. */
+  readonly waiting?: readonly ProblemJson[];
   readonly ways: readonly Pick<
     Way,
     "rung" | "text" | "preconditions" | "remedies" | "command" | "loses" | "isLastResort"
@@ -40,7 +42,7 @@ const problemJson = (problem: Problem, invocation: Invocation): ProblemJson => (
 });
 
 export const assessmentJson = (
-  { availability, problems, causes, warnings, ways }: Assessment,
+  { availability, verdict, problems, causes, warnings, ways }: Assessment,
   invocation: Invocation = {},
 ): AssessmentJson => ({
   availability,
@@ -50,6 +52,8 @@ export const assessmentJson = (
     problemJson(warning, invocation)
   ),
   ...outOfSync({ warnings }) !== undefined && { outOfSync: outOfSync({ warnings }) },
+  ...verdict.kind === "steady" && verdict.deferred &&
+    { waiting: verdict.deferred.map((refusal) => problemJson(refusal, invocation)) },
   ways: ways.map(({ rung, text, preconditions, remedies, command, loses, isLastResort }) => ({
     rung,
     text: withSearch(text, invocation),

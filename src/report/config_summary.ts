@@ -3,7 +3,9 @@
  *
  * @module
  */
+import { receiversOf } from "../config/receivers.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
+import { undecidedTargets, wantsDefaultBackups } from "../model/backup_policy.ts";
 import { durationText } from "../model/duration.ts";
 import { windowText } from "../model/time_window.ts";
 import { isOptions } from "../playbook/contract/options.ts";
@@ -49,10 +51,13 @@ function featuresOf({ spares, policy, plugin, options }: ServiceConfig): readonl
   const { everyMs, copyTo = [], encryptTo } = policy.backup || {};
   const features: Feature[] = [["spares", spares && sparesText(spares, policy)]];
   if (plugin.backup !== undefined) {
-    features.push(["backups", everyMs === undefined ? undefined : `every ${durationText(everyMs)}`]);
+    const byDefault = wantsDefaultBackups(policy) ? "daily, on this machine" : undefined;
+    features.push(["backups", everyMs === undefined ? byDefault : `every ${durationText(everyMs)}`]);
   }
-  if (copyTo.length > 0) {
-    const urls = copyTo.map(({ url }) => url).join(", ");
+  const undecided = undecidedTargets(policy.backup || {});
+  const targets = copyTo.filter((target) => !undecided.includes(target));
+  if (targets.length > 0) {
+    const urls = targets.map(({ url }) => url).join(", ");
     features.push(["copies", `${encryptTo ? "encrypted" : "unencrypted"}, to ${urls}`]);
   } else if (everyMs !== undefined) {
     features.push(["copies", undefined]);
@@ -86,7 +91,8 @@ function renewalText(tls: ServiceConfig["options"][string]): string | undefined 
 /** Describes where alerts go. It does not print the URL of a webhook, which is a secret. */
 const alertsText = ({ alerts }: Config): string =>
   alerts === undefined ? "off" : [
-    ...alerts.webhook === undefined ? [] : ["to the webhook"],
-    ...alerts.command === undefined ? [] : [`to ${alerts.command[0]}`],
+    ...receiversOf(alerts).map(({ name, command }) =>
+      `to ${command?.[0] ?? (name === "webhook" ? "the webhook" : name)}`
+    ),
     ...alerts.heartbeat === undefined ? [] : ["with a heartbeat"],
   ].join(", ");

@@ -6,6 +6,7 @@
  */
 import { UNKNOWN_LOSS } from "../classify/advice/loss.ts";
 import type { Assessment, Availability } from "../model/assessment.ts";
+import { statesCause } from "../model/causes.ts";
 import { goneCondition } from "../model/command_line.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";
 import { leaderLimitOf, leaderLimitText } from "../model/eligible_leaders.ts";
@@ -42,7 +43,7 @@ export interface ScreenOptions extends Invocation {
 
 /** One labelled part of the screen. */
 export interface Section {
-  readonly label: "Problem" | "Log" | "Cause" | "Next" | "Other" | "Loses";
+  readonly label: "Problem" | "Log" | "Cause" | "Next" | "Also" | "Other" | "Loses";
   readonly paragraphs: readonly string[];
   readonly quotations?: readonly Quotation[];
   readonly commands?: readonly string[];
@@ -119,7 +120,16 @@ export function sectionsOf(
     });
     if (concernsData(way, availability)) sections.push(lossSection(way));
   }
-  return options.verbose ? sections : [...sections, ...otherAnswers(seen.service, ways, options)];
+  if (options.verbose) return sections;
+  const further = ways.slice(1).filter(({ isOwnAdvice, rung }) =>
+    isOwnAdvice && rung === "correct" && assessment.problems.length > 1
+  );
+  return [
+    ...sections,
+    ...otherAnswers(seen.service, ways, options),
+    // These are no alternatives: each solves another problem.
+    ...further.map((way): Section => ({ label: "Also", ...actionOf(seen.service, way, options) })),
+  ];
 }
 
 /** What is wrong, what the members say, and why. A tested cause replaces every guess. */
@@ -130,7 +140,7 @@ function evidenceSections(
   if (problems[0] === undefined) return [];
   const paragraphs = new Set(problems.map((problem) => problemText(problem, causes)));
   const quotations = quotationsOf(diagnoses, nodesOf(problems[0]));
-  const guess = probableCause(diagnoses, nodesOf(problems[0]));
+  const guess = statesCause(problems[0]) ? undefined : probableCause(diagnoses, nodesOf(problems[0]));
   const why = causes.length > 0 ? causes.map(({ evidence }) => sentence(evidence)) : [guess ?? []].flat();
   const sections: Section[] = [{ label: "Problem", paragraphs: [...paragraphs] }];
   if (quotations.length > 0) sections.push({ label: "Log", paragraphs: [], quotations });
@@ -191,7 +201,9 @@ const lossSection = ({ loses }: Way): Section => ({
  */
 function problemText(problem: Problem, causes: readonly Problem[]): string {
   const text = sentence(
-    causes.reduce((rest, { evidence }) => rest.replace(`; ${evidence}`, ""), problem.evidence),
+    causes.reduce((rest, { evidence }) => rest.replace(`; ${evidence}`, ""), problem.evidence)
+      // The evidence may quote a name that has a line break.
+      .replaceAll(/\p{Cc}+/gu, " "),
   );
   return isRefusal(problem) && problem.rule.startsWith("S") ? `${text} (${problem.rule})` : text;
 }

@@ -76,7 +76,7 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "clientFailed":
       return "a client has failed";
     case "backupMissing":
-      return "a backup has failed or is overdue";
+      return reason.target === undefined ? "a backup has failed or is overdue" : "a backup copy is missing";
     case "certificateExpires":
       return `${reason.of === "ca" ? "a CA" : "a certificate"} ${
         reason.expired ? "has expired" : "expires within 30 days"
@@ -93,12 +93,20 @@ export function situationOf(refusal: Refusal): string | undefined {
       return "the state of the quorum is unknown";
     case "unsupported":
       return SETUP_FAULTS.get(reason.what);
+    case "configCutOff":
+      return "the config may be truncated";
+    case "tooFewMembers":
+      return `the config lists only ${reason.listed === 1 ? "one member" : "two members"}`;
     case "paused":
       return "changes are paused";
     case "readOnly":
       return "a change is due, and must be made by hand";
     case "notAllowed":
       return `approval is needed to ${reason.work}`;
+    case "planDiffers":
+      return `the plan ${reason.id} is outdated`;
+    case "deferred":
+      return `${reason.work} waits`;
     case "upgradePaused":
       return `the upgrade to ${reason.version} is paused before ${reason.node}`;
     case "refusesWrites":

@@ -12,7 +12,7 @@ import {
   stepContext,
   type Target,
 } from "../model/observation.ts";
-import type { PlannedStep, ServicePlan } from "../model/plan.ts";
+import type { PlanApproval, PlannedStep, ServicePlan } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { stops } from "../plan/restart_preflight.ts";
@@ -34,6 +34,8 @@ export interface Impact {
 export interface ShownPlan extends ServicePlan {
   /** The impact of each change, in the order of the changes. */
   readonly impacts?: readonly Impact[];
+  /** What the plan's id approves, with the impact of each of those changes. Omitted if the plan has no id. */
+  readonly approval?: PlanApproval & { readonly impacts: readonly Impact[] };
   /** The evidence about the members that are not healthy. */
   readonly diagnoses?: readonly Diagnosis[];
   /** True if the plan is the dry run of a request, such as `restart`. */
@@ -55,6 +57,20 @@ export function withImpacts(plan: ServicePlan, service: Service, target: Target)
     impactOf(planned, planned.before ?? plan.seen, service, target)
   );
   return { ...plan, impacts, paused: target.policy.paused, outsideHosts: target.outsideHosts };
+}
+
+/** Adds the id to a plan of this service. */
+export function withApproval(
+  plan: ShownPlan,
+  approval: PlanApproval | undefined,
+  service: Service,
+  target: Target,
+): ShownPlan {
+  if (approval === undefined) return plan;
+  const impacts = approval.changes.map((planned) =>
+    impactOf(planned, planned.before ?? plan.seen, service, target)
+  );
+  return { ...plan, approval: { ...approval, impacts } };
 }
 
 function impactOf(

@@ -67,6 +67,10 @@ export function lastLine(end: End, { seen, refusals, recovered }: Course, explai
       sentences(marginOf(seen), next, remedy, rules),
     ];
   }
+  if (end.waiting !== undefined) {
+    const done = changed === 0 ? "" : `${count(changed, "change")} made in ${duration(ms)}; `;
+    return [["cyan", `${service}: ${done}${end.waiting}`], why, ...clientWarning];
+  }
   switch (outcome) {
     case "steady":
       if (clientWarning.length > 0) {

@@ -79,9 +79,10 @@ export function actionOf(
   const instruction = sentence(withSearch(way.instruction.trimEnd(), invocation));
   if (way.widensSearch) return { paragraphs: [instruction], commands };
   const then = way.command === undefined ? "Then check again:" : "Then run:";
-  // An instruction of several lines ends with a shell command, so the next sentence needs its own paragraph.
+  // After a shell command, the next sentence needs its own paragraph.
+  const endsWithCommand = /\n|[^.:?]$/.test(instruction);
   return {
-    paragraphs: instruction.includes("\n") ? [instruction, then] : [`${instruction} ${then}`],
+    paragraphs: endsWithCommand ? [instruction, then] : [`${instruction} ${then}`],
     commands,
   };
 }

@@ -17,6 +17,12 @@ import { damageError } from "../model/member_process.ts";
 import { COLUMNS, wrapAroundCommands } from "./wrap.ts";
 import { strandingText } from "../model/client_text.ts";
 
+/** The replacement of the only voter just adds the new member. A later change removes the old one. */
+export function shownChange({ change, steps }: PlannedChange): Change {
+  const keepsMember = change.case === "replace" && !steps.some(({ effect }) => effect === "removes");
+  return keepsMember ? { case: "add", node: change.node } : change;
+}
+
 /** How many members a change adds, alters and removes. */
 export function tallyOf(change: Change): readonly [add: number, alter: number, remove: number] {
   switch (change.case) {
@@ -41,6 +47,10 @@ function signOf(change: Change): readonly [Style, string] {
 }
 
 function whyOf(change: Change): string {
+  return "versionNote" in change ? `${causeOf(change)}; ${change.versionNote}` : causeOf(change);
+}
+
+function causeOf(change: Change): string {
   switch (change.case) {
     case "bootstrap":
       return "no cluster has been formed on these hosts yet";
@@ -140,7 +150,8 @@ export function changeText(
   impact: Impact | undefined,
   verbose: boolean,
 ): readonly Line[] {
-  const { change, exact, steps, settings = [], otherOwner = [], clients, quorumAfter } = planned;
+  const change = shownChange(planned);
+  const { exact, steps, settings = [], otherOwner = [], clients, quorumAfter } = planned;
   const [style, sign] = signOf(change);
   const named = namedChange(change);
   const stops = [...new Set(steps.flatMap((step) => step.stops ?? []))];

@@ -5,9 +5,10 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import type { PlannedStep } from "../model/plan.ts";
+import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { type AssessmentJson, assessmentJson } from "./assessment_json.ts";
 import type { ShownPlan } from "./impact.ts";
+import { heldChanges } from "./plan_approval.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { plain, type Refusal, withPreconditions } from "../model/refusal.ts";
 import type { SettingChange } from "../model/settings.ts";
@@ -50,6 +51,12 @@ export interface PlanDocument {
       readonly clients?: Stranding;
       readonly quorumAfter: Quorum;
     }[];
+    /** The id for `apply --plan`. Omitted if there is nothing to approve. */
+    readonly id?: string;
+    /** With `id`: the further changes that it approves, which `apply` would not make now without it. */
+    readonly heldChanges?: PlanDocument["services"][number]["changes"];
+    /** The planned work that waits for its time. `reason.until` says until when. */
+    readonly waiting?: readonly Refusal[];
     readonly refusals: readonly Refusal[];
     /** The hosts that `policy.reboot` will reboot, and its window as the config has it. */
     readonly reboots?: { readonly nodes: readonly string[]; readonly window: string };
@@ -74,18 +81,22 @@ export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
     ...(plan.isPartial && { partial: true }),
     ...(plan.certificates && { certificates: plan.certificates }),
     ...(plan.certificateSteps && { certificateSteps: steps(plan.certificateSteps) }),
-    changes: plan.changes.map((planned) => ({
-      case: planned.change.case,
-      ...about(planned.change),
-      exact: planned.exact,
-      steps: steps(planned.steps),
-      ...(planned.settings && { settings: planned.settings }),
-      ...(planned.otherOwner && { otherOwner: planned.otherOwner }),
-      ...(planned.clients && { clients: planned.clients }),
-      quorumAfter: quorum(planned.quorumAfter),
-    })),
+    ...(plan.approval && { id: plan.approval.id, heldChanges: heldChanges(plan).map(changeJson) }),
+    changes: plan.changes.map(changeJson),
+    ...(plan.deferred && { waiting: plan.deferred }),
     refusals: plan.refusals.map(plain).map(withPreconditions),
   })),
+});
+
+const changeJson = (planned: PlannedChange) => ({
+  case: planned.change.case,
+  ...about(planned.change),
+  exact: planned.exact,
+  steps: steps(planned.steps),
+  ...(planned.settings && { settings: planned.settings }),
+  ...(planned.otherOwner && { otherOwner: planned.otherOwner }),
+  ...(planned.clients && { clients: planned.clients }),
+  quorumAfter: quorum(planned.quorumAfter),
 });
 
 const quorum = ({ voters, healthy, needed, margin }: Quorum): Quorum => ({ voters, healthy, needed, margin });

@@ -4,13 +4,15 @@
  * @module
  */
 import { outOfSync } from "../model/assessment.ts";
+import { waitingText } from "../model/deferral.ts";
 import { windowText } from "../model/time_window.ts";
 import { screenBody, type ScreenOptions } from "./first_screen.ts";
 import { headlineOf, problemText } from "./headline.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
-import { refusalBlock } from "./refusal_text.ts";
-import { changeText, stepsText, tallyOf } from "./plan_change_block.ts";
+import { acceptanceLines, refusalBlock } from "./refusal_text.ts";
+import { approvalText, heldChanges } from "./plan_approval.ts";
+import { changeText, shownChange, stepsText, tallyOf } from "./plan_change_block.ts";
 import { count, quorumLine } from "./format.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line, type Span } from "./lines.ts";
@@ -23,13 +25,19 @@ const PARTIAL = "More changes and restarts may follow. They can be planned only 
 export function planText(plan: ShownPlan, verbose = false, options: ScreenOptions = {}): readonly Line[] {
   const { assessment } = plan;
   const refusals = otherRefusals(plan);
+  const state = plan.seen.state === "lost" && assessment?.availability === "unknown"
+    ? "unknown"
+    : plan.seen.state;
   return [
     [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, assessment?.standing ?? [])],
-    [["dim", "  state   "], quorumLine(plan.seen.state, plan.seen.quorum)],
+    [["dim", "  state   "], quorumLine(state, plan.seen.quorum)],
     ...(plan.paused ? [[["dim", "  paused  "], ["yellow", PAUSED]] as const] : []),
     ...outsideHostLines(plan.outsideHosts),
     ...assessment && showsFirstScreen(plan)
-      ? screenBody({ ...plan, assessment }, { ...options, verbose })
+      ? [
+        ...screenBody({ ...plan, assessment }, { ...options, verbose }),
+        ...acceptanceLines(plan.refusals.filter((refusal) => !refusals.includes(refusal)), "quorate apply"),
+      ]
       : [],
     ...(plan.certificates
       ? [blank, ...plan.certificates.map((text): Line => [["green", "  + "], text])]
@@ -42,22 +50,23 @@ export function planText(plan: ShownPlan, verbose = false, options: ScreenOption
     ...rebootText(plan),
     ...(plan.isPartial ? [blank, [["yellow", `  ${PARTIAL}`]] as const] : []),
     ...(refusals.length === 0 ? [] : [blank, ...refusalBlock(refusals)]),
+    ...approvalText(plan, verbose),
     ...warningText(plan),
   ];
 }
 
 /** Whether a plan shows anything that changes alone do not resolve. */
 export const hasProblems = ({ assessment, refusals }: ServicePlan): boolean =>
-  refusals.length + (assessment?.standing.length ?? 0) > 0;
+  refusals.length + (assessment?.standing.length ?? 0) > 0 || assessment?.lastFailure !== undefined;
 
 /**
  * Whether the plan begins with the summary of problems (the first screen). It does not for the dry run of a request, or
  * if nothing is broken.
  */
-function showsFirstScreen({ seen, assessment, isRequest }: ShownPlan): boolean {
+function showsFirstScreen({ seen, assessment, isRequest, diagnoses = [] }: ShownPlan): boolean {
   if (isRequest || !assessment?.problems.length) return false;
   return assessment.problems.some(isRefusal) || assessment.availability === "notServing" ||
-    assessment.availability === "unknown" ||
+    assessment.availability === "unknown" || diagnoses.length > 0 ||
     seen.quorum.healthy < seen.quorum.voters;
 }
 
@@ -70,7 +79,7 @@ function otherRefusals(plan: ShownPlan): readonly Refusal[] {
 
 /** The last line of all plans: "Plan: 1 to add, 0 to change, 1 to remove." */
 export function planSummary(plans: readonly ShownPlan[], verbose: boolean): Line {
-  const tallies = plans.flatMap(({ changes }) => changes.map(({ change }) => tallyOf(change)));
+  const tallies = plans.flatMap(({ changes }) => changes.map((planned) => tallyOf(shownChange(planned))));
   const [added, changed, removed] = ([0, 1, 2] as const).map((column) =>
     tallies.reduce((total, tally) => total + tally[column], 0)
   );
@@ -79,11 +88,13 @@ export function planSummary(plans: readonly ShownPlan[], verbose: boolean): Line
   const filesText = files === 0 ? "" : `, ${count(files, "TLS file")} to write`;
   const work = `${added} to add, ${changed} to change, ${removed} to remove${filesText}.`;
   const noWork = plans.some(({ reboots }) => reboots) ? "no changes except reboots." : "no changes.";
+  const held = plans.flatMap(heldChanges).length;
   const troubled = plans.filter(hasProblems).length;
   const attention = ` ${count(troubled, "service")} ${troubled === 1 ? "needs" : "need"} attention.`;
   return [
     ["bold", "Plan: "],
     hasWork ? work : noWork,
+    held === 0 ? "" : ` ${count(held, "change")} held back.`,
     ["yellow", troubled === 0 ? "" : attention],
     ["dim", hasWork && !verbose && troubled === 0 ? " Add -v to see every step." : ""],
   ];
@@ -111,6 +122,9 @@ function warningText({ assessment }: ServicePlan): readonly Line[] {
 
 function headline(plan: ShownPlan, standing: readonly Refusal[]): Span {
   if (plan.case === "steady" && plan.certificates) return ["cyan", "certificates are due"];
+  if (plan.case === "steady" && waitingText(plan.assessment?.verdict) && standing.length === 0) {
+    return ["cyan", "planned changes wait"];
+  }
   const unmet = outOfSync(plan.assessment);
   if (plan.case === "steady" && unmet !== undefined && standing.length === 0) {
     return ["yellow", `nothing to change, but ${unmet}`];

@@ -19,6 +19,7 @@ import {
 } from "../playbook/survey/lost_writes.ts";
 import type { FromDisk } from "../playbook/survey/source.ts";
 import type { Survivor } from "../playbook/survey/survivors.ts";
+import { isStoppedJoiner, stoppedJoinerText } from "../model/stopped_joiner.ts";
 import { hang, type Line, type Style } from "./lines.ts";
 
 /** The snapshot of a restore. */
@@ -79,7 +80,13 @@ export function statement(
     add("try first", causes.cure, "bold");
   }
   lines.push(...dataAndLoss(begins, snapshot));
+  if (begins.kind === "disk" && begins.laterBackup !== undefined) {
+    add("snapshot", laterBackupText(begins.laterBackup), "bold");
+  }
   for (const text of droppedData(consequences)) add("not kept", text, "yellow");
+  for (const facts of Object.values(seen?.nodes ?? {}).filter(isStoppedJoiner)) {
+    add("not used", stoppedJoinerText(facts), "yellow");
+  }
   for (const text of consequences.clients ?? []) add("clients", text, "yellow");
   if (caveat !== undefined) add("note", caveat, "yellow");
   for (const { node, gap } of begins.kind === "disk" ? begins.survivors : []) {
@@ -92,6 +99,13 @@ export function statement(
   if (others.length > 0) add("fenced", `${names(others)}: ${FENCED}`);
   if (gone.length > 0) add("gone", `${gone.join(", ")}, as you specified. ${KEEP_OFF}`, "yellow");
   return lines;
+}
+
+function laterBackupText({ name, called, revision, isProven }: NonNullable<FromDisk["laterBackup"]>): string {
+  const end = revision === undefined ? "" : `, which ends at ${called ?? `revision ${revision}`},`;
+  return isProven
+    ? `${name}${end} has later writes than this disk. \`quorate restore\` keeps them`
+    : `${name}${end} may have later writes than this disk. Quorate cannot prove which of the two is newer`;
 }
 
 const VOTERS_UNKNOWN = "no disk or identity record lists the members of the old cluster. " +
@@ -109,6 +123,10 @@ const chosenDisk = ({ node, survivors }: Pick<FromDisk, "node" | "survivors">): 
 export function lossInShort(begins: Begins, snapshot?: ChosenSnapshot): string {
   if (begins.kind === "decided") return "the writes that the interrupted recovery listed as lost";
   if (begins.kind === "snapshot") return `every write since ${revisionText(snapshot) ?? "the snapshot"}`;
+  return [lossAmongDisks(begins), ...begins.onlyInBackups ?? []].join(", and ");
+}
+
+function lossAmongDisks(begins: FromDisk): string {
   if (hasEveryWrite(begins)) return "the writes of any data that does not load";
   const unreceived = `acknowledged writes that ${begins.node.name} never received`;
   return begins.later === undefined ? unreceived : `ALL WRITES since an earlier recovery, and ${unreceived}`;
@@ -135,7 +153,9 @@ function beginning(begins: Begins, snapshot: ChosenSnapshot | undefined): string
 function lost(begins: Begins, snapshot: ChosenSnapshot | undefined): string {
   if (begins.kind === "decided") return "only the writes that the earlier run listed as lost";
   if (begins.kind === "snapshot") {
-    const holding = names(begins.survivors.map((survivor) => survivor.node));
+    const holding = names(
+      begins.survivors.map(({ node }) => node).filter(({ name }) => !begins.olderDisks?.includes(name)),
+    );
     const clauses = [`every write since ${revisionText(snapshot) ?? "it was taken"}`];
     if (holding !== "") {
       clauses.push(`${holding} may hold some of those writes, which quorate recover would keep`);
@@ -151,10 +171,13 @@ function lost(begins: Begins, snapshot: ChosenSnapshot | undefined): string {
   const ahead = nodesAhead(begins);
   const damage = damaged === undefined ? "" : ` (the data on ${damaged.join(", ")} is damaged)`;
   const sentences = [
-    hasEveryWrite(begins)
+    hasEveryWrite(begins) && begins.onlyInBackups === undefined
       ? noLossText(begins)
       : lossOfLaterCluster(begins, chosenDisk(begins)?.clusterId) + unreceivedWrites(begins) + damage,
   ];
+  if (begins.onlyInBackups !== undefined) {
+    sentences.push(`It also loses ${begins.onlyInBackups.join(", and ")}`);
+  }
   if (damagedAhead !== undefined) sentences.push(`The damaged data on ${damagedAhead.join(", ")} HOLDS MORE`);
   if (ahead.length > 0) sentences.push(`${ahead.join(", ")} HOLDS MORE, but you chose another disk`);
   sentences.push(

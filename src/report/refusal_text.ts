@@ -33,3 +33,12 @@ export function refusalBlock(refusals: readonly Refusal[]): readonly Line[] {
     ];
   });
 }
+
+/** The line that offers `--accept` for the refusals that a first screen shows. */
+export function acceptanceLines(refusals: readonly Refusal[], command = ""): readonly Line[] {
+  const risks = refusals.filter((refusal) => refusal.risk && needsOperator(refusal));
+  const flags = [...new Set(risks.map(({ rule }) => `--accept ${rule}`))].join(" ");
+  return flags === ""
+    ? []
+    : [[`To accept the risk instead, add \`${flags}\`${command && ` to \`${command}\``}.`]];
+}

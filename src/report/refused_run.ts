@@ -5,12 +5,12 @@
  */
 import { duration } from "../model/duration.ts";
 import { ASSESSED, type Event } from "../model/event.ts";
-import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
 import { firstScreen, type ScreenOptions } from "./first_screen.ts";
 import { count } from "./format.ts";
 import { unchangedText } from "./last_line.ts";
 import type { Line } from "./lines.ts";
-import { refusalBlock } from "./refusal_text.ts";
+import { acceptanceLines, refusalBlock } from "./refusal_text.ts";
 
 /** Makes a filter for the lines of each event. It replaces the last refusals of a run, and its last line, with the first screen. */
 export function endingInScreen(
@@ -47,15 +47,10 @@ function refusedRunLines(
   const shown = assessed?.assessment.problems.filter(isRefusal).map(keyOf) ?? [];
   const others = refusals.filter((refusal) => !shown.includes(keyOf(refusal)));
   if (assessed === undefined || others.length === refusals.length) return undefined;
-  const risks = new Set(
-    refusals.filter((refusal) => refusal.risk && needsOperator(refusal)).map(({ rule }) =>
-      `--accept ${rule}`
-    ),
-  );
   return [
     ...firstScreen({ ...assessed, diagnoses }, options),
     ...options.verbose ? [] : refusalBlock(others),
-    ...risks.size === 0 ? [] : [[`To accept the risk instead, add \`${[...risks].join(" ")}\`.`]],
+    ...acceptanceLines(refusals),
     // A run that has no finished change may still have run some steps.
     [
       event.outcome === "refused" && changed === 0

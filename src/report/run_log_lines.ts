@@ -41,7 +41,6 @@ interface At {
   readonly titles: Map<string, string>;
   /** True if an earlier line has already said why the run ends this way. */
   told: boolean;
-  hasOnlyTasks: boolean;
   course: Course;
 }
 
@@ -56,10 +55,10 @@ function waitingText(why: string, ids: boolean): string {
 
 /** Creates a renderer. It tracks the progress of each service, so it must get the events in order. */
 export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Event) => readonly Line[] {
-  /** The services whose last run has converged. */
-  const converged = new Set<string>();
+  /** The planned work that the last run of each service has left. */
+  const waits = new Map<string, string | undefined>();
   const at = new Map<string, At>();
-  const nameOf = (change: NamedChange): string =>
+  const changeLabel = (change: NamedChange): string =>
     ids ? `${change.case} ${change.subject}` : changeTitle(change);
   return (event) => {
     // Track each run separately, because under `watch` a backup continues during later runs of its service.
@@ -73,7 +72,6 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       finished: new Set(),
       titles: new Map(),
       told: false,
-      hasOnlyTasks: true,
       course: { refusals: [], recovered: false },
     };
     if (event.event === "runEnded") at.delete(key);
@@ -110,8 +108,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         return loud([`${seen} in ${duration(event.ms)}`]);
       }
       case "changeStarted":
-        now.change = nameOf(event);
-        now.hasOnlyTasks &&= event.case === "task";
+        now.change = changeLabel(event);
         // Forget the margin that was observed before the change, because it does not apply during the change.
         now.course = { refusals: [], recovered: now.course.recovered };
         now.on.clear();
@@ -161,7 +158,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       }
       case "changeDone":
         if (isRecovery(event)) now.course = { ...now.course, recovered: true };
-        return normal([`${event.service}: ${nameOf(event)} … done in ${duration(event.ms)}`]);
+        return normal([`${event.service}: ${changeLabel(event)} … done in ${duration(event.ms)}`]);
       case "warned":
         return [[["yellow", `${event.service}: warning: `], event.text]];
       case "stabilizing":
@@ -192,13 +189,13 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
           `${event.service}: another run is changing this service (${event.holder}); to watch that run: quorate journal --follow`,
         ]);
       case "runEnded": {
-        // A backup is a separate run. Do not print "converged" again for it if the run before has just said so.
-        const followsConverged = converged.delete(event.service);
-        if (event.outcome === "converged") {
-          converged.add(event.service);
-          if (followsConverged && now.hasOnlyTasks && event.why === undefined) return [];
-        }
+        // A backup is a separate run. Its success must not read as the result of the run before it.
+        if (event.isBackup && (event.outcome === "converged" || event.outcome === "steady")) return [];
         const line = lastLine(event, now.course, now.told);
+        // `watch` finds the same wait in every pass.
+        const isNewWait = event.waiting !== undefined && event.waiting !== waits.get(event.service);
+        waits.set(event.service, event.waiting);
+        if (isNewWait && event.why === undefined) return normal(line);
         if (event.outcome === "steady" && event.why !== undefined) {
           return [[["yellow", `${event.service}: nothing to do, but ${event.why}`]]];
         }

@@ -21,6 +21,25 @@ export function leavesInMaintenance({ seen }: RuleInput, { member }: Leaving): R
   return role === "voter" ? inMaintenance(node, seen.nodes[node]) : undefined;
 }
 
+/** S8: a healthy voter stays while a join needs it as a witness. A member with the mark of a join can confirm no other. */
+export function leavesAsWitness({ seen }: RuleInput, { member }: Leaving): Refusal | undefined {
+  const isPlanned = member.health === "healthy" && !member.diverged;
+  if (!isPlanned || seen.nodes[member.node ?? ""]?.join !== undefined) return undefined;
+  const joiner = seen.members.find(({ node = "" }) => {
+    const join = seen.nodes[node]?.join;
+    // A join that has been stopped waits for an operator, and is then recorded again.
+    return join?.witnesses.includes(member.id) === true && !join.servedAlone;
+  });
+  if (joiner?.node === undefined) return undefined;
+  return {
+    rule: "S8",
+    evidence: `the join of ${joiner.node} is not confirmed yet, and needs ${member.node ?? member.id}, ` +
+      "which is to leave",
+    unblock: advise({ findCause: joiner.node }, "and", { fix: "it" }),
+    reason: { kind: "joinUnderWay", member: joiner.id },
+  };
+}
+
 /** S17, S29: refuses unless the member may be stopped, and kept stopped. */
 export function cannotBeKeptOut(input: RuleInput, { member, successor }: Leaving): Refusal | undefined {
   const { target, seen } = input;

@@ -9,7 +9,7 @@ import type { Change } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import { generatedOn, generatedText } from "../model/owner.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { isSecret, type Settings } from "../model/settings.ts";
+import { isSecret, type Settings, storedValue } from "../model/settings.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { RETRY } from "./retry_backoff.ts";
 import type { RuleInput } from "./rule.ts";
@@ -52,7 +52,8 @@ export function revertedTwice(
       ? key in change.settings
       : key in (judge.writes?.(change, change.node, seen) ?? {});
     // `reverts` counts the earlier reverts. If the last write took effect and differs now, that is one more.
-    return wouldWrite && lastWrite?.value === wanted && lastWrite.wasInPlace && lastWrite.reverts >= 1;
+    return wouldWrite && lastWrite?.value === storedValue(key, wanted) && lastWrite.wasInPlace &&
+      lastWrite.reverts >= 1;
   });
   if (reverted === undefined) return undefined;
   const { key, wanted, found } = reverted;

@@ -7,8 +7,9 @@
  * @module
  */
 import { endangersQuorum } from "./changes.ts";
+import { needsWholeConfig } from "./cut_off_config.ts";
 import { touchesForeignUnit } from "./foreign_unit.ts";
-import { cannotBeKeptOut, leavesInMaintenance, leavesTooSoon } from "./leaving.ts";
+import { cannotBeKeptOut, leavesAsWitness, leavesInMaintenance, leavesTooSoon } from "./leaving.ts";
 import { full, heldByPerson, lacksRoom, unfit } from "./node_fit.ts";
 import { pluginObjection } from "./plugin_objection.ts";
 import { forbidsExpiredRestart } from "./quorum/s06_expired_restart.ts";
@@ -16,17 +17,20 @@ import { forbidsHostWork } from "./quorum/s06_maintenance.ts";
 import { reliesOnRecoveredVoter } from "./quorum/s06_recent_outage.ts";
 import { revertedTwice } from "./reverted_settings.ts";
 import type { Rule } from "./rule.ts";
+import { shrinksBelowMinimum } from "./s10_shrink.ts";
 import { joinsUnlikePeers } from "./s12_joiner_settings.ts";
 import { mightNotReturn } from "./s12_restart_preflight.ts";
 import { afterUndeclaredEffect } from "./s13_undeclared_effect.ts";
 import { notAllowed } from "./s23_allowed_work.ts";
+import { outsidePlan } from "./s23_approved_plan.ts";
 import { paused, readOnly } from "./s23_paused.ts";
+import { outsideWindow } from "./s23_window.ts";
 import { noAgreedData } from "./s27_diverged.ts";
 import { waitsForStability } from "./s30_unstable.ts";
 import { discardsAfterRollback } from "./s32_rollback.ts";
 import { unclearCluster } from "./unclear_cluster.ts";
 import { removesLastAddress } from "./clients/s31_last_address.ts";
-import { afterOwnCluster } from "./s03_joiner.ts";
+import { afterOwnCluster } from "./s03_stopped_joiner.ts";
 import { usesPossibleCopy } from "./s03_possible_copy.ts";
 
 export const rules: Rule[] = [
@@ -43,6 +47,7 @@ export const rules: Rule[] = [
   { about: "leaving", check: leavesInMaintenance },
   { about: "leaving", check: cannotBeKeptOut },
   { about: "leaving", check: leavesTooSoon },
+  { about: "leaving", check: leavesAsWitness },
 
   // A read-only service still gets its backups, and does not block the reboot of a host that it does not use.
   {
@@ -69,7 +74,11 @@ export const rules: Rule[] = [
   // This rule refuses restarts while a certificate has expired, so it must not apply to the renewal of certificates.
   { about: "change", check: mightNotReturn, only: ["loop"] },
 
+  { about: "policy", check: outsidePlan, isFinal: true, only: ["loop"] },
+  { about: "policy", check: needsWholeConfig, isFinal: true, only: ["loop", "certificates"] },
   { about: "policy", check: notAllowed, only: ["loop", "certificates"] },
+  { about: "policy", check: shrinksBelowMinimum, only: ["loop"] },
+  { about: "policy", check: outsideWindow, isFinal: true, only: ["loop"] },
   { about: "policy", check: removesLastAddress, only: ["loop"], risk: "strandedClient" },
   { about: "policy", check: reliesOnRecoveredVoter, only: ["loop"] },
   { about: "policy", check: waitsForStability, only: ["loop"], risk: "instability" },

@@ -20,7 +20,7 @@ import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Decision, Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
-import { toFindData, toReach } from "../model/usual_advice.ts";
+import { toFindData, toIdentifyHolder, toReach } from "../model/usual_advice.ts";
 import { judgeForget } from "./s01_forget.ts";
 import { answersText } from "./s24_unknown_quorum.ts";
 
@@ -235,7 +235,8 @@ function alreadyAnswers(node: string, { process, view }: NodeFacts): Refusal {
   );
   const detail = view?.trouble === undefined ? "" : `: ${view.trouble}`;
   if (process === "no") {
-    return bootstrapRefusal({ kind: "answers", node }, `something answers on ${node}${detail}`, unblock);
+    const evidence = `something answers on ${node}${detail}`;
+    return bootstrapRefusal({ kind: "answers", node }, evidence, toIdentifyHolder(node));
   }
   return bootstrapRefusal({ kind: "runs", node }, `the service already answers on ${node}${detail}`, unblock);
 }

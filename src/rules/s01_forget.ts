@@ -12,6 +12,7 @@ import { markAside } from "../model/procedures.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import { eachOf, type Refusal } from "../model/refusal.ts";
+import { toReach } from "../model/usual_advice.ts";
 import { readOnly } from "./s23_paused.ts";
 
 interface Forgetting {
@@ -68,9 +69,7 @@ function remainsOn(facts: NodeFacts, clusterId: string, service: string): Refusa
     return {
       rule: "S24",
       evidence: `${node} cannot be checked: ${trouble?.detail ?? "no answer"}`,
-      unblock: trouble === undefined
-        ? advise({ bringBack: "the host" }, ":", { note: "it may hold data of the cluster" })
-        : advise({ restoreAccess: trouble }),
+      unblock: advise(toReach(node, trouble), { note: "it may hold data of the cluster" }),
       reason: { kind: "unreachable", node, trouble: trouble?.code },
     };
   }

@@ -7,17 +7,15 @@
  * @module
  */
 import { advise } from "../model/advise.ts";
-import type { Change } from "../model/change.ts";
-import { decide } from "../model/decision.ts";
+import { decide, WHICH_CLUSTER } from "../model/decision.ts";
 import type { JoinRecord } from "../model/join_record.ts";
 import { hasTrustedList, listKey } from "../model/member_lists.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { isCounter } from "../model/position.ts";
-import { markAside } from "../model/procedures.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { RETRY } from "./retry_backoff.ts";
-import type { RuleInput } from "./rule.ts";
+import { dataAside, markAside } from "../model/procedures.ts";
+import { isSplit } from "../model/problem.ts";
+import type { Decision, Refusal } from "../model/refusal.ts";
 
 /** The views with a trusted member list, on the nodes that have no unconfirmed join. */
 const witnessViews = (nodes: readonly NodeFacts[]): readonly ServiceView[] =>
@@ -54,7 +52,7 @@ const witnessServes = ({ witnesses }: JoinRecord, nodes: readonly NodeFacts[]): 
 
 /**
  * Whether the joiner reports a quorum whose member list lacks all other earlier voters. The record may have outlasted
- * them, because release 0.7.0 does not delete it. The members that have replaced them then confirm the join.
+ * them, because its run was killed. The members that have replaced them then confirm the join.
  */
 function reportsOwnQuorum({ join, view }: NodeFacts, nodes: readonly NodeFacts[]): boolean {
   if (join === undefined || view === undefined || view.pristine === "yes") return false;
@@ -71,31 +69,67 @@ const mayKnowCluster = ({ reached, view, data, latch }: NodeFacts, clusterId: st
     ids === "unknown" || (typeof ids === "object" && ids.clusterId === clusterId)
   );
 
-/**
- * Whether a joiner that reports its own quorum may be the real cluster all the same. Either it has joined, and an operator
- * has then removed the earlier voters: it has the cluster's id, and lacks nothing that was committed before the join. Or
- * the record is left from an earlier use of the host, and no node of this config knows the cluster that it names.
- */
-function mayBeRealCluster({ join, view }: NodeFacts, nodes: readonly NodeFacts[]): boolean {
-  if (join === undefined || view === undefined || witnessServes(join, nodes)) return false;
-  if (!nodes.some((node) => mayKnowCluster(node, join.clusterId))) return true;
-  if (view.identity?.clusterId !== join.clusterId || view.alwaysAlone === true) return false;
-  const isBehind = Object.entries(join.committed).some(([counter, before]) => {
+/** Whether the member lacks something that the cluster had before the join: its id, or a committed position. */
+function lacksClusterData({ clusterId, committed }: JoinRecord, view: ServiceView): boolean {
+  const isBehind = Object.entries(committed).some(([counter, before]) => {
     const now = view.committed?.[counter];
     return isCounter(now) && BigInt(now) < BigInt(before);
   });
-  return !isBehind;
+  return isBehind || view.identity?.clusterId !== clusterId;
 }
 
-/** Whether the data on this node is proven to be that of a cluster which it has started instead of joining. */
-export function hasOwnCluster(facts: NodeFacts, nodes: readonly NodeFacts[]): boolean {
+/**
+ * The proof of the run that has found the node empty, and has started it. If no witness serves, a joiner with all that the
+ * cluster had may have joined, and an operator may have removed the witnesses since.
+ */
+function isProvenAfterStart({ join, view }: NodeFacts, nodes: readonly NodeFacts[]): boolean {
+  if (join === undefined || view === undefined) return false;
+  if (witnessServes(join, nodes)) return true;
+  if (!nodes.some((node) => mayKnowCluster(node, join.clusterId))) return false;
+  return view.alwaysAlone === true || lacksClusterData(join, view);
+}
+
+/** Whether the cluster of this join has a quorum that includes one of the witnesses. */
+const witnessesHoldQuorum = ({ clusterId, witnesses }: JoinRecord, nodes: readonly NodeFacts[]): boolean =>
+  witnessViews(nodes).some(({ identity, inQuorum = [] }) =>
+    identity?.clusterId === clusterId && [identity.memberId, ...inQuorum].some((id) => witnesses.includes(id))
+  );
+
+/**
+ * The proof of a later run. A restore by hand also gives another id and a lower position, but it needs a new process. The
+ * process that was started empty can have got the cluster's data only by joining.
+ */
+function isProvenLater({ join, view, activity }: NodeFacts, nodes: readonly NodeFacts[]): boolean {
+  if (join === undefined || view === undefined || activity === undefined) return false;
+  const wasStartedEmpty = join.processes?.includes(activity.run) === true;
+  return wasStartedEmpty && lacksClusterData(join, view) && witnessesHoldQuorum(join, nodes);
+}
+
+/**
+ * Whether the data on this node is proven to be that of a cluster which it has started instead of joining.
+ * `isJustStarted`: this run has found the node empty, and has begun its join.
+ */
+export function hasOwnCluster(
+  facts: NodeFacts,
+  nodes: readonly NodeFacts[],
+  isJustStarted: boolean,
+): boolean {
   const { join, view } = facts;
-  if (reportsOwnQuorum(facts, nodes)) return !mayBeRealCluster(facts, nodes);
-  if (!join?.servedAlone || join.keptIn !== undefined) return false;
+  const isStopBegun = join?.servedAlone === true && join.keptIn === undefined;
+  if (reportsOwnQuorum(facts, nodes)) {
+    return isStopBegun || (isJustStarted && isProvenAfterStart(facts, nodes)) || isProvenLater(facts, nodes);
+  }
+  if (!isStopBegun) return false;
   // Quorate does not set the data of a process with another role aside, so an operator has moved it.
   if (facts.sharesProcess && facts.data.state === "empty") return false;
   // An operator may have added the member by hand since.
   return view === undefined || !isConfirmed(view, nodes);
+}
+
+/** Whether the joiner on this node serves without the earlier voters. No wait for its join can then succeed. */
+export function joinerServesApart({ nodes }: Observation, node: string): boolean {
+  const facts = nodes[node];
+  return facts !== undefined && reportsOwnQuorum(facts, Object.values(nodes));
 }
 
 export const runsOwnCluster = ({ impostor, process }: NodeFacts): boolean =>
@@ -108,32 +142,61 @@ export const runsOwnCluster = ({ impostor, process }: NodeFacts): boolean =>
 export const setsOwnClusterAside = (facts: NodeFacts, seen: Observation): boolean =>
   seen.state === "held" && !facts.sharesProcess;
 
-export const servedAloneText = (node: string): string =>
-  `${node} has started a cluster of its own instead of joining`;
-
-/** The conflict for a joiner that serves without the earlier voters, and may or may not be the real cluster. */
-export function joinerServesAlone(
-  facts: NodeFacts,
+/**
+ * Adds a conflict for each joiner that serves without the earlier voters, and may or may not have the real data. If those
+ * voters serve too, it takes the place of the other conflicts, whose advice knows nothing of the join.
+ */
+export function withLoneJoiners(
+  conflicts: readonly Refusal[],
   nodes: readonly NodeFacts[],
   service: string,
 ): readonly Refusal[] {
-  if (!reportsOwnQuorum(facts, nodes)) return [];
-  const { node } = facts;
-  return [{
+  const lone = nodes.filter((facts) => reportsOwnQuorum(facts, nodes));
+  const [only, ...further] = lone;
+  if (only?.join === undefined || further.length > 0 || !witnessesHoldQuorum(only.join, nodes)) {
+    const undecided = lone.map((facts): Refusal => ({
+      rule: "S3",
+      evidence: loneJoinerText(facts),
+      ...joinerOrWitnesses(facts, nodes, service),
+      reason: { kind: "joinerServedAlone", node: facts.node },
+    }));
+    return [...conflicts, ...undecided];
+  }
+  const decision = joinerOrWitnesses(only, nodes, service);
+  const split: Refusal = conflicts.find(isSplit) ?? {
     rule: "S3",
-    evidence:
-      `${node} serves without the voters that it was to join, and none of them has confirmed the join`,
-    ...decide(
-      advise({ findOut: "what has become of those voters" }),
-      "the writes of the cluster that you give up",
-      ["you have removed them yourself", markAside(service, [node], "witnesses")],
-      [
-        "they still belong to the cluster",
-        advise({ stop: "the service", on: node }, "and", { bringBack: "them" }),
-      ],
-    ),
-    reason: { kind: "joinerServedAlone", node },
-  }];
+    evidence: "two clusters serve at once",
+    ...decision,
+    reason: { kind: "twoLeaders", nodes: [only.node] },
+  };
+  return [{ ...split, ...decision, evidence: `${split.evidence}. ${loneJoinerText(only)}` }];
+}
+
+const loneJoinerText = ({ node }: NodeFacts): string =>
+  `${node} serves without the voters that it was to join. It may have started empty, or have restored or ` +
+  "newer data, so Quorate has not stopped it";
+
+function joinerOrWitnesses(facts: NodeFacts, nodes: readonly NodeFacts[], service: string): Decision {
+  const { node, join, view } = facts;
+  const earlier = nodes.filter(({ node: name, data: { identity } }) =>
+    name !== node && typeof identity === "object" && identity.clusterId === join?.clusterId &&
+    !view?.members?.some(({ id }) => id === identity.memberId)
+  );
+  const keepJoiner = markAside(service, [node], "witnesses");
+  const giveUpJoiner = dataAside([facts]);
+  const areEarlierServing = join !== undefined && witnessesHoldQuorum(join, nodes);
+  return decide(
+    WHICH_CLUSTER,
+    "the writes of the cluster that you give up",
+    [
+      `it is the one on ${node}`,
+      earlier.length > 0 ? advise(dataAside(earlier), "and", keepJoiner) : keepJoiner,
+    ],
+    [
+      "it is that of the earlier voters",
+      areEarlierServing ? giveUpJoiner : advise({ bringBack: "them" }, "and", giveUpJoiner),
+    ],
+  );
 }
 
 /**
@@ -191,31 +254,5 @@ export function onlyJoinersServe(
     firstStep,
     unblock: advise(firstStep, { if: "the earlier voters are gone for good", do: refusal.unblock }),
     loses: null,
-  };
-}
-
-/** Refuses to start a node again that has served a cluster of its own. The same settings would have the same result. */
-export function afterOwnCluster({ seen, request }: RuleInput, change: Change): Refusal | undefined {
-  const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";
-  if (!joins) return undefined;
-  const node = change.node.name;
-  const { join, impostor, data, process } = seen.nodes[node] ?? {};
-  if (!join?.servedAlone && impostor !== "joiner") return undefined;
-  // A process with another role keeps that data in place, until an operator has moved it.
-  if (request?.do === "retry" && impostor !== "joiner") return undefined;
-  const state = process === "no" ? "so Quorate has stopped it" : "and its process may still run";
-  return {
-    rule: "S3",
-    evidence: `${servedAloneText(node)}, ${state}. ` +
-      `Clients may have written to that cluster; its data is in ${
-        join?.keptIn ?? data?.place?.dataPath
-      } on ${node}`,
-    unblock: advise(
-      { correct: `the setting on ${node} that lets an empty member form a cluster` },
-      "and",
-      { run: "quorate apply --retry" },
-    ),
-    reason: { kind: "joinerServedAlone", node },
-    remedies: [RETRY],
   };
 }

@@ -99,7 +99,7 @@ export function unprovenOf(
 
 /**
  * Marks a member as unproven if it is behind the leader. If it only seems to lag because it was checked a moment before
- * the leader, src/engine/facts/refresh.ts checks it again.
+ * the leader, src/engine/view/refresh.ts checks it again.
  */
 function lagOf({ storageProof, index }: ServiceView, leader: ServiceView | undefined): Unproven | undefined {
   if (storageProof !== "index" || index === undefined || leader?.index === undefined) return undefined;

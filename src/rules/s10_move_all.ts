@@ -18,7 +18,7 @@ export function keepsNobody(target: Target, seen: Observation): Refusal | undefi
     unblock: advise(
       { check: "that this is the right config" },
       ";",
-      { to: "replace every member", set: "policy.moveAll: true" },
+      { to: "replace every member", set: "policy.moveAll: true under the service" },
     ),
     reason: { kind: "keepsNobody", members: recorded.map((member) => member.id) },
     remedies: [{ do: "set", key: "policy.moveAll", value: true }],

@@ -20,7 +20,7 @@ import type { Effect } from "../playbook/dsl/effect.ts";
 import { hostOf, quiet } from "../playbook/dsl/effect_traits.ts";
 import type { RuleInput } from "./rule.ts";
 
-const nameOf = ({ id, node }: Member): string => `member ${id}${node === undefined ? "" : ` (${node})`}`;
+const idAndNode = ({ id, node }: Member): string => `member ${id}${node === undefined ? "" : ` (${node})`}`;
 
 /** The changes of the voters that `effect` does not explain, each as a clause. */
 export function undeclaredChanges(
@@ -35,7 +35,7 @@ export function undeclaredChanges(
   const changed = untouchedVoters.flatMap((voter) =>
     lists.flatMap((list) => changeOf(voter, list, effect) ?? [])
   );
-  const added = newVoters(before, after, effect).map((voter) => `${nameOf(voter)} became a voter`);
+  const added = newVoters(before, after, effect).map((voter) => `${idAndNode(voter)} became a voter`);
   return [...new Set(changed), ...added];
 }
 
@@ -61,10 +61,10 @@ function changeOf(voter: Member, list: readonly RecordedMember[], effect: Effect
   // Fall back to the peer URL, because with a static member list, part of the id may be known only while the member
   // answers.
   const now = list.find(({ id }) => id === voter.id) ?? list.find(isAtSameUrl);
-  if (now === undefined) return `${nameOf(voter)} left the member list`;
-  if (now.role !== "voter") return `${nameOf(voter)} lost its vote`;
+  if (now === undefined) return `${idAndNode(voter)} left the member list`;
+  if (now.role !== "voter") return `${idAndNode(voter)} lost its vote`;
   if (effect.does !== "updatesPeerUrl" || isAtSameUrl(now)) return undefined;
-  return `${nameOf(voter)} got the address ${now.peerUrls.join(", ")}`;
+  return `${idAndNode(voter)} got the address ${now.peerUrls.join(", ")}`;
 }
 
 /**
@@ -92,7 +92,9 @@ export function undeclaredStop(
   if (member?.health !== "healthy" || planned.some((effect) => !quiet(effect) && hostOf(effect) === node)) {
     return [];
   }
-  return facts?.process === "no" && facts.unit.active === "inactive" ? [`${nameOf(member)} was stopped`] : [];
+  return facts?.process === "no" && facts.unit.active === "inactive"
+    ? [`${idAndNode(member)} was stopped`]
+    : [];
 }
 
 export const undeclaredAdvice = (service: string): AdviceText =>

@@ -6,6 +6,8 @@
  *   in parallel would load the disk of a voter that every write has to wait for.
  * - The removal of a dead member can use a snapshot that was taken while that member was down. The snapshot follows a
  *   linearizable read, so it holds every committed write that the member has.
+ * - The retry of a change can use the snapshot of its earlier try. Otherwise a change that keeps failing would push the
+ *   snapshots of earlier repairs out of the retention.
  * - The joins after a recovery take one snapshot, at the end. The data that the new cluster started from still exists.
  *
  * @module
@@ -19,14 +21,21 @@ import type { Step } from "../playbook/dsl/step.ts";
 const RECENT_MS = 3_600_000;
 
 /** The two steps that take and download the snapshot; none if the playbook does that in another way. */
-export function snapshotStepsIn(steps: readonly Step[]): readonly Step[] {
+export function standardSnapshotIn(steps: readonly Step[]): readonly Step[] {
   const index = steps.findIndex(({ id }) => id === "snapshot");
   const pair = index < 0 ? [] : steps.slice(index, index + 2);
   const isStandard = pair[1]?.id === "fetch-snapshot" && pair[1].action.do === "fetch" &&
-    pair.every(({ effect }) => effect.does === "nothing");
-  // Leave the snapshot in place if custom steps follow it. They may rely on it, for example to copy it to another site
-  // before a member is removed.
-  return isStandard && !steps.slice(Math.max(0, index - 1)).some(({ custom }) => custom) ? pair : [];
+    pair.every(({ effect, custom }) => effect.does === "nothing" && !custom);
+  return isStandard ? pair : [];
+}
+
+/**
+ * The same steps, if they may be moved. Custom steps after them may rely on the snapshot, for example to copy it to
+ * another site before a member is removed.
+ */
+export function snapshotStepsIn(steps: readonly Step[]): readonly Step[] {
+  const index = steps.findIndex(({ id }) => id === "snapshot");
+  return steps.slice(Math.max(0, index - 1)).some(({ custom }) => custom) ? [] : standardSnapshotIn(steps);
 }
 
 /** Returns the steps in the order in which they run, with the snapshot moved to the end if that is allowed. Pure. */
@@ -82,5 +91,8 @@ function separatesLanes(steps: readonly Step[], snapshot: readonly Step[]): bool
 /** Whether a snapshot that was taken at `takenMs` can be reused for this change. Both times are wall-clock times. */
 export function isReusable(takenMs: number, change: Change, memory: Memory, wallMs: number): boolean {
   const down = change.case === "replace" && change.dead ? memory.down?.[change.member.node ?? ""] : undefined;
-  return takenMs >= (down?.sinceMs ?? Infinity) && takenMs <= wallMs && wallMs - takenMs <= RECENT_MS;
+  return takenMs >= (down?.sinceMs ?? Infinity) && isRecent(takenMs, wallMs);
 }
+
+export const isRecent = (takenMs: number, wallMs: number): boolean =>
+  takenMs <= wallMs && wallMs - takenMs <= RECENT_MS;

@@ -1,14 +1,16 @@
 /**
  * S23: with `paused: true`, Quorate checks a service but does not change it. `readOnly:` does the same for a set-up that Quorate cannot
- * change safely. `upgrade: { pause: before-last }` stops an upgrade before its last member. Until then the upgrade can be given up
+ * change safely. `upgrade: { pause: before-last }` stops an upgrade before its last member, and `after-first`
+ * after its first. Until then the upgrade can be given up
  * by putting the former binaries back.
  *
  * @module
  */
 import { type AdviceStep, advise } from "../model/advise.ts";
 import type { Change, VersionChange } from "../model/change.ts";
+import { deferral } from "../model/deferral.ts";
 import { CHANGING_MEMBERS } from "../model/manual_work.ts";
-import type { Target } from "../model/observation.ts";
+import { memberText, type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /** The refusal while the service is paused. A read-only service counts as paused. */
@@ -75,6 +77,31 @@ export function pausedBefore(
     ),
     reason: { kind: "upgradePaused", node: node.name, version: to },
   };
+}
+
+/** Makes an upgrade wait once one member, the canary, has the new version. `pending`: the members that still need it. */
+export function pausedAfterFirst(
+  { policy, version = "" }: Pick<Target, "policy" | "version">,
+  seen: Observation,
+  pending: readonly VersionChange[],
+): Refusal | undefined {
+  const [next] = pending;
+  const canaries = voters(seen).filter(({ id }) => pending.every(({ member }) => member.id !== id));
+  if (policy.upgrade?.pause !== "after-first" || next === undefined || canaries.length === 0) {
+    return undefined;
+  }
+  const names = canaries.map(memberText).join(", ");
+  return deferral(
+    {
+      work: `the upgrade of ${pending.map(({ node }) => node.name).sort().join(", ")} to ${next.to}`,
+      by: "canary",
+    },
+    `while ${names} tests it, until you remove policy.upgrade.pause`,
+    advise({
+      if: `${next.to} works well on ${names}`,
+      do: advise(pinVersionAdvice(next.to, version), "and", { unset: ["`pause:`", "policy.upgrade"] }),
+    }),
+  );
 }
 
 /**

@@ -16,6 +16,7 @@ import type { Precondition } from "../model/precondition.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
+import { failedLoginOf, toReach } from "../model/usual_advice.ts";
 
 function reportsNoLeader(view: ServiceView | undefined): boolean {
   if (view === undefined) return false;
@@ -192,11 +193,9 @@ export function unknownQuorum(seen: Observation, names: readonly string[]): Refu
   }
   if (unreached.length > 0) {
     evidence.push(`Quorate cannot check ${answersText(unreached)}`);
-    const troubles = unreached.flatMap((facts) => isSilent(facts) ? [] : facts.trouble ?? []);
-    steps.push(
-      advise({ reach: namesOf(unreached) }),
-      ...troubles.map((restoreAccess) => advise({ restoreAccess })),
-    );
+    for (const same of Map.groupBy(unreached, (facts) => failedLoginOf(facts)?.unblock).values()) {
+      steps.push(toReach(namesOf(same), failedLoginOf(same[0])));
+    }
     preconditions.push(...unreached.map(({ node }) => ({ kind: "hostUp", node } as const)));
   }
   if (unlisted.length > 0) {

@@ -15,7 +15,7 @@
  */
 import type { AdviceText } from "../model/advice_text.ts";
 import { advise } from "../model/advise.ts";
-import { followProcedure } from "../model/procedures.ts";
+import { dataAside, followProcedure } from "../model/procedures.ts";
 import { caseTraits, type Change } from "../model/change.ts";
 import { memberById, memberText, type Observation, voters } from "../model/observation.ts";
 import { adviceOf, type Refusal } from "../model/refusal.ts";
@@ -91,11 +91,14 @@ function minorityDiffers(seen: Observation, minority: readonly string[], compari
     };
   }
   if (observers.length > 0) {
+    const observerData = observers.flatMap((id) => seen.nodes[memberById(seen, id)?.node ?? ""] ?? []);
     return {
       ...problem,
       unblock: advise(
         { note: "Quorate does not manage observers" },
-        followProcedure("move-data-aside", `for the data of ${namesOf(seen, observers)}`),
+        observerData.length === observers.length
+          ? dataAside(observerData)
+          : followProcedure("move-data-aside", `for all data directories of ${namesOf(seen, observers)}`),
         "then",
         { give: ["the observer", "its id again"] },
         "and",

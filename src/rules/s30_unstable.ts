@@ -1,14 +1,24 @@
 /**
  * S30: planned work waits while a service is unstable. The count of votes assumes that the other voters keep working during a
  * stop. After many elections or exits, one good check does not show that. Repairs and joins add votes, so they do not wait.
+ * Neither does the departure of the one member whose exits explain the instability, because it relies only on the others.
  *
  * @module
  */
 import { advise } from "../model/advise.ts";
-import { type Change, disturbs } from "../model/change.ts";
+import { type Change, changeTitle, disturbs, namedChange } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { instabilityText, minutes, sumsOf, TOO_MANY_EXITS, totalOf, WINDOW_MS } from "../model/stability.ts";
+import {
+  type Disturbance,
+  instabilityText,
+  minutes,
+  sumsOf,
+  TOO_MANY_ELECTIONS,
+  TOO_MANY_EXITS,
+  totalOf,
+  WINDOW_MS,
+} from "../model/stability.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import { waitShare } from "./quorum/s06_recent_outage.ts";
 import type { RuleInput } from "./rule.ts";
@@ -50,10 +60,21 @@ export function unstable({ stability, state, members }: Observation): Refusal | 
 }
 
 export function waitsForStability({ seen, target, wallMs }: RuleInput, change: Change): Refusal | undefined {
-  const untilMs = seen.stability?.unstable?.untilMs;
-  if (untilMs === undefined || !isPlannedStop(change)) return undefined;
-  const calmMs = wallMs - (untilMs - WINDOW_MS);
-  return calmMs < WINDOW_MS * waitShare(target.policy) ? unstable(seen) : undefined;
+  const { recent = [], unstable: period } = seen.stability ?? {};
+  if (period === undefined || !isPlannedStop(change) || removesCause(change, recent)) return undefined;
+  const calmMs = wallMs - (period.untilMs - WINDOW_MS);
+  const refusal = calmMs < WINDOW_MS * waitShare(target.policy) ? unstable(seen) : undefined;
+  return refusal &&
+    { ...refusal, evidence: `${refusal.evidence}, so "${changeTitle(namedChange(change))}" waits` };
+}
+
+/** Whether the service would be stable without the member that leaves. Each of its exits may have caused one election. */
+function removesCause(change: Change, recent: readonly Disturbance[]): boolean {
+  if (change.case !== "replace" && change.case !== "remove") return false;
+  const crashing = sumsOf(recent).filter(({ kind, count }) => kind === "exit" && count >= TOO_MANY_EXITS);
+  const [only, ...others] = crashing;
+  if (only === undefined || others.length > 0 || only.node !== change.member.node) return false;
+  return totalOf(recent, "election") - only.count < TOO_MANY_ELECTIONS;
 }
 
 /** Whether the change interrupts a working voter, and repairs nothing. */

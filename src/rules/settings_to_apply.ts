@@ -5,6 +5,7 @@
  */
 import type { HostNode } from "../model/node.ts";
 import { memberOn } from "../model/observation.ts";
+import type { ConfiguredSettings } from "../model/settings.ts";
 import { namesIn } from "../playbook/contract/capabilities/configuration.ts";
 import type { RuleInput } from "./rule.ts";
 
@@ -16,6 +17,18 @@ export function namesToApply({ judge, target, seen }: Situation, node: HostNode)
   const member = memberOn(seen, node.name);
   if (!facts?.reached || member === undefined || target.policy.readOnly !== undefined) return [];
   return namesIn(judge.drift(facts, node, member, seen));
+}
+
+/**
+ * The node's record of the config's keys after an approval. That orders only the keys that it makes Quorate apply. Otherwise
+ * `--allow all` for a join would give the joiner an outdated value of the config, while its peers keep theirs.
+ */
+export function recordIfApproved(situation: Situation, node: HostNode): ConfiguredSettings[string] {
+  const names = namesToApplyIfApproved(situation, node);
+  const record = Object.entries(situation.seen.configured?.[node.name] ?? {});
+  return Object.fromEntries(
+    record.map(([name, last]) => [name, names.includes(name) ? { ...last, state: "ordered" } : last]),
+  );
 }
 
 /** The names that Quorate would change with `--allow settings`. */

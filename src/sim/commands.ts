@@ -106,6 +106,11 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
       keys.forEach((key) => host.marks.delete(key));
       return ok;
     },
+    quorate_note_joiner: () => {
+      const mark = host.marks.get("witnesses");
+      if (mark && host.process) host.marks.set("witnesses", new Map([...mark, ["process", `${host.turn}`]]));
+      return ok;
+    },
     quorate_abandon_join: () => {
       if (!host.marks.get("witnesses")?.has("servedAlone")) host.marks.delete("witnesses");
       return ok;

@@ -22,6 +22,7 @@ import { DAMAGE_ERROR, type World } from "./world.ts";
 import { readMaintenance } from "../node/maintenance_mark.ts";
 import { noAnswer } from "./model.ts";
 import { readAcceptance } from "../node/acceptance_mark.ts";
+import { readApproval } from "../node/approval_mark.ts";
 import { readHistory } from "../node/history_line.ts";
 import { readJoinRecord } from "../node/join_mark.ts";
 import { withOwnCluster } from "./faults/own_cluster.ts";
@@ -92,6 +93,7 @@ export function factsOf(world: World, host: Host): NodeFacts {
     boot: String(host.boots),
     ...maintenanceOn(world, host),
     ...readAcceptance(textOf(host.marks.get("accepted"))),
+    ...readApproval(textOf(host.marks.get("approval"))),
     ...readJoinRecord(textOf(host.marks.get("witnesses"))),
     ...storedPositionsOn(host),
     clockOffsetMs: host.clockMs,

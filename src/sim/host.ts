@@ -123,8 +123,6 @@ export class Host {
   lifted = -1;
   /** When an operator stopped and disabled the unit. Undefined once the unit is enabled again. */
   stoppedByPerson: number | undefined;
-  /** At that time only other hosts had their latches, so this one looks like a reinstalled host that has kept its disk. */
-  wasStoppedDuringAdoption = false;
   /** How often the host's disk has lost its data. */
   losses: number;
   /** When the disk last lost its data. */

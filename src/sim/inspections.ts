@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PathQuery, PathResult } from "../engine/facts/port_probe.ts";
+import type { PathQuery, PathResult } from "../engine/probes/port_probe.ts";
 import type { Fingerprint } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Host } from "./host.ts";

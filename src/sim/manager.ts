@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Checks } from "../engine/facts/node_checks.ts";
+import type { Checks } from "../engine/view/node_checks.ts";
 import type { Outside, ReturnNotes } from "../engine/outside.ts";
 import type { Store } from "../model/store.ts";
-import type { PathQuery, PathResult } from "../engine/facts/port_probe.ts";
+import type { PathQuery, PathResult } from "../engine/probes/port_probe.ts";
 import type { Fleet, Reply, SessionReply } from "../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts } from "../model/node.ts";
 import type { Memory, Observation, Target } from "../model/observation.ts";
@@ -41,7 +41,7 @@ export class StoredState {
   /** A process holds the local lock. */
   busy = false;
   /** The newest verified snapshot, by the true time and by the manager's clock. */
-  stored: { readonly at: number; readonly wallMs: number } | undefined;
+  stored: { readonly at: number; readonly wallMs: number; readonly change: string | undefined } | undefined;
 }
 
 /** A management host. Its stored state outlives its processes. */
@@ -76,7 +76,6 @@ export class Run {
     readonly mayTouch: (host: Host) => boolean,
   ) {
     this.history = new RunHistory(`${manager.name}:${id}`, target);
-    this.history.storedAt = manager.stored?.at ?? -Infinity;
   }
 
   readonly #died = Promise.withResolvers<undefined>();
@@ -170,12 +169,17 @@ export class Run {
             state.stored = {
               at: this.history.storedAt = world.time.now,
               wallMs: manager.clockMs + world.time.now,
+              change: this.history.storedFor = this.history.change,
             };
             return Promise.resolve();
           },
           drop: () => Promise.resolve(),
         }),
-      newestSnapshot: () => Promise.resolve(state.stored?.wallMs),
+      newestSnapshot: () => {
+        this.history.storedAt = state.stored?.at ?? -Infinity;
+        this.history.storedFor = state.stored?.change;
+        return Promise.resolve(state.stored?.wallMs);
+      },
     };
     const fleet: Fleet = {
       run: (node, script, options) =>
@@ -295,6 +299,7 @@ export class Run {
 
   async #lock(host: Host): Promise<SessionReply> {
     const { world, manager } = this;
+    this.history.triedLocks.add(host.name);
     if (!await this.way(manager.name, host.name, CONNECT_MS)) {
       return { kind: "failed", reply: unreachable(host.name, "timed out") };
     }

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { approving } from "../model/allowed_work.ts";
 import { durationText } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
@@ -57,7 +56,14 @@ export function simulationOf(
     ...target.policy.paused ? ["policy.paused is ignored"] : [],
     ...target.policy.allow ? ["policy.allow is ignored"] : [],
   ];
-  let policy: Policy = { ...approving(target.policy), paused: false };
+  // The limits are dropped, because an approval of all work would also permit the shrink that a cut-off config asks for.
+  const { allow: _allow, window: _window, ...unlimited } = target.policy;
+  let policy: Policy = { ...unlimited, paused: false };
+  if (policy.upgrade?.pause === "after-first") {
+    const { pause: _, ...upgrade } = policy.upgrade;
+    notes.push("policy.upgrade.pause is ignored");
+    policy = { ...policy, upgrade };
+  }
   for (const [key, minMs, maxMs] of RANGES) {
     const configured = policy[`${key}Ms`] ?? 0;
     const ms = Math.min(Math.max(configured, minMs), maxMs);

@@ -113,7 +113,7 @@ export class Operator {
     }
     for (const remedy of remedies.filter((r) => !this.#followed.has(key(r)))) {
       world.tell("operator", JSON.stringify(remedy));
-      world.count(`an operator follows advice: ${nameOf(remedy)}`);
+      world.count(`an operator follows advice: ${remedyLabel(remedy)}`);
       this.#followed.add(key(remedy));
       this.#hasFailed = false;
       const end = await this.#carryOut(remedy, command, refusals);
@@ -137,7 +137,7 @@ export class Operator {
     // `--retry` only saves the wait for the next try, and helps only after a precondition was met.
     if (remedy.do === "quorate" && remedy.args.includes("--retry")) return false;
     const isKnown = this.#isSimulated(remedy);
-    if (!isKnown) world.count(`advice is not simulated: ${nameOf(remedy)}`);
+    if (!isKnown) world.count(`advice is not simulated: ${remedyLabel(remedy)}`);
     return isKnown;
   }
 
@@ -418,7 +418,7 @@ const verdictOf = ({ outcome, refusals }: Result): string =>
 const textOf = (refusals: readonly Refusal[]): string =>
   refusals.map((r) => `${r.rule} ${r.evidence}`).join("; ");
 
-function nameOf(remedy: Remedy): string {
+function remedyLabel(remedy: Remedy): string {
   if (remedy.do === "quorate") return remedy.args[0] ?? remedy.do;
   return remedy.do === "set" ? `set ${remedy.key}` : remedy.do;
 }

@@ -11,7 +11,11 @@ import { keyOf, type Refusal } from "../model/refusal.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { begin } from "./beginning.ts";
 import { runCommand, valuesOf } from "./command_line.ts";
+import type { AimedFault } from "./faults/aimed_fault.ts";
+import { planKillBetweenJoins } from "./faults/between_joins.ts";
+import { planDisabledUnit } from "./faults/disabled_unit.ts";
 import { EditedConfig } from "./faults/config_edits.ts";
+import { ConfigDamage } from "./faults/cut_off_config.ts";
 import { judgeEnd } from "./checks/final_state.ts";
 import { injectFault } from "./faults/random_faults.ts";
 import type { Host } from "./host.ts";
@@ -38,6 +42,8 @@ export interface SimulatedService {
   readonly model: Model;
   /** Hosts fail just when a change needs them, not at any time. @default false */
   readonly worst?: boolean;
+  /** The faults that aim at a step, in place of those that the seed draws. */
+  readonly aimed?: readonly (keyof typeof AIMED_FAULTS)[];
 }
 
 export interface PlayedSchedule {
@@ -77,6 +83,9 @@ const LASTING_PERCENT = 40;
 const LATENT_PERCENT = 20;
 /** The percentage of the remaining schedules that have a fault of a host which looks like damaged data. */
 const FALSE_DAMAGE_PERCENT = 15;
+const AIMED_FAULTS = { disabledUnit: planDisabledUnit, betweenJoins: planKillBetweenJoins } as const;
+/** The percentage of schedules with faults that have each of these. */
+const AIMED_PERCENT = 8;
 const APPLY = ["apply"];
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
@@ -102,6 +111,7 @@ class Played {
   readonly #world: World;
   readonly #managers = [new SimulatedManager("manager"), new SimulatedManager("another")] as const;
   readonly #config: EditedConfig;
+  readonly #damage: ConfigDamage;
   readonly #judge: RunJudge;
   readonly #surroundings: SimulatedSurroundings | undefined;
   /** When the schedule's own events begin. */
@@ -110,6 +120,7 @@ class Played {
   #last: Result = { outcome: "failed", refusals: [] };
   #runs = 0;
   #changes = 0;
+  #aimed: readonly AimedFault[] = [];
   #faulty = false;
   #hasStandingFaults = false;
   /** The desired members and the policy of the last run. */
@@ -127,6 +138,7 @@ class Played {
     this.#target = target;
     this.#judge = new RunJudge(this.#world, this.#managers);
     this.#config = new EditedConfig(this.#world, this.#random, target.desired);
+    this.#damage = new ConfigDamage(this.#world);
     this.#surroundings = surround?.(this.#world, this.#config);
   }
 
@@ -158,6 +170,9 @@ class Played {
       world.begins === undefined ? this.#config.edit() : killAndEdit(world, this.#config);
     for (let i = 0; i < edits; i++) world.time.after(random.int(0, FAULTS_MS), edit);
     this.#wantVersions();
+    if (faulty) this.#aim();
+    // Surroundings have config files of their own.
+    if (faulty && this.#surroundings === undefined) this.#damage.plan(this.seed, FAULTS_MS);
     while (world.time.now < end) {
       // An operator may ask to rebuild any member at any time, also a healthy one.
       const suspect = lasting && luck.percent(15) ? luck.pick(this.#config.desired) : undefined;
@@ -167,6 +182,7 @@ class Played {
     }
     world.tell("-", "the faults end");
     world.begins = undefined;
+    this.#aimed = [];
     this.#config.paused = false;
     for (const reverse of [...world.reversals]) reverse();
     await this.#finish();
@@ -210,6 +226,14 @@ class Played {
       const version = random.pick(random.percent(80) ? wanted.slice(-2) : wanted) ?? "";
       this.#world.time.after(random.int(0, FAULTS_MS), () => this.#config.setVersion(version));
     }
+  }
+
+  #aim(): void {
+    const random = new Random(this.seed ^ 0x2545f491);
+    const drawn = Object.values(AIMED_FAULTS).filter(() => random.percent(AIMED_PERCENT));
+    const plans = this.subject.aimed?.map((name) => AIMED_FAULTS[name]) ?? drawn;
+    const managers = this.#managers.map(({ name }) => name);
+    this.#aimed = plans.map((plan) => plan({ world: this.#world, random, config: this.#config, managers }));
   }
 
   result(): PlayedSchedule {
@@ -315,11 +339,13 @@ class Played {
     const wanted = version === undefined ? {} : { version };
     const { spares: configured = [], ...rest } = this.subject.target;
     const spares = this.#config.stillSpares(configured);
-    const target: Target = { ...rest, desired, ...spares.length > 0 && { spares }, ...wanted, policy };
+    const whole: Target = { ...rest, desired, ...spares.length > 0 && { spares }, ...wanted, policy };
+    const target = this.#damage.read(whole);
     // The surroundings may still give this run another config file, so its desired nodes are read late.
     const mayTouch = (host: Host): boolean => this.#mayTouch(host, [...target.desired, ...spares]);
     const run = new Run(world, manager, random, `${id}`, target, mayTouch);
     const { history } = run;
+    history.lostLines = desired.slice(target.desired.length).map(({ name }) => name);
     history.hadSpares = configured.length > 0;
     if (args !== APPLY) world.tell(manager.name, `quorate ${args.join(" ")}`);
     if (args[0] === "rebuild") history.rebuilds = args[2];
@@ -359,6 +385,7 @@ class Played {
         happening.event === "stepFailed" || (happening.event === "runEnded" && happening.outcome === "failed")
       ) fails();
       run.follow(happening);
+      if (!run.dead) this.#aimed = this.#aimed.filter((fault) => !fault(happening, () => run.kill()));
     };
     const deadlineAt = world.time.now + policy.deadlineMs;
     const work: EngineWork = (bound, succession) => runCommand(bound, args, emit, succession);

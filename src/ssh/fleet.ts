@@ -19,8 +19,10 @@ import { type ExecSettings, runScript } from "./session/exec.ts";
 import { withSystemLog } from "./session/system_log.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
-import type { Dialog, Fleet, Reply, RunOptions, SessionReply, Trouble } from "../model/fleet.ts";
+import type { Dialog, Fleet, Reply, RunOptions, Session, SessionReply, Trouble } from "../model/fleet.ts";
 import type { SshTarget } from "./config/settings.ts";
+import type { AnswerReader } from "./session/reply_frames.ts";
+import { together } from "./session/together.ts";
 
 /** The settings that all nodes of a fleet share. */
 export interface SshFleetOptions {
@@ -36,7 +38,10 @@ export interface SshFleetOptions {
   readonly surroundings?: LocalEnvironment;
   /** Called with a host, and the reason why the system's `ssh` connects to it and not the built-in client. */
   readonly onFallback?: OnFallback;
-  /** Never reconnects to an unreachable host, so that a short command waits for it only once. @default {false} */
+  /**
+   * For a short command that only reads. It waits for an unreachable host only once, and sends the simultaneous scripts
+   * of a node together. @default {false}
+   */
   readonly triesOnce?: boolean;
 }
 
@@ -59,6 +64,7 @@ interface Node {
   endpoint: Promise<SshEndpoint | Trouble> | undefined;
   /** With `triesOnce`: why the connection to this node has failed. */
   unreached?: Trouble;
+  runTogether?: ReturnType<typeof together>;
 }
 
 /**
@@ -75,6 +81,8 @@ class SshFleet implements Fleet {
   readonly #end = new AbortController();
   readonly #maxOutput: number;
   readonly #holder: string;
+  /** The last session of each lock, by node and path. */
+  readonly #lockSessions = new Map<string, Session>();
   readonly #triesOnce: boolean;
   readonly #givenSurroundings: LocalEnvironment | undefined;
   #cachedSurroundings: LocalEnvironment | undefined;
@@ -106,13 +114,27 @@ class SshFleet implements Fleet {
   ): Promise<Reply> {
     const node = this.#node(name);
     const ms = Math.max(1, timeoutMs);
-    const run = () =>
-      this.#withConnection(
+    if (this.#triesOnce && !isIdle && log === undefined) {
+      node.runTogether ??= together((...args) => node.runs(() => this.#send(node, ...args)), this.#maxOutput);
+      return await node.runTogether(script, ms);
+    }
+    const run = () => this.#send(node, withSystemLog(script, log), ms, [], isRepeatable);
+    return await (isIdle ? run() : node.runs(run));
+  }
+
+  async #send(
+    node: Node,
+    script: string,
+    ms: number,
+    parts?: readonly AnswerReader[],
+    isRepeatable?: boolean,
+  ): Promise<Reply> {
+    return asReply(
+      await this.#withConnection(
         node,
-        (connection, settings) =>
-          runScript(connection, withSystemLog(script, log), ms, settings, isRepeatable),
-      );
-    return asReply(await (isIdle ? run() : node.runs(run)));
+        (connection, settings) => runScript(connection, script, ms, settings, isRepeatable, parts),
+      ),
+    );
   }
 
   async lock(name: string, lockPath: string): Promise<SessionReply> {
@@ -120,7 +142,12 @@ class SshFleet implements Fleet {
       this.#node(name),
       (connection, settings) => takeLock(connection, name, lockPath, this.#holder, settings),
     );
-    return isTrouble(taken) ? { kind: "failed", reply: unreachable(taken) } : taken;
+    if (isTrouble(taken)) return { kind: "failed", reply: unreachable(taken) };
+    const key = `${name} ${lockPath}`;
+    if (taken.kind === "held") this.#lockSessions.set(key, taken.session);
+    return taken.kind === "busy" && this.#lockSessions.get(key)?.held
+      ? { ...taken, isInUseHere: true }
+      : taken;
   }
 
   async converse(name: string, script: string): Promise<Dialog | undefined> {

@@ -23,18 +23,18 @@ export function sharing(lists: readonly (readonly SshTarget[])[]): {
   readonly targets: readonly SshTarget[];
   readonly names: readonly ReadonlyMap<string, string>[];
 } {
-  const nameOf = new Map<string, string>();
+  const sharedNames = new Map<string, string>();
   const targets = new Map<string, SshTarget>();
   for (const target of lists.flat()) {
     const key = keyOf(target);
-    if (nameOf.has(key)) continue;
+    if (sharedNames.has(key)) continue;
     let name = target.name;
     // Another config may use the same name for a different host.
     for (let n = 2; targets.has(name); n++) name = `${target.name}#${n}`;
-    nameOf.set(key, name);
+    sharedNames.set(key, name);
     targets.set(name, { ...target, name });
   }
-  const nameIn = (target: SshTarget): string => nameOf.get(keyOf(target)) ?? target.name;
+  const nameIn = (target: SshTarget): string => sharedNames.get(keyOf(target)) ?? target.name;
   return {
     targets: [...targets.values()],
     names: lists.map((list) => new Map(list.map((target) => [target.name, nameIn(target)]))),

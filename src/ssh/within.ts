@@ -1,10 +1,5 @@
+import pTimeout from "p-timeout";
+
 /** The value of a promise, or undefined if it takes longer than `ms`. */
-export async function within<T>(ms: number, promise: Promise<T>): Promise<T | undefined> {
-  const late = Promise.withResolvers<undefined>();
-  const timer = setTimeout(late.resolve, ms, undefined);
-  try {
-    return await Promise.race([promise, late.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
-}
+export const within = <T>(ms: number, promise: Promise<T>): Promise<T | undefined> =>
+  pTimeout(promise, { milliseconds: Math.max(ms, 1), message: false });

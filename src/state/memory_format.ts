@@ -29,6 +29,8 @@ export function isMemory(value: unknown): value is Memory {
     isRecordOf(attempts, isAttempt),
     isNumbers(done),
     isNumbers(removals),
+    Number.isInteger(value["usualVoters"] ?? 0),
+    isRecordOf(value["versions"] ?? {}, (version) => typeof version === "string"),
     isNumbersExcept("member", value["unconfirmedRemoval"] ?? {}),
     Array.isArray(replaced),
     isRecordOf(down, isDowntime),

@@ -26,6 +26,8 @@ export const statePaths = (dir: string) => ({
   metricsErrors: join(dir, "metrics-errors"),
   /** For each config, by a hash of its path: its last valid receivers, and its incidents while it does not load. */
   configs: join(dir, "configs"),
+  /** For each config file, by a hash of its path: an outline of the text that a run has last accepted, and its limits. */
+  acceptedConfigs: join(dir, "accepted"),
   configsLock: join(dir, "locks", ".configs"),
   /** For each target of `publish:`, what it last received. */
   published: join(dir, "published"),

@@ -38,6 +38,9 @@ export function fileStore(
   const paths = servicePaths(dir, service);
   const lock = lockFile(paths.lock);
   const snapshots = snapshotsDir(dir, service, backupDir);
+  const snapshotsOf = async (kind: string) =>
+    (await listSnapshots(dir, service, backupDir).catch(() => []))
+      .filter(({ path, unfinished }) => !unfinished && basename(path).startsWith(`${safeKind(kind)}-`));
   return {
     readMemory: () => Promise.try(readMemory, paths.memory),
     writeMemory: (value) =>
@@ -53,11 +56,10 @@ export function fileStore(
       const keepsAll = readMemory(paths.memory).committed?.rollback !== undefined;
       return await snapshotFile(snapshots, safeKind(kind), keepsAll ? () => Promise.resolve([]) : surplus);
     },
-    async newestSnapshot(kind) {
-      const all = await listSnapshots(dir, service, backupDir).catch(() => []);
-      return all.find(({ path, unfinished }) =>
-        !unfinished && basename(path).startsWith(`${safeKind(kind)}-`)
-      )?.takenMs;
+    newestSnapshot: async (kind) => (await snapshotsOf(kind))[0]?.takenMs,
+    async thinSnapshots(kind, afterMs) {
+      const [_newest, ...older] = (await snapshotsOf(kind)).filter(({ takenMs }) => takenMs > afterMs);
+      for (const { path } of older) await Deno.remove(path).catch(() => {});
     },
   };
 }

@@ -21,7 +21,7 @@ import { exitCodeOf } from "../../src/model/exit_codes.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { ink } from "../../src/report/lines.ts";
 import { planDocument } from "../../src/report/plan_json.ts";
-import { reassess } from "../../src/features/audit/examine.ts";
+import { assessVerdict } from "../../src/classify/assess.ts";
 import { checkCode } from "../../src/features/status/json_and_exit_code.ts";
 import { fleetText } from "../../src/features/status/many_services.ts";
 import { runCommand, valuesOf } from "../../src/sim/command_line.ts";
@@ -213,8 +213,8 @@ export class Simulator implements Testbed {
     const { run } = started;
     const { seen } = await this.#await(checkReadOnly(run));
     this.#isUnknown = false;
-    this.#existing = seen.state !== "held";
-    const listed = this.#existing &&
+    this.#existing = true;
+    const listed = seen.state !== "held" &&
       newestList(storedLists(seen, await this.#await(survey(run, seen))))?.members;
     const found = listed && run.target.nodes.filter((n) => listed.some((m) => run.service.claims(m, n)));
     const [members, more] = this.#configured;
@@ -262,13 +262,15 @@ export class Simulator implements Testbed {
         plugin: run.service.plugin,
         target: run.target,
         ...checked,
-        assessment: reassess(run, checked),
+        assessment: assessVerdict(checked.input, checked.verdict),
       };
       const code = args.includes("--check") ? checkCode(looked) : 0;
       return { code, events, text: ink(fleetText([looked]), false) };
     }
     if (args[0] === "plan" || args.includes("--dry-run")) {
-      const plan = planService(run.service, run.target, await this.#await(checkReadOnly(run)), run.request);
+      const checked = await this.#await(checkReadOnly(run));
+      const assessment = assessVerdict(checked.input, checked.verdict);
+      const plan = planService(run.service, run.target, { ...checked, assessment }, run.request);
       return {
         code: plan.refusals.length === 0 ? 0 : 3,
         events,

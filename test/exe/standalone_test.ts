@@ -85,7 +85,7 @@ Deno.test("a plain deno compile gives a Quorate that knows that it is standalone
   await furtherStep(test, "types writes the declarations of modules that have only types", async () => {
     const { code, err } = await run(quorate, { args: ["types"], cwd });
     assert.equal(code, 0, err);
-    assert.ok(Deno.statSync(`${cwd}/.quorate/src/playbook/contract/plugin.d.ts`).isFile);
+    assert.match(Deno.readTextFileSync(`${cwd}/.quorate/quorate.d.ts`), /contract\/plugin" \{/);
   });
 
   await test.step("check FILE does not start the executable as a compiler", async () => {

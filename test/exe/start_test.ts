@@ -55,17 +55,20 @@ Deno.test("a plugin's Python is in its steps, and in the library for authors", a
   assert.deepEqual(lines.filter((line) => !steps.out.includes(line)), [], steps.err);
   const types = await start(cache, { args: ["types", `${folder}/author`] });
   assert.equal(types.code, 0, types.err);
-  assert.equal(Deno.readTextFileSync(`${folder}/author/.quorate/${path}`), text);
+  assert.ok(Deno.statSync(`${folder}/author/.quorate/plugins/kafka-kraft/mod.js`).size > text.length);
 });
 
 Deno.test("the executable runs with few permissions, knows its own path, and keeps the umask", async () => {
   const config = `${folder}/quorate.yaml`;
   const made = await run("sh", {
-    args: ["-c", `umask 022; exec ${exe} init ${config}`],
+    args: ["-c", `umask 022; ${exe} init ${config} && ${exe} types ${folder}/types`],
     env: { QUORATE_CACHE: fresh() },
   });
   assert.equal(made.code, 0, made.err);
-  assert.equal((Deno.statSync(config).mode ?? 0) & 0o777, 0o644);
+  const modes = [config, `${folder}/types/tsconfig.json`].map((path) =>
+    (Deno.statSync(path).mode ?? 0) & 0o777
+  );
+  assert.deepEqual(modes, [0o600, 0o644]);
 
   const child = new Deno.Command(exe, {
     args: ["simulate", "-c", config, "--seeds", "1000000"],

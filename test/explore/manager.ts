@@ -228,6 +228,8 @@ export class Manager {
       else if (document.hasIn(keys)) document.deleteIn(keys);
       this.log(`config: ${own.join(".")}: ${JSON.stringify(value) ?? "deleted"}`);
     }
+    // Without a last comment, the deletion of the last key would look like a truncated file.
+    document.comment = " end";
     Deno.writeTextFileSync(`${this.config}.new`, document.toString({ lineWidth: 0 }));
     Deno.renameSync(`${this.config}.new`, this.config);
     return before;

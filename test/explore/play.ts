@@ -145,6 +145,8 @@ export async function init(stage: Stage, hosts: readonly string[]): Promise<void
     replaceAfter: seconds(6),
     restartAfter: seconds(6),
     repairTries: 2,
+    // A default backup is a further run, and the judges read the last one. They came in one release with `minMembers`.
+    ...manager.program.policyKeys.includes("minMembers") && { backup: { every: false } },
   };
   manager.set(
     ...Object.entries(policy).filter(([key]) => manager.program.policyKeys.includes(key))

@@ -93,6 +93,7 @@ export class Stage implements Scene {
     return [
       ...unknown.map((host): Setting => [["nodes", host], { host: this.cluster.address(host) }]),
       ["members", hosts],
+      ...hosts.length < 3 ? [["policy.minMembers", hosts.length] as const] : [],
       ...spares.length === this.spares().length
         ? []
         : [["spares", spares.length > 0 ? spares : undefined] as const],

@@ -8,10 +8,11 @@ const read = (file: string) => Deno.readTextFileSync(new URL(`../../${file}`, im
 /** The files that declare a text to be advice, and where that text comes from. */
 const SOURCES = {
   "src/authoring/load/runtime_errors.ts": "the hint for an error in a custom file",
+  "src/classify/advice/host_state.ts": "fills in the names of the service and the node",
   "src/classify/advice/manual_advice.ts": "adds the verdict of the rules to any problem, also to a warning",
   "src/classify/advice/wording.ts": "writes the text of an action, with the other files of its folder",
   "src/classify/data_fault.ts": "fills in the names of a container's test",
-  "src/engine/facts/need_tests.ts": "shortens the cure that a failed test has printed",
+  "src/engine/probes/need_tests.ts": "shortens the cure that a failed test has printed",
   "src/engine/steps/failed_preflight.ts": "the cure that a failed test has printed on the node",
   "src/features/drill/record.ts": "a stored result",
   "src/features/maintenance/reboot_progress.ts": "a stored result",
@@ -19,7 +20,7 @@ const SOURCES = {
   "src/model/advice_text.ts": "defines the type",
   "src/model/advise.ts": "joins the steps",
   "src/model/manual_work.ts": "the cautions for manual work",
-  "src/released/adoption.ts": "the text of a custom plugin",
+  "src/playbook/checks/remarks.ts": "the text of a custom plugin",
   "src/supervisors/container/mod.ts": "the cure that a failed test has printed on the node",
 };
 

@@ -1,6 +1,6 @@
 /** Checks which folders may import which others, according to the import lines. */
 import assert from "node:assert/strict";
-import { codeOf, files, filesIn, type Import, imports } from "./imports.ts";
+import { codeOf, files, type Import, imports } from "./imports.ts";
 
 /** Each feature counts as a folder of its own. */
 const folderOf = (path: string): string =>
@@ -28,7 +28,6 @@ const pure = [
   "src/observe",
   "src/playbook",
   "src/plan",
-  "src/released",
   "plugins/ceph-mon",
   "plugins/etcd",
   "plugins/kafka-kraft",
@@ -68,9 +67,8 @@ Deno.test("a plugin imports mod.ts and its own folder, nothing else", () => {
   );
 });
 
-Deno.test("mod.ts only re-exports from the model, the playbook, the supervisors and the released adapters", () => {
+Deno.test("mod.ts only re-exports from the model, the playbook and the supervisors", () => {
   const from = new Set(imports.filter((i) => i.from === "mod.ts").map((i) => folderOf(i.to)));
-  from.delete("src/released");
   assert.deepEqual([...from].sort(), [
     "src/model",
     "src/playbook",
@@ -79,16 +77,7 @@ Deno.test("mod.ts only re-exports from the model, the playbook, the supervisors 
   assert.doesNotMatch(codeOf("mod.ts"), /^\s*(export )?(const|let|function|class)\b/m);
 });
 
-Deno.test("mod.ts lists its exports by name, and no plugin or example imports a deprecated one", () => {
-  assert.doesNotMatch(codeOf("mod.ts"), /\*/);
-  const former = [...codeOf("src/playbook/deprecated.ts").matchAll(/^export \w+ (\w+)/gm)].map((m) => m[1]);
-  const uses = ["plugins", "examples"].flatMap(filesIn).flatMap((file) =>
-    [...codeOf(file).matchAll(/\{([^}]*)\} from "quorate"|\bq\.(\w+)/g)]
-      .flatMap((m) => (m[1] ?? m[2])?.match(/\w+/g) ?? [])
-      .flatMap((name) => former.includes(name) ? `${file} ${name}` : [])
-  );
-  assert.deepEqual(uses, []);
-});
+Deno.test("mod.ts lists its exports by name", () => assert.doesNotMatch(codeOf("mod.ts"), /\*/));
 
 Deno.test("only the executable imports the command line, and only three folders import plugins", () => {
   const into = (folder: string) =>
@@ -101,16 +90,12 @@ Deno.test("only the executable imports the command line, and only three folders 
   ]);
 });
 
-/**
- * The files that may name a plugin: the registry, the list of playbooks, a help example, and the former names
- * of shell functions.
- */
+/** The files that may name a plugin: the registry, the list of playbooks, and a help example. */
 const bound = [
   "src/manager/playbook_sources.ts",
   "src/manager/registry.ts",
   "src/cli/help/texts.ts",
   "src/model/endpoints.ts",
-  "src/released/shell_functions.ts",
 ];
 /** These files may mention etcd, because `lock:` in the config always names an etcd cluster. */
 const locks = [
@@ -138,11 +123,6 @@ for (
     assert.deepEqual(ours.filter((f) => words.test(codeOf(f))).toSorted(), may.toSorted());
   });
 }
-
-Deno.test("the adapters for released interfaces import only the model and the playbook", () => {
-  const ours = imports.filter(({ from }) => from.startsWith("src/released/"));
-  assert.deepEqual(listed(ours.filter(({ to }) => !/^src\/(released|model|playbook)\//.test(to))), []);
-});
 
 Deno.test("src/ssh imports only the model", () => {
   const ours = imports.filter((i) => i.from.startsWith("src/ssh/") && files.includes(i.to));
@@ -198,4 +178,45 @@ Deno.test("one module evaluates the list of rules, and the others do not pick ru
   const elsewhere = files.filter((file) => folderOf(file) !== "src/rules")
     .flatMap((file) => importedNames(file, /^import \{([^}]*)\} from "[./]*\/rules\//gm));
   assert.deepEqual(inList.filter((name) => elsewhere.includes(name)).sort(), alsoCalledDirectly);
+});
+
+/** The files that import one of these names from a file under `folder`, and are outside `src/classify`. */
+const importersOf = (names: RegExp, folder: string): readonly string[] =>
+  files.filter((file) =>
+    folderOf(file) !== "src/classify" &&
+    [...codeOf(file).matchAll(/^import \{([^}]*)\} from "([^"]*)"/gm)]
+      .some(([, list = "", from = ""]) => from.includes(folder) && names.test(list))
+  ).toSorted();
+
+Deno.test("only the examination and the end of a run assess the present state", () => {
+  assert.deepEqual(importersOf(/\b(assess|assessVerdict|assessUnmanaged)\b/, "/classify/"), [
+    "src/engine/observer.ts",
+    // This file assesses imagined failures.
+    "src/features/audit/prediction.ts",
+    "src/manager/examination/examine.ts",
+    "src/manager/examination/unmanaged.ts",
+  ]);
+  const intoClassify = imports.filter(({ from, to }) =>
+    folderOf(from) === "src/cli" && folderOf(to) === "src/classify"
+  );
+  assert.deepEqual(
+    listed(intoClassify.filter(({ to, lazy }) => lazy || /\/(assess|classify)\.ts$/.test(to))),
+    [],
+  );
+});
+
+Deno.test("no report gathers evidence beside the examination", () => {
+  const sources = imports.filter(({ from, to }) =>
+    from === "src/manager/examination/sources.ts" && /^src\/(engine|features|manager\/protections)/.test(to)
+  ).map(({ to }) => to);
+  const reports = imports.filter(({ from, to }) =>
+    folderOf(from) === "src/cli" && to.startsWith("src/manager/examination/")
+  ).map(({ from }) => from);
+  assert.ok(reports.includes("src/cli/commands/status.ts") && sources.length > 10);
+  // The search for a cluster needs some results to decide on the config, and passes them on as `known`.
+  const others = reports.filter((file) => file !== "src/cli/from_hosts.ts");
+  assert.deepEqual(
+    listed(imports.filter(({ from, to }) => others.includes(from) && sources.includes(to))),
+    [],
+  );
 });

@@ -141,6 +141,7 @@ const COMPUTED = [
   "plugins/zookeeper/manual_advice.ts: command", // The callers of `inShell` are searched.
   "src/classify/data_fault.ts: systemctl", // Acts on a unit.
   "src/classify/maintenance.ts: end", // Ends a maintenance.
+  "src/classify/reinstalled.ts: systemctl", // Acts on a unit.
   "src/features/diagnosis/requirements/handshakes.ts: service.shell", // Not a step.
   "src/playbook/checks/without_unit.ts: members.flatMap", // Saves and replaces the variables, and restarts the member.
   "src/rules/clients/reports.ts: command", // Restarts a client.

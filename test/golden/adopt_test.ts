@@ -8,7 +8,7 @@ import { parse } from "yaml";
 import type { ProbedHost } from "../../src/features/adopt/probe.ts";
 import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts";
 import { configFormat, loadPlugins, plugins } from "../../src/manager/registry.ts";
-import { discoveryOf } from "../../src/released/adoption.ts";
+import { discoveryOf } from "../../src/playbook/checks/remarks.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
 import type { Discovery, Wishes } from "../../src/playbook/contract/adopt.ts";

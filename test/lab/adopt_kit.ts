@@ -123,14 +123,13 @@ export abstract class Theirs implements AsyncDisposable {
     const planned = JSON.parse((await this.type(plan, "-o", "json")).out);
     const [{ changes, refusals }] = planned.services;
     assert.deepEqual(refusals, []);
-    assert.deepEqual(
-      changes.flatMap((c: { steps: { effect: string }[] }) => c.steps.map((s) => s.effect)),
-      effects,
-    );
+    // The last change repeats the steps for the other latches.
+    const steps: readonly { id: string; effect: string }[] = changes.flatMap((c: { steps: [] }) => c.steps);
+    assert.deepEqual([...new Map(steps.map(({ id, effect }) => [id, effect])).values()], effects);
 
     const applied = await this.type(apply, "-v");
     assert.equal(applied.code, 0, applied.err);
-    assert.doesNotMatch(applied.err, /restart|register|remove/i);
+    assert.doesNotMatch(applied.err, /restart|register|remove(?! the temporary files)/i);
     assert.equal(
       (await this.traces(THREE)).replace(written, "").replace(/^\S+\/zz-quorate-guard\.conf .*\n/gm, ""),
       before.replace(written, ""),

@@ -24,7 +24,7 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
     await Deno.writeTextFile(credentialsFile, "AWS_ACCESS_KEY_ID=a\nAWS_SECRET_ACCESS_KEY=b\n");
     const copyTo = [{ url: "s3://copies", endpoint: "http://127.0.0.1:8444", credentialsFile }];
     const run = site.start(
-      site.config(members, { policy: { backup: { every: "6h", copyTo } } }),
+      site.config(members, { policy: { backup: { every: "6h", copyTo, encryptTo: "none" } } }),
       "apply",
       "-o",
       "json",

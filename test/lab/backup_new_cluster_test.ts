@@ -115,7 +115,12 @@ furtherTest(
     await using site = await Site.up("rebuilt", { hosts: 1, etcd: "3.5" });
     const { lab } = site;
     const target = `ssh://root@${lab.hosts[0]?.address}/srv/share`;
-    const backup = { every: "1s", retain: { last: 1, daily: 0, weekly: 0 }, copyTo: [target] };
+    const backup = {
+      every: "1s",
+      retain: { last: 1, daily: 0, weekly: 0 },
+      copyTo: [target],
+      encryptTo: "none",
+    };
     const config = site.config(["n1"], { policy: { deadAfter: "0s", backup } });
     const [client, peer] = [site.url("n1"), site.url("n1").replace(":2379", ":2380")];
     const rebuild = async (): Promise<void> => {

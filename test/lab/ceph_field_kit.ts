@@ -52,8 +52,9 @@ export class FieldMonitors extends TheirMonitors {
     config.setIn(path, value);
     await Deno.writeTextFile(this.config, String(config));
   }
-  setMembers(...hosts: readonly string[]): Promise<void> {
-    return this.set(["services", "ceph-mon", "members"], hosts);
+  async setMembers(...hosts: readonly string[]): Promise<void> {
+    if (hosts.length < 3) await this.set(["services", "ceph-mon", "policy", "minMembers"], hosts.length);
+    await this.set(["services", "ceph-mon", "members"], hosts);
   }
 
   /** Adds or deletes an address of a host in a /24 network. */

@@ -50,7 +50,7 @@ furtherTest("Ceph monitors without cephx are managed like any others", async (te
     "Ceph's targets are no dependents, and no script of a package stops the monitor through them",
     async () => {
       const call = (command: string) => lab.on("n1", `${shellFor(command, "")}\n${command}`);
-      assert.equal((await call("quorate_dependents ceph-mon@n1.service")).stdout, "");
+      assert.equal((await call("sv_dependents ceph-mon@n1.service")).stdout, "");
       const pid = () => lab.must("n1", "systemctl show -p MainPID --value ceph-mon@n1");
       const before = await pid();
       const script = "systemctl stop ceph.target; systemctl restart ceph-mon.target; true";

@@ -4,6 +4,7 @@ import { ceph, dataOf, quorumOf } from "../hosts/ceph/witness.ts";
 import { until } from "../hosts/mod.ts";
 import { THREE } from "./adopt_kit.ts";
 import { FieldMonitors } from "./ceph_field_kit.ts";
+import { startTool } from "./managed.ts";
 import { mustHaveRefusal } from "./refusals.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 
@@ -80,6 +81,21 @@ releaseTest(
       await site.quorate("apply", "--retry");
       await site.heals(...THREE);
       assert.equal(await keptData(), kept);
+    });
+
+    await test.step("if the run that started it is killed, the next run stops it", async () => {
+      await setDropIn(site, "UnsetEnvironment=CEPH_ARGS");
+      await wipe(site, "n1");
+      await using run = startTool(lab, ["apply", "-o", "json"], lab.dir);
+      await run.says(/"stepDone","step":\{"id":"start-existing/, 120_000);
+      run.kill("SIGKILL");
+      await run.exited;
+      await site.says(3, /Quorate has stopped it.*own_cluster on n1/, "apply");
+      await lab.must("n1", "! pgrep ceph-mon");
+
+      await setDropIn(site, "");
+      await site.quorate("apply", "--retry");
+      await site.heals(...THREE);
     });
 
     await test.step("if an operator creates that cluster, neither side is changed or called healthy", async () => {

@@ -68,8 +68,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await using second = apply(goal.config);
     const ends = await Promise.all([ended(first), ended(second)]);
     const told = JSON.stringify(ends.map(({ code, outcome, why }) => ({ code, outcome, why })));
-    // A manager that yields exits with 0 only if it has a different state directory than the other manager.
-    const codes = ends.map(({ outcome }) => outcome === "yielded" && !forget ? 5 : 0);
+    const codes = ends.map(({ outcome }) => outcome === "yielded" ? 5 : 0);
     assert.deepEqual(ends.map(({ code }) => code), codes, told);
     assert.equal(ends.reduce((sum, { events }) => sum + changes(events), 0), 1, `one change in all: ${told}`);
     const idle = ends.find(({ outcome }) => outcome !== "converged");
@@ -82,7 +81,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await crash.landed(goal);
   };
 
-  await test.step("two applies at once on two hosts: one acts, the other leaves quietly with 0", async () => {
+  await test.step("two applies at once on two hosts: one acts, the other exits with 5", async () => {
     const between = [/"observed"/, /"changeStarted"/];
     const moments = [undefined, ...between, began("remove:n4")];
     for (const [i, moment] of moments.entries()) await atOnce(i % 2 === 0 ? four : three, moment, true);
@@ -104,11 +103,13 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     },
   );
 
-  await test.step("the manager that loses the lock prints nothing when it runs unattended", async () => {
+  await test.step("the manager that loses the lock prints one line and exits with 5", async () => {
     await using first = apply(four.config);
     await first.says(/"changeStarted"/, 60_000);
     site.forget();
-    assert.deepEqual(await site.quorate(four.config, "apply"), { code: 0, out: "", err: "" });
+    const { code, out, err } = await site.quorate(four.config, "apply");
+    assert.deepEqual([code, out], [5, ""]);
+    assert.match(err, /^\S+ another run is changing the service .*\n$/);
     assert.equal((await ended(first)).outcome, "converged");
     await crash.landed(four);
   });

@@ -13,12 +13,13 @@ for (const release of RELEASES) {
     const config = site.config(THREE);
     // The first two releases reject this key.
     editConfig(config, ({ policy }) => delete policy.removalWindow);
+    editConfig(config, ({ policy }) => delete policy.backup);
     const mg = await ManagementHost.up(site, older, config);
     await mg.run("quorate apply");
     assert.ok(await site.note("n1", "old"));
     await wipe(site, "n2");
     await mg.awaits("quorate apply");
-    const stored = "cd /var/lib/quorate; find snapshots -type f -exec sha256sum {} +";
+    const stored = "cd /var/lib/quorate; find snapshots -name 'snapshot-*' -exec sha256sum {} +";
     const [before, snapshots] = [await starts(site), await mg.run(stored)];
     const journal = await mg.run("cat /var/lib/quorate/journal.jsonl");
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { EtcdVersion } from "../hosts/mod.ts";
 import type { PlanDocument } from "../../src/report/plan_json.ts";
 import { THREE } from "./certs_kit.ts";
+import { wipe } from "./etcd_by_hand.ts";
 import { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
 import { furtherTest, releaseTest, rotating } from "./scope.ts";
@@ -30,6 +31,7 @@ async function cluster(etcd: EtcdVersion, first: object) {
     );
   return {
     site,
+    config,
     ctl,
     apply(options: object, code = 0) {
       edit(options);
@@ -67,12 +69,17 @@ for (const version of rotating(["3.7", "3.5"])) {
     // Without certificates nothing is restarted.
     const started = () => c.site.lab.each(THREE, "systemctl show -p InvocationID etcd");
     const before = await started();
-    assert.match((await c.apply({ tls: files }, 3)).err, /\/etc\/etcd\/pki\/server.crt is missing.*\(S12\)/);
+    assert.match((await c.apply({ tls: files }, 3)).err, /options\.tls\.plainClients/);
+    assert.match(
+      (await c.apply({ tls: { ...files, plainClients: true } }, 3)).err,
+      /\/etc\/etcd\/pki\/server.crt is missing.*\(S12\)/,
+    );
     assert.deepEqual(await started(), before);
 
-    await c.applyAsPlanned({ tls }, 2);
+    await c.applyAsPlanned({ tls: { ...tls, plainClients: true } }, 2);
     assert.deepEqual(await c.schemes(), THREE.map(() => "https http"));
-    assert.match((await c.run("status")).out, /still serves clients without TLS/);
+    await c.apply({ tls });
+    assert.match((await c.site.exits(c.config, 3, "status --check")).out, /still serves clients without TLS/);
     await writer.judged(["n2"]);
 
     await c.applyAsPlanned({ tls: { ...tls, plainClients: false } }, 1);
@@ -96,3 +103,20 @@ for (const version of ["3.5"] as const) {
     assert.deepEqual(await c.schemes(), THREE.map(() => "https https"));
   });
 }
+
+releaseTest("members are repaired while the config does not state plainClients", async () => {
+  await using c = await cluster("3.5", {});
+  await c.run("apply");
+  await c.run(`ca init ${c.site.lab.dir}/pki`);
+  const repairs = async (host: string, code: number): Promise<void> => {
+    await wipe(c.site, host);
+    await c.apply({ tls }, code);
+    assert.match((await c.site.exits(c.config, 3, "status --check")).out, /options\.tls\.plainClients/);
+    await c.site.mustBe(...THREE);
+  };
+  await repairs("n3", 5);
+  assert.notEqual((await c.ctl("n1", "https", "get a")).code, 0, "TLS has not begun on n1");
+  await c.apply({ tls: { ...tls, plainClients: true } });
+  await repairs("n2", 0);
+  assert.deepEqual(await c.schemes(), THREE.map(() => "https http"));
+});

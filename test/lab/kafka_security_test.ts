@@ -120,7 +120,7 @@ furtherTest("a node connects with its own credentials, and says why it cannot", 
     });
   }
 
-  await test.step("a broker's listener with SCRAM, and Kafka's own tools", async () => {
+  await test.step("a broker's listener with SCRAM", async () => {
     const urls = `CONTROLLER://${address}:9093,INSIDE://${address}:9092`;
     const digests = ["256", "512"];
     const scram = (digest: string, password = SECRET) => [
@@ -156,14 +156,6 @@ furtherTest("a node connects with its own credentials, and says why it cannot", 
       await new Promise((resolve) => setTimeout(resolve, 1_000));
       return await isAnswered();
     });
-    for (
-      const [listener, server] of [["", `controller ${address}:9093`], ["INSIDE", `server ${address}:9092`]]
-    ) {
-      const { stdout, stderr } = await run(
-        `kafka_tool '${listener}' kafka-features.sh --bootstrap-${server} describe`,
-      );
-      assert.match(stdout, /kraft\.version/, stderr);
-    }
     assert.equal(await lab.must("n1", "find /run -maxdepth 1 -name 'quorate-tool-*'"), "");
     await write(site, "n1", scram("256"));
     assert.ok(await isAnswered());

@@ -15,9 +15,10 @@ import { mustHaveRefusal } from "./refusals.ts";
 /**
  * The policy for tests, without the waits that most tests do not check. The conformance suite has its own
  * policy, with stabilization. The deadline allows for a busy machine, where two Ceph changes or three rounds
- * of ZooKeeper restarts take over three minutes.
+ * of ZooKeeper restarts take over three minutes. Tests that switch state directories would see default backups in
+ * runs that they expect to be silent, so those are left to the tests with other configs.
  */
-export const policy = { stabilize: "0s", removalWindow: "0s", deadline: "8m" };
+export const policy = { stabilize: "0s", removalWindow: "0s", deadline: "8m", backup: { every: false } };
 
 export { type Ran, THREE };
 
@@ -35,6 +36,10 @@ export interface More {
   readonly spares?: readonly string[];
 }
 
+/** The key with which an operator permits a list of fewer than three members. */
+const shrinkPermission = (members: readonly string[]): object =>
+  members.length === 1 || members.length === 2 ? { minMembers: members.length } : {};
+
 /** A service's entry in a config. `options` are defaults, which `more` can override. */
 export const serviceConfig = (plugin: string, members: readonly string[], options: object, more: More) => ({
   plugin,
@@ -42,7 +47,7 @@ export const serviceConfig = (plugin: string, members: readonly string[], option
   ...more.spares && { spares: more.spares },
   ...more.version !== undefined && { version: more.version },
   options: { ...options, ...more.options },
-  policy: { ...policy, ...more.policy },
+  policy: { ...policy, ...shrinkPermission(members), ...more.policy },
 });
 
 /** What `init --from` has written, with the operator's lines for the hosts that are no members yet. */
@@ -72,11 +77,18 @@ export const sshSettings = ({ dir }: Lab): object => ({
   connectTimeout: "3s",
 });
 
-/** Rewrites a config file. `change` gets its first service, and the whole document. */
+/**
+ * Rewrites a config file. `change` gets its first service, and the whole document. The edit is meant as it is, so it
+ * permits a short list of members, and a last comment shows that the file is not truncated.
+ */
 export function editConfig(path: string, change: (service: Parsed, all: Parsed) => unknown): string {
   const all = parse(Deno.readTextFileSync(path));
-  change(Object.values(all.services)[0], all);
-  Deno.writeTextFileSync(path, stringify(all));
+  const service: Parsed = Object.values(all.services)[0];
+  change(service, all);
+  if (service.members?.length < 3) {
+    service.policy = { ...service.policy, ...shrinkPermission(service.members) };
+  }
+  Deno.writeTextFileSync(path, `${stringify(all)}# end\n`);
   return path;
 }
 type Parsed = ReturnType<typeof parse>;

@@ -38,7 +38,7 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
     spares: ["n4"],
     options: { tls: { ...tls, issue: { ca: "pki" } } },
     // `stabilize` is not 0s, because Quorate would then remember no outage.
-    policy: { deadAfter: "0s", stabilize: "1s" },
+    policy: { deadAfter: "0s", stabilize: "1s", backup: undefined },
   });
   const mg = await ManagementHost.up(site, older, config);
   const ctl = (host: string, line: string): Promise<string> =>
@@ -222,7 +222,11 @@ for (const [name, up] of Object.entries(others)) {
   furtherTest(`${name} of the older version is steady, repaired, and restored from its backup`, async () => {
     const { older, current } = await executables();
     await using site = await up();
-    const mg = await ManagementHost.up(site, older, site.config(THREE, { policy: { deadAfter: "0s" } }));
+    const mg = await ManagementHost.up(
+      site,
+      older,
+      site.config(THREE, { policy: { deadAfter: "0s", backup: undefined } }),
+    );
     await mg.run("quorate apply");
     assert.ok(await site.note("n1", "old"));
     await mg.run(`quorate backup ${site.service}`);

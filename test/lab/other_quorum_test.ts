@@ -36,6 +36,15 @@ async function refusesAdoption(lab: Lab, setting: string, unit: string): Promise
 
   await lab.must("n2", `systemctl stop ${unit}`);
   await quorate(lab, 0, "apply");
+
+  // After the adoption, the second quorum is the first problem of every report.
+  await lab.must("n2", `systemctl start ${unit}`);
+  const isFirst = async (command: string): Promise<boolean> =>
+    /Problem Two clusters serve with the same id.* Next Check with/
+      .test((await runTool(lab, [command], lab.dir)).out.replaceAll(/\s+/g, " "));
+  await until("status finds n2", () => isFirst("status"), 180_000);
+  for (const command of ["plan", "audit"]) assert.ok(await isFirst(command), command);
+  assert.match(await quorate(lab, 3, "status --check"), split);
 }
 
 const writeUnit = (name: string, command: string): string =>

@@ -159,7 +159,7 @@ Deno.test("a protection that stops working is an incident of its own", async (te
       await Deno.mkdir(copies);
       await Deno.writeTextFile(`${copies}/.quorate-copies`, "");
     });
-    editConfig(config, (service) => delete service.policy.backup);
+    editConfig(config, (service) => service.policy.backup = { every: false });
   });
 
   await furtherStep(test, "the alert for a failed start quotes the service's error", async () => {

@@ -6,7 +6,7 @@ import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { packetLoss, slowFlushes } from "./slow_faults.ts";
 
-furtherTest("status and audit name the follower with a stalling disk or a lossy link", async (test) => {
+furtherTest("the reports name the follower with a stalling disk or a lossy link", async (test) => {
   await provide({ strace: "delays the flushes of a server", iptables: "drops packets between hosts" });
   await using site = await Site.up("slow", { hosts: 3, netAdmin: true });
   const config = await site.formed(THREE);
@@ -19,7 +19,7 @@ furtherTest("status and audit name the follower with a stalling disk or a lossy 
     const host = await site.follower();
     {
       await using _fault = await slowFlushes(400)(site, host);
-      for (const command of ["status", "audit"]) {
+      for (const command of ["status", "audit", "plan"]) {
         assert.match(await screen(command), new RegExp(`Cause Probably the disk of ${host}:`));
       }
     }

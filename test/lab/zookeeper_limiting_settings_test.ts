@@ -235,3 +235,21 @@ furtherTest("settings that limit clients, logins or the list are named, and do n
     await site.mustBe("n1");
   });
 });
+
+furtherTest("only the servers' hosts can write /quorate of a static ensemble without a login", async () => {
+  await using site = await TheirZooKeeper.up("zkacl", 4, BY_NAME);
+  await build(site, { keys: [], flags: "-Dzookeeper.skipACL=no" });
+  await site.exits(0, "init --from n1 --option allowPause=true");
+  editConfig(site.config, (service) => service.policy = { stabilize: "0s", removalWindow: "0s" });
+  await site.apply();
+  assert.match(await site.shell("n1", "set /quorate forged"), /Insufficient permission/);
+
+  await site.lab.must("n3", "systemctl stop zookeeper; rm -r /srv/zk/* /var/lib/quorate");
+  await site.apply();
+  editConfig(site.config, (service, all) => {
+    all.nodes.n4 = { host: "n4" };
+    service.members.push("n4");
+  });
+  await site.apply();
+  await site.mustBe(...THREE, "n4");
+});

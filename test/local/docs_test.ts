@@ -67,7 +67,7 @@ Deno.test("the reference names durations, and the words that a list accepts", ()
   const values = new Map(
     reference(configFormat).flatMap(({ keys }) => keys.map((key) => [key.name, key.value])),
   );
-  for (const key of ["stabilize", "backup.every", "tls.issue.lifetime"]) {
+  for (const key of ["stabilize", "drill.every", "tls.issue.lifetime"]) {
     assert.equal(values.get(key), "duration");
   }
   assert.match(values.get("alerts.on") ?? "", /^list of `change`, `refusal`/);

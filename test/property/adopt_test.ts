@@ -10,7 +10,7 @@ import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { namesFor } from "../../src/features/adopt/names.ts";
 import { adoptedText } from "../../src/features/adopt/render.ts";
 import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts";
-import { discoveryOf } from "../../src/released/adoption.ts";
+import { discoveryOf } from "../../src/playbook/checks/remarks.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { Plugin } from "../../src/playbook/contract/define_plugin.ts";
 import type { Asks } from "../../src/playbook/contract/plugin.ts";
@@ -178,7 +178,12 @@ Deno.test("arbitrary text cannot escape its comment or value in a generated conf
       ssh: { user: "root", become: "sudo" },
       nodes: { n1: { host: "10.0.0.11", ssh: { port: 22 } } },
       services: {
-        etcd: { plugin: "etcd", members: ["n1"], options: { env: { ETCD_X: value }, unit: value } },
+        etcd: {
+          plugin: "etcd",
+          existing: true,
+          members: ["n1"],
+          options: { env: { ETCD_X: value }, unit: value },
+        },
       },
     });
   });

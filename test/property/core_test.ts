@@ -154,6 +154,7 @@ const situation: fc.Arbitrary<Input> = fc.record({
           ...(drawn.chore.endsWith("grade") ? { version: "2" } : {}),
           policy: {
             ...policy,
+            minMembers: 1,
             moveAll: drawn.moveAll,
             removeUnfenced: drawn.removeUnfenced,
             paused: drawn.paused,

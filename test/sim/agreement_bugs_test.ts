@@ -35,7 +35,7 @@ const bugs: readonly Mutant[] = [
     "every command hides the problems",
     invariants.shown,
     "classify/assess",
-    "const problems = problemsOf(input, decisive.verdict)",
+    "const problems = problemsOf(input, decisive.verdict, distinct([failure, ...obstacles]))",
     "const problems = []",
   ),
   bug(

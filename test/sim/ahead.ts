@@ -99,7 +99,11 @@ export async function lookAhead(fleet: Fleet, seed: number): Promise<Ahead> {
   };
   const names = (list: readonly HostNode[]): string => list.map((n) => n.name).join(" ") || "nobody";
   const pass = (ms: number): Promise<boolean> => world.time.pass(() => false, world.time.now + ms);
-  const targetOf = (desired: readonly HostNode[]): Target => ({ ...fleet.target, desired });
+  const targetOf = (desired: readonly HostNode[]): Target => ({
+    ...fleet.target,
+    desired,
+    policy: { ...fleet.target.policy, minMembers: 1 },
+  });
 
   const members = some(random.pick([0, 1, 3, 3, 3, 4, 5]) ?? 3);
   story.push(`built by hand: ${names(members)}`);

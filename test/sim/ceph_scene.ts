@@ -41,7 +41,11 @@ export class Scene {
   async rebuild(node: string | undefined, ...hosts: readonly string[]): Promise<readonly string[]> {
     const { target, service } = this.#subject;
     const said: string[] = [];
-    const aim = { ...target, desired: target.nodes.filter((n) => hosts.includes(n.name)) };
+    const aim = {
+      ...target,
+      desired: target.nodes.filter((n) => hosts.includes(n.name)),
+      policy: { ...target.policy, minMembers: 1 },
+    };
     const run = newRun(this.world, this.#manager, new Random(++this.#runs), aim);
     const request = node === undefined ? undefined : { do: "rebuild", node } as const;
     const applied = applyIn(run, { service, target: aim, request }, (event) => {

@@ -50,7 +50,7 @@ const policy = merged(
     stopDependents: one(true, ["patroni.service"]),
     repairTries: one(1, 2, 20, 1_000_000),
     alertAfter: one("0s", "1h"),
-    upgrade: some({ pause: one("before-last"), downgrade: fc.boolean() }, 2),
+    upgrade: some({ pause: one("after-first", "before-last"), downgrade: fc.boolean() }, 2),
   }),
   some({ paused: fc.boolean(), readOnly: one("another team manages it") }, 15),
 );

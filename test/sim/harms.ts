@@ -26,6 +26,8 @@ const HARMS_OF_EVENTS: Readonly<Record<string, readonly Harm[]>> = {
 const HARMS_IF_STATIC: Readonly<Record<string, readonly Harm[]>> = {
   "the config is edited": ["quorum"],
   "a host is reinstalled": ["wrongDisk"],
+  // Without a latch, an empty host looks like a reinstalled one, so it needs a new id.
+  "a member fails before its first latch": ["quorum"],
 };
 
 /** The calls for an operator that no event of the schedule justifies. */

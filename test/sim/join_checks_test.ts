@@ -1,7 +1,7 @@
 /** The checks that run in parallel with a repair must finish before the steps that they protect. */
 import assert from "node:assert/strict";
 import { applyService } from "../../src/engine/apply.ts";
-import type { PathQuery, PathResult } from "../../src/engine/facts/port_probe.ts";
+import type { PathQuery, PathResult } from "../../src/engine/probes/port_probe.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { diverge, setFirewall } from "../../src/sim/faults/lasting_faults.ts";
 import { wipe } from "../../src/sim/faults/random_faults.ts";

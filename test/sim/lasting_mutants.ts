@@ -23,7 +23,7 @@ const everywhere: readonly Mutant[] = [
     name: "only the paths from a new node are tested, not those to it",
     invariant: "no node gets a vote over a blocked path",
     edits: [edit(
-      "src/engine/facts/network_paths.ts",
+      "src/engine/probes/network_paths.ts",
       "ends.filter((from) => from !== to)",
       "ends.filter((from) => from !== to && to.member !== undefined)",
     )],

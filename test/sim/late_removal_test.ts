@@ -18,7 +18,11 @@ async function removeLeader(isCut: boolean) {
   await world.settle(3_000);
   await finished(world, applyIn(newRun(world, manager, random.fork(), all), { service, target: all }));
   const leads = (name: string): boolean => world.leaders().some((peer) => peer === world.host(name).peer);
-  const target = { ...all, desired: all.desired.filter(({ name }) => !leads(name)) };
+  const target = {
+    ...all,
+    desired: all.desired.filter(({ name }) => !leads(name)),
+    policy: { ...all.policy, minMembers: 2 },
+  };
   const [first = "", second = ""] = target.desired.map(({ name }) => name);
 
   const run = newRun(world, manager, random.fork(), target);

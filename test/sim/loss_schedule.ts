@@ -150,7 +150,11 @@ class Played {
   /** Takes a snapshot, and lets the last member join only afterwards. */
   async #snapshotIsKept(): Promise<boolean> {
     const { desired } = this.#target;
-    this.#target = { ...this.#target, desired: desired.slice(0, -1) };
+    this.#target = {
+      ...this.#target,
+      desired: desired.slice(0, -1),
+      policy: { ...this.#target.policy, minMembers: 1 },
+    };
     const formed = await this.#until(this.#apply(), "steady");
     this.#target = { ...this.#target, desired };
     return formed !== undefined && await this.world.settle(5_000);

@@ -6,7 +6,7 @@ import type { ServiceRun } from "../../src/engine/outside.ts";
 import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import { proposeRecovery, restoreChange } from "../../src/engine/recovery_proposal.ts";
 import { runHostWork } from "../../src/engine/steps/host_work.ts";
-import { examine } from "../../src/features/audit/examine.ts";
+import { examine } from "../../src/manager/examination/examine.ts";
 import { takeBackup } from "../../src/features/backup/take.ts";
 // Import this module early, because the audit loads it on demand and simulated time would run out meanwhile.
 import "../../src/features/diagnosis/diagnose.ts";
@@ -80,8 +80,9 @@ const majorityOff: Fault = (world) => ["n2", "n3"].forEach((node) => switchOff(w
 
 const apply = (request?: Request): Command => (run, emit) => applyService({ ...run, request }, emit, signal);
 const maintain = apply({ do: "maintain", node: "n2", forMs: 60_000, token: "a", by: "operator", why: "" });
-const status: Command = async (run) => (await checkReadOnly(run)).assessment?.problems;
-const audit: Command = async (run) => (await examine(run, await checkReadOnly(run), {})).assessment.problems;
+const report = (depth: "report" | "deep"): Command => async (run) =>
+  (await examine({ ...run, configPath: "" }, { depth })).assessment.problems;
+const [status, audit] = [report("report"), report("deep")];
 const plan: Command = async (run) => planService(run.service, run.target, await checkReadOnly(run)).refusals;
 const readiness: Command = async (run) => await checkReadiness(run, (await checkReadOnly(run)).seen);
 const reboot: Command = (run, emit) =>

@@ -55,6 +55,14 @@ async function play(subject: SimulatedService, event: typeof EVENTS[number], see
   }
 
   for (const mayDie of [seed > 2, seed > 2, false, false]) await apply({ mayDie });
+  // A run that is killed within the start leaves no proof. The operator then gives the joiner's data up, as advised.
+  if (host.servesAlone && !host.marks.get("witnesses")?.has("process")) {
+    world.end(host, "success");
+    erase(host.volume);
+    host.lostAt = world.lastFault = world.time.now;
+    await apply();
+    await apply();
+  }
   const refusals = events.flatMap((one) => one.event === "refused" ? one.refusals : []);
   assert.deepEqual(refusals[0]?.reason, { kind: "joinerServedAlone", node: host.name }, story());
   assert.ok(host.fence && !host.process, story());

@@ -30,7 +30,7 @@ const EDITS: Readonly<
 > = {
   etcd: {
     options: [
-      { tls: FILES },
+      { tls: { ...FILES, plainClients: true } },
       { tls: { ...FILES, plainClients: false } },
       { tls: { ...FILES, only: "peers" } },
       { peerPort: 12380 },

@@ -1,4 +1,7 @@
-/** Seeds that once violated an invariant, and that lie outside the usual range. */
+/**
+ * Seeds that once violated an invariant, and that lie outside the usual range. They are played without the faults that aim at
+ * a step, which would change their schedules.
+ */
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { subjects } from "./subject.ts";
 import { allHold } from "./seeds.ts";
@@ -19,7 +22,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["ceph-mon", 4940, "an operator removes the only member that the config keeps during a replacement"],
   ["static", 7884, "a new server crashes while the leader's list is two changes behind the record"],
   ["pausing", 7884, "the same, and the host of the dead server then takes its id over"],
-  ["pausing", 4026, "a diverged server is needed by the list from before an interrupted change"],
+  ["pausing", 4026, "a server is reinstalled during a change of the list"],
   ["passwords", 2233, "the node that is to replace a member has a version that cannot join"],
   ["adopted", 241, "a server of an unnamed ensemble has lost its data, and no node is free"],
   ["adopted", 769488643, "one server never starts, and the data of another is damaged during the bootstrap"],
@@ -61,6 +64,6 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
 
 for (const [service, seed, situation] of pinned) {
   Deno.test(`${service}, seed ${seed}: the invariants hold: ${situation}`, async () => {
-    await allHold(playSchedule, subjects[service](), [seed]);
+    await allHold(playSchedule, { ...subjects[service](), aimed: [] }, [seed]);
   });
 }

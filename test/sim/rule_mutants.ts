@@ -636,7 +636,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S28",
     "a node joins whichever paths are blocked",
     ["test/unit/rules/network_test.ts"],
-    edit("src/engine/facts/data_and_network_checks.ts", "...(refusal && { refusal }),", ""),
+    edit("src/engine/probes/data_and_network_checks.ts", "...(refusal && { refusal }),", ""),
   ),
   beyond(
     "S27",
@@ -660,7 +660,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S28",
     "a learner's closed port counts as open",
     ["test/sim/join_checks_test.ts"],
-    edit("src/engine/facts/learner_ports.ts", "closed.length === 0 && ", ""),
+    edit("src/engine/probes/learner_ports.ts", "closed.length === 0 && ", ""),
   ),
   beyond(
     "S28",

@@ -23,6 +23,7 @@ const STABILIZE = "stabilize";
 const members = (target: Target, names: string): Target => ({
   ...target,
   desired: target.nodes.filter(({ name }) => names.includes(name)),
+  policy: { ...target.policy, minMembers: 1 },
 });
 
 /** The faults that make a run necessary. Each returns the config for that run. */

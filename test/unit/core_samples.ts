@@ -23,14 +23,18 @@ const words = (text: string): readonly string[] => text.split(" ").filter((w) =>
 
 export const policy: Policy = { ...samplePolicy, backup: false, repairTries: 3 };
 
-/** Builds a target from the desired members and all hosts, such as `target("n1 n2", "n1 n2 n3")`. */
+/**
+ * Builds a target from the desired members and all hosts, such as `target("n1 n2", "n1 n2 n3")`. A list of one or two
+ * members comes with the permission to shrink to it.
+ */
 export function target(desired: string, all = desired, over: Partial<Policy> = {}): Target {
   const nodes = words(all).map(host);
+  const count = words(desired).length;
   return {
     service: "kv",
     desired: words(desired).map(host),
     nodes,
-    policy: { ...policy, ...over },
+    policy: { ...policy, ...(count === 1 || count === 2) && { minMembers: count }, ...over },
   };
 }
 

@@ -59,6 +59,7 @@ ceph_drop_duplicate() {
 ceph_adopt() {
 	ask ceph 0 command -v ceph
 	ask cephadm 0 ceph_by_cephadm
+	# A monitor gives its process this name, whatever its binary is called.
 	ask processes 0 quorate_processes ceph-mon
 	while read -r id where unit; do
 		ask "started.$id" 0 ceph_started_with "$id"

@@ -13,8 +13,8 @@ import type { MonitorStatus } from "./mon_status.ts";
 const IP_AND_PORT = /(?:\[[\da-f:]+\]|[\d.]{7,}):\d+/;
 /** Addresses such as `127.0.1.1`. */
 const LOOPBACK = /^(127\.|::1$)/;
-/** The log line of a monitor whose login another monitor rejects with errno 13, "Permission denied". */
-const LOGIN_DENIED = /handle_auth_bad_method .*\(13\)/;
+/** The log line of a monitor whose login another monitor rejects with errno 13, or, with the protocol v1, whose key differs. */
+const LOGIN_DENIED = /handle_auth_bad_method .*\(13\)|verify_authorizer could not decrypt ticket/;
 
 type CurableProblem = Problem & { readonly unblock: AdviceText };
 

@@ -17,7 +17,7 @@ import {
   type Surveyed,
 } from "quorate";
 import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
-import { PROCEDURE } from "./osds.ts";
+import { osdsInStore, PROCEDURE } from "./osds.ts";
 
 /** `ID FSID EPOCH DIR`, or only `ID` for an OSD whose newest map cannot be read. */
 const LOCAL_OSD_LINE = /^(\d+)(?: (\S+) (\d+) (\/.*))?$/gm;
@@ -76,9 +76,18 @@ const RESTART =
   "Afterwards, restart the Ceph managers, the metadata servers and the clients, which may have newer maps. Create later keys and " +
   "settings again";
 
+const NO_OSDS_YET =
+  "The snapshot lists no OSD. Do not continue if the cluster has got one since, on a host that is not under `nodes:`";
+
 export function monitorConsequences(source: RecoverySource, options: CephMonOptions): Consequences {
   const map = chosenMap(source);
   const epoch = epochOf(map);
+  const needsNoOsds = source.case === "restore" && !options.restoreBesideOsds;
+  const withOsds = Object.keys(source.surveyed).find((host) => {
+    const { fsid, osds = [] } = osdMapsOf(source.surveyed[host]).stored ?? {};
+    return osds.length > 0 && fsid === (map.fsid ?? fsid);
+  });
+  if (needsNoOsds && withOsds !== undefined) return { objection: osdsInStore(withOsds) };
   const found = Object.entries(source.surveyed)
     .flatMap(([host, surveyed]) => (osdMapsOf(surveyed).local ?? []).map((osd) => ({ ...osd, host })));
   const known = found.flatMap(({ newest, ...osd }) => newest === undefined ? [] : [{ ...osd, ...newest }])
@@ -101,6 +110,7 @@ export function monitorConsequences(source: RecoverySource, options: CephMonOpti
   const unreadIds = [...map.osds ?? [], ...silentIds].filter((id) => !knownIds.includes(id));
   const unread = map.osds === undefined ? "any other OSD" : osdNames(unreadIds);
   const notes: string[] = [];
+  if (needsNoOsds && map.osds?.length === 0) notes.push(NO_OSDS_YET);
   if (knownIds.length > 0) notes.push(`OSD map ${epoch} is not behind ${osdNames(knownIds)}`);
   if (unread !== "") {
     notes.push(

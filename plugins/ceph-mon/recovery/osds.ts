@@ -70,6 +70,9 @@ export function osdsInSnapshot(
   return objection(`the snapshot's cluster had ${count} ${count === 1 ? "OSD" : "OSDs"}`);
 }
 
+/** Refuses a restore if the store that is left on `host` lists OSDs. They may be younger than the snapshot. */
+export const osdsInStore = (host: string): Objection => objection(`the store on ${host} lists OSDs`);
+
 /** Lets `init` and `audit` report the refusal while the cluster is healthy. `monitors` are the addresses of the voters. */
 export const osdNeeds = (id: string, monitors: string, options: CephMonOptions): readonly Need[] =>
   options.restoreBesideOsds ? [] : [{

@@ -9,6 +9,13 @@ ceph_install() (
 		"$version" "$how" "$from" "$how_from" ceph_test_release "$service" "$id" "$program"
 )
 
+# SERVICE ID VERSION HOW: installs VERSION on a node whose monitor does not run.
+ceph_install_for_join() (
+	service=$1 id=$2 version=$3 how=$4
+	quorate_ensure_version Ceph "ceph-mon@$id.service" /etc/ceph/ceph.conf ceph_installed '' "$version" "$how" || exit
+	ceph_upgraded "$service"
+)
+
 # SERVICE ID PROGRAM: fails unless the installed release serves a copy of the store. If the release is proven to fail, PROGRAM is
 # recorded in the mark `failed`, so that it is not tried again.
 ceph_test_release() (

@@ -10,16 +10,18 @@ import {
   endUpgradeStep,
   given,
   type HostNode,
+  installForJoin,
   node,
   programId,
   restarts,
   run,
+  type Service,
   sh,
   step,
 } from "quorate";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
-import { monitorOn } from "../options.ts";
+import { type CephMonOptions, monitorOn } from "../options.ts";
 import { isSpare, snapshot, untilSpare } from "../shared_steps.ts";
 
 const releaseOf = (version: string): string => version.split(".")[0] ?? "";
@@ -55,6 +57,30 @@ export function monitorUpgrade(change: Changes["upgrade"], context: Context) {
     end: endUpgrade(host, context),
   };
 }
+
+const isEarlierRelease = (version: string, other = ""): boolean =>
+  Number(releaseOf(version)) < Number(releaseOf(other));
+
+export const joinerVersionOf = (
+  service: string,
+  options: CephMonOptions,
+): NonNullable<Service["joinerVersion"]> => ({
+  install(host, version, { nodes }) {
+    // The OSDs of this host share the packages, and cannot read their data with an earlier release.
+    if (isEarlierRelease(version, nodes[host.name]?.installed)) return [];
+    const id = monitorOn(host, options);
+    const program = { service, program: "ceph", sources: options };
+    return installForJoin(
+      host,
+      program,
+      version,
+      (how) => sh`ceph_install_for_join ${service} ${id} ${version} ${how}`,
+    );
+  },
+  // The monitors raise `min_mon_release` once all in the map have the later release. A wiped monitor stays in the map.
+  isRejected: (version, others, join) =>
+    join.case !== "repairWiped" && others.every((other) => isEarlierRelease(version, other)),
+});
 
 function noWayBackWarning({ from, to, last }: Changes["upgrade"]): string {
   if (releaseOf(from) === releaseOf(to)) return "";

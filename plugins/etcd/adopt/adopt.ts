@@ -15,6 +15,7 @@ import {
   withoutOwnUnit,
   type WrittenOptions,
 } from "quorate";
+import binaryShell from "../binary.sh" with { type: "text" };
 import text from "./probe.sh" with { type: "text" };
 import { launch } from "../launch.ts";
 import { startsEmpty } from "../settings/drift.ts";
@@ -31,7 +32,7 @@ import { hostOptions, type MemberHost, ownOptions } from "./host_options.ts";
 const BEFORE_LEARNERS = /^(2|3\.[0-3])\./;
 
 export const adoptEtcd: Discovery = {
-  probe: launchVariables({ process: "etcd", launch }) + text,
+  probe: launchVariables({ process: "etcd", launch }) + binaryShell + text,
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
   unsupportedRelease(asks, givenOptions) {
     const etcdProcess = findProcess(

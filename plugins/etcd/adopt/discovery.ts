@@ -67,6 +67,14 @@ export function findEtcd(
   const { pid, unit } = process;
   const hasUnit = unit !== "-";
   const answer = (name: string) => outputOf(asks[`${name}.${pid}`]);
+  // Software such as k3s ignores etcd's settings, and stopping it would stop much more than a member.
+  const software = linesOf(answer("built-into"))[0];
+  if (software !== undefined) {
+    return stop(
+      `etcd is built into ${software}`,
+      advise({ use: "the tools of that software to manage its members" }),
+    );
+  }
   const started = answer("started");
   if (started === undefined) {
     return stop(

@@ -65,6 +65,12 @@ etcd_relative_database() (
 	[ $# = 1 ] && realpath -es -- "$1/member/snap/db"
 )
 
+# Prints further alternatives for the expression that matches etcd's command: the binaries in unit files that are etcd.
+etcd_renamed_commands() {
+	grep -rlisZ etcd /etc/systemd/system /usr/lib/systemd/system | xargs -0r sed -nE 's,^ExecStart=[-@+!:]*(/[[:alnum:]_./-]+)( .*)?$,\1,p' |
+		sort -u | while read -r file; do ! etcd_is_program "$file" || printf '|^%s( -| $)' "$file"; done
+}
+
 # ID UNIT DATABASE: asks about one etcd. DATABASE is a function that prints the path of its database.
 etcd_probe_one() {
 	ask "started.$1" 0 etcd_started_with "$1"
@@ -85,11 +91,17 @@ etcd_probe_one() {
 etcd_adopt() {
 	ask manifest 0 test -e /etc/kubernetes/manifests/etcd.yaml
 	ask etcdctl 0 command -v etcdctl
-	ask processes 0 quorate_processes etcd
+	# shellcheck disable=SC2046 # The ids are words.
+	ask processes 0 quorate_processes "$(quorate_server_name etcd $(quorate_writers '*/member/snap/db'))"
 	while read -r id where unit; do
-		[ "$where" != host ] || etcd_probe_one "$id" "$unit" etcd_open_files
+		[ "$where" = host ] && read -r name <"/proc/$id/comm" || continue
+		if [ "$name" = etcd ] || etcd_is_program "/proc/$id/exe"; then
+			etcd_probe_one "$id" "$unit" etcd_open_files
+		else
+			tell "built-into.$id" "$name"
+		fi
 	done <processes.out
-	quorate_find_stopped "$quorate_launch_names" "$quorate_launch_command"
+	quorate_find_stopped "$quorate_launch_names" "$quorate_launch_command$(etcd_renamed_commands)"
 	while read -r id where unit _; do
 		[ "$where" = host ] || continue
 		etcd_probe_one "$id" "$unit" etcd_relative_database

@@ -118,18 +118,18 @@ function settingNotices(
     layout && `this member cannot be removed: ${layout.evidence}; ${layout.unblock}`,
     ...crlWarnings(program, settings),
     ignored.length === 0 ? undefined : `etcd ${program} ignores ${ignored.join(", ")}`,
-    ...overriddenByLaterFile(settings, options),
     ...unwantedClientCa(settings, options),
     ...overriddenCa(options),
   ];
-  const needRestart = [...overriddenByFlag(settings, options), ...plainPeersByFlag(settings, options)];
   return [
     ...texts.filter((text) => text !== undefined).map((text): Notice => ({
       code: "unit",
       certainty: "proven",
       text,
     })),
-    ...needRestart.map((text): Notice => ({
+    ...overriddenByLaterFile(settings, options),
+    ...overriddenByFlag(settings, options),
+    ...plainPeersByFlag(settings, options).map((text): Notice => ({
       code: "unit",
       certainty: "proven",
       text,
@@ -171,7 +171,7 @@ function plainPeersByFlag(settings: EtcdSettings, options: EtcdOptions): readonl
  * The settings of the config that a later environment file overrides. URL lists are compared only by their
  * scheme, because hosts may use other addresses.
  */
-function overriddenByLaterFile(settings: EtcdSettings, options: EtcdOptions): readonly string[] {
+function overriddenByLaterFile(settings: EtcdSettings, options: EtcdOptions): readonly Notice[] {
   if (!options.configureMembers || configFileOf(settings) !== undefined) return [];
   const later = (key: string): string | undefined => settings[IN_LATER_FILE + key];
   const isPlain = (key: string, side: "peers" | "clients"): boolean =>
@@ -182,23 +182,39 @@ function overriddenByLaterFile(settings: EtcdSettings, options: EtcdOptions): re
   if (isPlain(LISTEN_PEER, "peers")) keys.push(LISTEN_PEER);
   if (isPlain(LISTEN_CLIENT, "clients")) keys.push(LISTEN_CLIENT);
   return [...new Set(keys)].map((key) =>
-    `the config's ${key} has no effect, because ${options.unit} reads another file after ${options.envFile} that sets it. ` +
-    `Move that line into ${options.envFile}; \`systemctl cat ${options.unit}\` lists the files`
+    overridden(
+      key,
+      options,
+      `the config's ${key} has no effect, because ${options.unit} reads another file after ${options.envFile} that sets it. ` +
+        `Move that line into ${options.envFile}; \`systemctl cat ${options.unit}\` lists the files`,
+    )
   );
 }
 
 /** The settings of the config that a flag overrides. Quorate edits no flags. */
-function overriddenByFlag(settings: EtcdSettings, options: EtcdOptions): readonly string[] {
+function overriddenByFlag(settings: EtcdSettings, options: EtcdOptions): readonly Notice[] {
   const { configureMembers, env, unit } = options;
   if (!configureMembers || configFileOf(settings) !== undefined) return [];
-  const overridden = Object.entries(env).filter(([key, wanted]) =>
+  const differing = Object.entries(env).filter(([key, wanted]) =>
     !etcdSettings.isSame(tableNameOf(key), flagged(settings, key) ?? wanted, wanted)
   );
-  return overridden.map(([key, wanted]) =>
-    `${flagText(unit, settings, key)}, but the config asks for ${wanted}: remove the flag from the unit ` +
-    `and from the files that the unit reads. Then restart etcd (${ONE_AT_A_TIME}). Quorate can then set the variable`
-  );
+  return differing.map(([key, wanted]) => ({
+    ...overridden(
+      key,
+      options,
+      `${flagText(unit, settings, key)}, but the config asks for ${wanted}: remove the flag from the unit ` +
+        `and from the files that the unit reads. Then restart etcd (${ONE_AT_A_TIME}). Quorate can then set the variable`,
+    ),
+    effect: { does: "restarts" },
+  }));
 }
+
+/** With `notInEffect`, the notice takes the place of the engine's general warning about that setting. */
+const overridden = (key: string, { env }: EtcdOptions, text: string): Notice => ({
+  ...key in env ? { code: "notInEffect", about: tableNameOf(key) } : { code: "unit" },
+  certainty: "proven",
+  text,
+});
 
 function unwantedClientCa(
   settings: EtcdSettings,

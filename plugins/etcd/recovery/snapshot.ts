@@ -70,10 +70,12 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     ? { recovered: true } as const
     : { landmarks: await landmarksOf(tree, revision) };
   const isDatabaseCopy = !hasSum;
+  const logIndex = await numberInMeta(tree, "consistent_index");
   return {
     revision,
     hash,
     damage: undefined,
+    ...logIndex > 0n && { logIndex },
     ...version !== undefined && { version },
     ...members !== undefined && { members },
     ...history,
@@ -115,10 +117,11 @@ async function revisionOf(tree: BoltTree): Promise<bigint | undefined> {
   return written > compacted ? written : compacted;
 }
 
-async function compactedIn(tree: BoltTree): Promise<bigint> {
-  const { value } =
-    (await entriesIn(tree, "meta")).find(({ key }) => asciiText(key) === "finishedCompactRev") ??
-      {};
+const compactedIn = (tree: BoltTree): Promise<bigint> => numberInMeta(tree, "finishedCompactRev");
+
+/** The number with which a value of the bucket `meta` begins, or 0. */
+async function numberInMeta(tree: BoltTree, name: string): Promise<bigint> {
+  const { value } = (await entriesIn(tree, "meta")).find(({ key }) => asciiText(key) === name) ?? {};
   return value === undefined || value.length < REVISION_BYTES ? 0n : viewOf(value).getBigUint64(0);
 }
 

@@ -31,7 +31,11 @@ case $etcd_file in
 (*) etcd_config_told "/proc/$pid/cwd/$etcd_file" ;;
 esac`;
 
+const presentName = (key: string): string =>
+  key.startsWith("ETCD_EXPERIMENTAL_") ? otherName(key) ?? key : key;
+
 export const etcdEffective: EffectiveSettingsReader = {
+  nameOf: presentName,
   ask: () => askSettings("running", PRINT_RUNNING_SETTINGS),
   read({ running }) {
     const printed = settingsOf(running, FLAG);
@@ -42,7 +46,7 @@ export const etcdEffective: EffectiveSettingsReader = {
       .filter(([key]) => !hasTrait(key, "notCompared"))
       .filter(([key, value]) => !(/(CERT_AUTH|AUTO_TLS)$/.test(key) && value === "false"))
       .map(([key, value]) => [
-        key.startsWith("ETCD_EXPERIMENTAL_") ? otherName(key) ?? key : key,
+        presentName(key),
         key.endsWith("_URLS") ? value.split(",").sort().join(",") : value,
       ]);
     return settings && Object.fromEntries(normalized);

@@ -91,7 +91,9 @@ $name=$typed_value"
 	end
 	then
 		quorate_fail "cannot write $dir/etcd"
+		exit
 	fi
+	quorate_before_secrets "$dir/etcd" "$edits"
 )
 
 # Sets etcd_program to the real binary that the unit in etcd_shown runs, also behind a shell or a script.
@@ -102,8 +104,8 @@ etcd_program() {
 	etcd_program=''
 	etcd_path=${etcd_shown#*path=} etcd_path=${etcd_path%% *}
 	for etcd_word in "$etcd_path" $etcd_list "$(command -v etcd)"; do
-		case $etcd_word in /*/etcd) ;; *) continue ;; esac
-		if [ -x "$etcd_word" ] && ! etcd_is_script "$etcd_word"; then
+		case $etcd_word in /*) [ -f "$etcd_word" ] && [ -x "$etcd_word" ] || continue ;; *) continue ;; esac
+		if ! etcd_is_script "$etcd_word" && { [ "${etcd_word##*/}" = etcd ] || etcd_is_program "$etcd_word"; }; then
 			etcd_program=$(readlink -f -- "$etcd_word")
 			return
 		fi

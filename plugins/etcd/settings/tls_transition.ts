@@ -6,6 +6,8 @@
  * 2. Once all members can, each gets an https peer URL.
  * 3. With `plainClients: false`, and once all members serve https, each stops serving http.
  *
+ * Phase 1 begins only once the config states `plainClients`, because a port that stays open must be the operator's choice.
+ *
  * Two members stay connected while one of them can call the other, so a member that nobody can call still looks healthy. That is why
  * a member first proves that it can call each member that has switched before it.
  *
@@ -16,6 +18,7 @@ import {
   advise,
   type Change,
   type Changes,
+  type Drift,
   given,
   type Member,
   memberOn,
@@ -33,6 +36,8 @@ import { type EtcdOptions, isSelfSigned, tlsFor, TRANSITION } from "../options.t
 import { startOf } from "../versions/rules.ts";
 import { inEffect } from "./effective.ts";
 import { type EtcdSettings, isOn } from "./sources.ts";
+
+const PLAIN_CLIENTS = "options.tls.plainClients";
 
 const isPlain = (url: string): boolean => url.startsWith("http:");
 const allPlain = (urls: readonly string[]): boolean => urls.length > 0 && urls.every(isPlain);
@@ -164,18 +169,65 @@ export function besideSelfSigned(
   };
 }
 
-/** Reminds the operator to turn http off (phase 3), unless the config sets `plainClients` either way. */
+const DECIDE_PLAIN_CLIENTS = advise(
+  { to: "close the http port once all members serve https", set: "options.tls.plainClients: false" },
+  { to: "keep it open for clients that still use http", set: "options.tls.plainClients: true" },
+);
+
+const isUndecided = (options: EtcdOptions): boolean =>
+  tlsFor(options, "clients") !== undefined && options.tls?.plainClients === undefined;
+
+/** Whether this member would begin to serve https, although the config does not say what becomes of http. */
+const awaitsDecision = (options: EtcdOptions, member: Member, seen: Observation): boolean =>
+  isUndecided(options) && allPlain(member.clientUrls) &&
+  allPlain(valueOn(member, seen, "ETCD_LISTEN_CLIENT_URLS")?.split(",") ?? []);
+
+/** The drift of a member. While TLS awaits the decision, the other settings come first, so that they are not refused with it. */
+export function beforeDecision(
+  options: EtcdOptions,
+  member: Member,
+  seen: Observation,
+  driftWith: (options: EtcdOptions) => Drift,
+): Drift {
+  const drift = driftWith(options);
+  const { tls, ...withoutTls } = options;
+  if (tls === undefined || !awaitsDecision(options, member, seen)) return drift;
+  const others = driftWith(
+    allPlain(member.peerUrls) ? withoutTls : { ...options, tls: { ...tls, only: "peers" } },
+  );
+  return Object.keys(others.settings).length > 0 || others.peerUrl !== undefined ? others : drift;
+}
+
+/** Refuses to turn TLS on for a member until the config states `plainClients`. It never refuses a repair or a join. */
+export function undecidedPlainClients(
+  options: EtcdOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  if (change.case !== "repairConfig" || change.latchOnly) return undefined;
+  const addsHttps = change.settings.ETCD_LISTEN_CLIENT_URLS?.includes("https:") === true;
+  if (!addsHttps || !awaitsDecision(options, change.member, seen)) return undefined;
+  return {
+    rule: "S22",
+    evidence:
+      "options.tls turns TLS on, but does not say whether clients may still use http without a certificate",
+    unblock: DECIDE_PLAIN_CLIENTS,
+    reason: { kind: "unsupported", what: "undecided", setting: PLAIN_CLIENTS },
+    remedies: [{ do: "set", key: PLAIN_CLIENTS, value: true }],
+  };
+}
+
+/** Reports a member that serves both ways, unless the config states `plainClients`. */
 export function plainClientsNotice(
   options: EtcdOptions,
   settings: EtcdSettings | undefined,
 ): readonly Notice[] {
-  const tls = tlsFor(options, "clients");
   const urls = inEffect(settings ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value.split(",") ?? [];
   const hasBoth = urls.some((url) => isPlain(url) && urls.includes(url.replace("http:", "https:")));
-  return tls === undefined || tls.plainClients !== undefined || !hasBoth ? [] : [{
+  return !isUndecided(options) || !hasBoth ? [] : [{
     code: "certificate",
     certainty: "proven",
-    text:
-      "etcd still serves clients without TLS; once all clients use https, set options.tls.plainClients: false",
+    text: "etcd still serves clients without TLS, and so without a certificate",
+    undecided: { key: PLAIN_CLIENTS, unblock: DECIDE_PLAIN_CLIENTS },
   }];
 }

@@ -37,20 +37,22 @@ import { detailsOf } from "../details.ts";
 const UNPACK_TIMEOUT_MS = 180_000;
 const INSTALL_COMMAND_TIMEOUT_MS = 900_000;
 
-const programsOf = ({ service, options }: Context): Programmed => ({
+export type Installer = Pick<Context, "service" | "options">;
+
+const programsOf = ({ service, options }: Installer): Programmed => ({
   service,
   program: "etcd",
   sources: options,
 });
 
-const archiveOf = (version: string, context: Context): string =>
+const archiveOf = (version: string, context: Installer): string =>
   `${programFolder(programsOf(context), version)}.tar.gz`;
 
 /**
  * Copies the files of `version` to the node, and those of `from` for a rollback. There are no steps if the
  * config has no source for `version`.
  */
-export function copyVersion(node: HostNode, version: string, context: Context, from?: string) {
+export function copyVersion(node: HostNode, version: string, context: Installer, from?: string) {
   const source = sourceOf(context.options, version);
   if (source === undefined) return [];
   if (source.by === "archive") {
@@ -65,7 +67,7 @@ export function copyVersion(node: HostNode, version: string, context: Context, f
 }
 
 /** Installs what `copyVersion` has copied. */
-export const installVersion = (host: HostNode, version: string, context: Context, from?: string) =>
+export const installVersion = (host: HostNode, version: string, context: Installer, from?: string) =>
   given(sourceOf(context.options, version), () => {
     const { unit, dataDir, binary, envFile } = context.options;
     // The command that installs this version. An archive has none, and is unpacked.

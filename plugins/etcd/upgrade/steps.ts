@@ -21,17 +21,20 @@ import {
   parseVersion,
   roomFor,
   run,
+  type Service,
   sh,
+  sourceOf,
   startOwn,
   starts,
   step,
   up,
   waitServed,
 } from "quorate";
+import { minorIn } from "./next_version.ts";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { type Context, layout } from "../context.ts";
 import { startTogether, transfer } from "../shared_steps.ts";
-import { copyVersion, installVersion } from "./install.ts";
+import { copyVersion, type Installer, installVersion } from "./install.ts";
 import { versionForJoin } from "./version_to_install.ts";
 import { detailsOf } from "../details.ts";
 import { rollback, rollbackInLaterRun } from "./rollback.ts";
@@ -102,7 +105,7 @@ export const recordUpgradeSuccess = (host: HostNode, version: string, { options 
     idempotent: true,
   });
 
-export const deleteFormerBinary = (host: HostNode, { service, options }: Context) =>
+export const deleteFormerBinary = (host: HostNode, { service, options }: Installer) =>
   step(`clean:${host.name}`, run(sh`etcd_clean ${service} ${options.binary}`), {
     title: `delete the previous etcd binary on ${host.name}`,
     on: node(host),
@@ -118,12 +121,21 @@ export const install = (
   node: HostNode,
   context: Context,
   version = versionForJoin(context.options, node, context.seen),
-) =>
-  given(version, (toInstall) => [
-    ...copyVersion(node, toInstall, context),
-    ...installVersion(node, toInstall, context),
+) => given(version, (toInstall) => installOnNewNode(node, toInstall, context));
+
+const installOnNewNode = (node: HostNode, version: string, context: Installer) =>
+  given(sourceOf(context.options, version), () => [
+    ...copyVersion(node, version, context),
+    ...installVersion(node, version, context),
     deleteFormerBinary(node, context),
   ]);
+
+/** A join removes the former member first. If all others have the next minor version, the cluster version then rises. */
+export const joinerVersionOf = (context: Installer): NonNullable<Service["joinerVersion"]> => ({
+  install: (node, version) => installOnNewNode(node, version, context),
+  isRejected: (version, others) =>
+    others.every((other) => (minorIn(other) ?? 0) > (minorIn(version) ?? Infinity)),
+});
 
 /** The warning that is added to the step's title if this restart makes a rollback impossible. */
 export function lastMemberWarning(from: string, to: string): string {

@@ -36,7 +36,7 @@ export function silentVoterForbids(change: Change, seen: Observation): Refusal |
     rule: "S22",
     evidence: `etcd adds no member while ${name} does not answer`,
     unblock: advise(
-      { bringBack: name },
+      { repair: name },
       ";",
       { if: "it is gone for good", do: advise("first", { removeMember: "it" }) },
     ),

@@ -15,9 +15,8 @@ kafka_java_home() {
 # CONFIG: the part of the node check that reads the process, and the unit unless the start guard makes that needless.
 # Reads: pid, unit (from the caller).
 kafka_check_start() {
-	kafka_name='' kafka_line=''
-	[ -z "$pid" ] || read -r kafka_name <"/proc/$pid/comm"
-	if [ "$kafka_name" = java ]; then
+	kafka_line=''
+	if [ -n "$pid" ] && [ -s pids.out ] && ! quorate_is_shell "$pid"; then
 		ask arguments 0 kafka_arguments "$pid"
 		# `read` drops the NULs between the arguments.
 		read -r kafka_line <arguments.out

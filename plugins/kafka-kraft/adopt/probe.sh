@@ -3,7 +3,8 @@
 # Prints `PID WHERE UNIT` for each running controller, and lists every Kafka server in the file .servers.
 # Brokers are left out, so that a ZooKeeper beside one stays the only service of its host.
 kafka_controllers() {
-	quorate_processes java | while read -r id where unit; do
+	# shellcheck disable=SC2046 # The ids are words.
+	quorate_processes "$(quorate_server_name java $(quorate_pids_with_word kafka.Kafka))" | while read -r id where unit; do
 		file=$(kafka_config_of "$id") && [ -n "$file" ] || continue
 		echo "$id" >>.servers
 		! { kafka_settings "$file" || echo unreadable; } | grep -q 'process\.roles.*controller\|^unreadable' || printf '%s %s %s\n' "$id" "$where" "$unit"

@@ -53,7 +53,7 @@ export interface PartitionFinding {
 
 export const NOTHING_KNOWN: PartitionFinding = { kind: "unknown", partitions: ["all topics"] };
 
-const nameOf = ({ topic, index }: Partition): string => `${topic}-${index}`;
+const partitionName = ({ topic, index }: Partition): string => `${topic}-${index}`;
 
 /** The worst finding, with all partitions that it applies to. Undefined if there is no obstacle. */
 export function replicaVerdict(purpose: Purpose, facts: ReplicaFacts): PartitionFinding | undefined {
@@ -68,13 +68,13 @@ export function replicaVerdict(purpose: Purpose, facts: ReplicaFacts): Partition
   const minimums = highestMinimums(facts.minimums);
   const kindOf = (partition: Partition): Kind | undefined => {
     if (purpose === "stop") return beforeStop(partition, minimums.get(partition.topic) ?? 0, facts);
-    return onDisk.has(nameOf(partition)) ? undefined : beforeEmptyJoin(partition, facts);
+    return onDisk.has(partitionName(partition)) ? undefined : beforeEmptyJoin(partition, facts);
   };
   const results = facts.partitions.filter(({ replicas }) => replicas.includes(facts.self))
-    .map((partition) => ({ name: nameOf(partition), kind: kindOf(partition) }));
+    .map((partition) => ({ name: partitionName(partition), kind: kindOf(partition) }));
   if (purpose === "stop") {
     // An ACL can hide single topics, and a stop could take them offline.
-    const hidden = onDisk.difference(new Set(facts.partitions.map(nameOf)));
+    const hidden = onDisk.difference(new Set(facts.partitions.map(partitionName)));
     for (const name of hidden) results.push({ name, kind: "unknown" });
   }
 

@@ -3,7 +3,6 @@
 FILE relay               answers each line `connect HOST:PORT LISTENER` or `call HEX` with `ok [HEX]` or `failed REASON`
 FILE check LISTENER      fails if the credentials cannot be loaded
 FILE user LISTENER       prints the name of the SASL user, if there is one
-FILE client LISTENER     prints the properties for Kafka's own tools
 """
 import binascii
 import hashlib
@@ -282,11 +281,8 @@ def main(path, mode, listener=None):
     client = client_of(server, listener)
     if mode == "check":
         return tls_of(client), login_of(client)
-    if mode == "user":
-        login = login_of(client)
-        return print(login[1] if login else "")
-    for key, value in client.items():
-        print(key + "=" + re.sub(r"[^ -\[\]-~]", lambda match: "\\u%04x" % ord(match[0]), value))
+    login = login_of(client)
+    print(login[1] if login else "")
 
 
 if __name__ == "__main__":

@@ -43,20 +43,6 @@ kafka_accepted_by() {
 	quorate_fail "$3 could not ask the controller at $1 for its vote: ${kafka_why:-it gave no answer}${4:+. To fix it: $4}"
 }
 
-# LISTENER TOOL ARGUMENT…: runs a tool of Kafka as the unit's user. An empty LISTENER means the controller's.
-# Reads: kafka_home, kafka_unit (from plugins/kafka-kraft/security/security.ts); kafka_listener (from kafka_bash).
-kafka_tool() (
-	kafka_site
-	listener=${1:-$kafka_listener}
-	tool=$(kafka_find_tool "$kafka_home" "$2") || exit
-	shift 2
-	kafka_tool_user "$kafka_unit" "$kafka_home" && work=$(mktemp -d /run/quorate-tool-XXXXXX) || exit
-	trap 'rm -rf -- "$work"' EXIT
-	trap 'exit 1' HUP INT PIPE TERM
-	kafka_bash 7 '! secured "${1^^}" || python client "${1^^}"' "$listener" >"$work/properties" && cd -- "$work" || exit
-	kafka_run_tool "$work" timeout 150 "$tool" --command-config "$work/properties" "$@"
-)
-
 # ENDPOINT: connects and logs in as this controller would. Exits with 1 if that is rejected, and with 2 if the peer gives no answer.
 kafka_handshake() (
 	endpoint=$1

@@ -81,5 +81,6 @@ kafka_configure() (
 	text=${text%.}
 	mkdir -p -- "${file%/*}/" || exit
 	if [ -e "$file" ] && [ "$(printf %s "$text")" = "$(quorate_read "$file")" ]; then exit 0; fi
+	quorate_before_secrets "$@" || exit
 	printf %s "$text" | quorate_write "$file" 644
 )

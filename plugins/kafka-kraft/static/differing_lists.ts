@@ -126,7 +126,8 @@ export function differingLists(
     evidence: `${VOTERS} has the voters ${unusual.ids.join(", ")} on ${node}, but ${
       usual.ids.join(", ")
     } elsewhere, so an election ${harm}`,
-    unblock: advise(FIX, "and", isRunning && { run: `quorate restart ${seen.service}` }),
+    unblock: advise(FIX, isRunning && { note: `the controller on ${node} needs a restart` }),
+    ...isRunning && { effect: { does: "restarts", nodes: [node] } },
     reason: { kind: "unsupported", what: "staticQuorum", node },
     preconditions: [{ kind: "hostSetting", node, setting: VOTERS, file: config }],
   };

@@ -28,12 +28,21 @@ export const upgradeOf = (service: string, options: KafkaKraftOptions, nodes: re
     }),
     ifFailed: (node) => afterFailedUpgrade(`/var/lib/quorate/${service}/failed`, node),
   }, nodes),
+  joinerVersion: {
+    install: (node: HostNode, version: string) =>
+      q.installForJoin(node, programOf({ service, options }), version, () => {
+        const install = sh`kafka_end_upgrade ${installArguments({ service, options }, version)}`;
+        return sh`kafka_alone ${options.unit} ${options.home} && ${install}`;
+      }),
+  },
 });
 
-const programOf = ({ service, options }: Context) => ({ service, program: "kafka", sources: options });
+type Installer = Pick<Context, "service" | "options">;
+
+const programOf = ({ service, options }: Installer) => ({ service, program: "kafka", sources: options });
 
 /** The first arguments of the functions in install.sh. */
-const installArguments = (context: Context, version: string): readonly string[] => {
+const installArguments = (context: Installer, version: string): readonly string[] => {
   const { unit, home, config } = context.options;
   return [context.service, unit, home, config, version, q.howToInstall(programOf(context), version) ?? ""];
 };

@@ -123,7 +123,11 @@ export function nameAdoptedEnsemble(host: HostNode, context: Context) {
     ([name = "", highest = ""]) => [
       step(
         `name-ensemble:${host.name}`,
-        run(sh`zk_near ${clientWords(context)} && zk_adopt ${name} ${highest} ${nameAcl(context.options)}`),
+        run(
+          sh`zk_near ${clientWords(context)} && zk_adopt ${name} ${highest} ${
+            nameAcl(context.options, context.nodes)
+          }`,
+        ),
         {
           title:
             "write a name for the ensemble into the znode /quorate, unless the ensemble already has a name",
@@ -137,12 +141,18 @@ export function nameAdoptedEnsemble(host: HostNode, context: Context) {
 }
 
 /**
- * The ACL of `/quorate`. A super user and Quorate's own user may write it. In a static ensemble without such
- * a user, anybody may write it.
+ * The ACL of `/quorate`. A super user and Quorate's own user may write it. In a static ensemble without such a user, Quorate
+ * is recognized by its address: it connects over loopback, so a new or reinstalled host needs no password. The nodes' own
+ * addresses are listed in case the client port is bound later. With a bound port or a container, a new host's address is unknown.
  */
-export function nameAcl(options: ZooKeeperOptions): string {
+export function nameAcl(options: ZooKeeperOptions, nodes: readonly HostNode[] = []): string {
   if (isAuthenticated(options)) return "world:anyone:r,auth::rwa";
-  return isStatic(options) ? "world:anyone:rw" : "world:anyone:r";
+  if (!isStatic(options)) return "world:anyone:r";
+  if (options.clientPortBound || options.container) return "world:anyone:rw";
+  // ZooKeeper before 3.9 accepts only IPv4 addresses in an ACL.
+  const addresses = nodes.map(({ address }) => address).filter((address) => /^[\d.]+$/.test(address));
+  const writers = [...new Set(["127.0.0.1", ...addresses])].map((address) => `ip:${address}:rw`);
+  return ["world:anyone:r", ...writers].join(",");
 }
 
 export const isAuthenticated = (options: ZooKeeperOptions): boolean =>

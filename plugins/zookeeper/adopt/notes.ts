@@ -121,14 +121,15 @@ function noteServerList(notes: Notes, name: string | undefined, wishes: Wishes):
 }
 
 function noteMissingRights(notes: Notes, wishes: Wishes): void {
-  const readOnly = notes.namesWhere((zk) => hasDynamicList(zk) && zk.readOnlyFolder);
-  if (readOnly !== "") {
+  const chownFor = ({ user = "USER", config }: FoundServer): string =>
+    `chown ${user} ${config.replace(/\/[^/]*$/, "")}`;
+  const closed = notes.servers.filter(({ zk }) => hasDynamicList(zk) && zk.readOnlyFolder);
+  for (const [command, same] of Map.groupBy(closed, ({ zk }) => chownFor(zk))) {
+    const readOnly = same.map(({ name }) => name).join(", ");
     notes.add(
       `the user that runs ZooKeeper cannot write to the folder of zoo.cfg on ${readOnly}. ZooKeeper stores its list of servers ` +
         "there, so Quorate cannot repair these servers or change the members",
-      `run \`chown ${notes.servers[0]?.zk.user ?? "USER"} ${
-        notes.servers[0]?.zk.config.replace(/\/[^/]*$/, "")
-      }\` on ${readOnly}`,
+      `run \`${command}\` on ${readOnly}`,
     );
   }
   notes.addWhere(

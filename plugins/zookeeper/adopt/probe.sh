@@ -4,7 +4,8 @@
 # Prints the lines of quorate_processes that are ZooKeeper servers.
 # Reads: zk_main (from plugins/zookeeper/adopt/probe.sh).
 zk_processes() {
-	quorate_processes java | while read -r id where unit; do
+	# shellcheck disable=SC2046 # The ids are words.
+	quorate_processes "$(quorate_server_name java $(quorate_pids_with_word "$zk_main"))" | while read -r id where unit; do
 		! quorate_process_has_word "$id" "$zk_main" || printf '%s %s %s\n' "$id" "$where" "$unit"
 	done
 }

@@ -8,7 +8,8 @@ zk_as_java() (
 	# This folder imitates /proc/PID for the stopped unit, so that it can be read like a running server.
 	folder=$quorate_proc/$1
 	cd -- "$folder/cwd" || exit
-	if quorate_process_has_word "$1" "$zk_main"; then exit 0; fi
+	# A class path that a shell computes is missing, so that the main class follows its flag.
+	if quorate_process_has_word "$1" "$zk_main" && [ "$(quorate_class_path "$1")" != "$zk_main" ]; then exit 0; fi
 	start_text=$(cat -- "$folder/text") && command -v -- "$(start_words | head -n 1)" >/dev/null || exit
 	zk_start_config
 	# The class path: the folder with ZooKeeper's jar in the layout of Apache, Kafka or Confluent, or else Debian's jar.

@@ -21,6 +21,8 @@ const EXCEPTION = /^(?:Caused by: )?(?:[a-z0-9_]+\.)+([\w$]*(?:Exception|Error))
 const SYSTEMD_MESSAGE = /^\S+\.service: |^Failed to start /;
 /** What comes before a message: `[main] ERROR QuorumPeerMain - `. */
 const LOG_PREFIX = /^.*(ERROR|WARN) .*? - /;
+/** SLF4J's notice that it drops all messages. */
+const NO_LOGGER = /^SLF4J.*no-operation \(NOP\) logger/;
 /** The last line of a start that failed. */
 const EXIT = /Exiting JVM with code/;
 
@@ -65,6 +67,12 @@ export function fatalLine(log: string): FatalLine | undefined {
       text: name === "OutOfMemoryError" && message ? `${name}: ${message}` : message ?? name,
     }];
   });
+  if (lastFatal < 0 && lines.some((line) => NO_LOGGER.test(line))) {
+    return {
+      line: "ZooKeeper has no logger in its class path, so it does not say why it exits",
+      damaged: false,
+    };
+  }
   // A long stack trace may have pushed the fatal line out of the excerpt.
   if (lastFatal < 0 && !lines.some((line) => EXIT.test(line))) return undefined;
   // Exceptions before the fatal line are mostly harmless, such as that of an admin server without Jetty.

@@ -51,12 +51,14 @@ zk_test_start() {
 	# shellcheck disable=SC2086
 	zk_java_user "$1" "$2" $3
 	zk_flags=$(zk_copy_flags "$3" "${5-}" "$dir") && zk_kib=$(zk_snapshot_kib "$zk_test") || return
+	# Debian's class path has no logger, so the copy could not say why it exits. The first logger in the class path counts.
+	zk_classes=$2:/usr/share/java/slf4j-simple.jar
 	# The snapshot that the server writes also has the changes in the logs.
 	# shellcheck disable=SC2086
 	quorate_test_run "$zk_is_ready" 'exiting abnormally' "$4" --memory="$zk_kib" --room=$((zk_kib + $(quorate_used_kib "$zk_test"/version-2/log.*))) \
 		"$1" $zk_flags -Dzookeeper.snapshot.compression.method= -Dorg.slf4j.simpleLogger.logFile=System.out \
 		-Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dlog4j.configuration=file:/proc/self/cwd/log4j.properties \
-		-Dlogback.configurationFile=/proc/self/cwd/logback.xml -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg
+		-Dlogback.configurationFile=/proc/self/cwd/logback.xml -cp "$zk_classes" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg
 	zk_outcome=$?
 	# A lack of memory or disk space says nothing about the data, and returns 2.
 	[ "$zk_outcome" = 0 ] || zk_had_resources "$zk_flags" || return 2

@@ -25,7 +25,7 @@ export interface EnsembleName extends EnsembleRecord {
  * The ensemble's name, from `/quorate`. The name in the options counts only for an adopted server that has none in
  * `/quorate`, beside its data, or in a latch. If it ever had a name, it has lost `/quorate`.
  */
-export function nameOf(
+export function ensembleNameOf(
   asks: Asks,
   session: ClientSession | undefined,
   written: NodeReading["disk"],

@@ -27,7 +27,14 @@ import { knownErrorNotices } from "./known_errors.ts";
 import { staleAddress } from "../settings/address_change.ts";
 import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings/wildcard_address.ts";
 import { zookeeperFaults } from "../versions/advisories.ts";
-import { type EnsembleName, identityOf, lacksHistory, nameOf, readDisk, writtenDisk } from "./identity.ts";
+import {
+  type EnsembleName,
+  ensembleNameOf,
+  identityOf,
+  lacksHistory,
+  readDisk,
+  writtenDisk,
+} from "./identity.ts";
 import { idNotices } from "./myid.ts";
 import { committedPosition, storedPositions } from "./position.ts";
 import { slowSyncNotices } from "./slow_sync.ts";
@@ -66,7 +73,7 @@ export function readZooKeeper(
   const ownSession = isStandalone(asks) ? undefined : readSession(outputOf(asks.read) ?? "");
   const session = dedicatedLeader?.session ?? ownSession;
   const written = writtenDisk(asks);
-  const name = nameOf(asks, session, written, options);
+  const name = ensembleNameOf(asks, session, written, options);
   const disk = readDisk(asks, session, written, name);
   const settings = readSettings(asks.config);
   // In a static ensemble, the leader's /zookeeper/config may be outdated; see readLists.

@@ -69,9 +69,15 @@ zk_set_keys() (
 	if [ -e "$config" ]; then
 		zk_respell "$@" && quorate_set_keys "$@"
 	else
-		quorate_set_keys "$@" && zk_give "${config%/*}" "${config##*/}"
+		quorate_set_keys "$@" && zk_give_config "$config"
 	fi
 )
+
+# CONFIG: gives it to the owner of its directory. A file that is closed to other users keeps the group through which the server reads it.
+zk_give_config() {
+	case $(stat -Lc %a -- "$1") in *0) return 0 ;; esac
+	zk_give "${1%/*}" "${1##*/}"
+}
 
 # CONFIG KEY=VALUE…: rewrites `KEY = `, `KEY: ` and `KEY ` as `KEY=` for these keys. Java accepts all those forms, but quorate_set_keys
 # finds only the last one.

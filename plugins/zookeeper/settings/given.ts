@@ -44,11 +44,11 @@ const FLAG = /^(-D[^=]+)=(.*)$/;
 export const flagSettings = (flags: readonly string[]): Settings =>
   Object.fromEntries(flags.flatMap((flag) => {
     const [, name, value] = FLAG.exec(flag) ?? [];
-    return name === undefined || value === undefined ? [] : [[nameOf(name), value]];
+    return name === undefined || value === undefined ? [] : [[settingNameOf(name), value]];
   }));
 
 /** A flag that has no effect keeps its own name, so that it is not mistaken for the key. */
-function nameOf(flag: string): string {
+function settingNameOf(flag: string): string {
   const key = flag.slice(PREFIX.length);
   return flag.startsWith(PREFIX) && !zookeeperSettings.hasTrait(key, "onlyInFile") ? key : flag;
 }

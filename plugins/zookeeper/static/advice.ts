@@ -34,7 +34,7 @@ const CONF_WHILE_DIVERGED = advise({
     "a server reports its list only if it allows `conf`, but a restart for that setting causes an election, which the diverged server could win",
 });
 
-export const nameOf = (member: Member): string => member.node ?? `the host of server ${member.id}`;
+export const hostLabel = (member: Member): string => member.node ?? `the host of server ${member.id}`;
 
 /** Extends a refusal with the hint that `options.allowPause` would lift it. */
 export const orPause = (refusal: Refusal): Refusal => ({
@@ -61,7 +61,7 @@ export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): Advi
   const conf = lacksConf && advise({ write: [`${WORDS}=${wordsWithConf(options, seen)}`, "it"] });
   const record = [seen.clusterId, Math.max(...ids.map(Number)), ...healthy.map((m) => serverLine(m, options))]
     .join(" ");
-  const hosts = healthy.map(nameOf).join(", ");
+  const hosts = healthy.map(hostLabel).join(", ");
   return advise(
     { keep: ["the lost hosts", "powered off"] },
     { note: "the list has to be changed by hand during a short outage" },
@@ -107,7 +107,7 @@ export function finishByHand(
   const hasQuorumWithoutIt = quorumOf(allVoters.length, healthy.length).margin >= 0;
   const listsOverlap = runningLists(seen).every((list) => shareQuorum(new Set(idsIn(list)), recorded));
   if (!hasQuorumWithoutIt || !listsOverlap) return undefined;
-  const unknown = allVoters.filter((m) => !isAccountedFor(m)).map(nameOf).join(", ");
+  const unknown = allVoters.filter((m) => !isAccountedFor(m)).map(hostLabel).join(", ");
   if (unknown !== "") {
     return advise(
       { note: `the list of servers on ${unknown} must be known first` },
@@ -117,8 +117,8 @@ export function finishByHand(
       CONF_WHILE_DIVERGED,
     );
   }
-  const diverged = allVoters.filter((m) => m.diverged).map(nameOf).join(", ");
-  const hosts = outdated.map(nameOf).join(", ");
+  const diverged = allVoters.filter((m) => m.diverged).map(hostLabel).join(", ");
+  const hosts = outdated.map(hostLabel).join(", ");
   const lines = allVoters.map((m) => `\`${serverLine(m, options)}\``).join(", ");
   return advise(
     { if: "another server is down and still has its data", bringBack: "it" },
@@ -153,7 +153,7 @@ export function toLearnItsList(options: ZooKeeperOptions, member: Member, seen: 
       { note: "the host need not exist" },
     );
   }
-  const makeReachable = advise({ reach: nameOf(member) });
+  const makeReachable = advise({ reach: hostLabel(member) });
   if (!isLost(seen, member)) return makeReachable;
   return advise(makeReachable, { if: "it is gone for good", do: shrinkByHand(options, seen) });
 }
@@ -165,14 +165,14 @@ export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Me
   }
   if (!withholdsList(seen, silent)) {
     return {
-      unblock: advise({ once: `\`quorate status\` shows no problem on ${nameOf(silent)}`, again: true }),
+      unblock: advise({ once: `\`quorate status\` shows no problem on ${hostLabel(silent)}`, again: true }),
     };
   }
   if (!voters(seen).some((m) => m.diverged)) return confByHand(options, seen);
   // A manual list change is not safe either, because an unknown list may share no quorum with the new list.
   return {
     unblock: advise(
-      { note: `the list of servers on ${nameOf(silent)} must be known first` },
+      { note: `the list of servers on ${hostLabel(silent)} must be known first` },
       CONF_WHILE_DIVERGED,
     ),
   };
@@ -209,7 +209,7 @@ export function allowConf(options: ZooKeeperOptions, seen: Observation, silent: 
     const unblock = advise(
       { note: "the word is not rejected" },
       ":",
-      { check: "the load", on: nameOf(silent) },
+      { check: "the load", on: hostLabel(silent) },
       { note: "the next run asks again" },
     );
     return { unblock, preconditions: [{ kind: "serviceWorks", node: silent.node }] };

@@ -42,7 +42,7 @@ import {
   vacated,
 } from "./server_list.ts";
 import { FORMER } from "../upgrade/interrupted.ts";
-import { finishByHand, nameOf, orPause } from "./advice.ts";
+import { finishByHand, hostLabel, orPause } from "./advice.ts";
 import { confRestartsForbid, withConfAllowed } from "./conf_word.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
 import {
@@ -214,7 +214,7 @@ function restartsForbid(
       }
       // Otherwise the dead server leaves first. If the list can shrink, it can also grow again.
       const refusal = leaves(member);
-      const hosts = [nameOf(member), ...uncheckedNodes(seen, nodes)];
+      const hosts = [hostLabel(member), ...uncheckedNodes(seen, nodes)];
       return refusal && {
         ...refusal,
         unblock: advise(
@@ -248,7 +248,7 @@ function cannotYield(
   if (!member.leader || seen.nodes[member.node ?? ""]?.reached || pauses({ seen, nodes, options }, member)) {
     return undefined;
   }
-  const host = nameOf(member);
+  const host = hostLabel(member);
   return {
     rule: "S24",
     evidence:

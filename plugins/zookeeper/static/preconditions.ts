@@ -235,21 +235,28 @@ function unfinished(
           late.node ?? `server ${late.id}`
         } has the list of servers recorded in /quorate. ` +
         "The next change starts only when all servers have that list",
-      unblock: advise({ bringBack: late.node ?? `server ${late.id}` }),
+      unblock: advise({ repair: late.node ?? `server ${late.id}` }),
       reason: { kind: "listNotSeen", member: late.id },
     };
   }
   const isAmong = leaving !== undefined &&
     (leaving.role !== "voter" || among.some(({ id }) => id === leaving.id));
   if (isAmong && !fencedFirst(change, seen) && hasTheList(seen, leaving) === "unknown") {
+    // No check can show the list on the former disk of a reinstalled host, so the last change stays unfinished.
+    const isReinstalled = change.case === "remove" && change.diskMayReturn === true;
     return {
-      rule: "S24",
+      rule: isReinstalled ? "S7" : "S24",
       evidence:
         `it is unknown whether ${
           leaving.node ?? `server ${leaving.id}`
         } has the list of servers from the last change: ` +
         "with an older one it could become a second leader",
-      unblock: toLearnItsList(options, leaving, seen),
+      unblock: isReinstalled
+        ? advise({ bringBack: "its former disk" }, {
+          if: "it is gone for good",
+          do: shrinkByHand(options, seen),
+        })
+        : toLearnItsList(options, leaving, seen),
       reason: { kind: "listNotSeen", member: leaving.id },
     };
   }

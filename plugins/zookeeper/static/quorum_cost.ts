@@ -15,7 +15,7 @@ import {
   voters,
 } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
-import { nameOf, toSpare } from "./advice.ts";
+import { hostLabel, toSpare } from "./advice.ts";
 import {
   freeIds,
   growsAgain,
@@ -255,7 +255,7 @@ export function unknownListForbidsFence(
   return silent && {
     rule: "S24",
     evidence: `it is unknown which list of servers ${
-      nameOf(silent)
+      hostLabel(silent)
     } uses, so the quorum may need the vote of server ${member.id}`,
     ...toSpare(options, seen, silent),
     reason: { kind: "listNotSeen", member: silent.id },

@@ -24,6 +24,14 @@ zk_install() (
 		${java:+zk_java_is_new_enough "$java" "$class_path"}
 )
 
+# SERVICE UNIT CLASSPATH VERSION CONFIG HOW: installs VERSION on a node whose server does not run.
+zk_install_for_join() (
+	service=$1 unit=$2 class_path=$3 version=$4 config=$5 how=$6
+	zk_alone "$unit" "$class_path" || exit
+	quorate_ensure_version ZooKeeper "$unit" "$config" zk_require_installed "$class_path" "$version" "$how" || exit
+	quorate_clear_upgrade "$service" ZooKeeper
+)
+
 # JAVA CLASSPATH: fails if the installed jars need a newer Java. Other errors prove nothing: the unit may have more flags and jars.
 # Reads: quorate_become (from quorate_user_for or quorate_unit_user).
 zk_java_is_new_enough() (
@@ -62,8 +70,6 @@ zk_others() (
 	jar=$1 own_cgroup=${2:-none}
 	for process_dir in /proc/[0-9]*; do
 		pid=${process_dir#/proc/}
-		read -r process_name <"$process_dir/comm" || continue
-		[ "$process_name" = java ] || continue
 		quorate_process_mentions "$pid" org.apache.zookeeper.server. || continue
 		case $(cat "$process_dir/cgroup") in *":$own_cgroup"*) continue ;; esac
 		for open_file in "$process_dir"/fd/*; do

@@ -15,6 +15,7 @@ import {
   healthy,
   type HostNode,
   howToInstall,
+  installForJoin,
   installs,
   node,
   not,
@@ -34,7 +35,7 @@ import { detailsOf } from "../details.ts";
 import { clientAddress } from "../options.ts";
 import { restart, snapshot, startOwn } from "../shared_steps.ts";
 
-const programOf = ({ service, options }: Context): Programmed => ({
+const programOf = ({ service, options }: Pick<Context, "service" | "options">): Programmed => ({
   service,
   program: "zookeeper",
   sources: options,
@@ -69,6 +70,21 @@ export function serverUpgrade(change: Changes["upgrade" | "downgrade"], context:
     },
     end: endUpgrade(node, to, context),
   };
+}
+
+/** Installs a version on a node whose server does not run. Servers accept a peer of the previous version. */
+export function installBeforeJoin(
+  host: HostNode,
+  version: string,
+  context: Pick<Context, "service" | "options">,
+) {
+  const { unit, classPath, config } = context.options;
+  return installForJoin(
+    host,
+    programOf(context),
+    version,
+    (how) => sh`zk_install_for_join ${context.service} ${unit} ${classPath} ${version} ${config} ${how}`,
+  );
 }
 
 const endUpgrade = (node: HostNode, version: string, context: Context) =>

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
-import { readStoredSecret } from "../../manager/secrets/sources.ts";
+import { readStoredSecret } from "../../config/secret_sources.ts";
 import { isSecretName } from "../../model/secret.ts";
 import { secretsIn } from "../../playbook/dsl/secret.ts";
 import { environmentProblem } from "../load/environment_access.ts";

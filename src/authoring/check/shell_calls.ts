@@ -5,10 +5,9 @@
  */
 import { parse, type ParsedScript, type SyntaxNode } from "unbash";
 import { nearest } from "../../model/did_you_mean.ts";
-import { askScript, tools } from "../../node/check.ts";
+import { checkShell, tools } from "../../node/check.ts";
 import { functionNames } from "../../node/shell.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
-import { removedFunctions } from "../../released/shell_functions.ts";
 import { nodesIn, withNormalizedShell } from "../load/shell_functions.ts";
 import type { AuthoringFinding } from "./finding.ts";
 import type { Script } from "./scripts.ts";
@@ -147,7 +146,7 @@ function functionsByKind(
 ): Readonly<Record<Script["kind"], readonly string[]>> {
   const normalized = withNormalizedShell(service);
   const definedBy = (some: readonly Script[]) => some.flatMap(({ text }) => definedIn(parse(text)));
-  const ofCheck = definedIn(parse(askScript({ ...normalized, shell: "" }, "")));
+  const ofCheck = definedIn(parse(checkShell));
   const ofService = [
     ...functionNames(normalized.shell, normalized.supervisor),
     ...definedBy(scripts.filter(({ kind }) => kind === "function")),
@@ -178,7 +177,6 @@ function judgeCall({ name, as }: Call, { script, available, known }: Scope): Aut
       "use `ask NAME 0`, and put `timeout` before the binaries in the function",
     );
   }
-  if (removedFunctions.has(name)) return error("which Quorate 0.4.0 has removed", removedFunctions.get(name));
   const isQuestion = script.kind === "command" && (name === "ask" || name === "tell");
   if (known.has(name) && (!isPlain || isQuestion)) {
     return error("which is not defined there", UNAVAILABLE[script.kind]);

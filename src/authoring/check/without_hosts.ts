@@ -23,8 +23,9 @@ import { missingSecrets } from "./secrets.ts";
 import { serializedSecrets } from "./serialized_secrets.ts";
 import { checkCalls } from "./shell_calls.ts";
 import { checkSyntax } from "./shell_syntax.ts";
+import { unknownOptions } from "./unknown_options.ts";
 
-export interface Checked {
+export interface CheckedFile {
   readonly problems: readonly ConfigProblem[];
   /** Phrases for the summary. They hold only if no problem is an error. */
   readonly checked: readonly string[];
@@ -37,7 +38,7 @@ export async function checkWithoutHosts(
   modules: Modules,
   paths: readonly [string, ...string[]],
   configFolder: string = dirname(paths[0]),
-): Promise<Checked> {
+): Promise<CheckedFile> {
   const variants = caseNames.flatMap((kind) => variantsOf(service, target, kind))
     .map((sample) => ({ ...sample, steps: sampleSteps({ service, target }, sample.change, sample.seen) }));
   const subject: ServiceUnderCheck = { service, target, plugin, variants };
@@ -52,6 +53,7 @@ export async function checkWithoutHosts(
     ...calls.findings,
     ...readerFindings(subject, scripts),
     ...goalFindings(subject),
+    ...unknownOptions(subject),
     ...recordedTemplates().filter(({ at }) => files.includes(stackSpot(at)?.path ?? "")).flatMap(
       quotingFindings,
     ),

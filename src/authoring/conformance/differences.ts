@@ -84,11 +84,11 @@ function memberDifferences(
       observed: observed.state,
     }];
   }
-  const nameOf = (member: Member): string => member.node ?? member.id;
-  const names = new Set([...predicted.members, ...observed.members].map(nameOf));
+  const nodeOrId = (member: Member): string => member.node ?? member.id;
+  const names = new Set([...predicted.members, ...observed.members].map(nodeOrId));
   return [...names].flatMap((name) => {
-    const expected = predicted.members.find((member) => nameOf(member) === name);
-    const actual = observed.members.find((member) => nameOf(member) === name);
+    const expected = predicted.members.find((member) => nodeOrId(member) === name);
+    const actual = observed.members.find((member) => nodeOrId(member) === name);
     const wasLeader = effect?.does === "movesLeaderFrom" && expected?.id === effect.member;
     return compare(
       "member",

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { viewOf } from "../../engine/facts/view.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { About, Fleet, Reply, Session } from "../../model/fleet.ts";
 import type { Outcome } from "../../model/event.ts";

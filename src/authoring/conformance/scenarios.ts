@@ -57,6 +57,7 @@ const cases: Scenarios = {
     retired("follower"),
   ),
   "one: a run removes a minority at most, and the only voter can be replaced": scenario(
+    config({ policy: { minMembers: 1 } }),
     members("follower"),
     needs("fewerThanThree", "apply", members("all")),
     exits(5, "apply", '"rule":"S9"'),

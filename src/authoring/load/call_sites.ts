@@ -60,10 +60,10 @@ function getsQuotes(value: Arg | null): boolean {
 
 type Call = (...args: readonly unknown[]) => unknown;
 
-/** The module, with `step`, `sh` and `extend` wrapped. */
+/** The module, with `sh`, `extend` and the functions that make steps wrapped. */
 export function located(module: object): object {
   const exported: Readonly<Record<string, unknown>> = { ...module };
-  const { step, extend } = exported;
+  const { step, local, webhook, extend } = exported;
   if (!isCall(step) || !isCall(extend)) throw new TypeError("Cannot watch a module without step and extend");
   return {
     ...exported,
@@ -75,13 +75,9 @@ export function located(module: object): object {
       for (const [index, value] of values.entries()) if (getsQuotes(value)) template?.quoted.add(index);
       return sh(parts, ...values);
     },
-    step: (...args: readonly unknown[]) => {
-      const result = step(...args);
-      if (typeof result !== "object" || result === null) return result;
-      const callSite = new Error("made here");
-      callSites.set(result, callSite).set(actionOf(result), callSite);
-      return result;
-    },
+    step: withCallSite(step),
+    ...isCall(local) && { local: withCallSite(local) },
+    ...isCall(webhook) && { webhook: withCallSite(webhook) },
     extend: (...args: readonly unknown[]) => {
       const [base, amend] = args;
       const result = extend(...args);
@@ -90,6 +86,14 @@ export function located(module: object): object {
     },
   };
 }
+
+const withCallSite = (makeStep: Call): Call => (...args) => {
+  const result = makeStep(...args);
+  if (typeof result !== "object" || result === null) return result;
+  const callSite = new Error("made here");
+  callSites.set(result, callSite).set(actionOf(result), callSite);
+  return result;
+};
 
 const isCall = (value: unknown): value is Call => typeof value === "function";
 

@@ -10,9 +10,9 @@ import type { OptionSpec } from "../../playbook/contract/options.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import { isCases } from "../../playbook/dsl/playbook.ts";
 import { guardPlaybook, guardPlugin } from "./runtime_errors.ts";
+import { withValidation } from "./validate_service.ts";
 import { type LoadedModules, Modules } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";
-import { withReleasedHooks } from "../../released/plugin_hooks.ts";
 
 const DEFAULT = /\bexport\s+(default)\b/;
 const PLUGIN_NAME = /^[A-Za-z][A-Za-z0-9._-]*$/;
@@ -35,6 +35,7 @@ export class CustomFiles implements OwnFiles {
       return {
         path,
         cases,
+        sources: this.#sourcesOf(path),
         guard: (service) => guardPlaybook(service, this.modules, path),
       };
     }
@@ -81,7 +82,8 @@ export class CustomFiles implements OwnFiles {
     const { withNormalizedShell } = await import("./shell_functions.ts");
     return {
       path,
-      plugin: withReleasedHooks(plugin),
+      plugin: withValidation(plugin),
+      sources: this.#sourcesOf(path),
       guard: (service) => guardPlugin(withNormalizedShell(service), this.modules, path),
     };
   }
@@ -90,6 +92,10 @@ export class CustomFiles implements OwnFiles {
   async either(path: string): Promise<OwnPlugin | OwnPlaybook | ConfigProblem> {
     const value = await this.modules.load(path);
     return !isProblem(value) && isPlugin(value.default) ? this.plugin(path) : this.playbook(path);
+  }
+
+  #sourcesOf(path: string): readonly string[] {
+    return [...this.modules.reach(path)].map((one) => this.modules.textOf(one)).sort();
   }
 
   async #exported(path: string, expected: string): Promise<{ readonly default: unknown } | ConfigProblem> {

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import pTimeout from "p-timeout";
 import { Console } from "node:console";
 import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { basename, dirname, relative, resolve } from "node:path";
@@ -109,15 +110,12 @@ export class Modules {
   async load(path: string, limitMs = 60_000): Promise<Readonly<Record<string, unknown>> | ConfigProblem> {
     this.#firstProblem = undefined;
     const hooks = this.#hook();
-    const timeout = Promise.withResolvers<never>();
-    const timer = setTimeout(() => timeout.reject(new Error(STUCK)), limitMs);
     try {
-      return await Promise.race([import(this.#urlOf(path)), timeout.promise]);
+      return await pTimeout(import(this.#urlOf(path)), { milliseconds: limitMs, message: new Error(STUCK) });
     } catch (error) {
       this.#hasFailed = true;
       return this.#firstProblem ?? this.problemOf(error, path);
     } finally {
-      clearTimeout(timer);
       // While hooks are registered, Deno 2.9 parses the JSON that a CommonJS package requires as JavaScript.
       hooks.deregister();
     }

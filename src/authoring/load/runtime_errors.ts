@@ -19,7 +19,6 @@ import type { ServiceTask } from "../../playbook/dsl/task.ts";
 import { systemd } from "../../supervisors/systemd/mod.ts";
 import { sh } from "../../playbook/dsl/command.ts";
 import type { NodeTest } from "../../playbook/contract/node_tests.ts";
-import type { ReleasedHook } from "../../released/plugin_hooks.ts";
 
 type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;
 
@@ -143,7 +142,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
   const { comparison, diagnostics, effective, supervisor, survey, unit, dataDir } = service;
   const load = survey?.load &&
     guard(survey.load, { command: () => sh`false`, read: () => ({}) }, "survey.load.");
-  const safe = guard<Omit<Service, "steps" | ReleasedHook>>(service, {
+  const safe = guard<Omit<Service, "steps">>(service, {
     placeOn: () => ({ unit, dataDir }),
     check: () => "ask broken 0 false",
     read: () => NOTHING_KNOWN,
@@ -223,7 +222,14 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     },
     ...(diagnostics &&
       { diagnostics: guard(diagnostics, { ask: () => "", read: () => [] }, "diagnostics.") }),
-    ...(effective && { effective: guard(effective, { ask: () => "", read: () => undefined }, "effective.") }),
+    ...(effective &&
+      {
+        effective: guard(effective, {
+          ask: () => "",
+          read: () => undefined,
+          nameOf: (key) => key,
+        }, "effective."),
+      }),
     nodeTests: (service.nodeTests ?? []).map(guardTest),
     ...(placeOn && {
       placeOn(node) {

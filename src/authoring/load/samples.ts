@@ -51,6 +51,12 @@ function ofHooks({ hooks = [] }: Service, target: Target): readonly Sample[] {
   if (change.case !== "task") return [];
   const { name } = change.node;
   const calls: readonly (readonly [string, HostWork<"hook">])[] = [
+    ["beforeChange", {
+      do: "hook",
+      hook: "beforeChange",
+      name,
+      change: { case: "add", title: `add ${name}` },
+    }],
     ["beforeStop", { do: "hook", hook: "beforeStop", name }],
     ["beforeStop of a member without a node", { do: "hook", hook: "beforeStop", name: "a1" }],
     ["afterStart", { do: "hook", hook: "afterStart", name }],

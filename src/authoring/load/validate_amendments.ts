@@ -65,8 +65,6 @@ function amendableIds(service: Service, target: Target, kind: string): ReadonlyS
     // The policy and the number of members decide which of the standard steps a backup has.
     return new Set([...backupStepIds, ...idsOf(service, target, "task", { task: BACKUP, disturbs: false })]);
   }
-  // Quorate adds this wait, so an amendment of it has no effect. Playbooks for 0.6.0 that name it must still load.
-  if (kind === "task") return new Set([...idsOf(service, target, kind), "wait-all"]);
   return isCase(kind) ? idsOf(service, target, kind) : undefined;
 }
 

@@ -33,7 +33,7 @@ export function judgeSteps(
   for (const one of steps) {
     const flaw = flawOf(one) ?? unknownHost(one, hosts);
     if (flaw !== undefined) {
-      const message = `step ${nameOf(one)}: ${flaw}`;
+      const message = `step ${stepLabel(one)}: ${flaw}`;
       return { problem: problemAtStep(one, modules, path, { message }) };
     }
   }
@@ -54,7 +54,7 @@ function unknownHost({ on, effect }: Step, hosts: Service["hosts"]): string | un
   return name === undefined ? undefined : `the config has no node ${name}: add it under nodes`;
 }
 
-const nameOf = (one: unknown): string =>
+const stepLabel = (one: unknown): string =>
   typeof one === "object" && one !== null && "id" in one ? String(one.id) : String(one);
 
 /** Where the step was created, or else where its id is written. */
@@ -67,7 +67,7 @@ function problemAtStep(
   const made = typeof one === "object" && one !== null ? placeOfStep(one) : undefined;
   const at = made === undefined ? undefined : modules.problemOf(made, path);
   if (at !== undefined && at.line > 0) return { ...at, ...description };
-  const id = baseId(nameOf(one)).replaceAll(/[^\w-]/g, "");
+  const id = baseId(stepLabel(one)).replaceAll(/[^\w-]/g, "");
   const spot = id === ""
     ? undefined
     : spotOf(modules.textOf(path), new RegExp(`(?<![\\w$.-])(${id})(?=["'\`:]|\\s*\\()`));

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { askOn, nodeChecks } from "../../engine/facts/node_checks.ts";
+import { askOn, nodeChecks } from "../../engine/view/node_checks.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { HostNode } from "../../model/node.ts";
 import { scrubbed } from "../../model/scrub.ts";

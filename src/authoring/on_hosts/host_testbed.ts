@@ -5,8 +5,8 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { nodeChecks } from "../../engine/facts/node_checks.ts";
-import { viewOf } from "../../engine/facts/view.ts";
+import { nodeChecks } from "../../engine/view/node_checks.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { Event } from "../../model/event.ts";
 import type { Fleet } from "../../model/fleet.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ServiceConfig } from "../../config/config.ts";
-import { askOn, nodeChecks } from "../../engine/facts/node_checks.ts";
+import { askOn, nodeChecks } from "../../engine/view/node_checks.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { lockForTests, runTestStep } from "../../engine/steps/test_step.ts";
 import type { Happening } from "../../model/event.ts";

@@ -15,7 +15,6 @@ import {
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import { type Cases, isCases } from "../../playbook/dsl/playbook.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
-import { withReleasedHooks } from "../../released/plugin_hooks.ts";
 
 export interface Subject {
   readonly plugin: Plugin;
@@ -45,7 +44,7 @@ export function bound(of: Subject): { readonly service: Service; readonly target
   }));
   const options = withDefaults(plugin.options, of.options ?? {});
   return {
-    service: withReleasedHooks(plugin).bind({ name: "service", options, nodes }, playbook),
+    service: plugin.bind({ name: "service", options, nodes }, playbook),
     target: {
       service: "service",
       desired: nodes.slice(0, members.length),

@@ -156,8 +156,6 @@ export type Obstacle =
 
 export interface CandidateWay extends Omit<Way, "text" | "instruction" | "effect"> {
   readonly action: Action;
-  /** True if this option only repeats the advice of its refusal. */
-  readonly isOwnAdvice?: boolean;
   /** The running members that the operator has to stop first. */
   readonly toStop?: readonly NodeFacts[];
   /** The failed tests whose cures are all the manual work that this option needs. */

@@ -4,7 +4,6 @@
  * @module
  */
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import type { NewestSnapshot } from "../../playbook/survey/newer_snapshot.ts";
 import { toDeclareGone, unaccounted } from "../../rules/recovery/s19_split_brain.ts";
 import { withStoredMembers } from "../../rules/recovery/s19_stored_member_list.ts";
 import type { Input } from "../input.ts";
@@ -15,8 +14,6 @@ export interface Copies {
   readonly surveyed?: Readonly<Record<string, Surveyed>>;
   /** Whether a snapshot is stored. Omitted if that is unknown. */
   readonly hasSnapshot?: boolean;
-  /** The newest snapshot. If omitted, no snapshot is compared with the disks. */
-  readonly snapshot?: NewestSnapshot | undefined;
 }
 
 /** The survey of the disks. Without one, data that the node check has identified counts as readable. */

@@ -1,36 +1,23 @@
 /**
- * Decides whether data on a node is advised before the newest backup (docs/design/rollbacks.md).
+ * Decides where the options that start from a disk stand beside a restore.
  *
  * @module
  */
-import { Descent } from "../../model/descent.ts";
 import { logsDamage } from "../../model/member_process.ts";
 import { survivorsOf } from "../../playbook/survey/survivors.ts";
+import { dataSources, mayBackupBeNewest, orderOn } from "../data_sources.ts";
 import type { Input } from "../input.ts";
+import type { CandidateWay } from "./candidate.ts";
 import { type Copies, surveyOf } from "./copies.ts";
 
-type Evidence = Pick<Input, "seen" | "memory">;
-
-/** Whether this cluster's data is advised first. If the backups are unknown, only the present cluster's data is. */
-export function isBeforeBackups({ seen, memory }: Evidence, clusterId: string, changedMs: number): boolean {
-  const descent = new Descent(memory, seen.nodes);
-  if (seen.newestBackupMs === undefined) return seen.hasNoBackup ?? !descent.isReplaced(clusterId);
-  const backup = { clusterId: seen.newestBackupOf, takenMs: seen.newestBackupMs };
-  return descent.isNewer({ clusterId, takenMs: changedMs }, backup);
+/** Whether this option starts from a disk whose data is older than a backup. Without a node, that is every disk. */
+export function isBehindBackup(input: Input, copies: Copies, { source, node }: CandidateWay): boolean {
+  if (source !== "disk" && source !== "database") return false;
+  const { disks } = dataSources(input, copies.surveyed);
+  const meant = disks.filter((disk) => disk.node === (node ?? disk.node));
+  return meant.length > 0 &&
+    meant.every(({ comesFirst, ofDatabase }) => source === "disk" ? !comesFirst : ofDatabase === "older");
 }
-
-/** The clusters in the nodes' data directories, if a recovery has replaced all of them. Otherwise empty. */
-export function onlyReplacedData({ seen, memory }: Evidence): readonly string[] {
-  const descent = new Descent(memory, seen.nodes);
-  const ids = Object.values(seen.nodes).flatMap(({ data: { state, identity } }) =>
-    state === "present" && typeof identity === "object" ? identity.clusterId : []
-  );
-  return ids.every((id) => descent.isReplaced(id)) ? ids : [];
-}
-
-/** Whether the disks have only a replaced cluster's data, while a backup may have its successor's. */
-export const areDisksSuperseded = (evidence: Evidence): boolean =>
-  onlyReplacedData(evidence).some((clusterId) => !isBeforeBackups(evidence, clusterId, Infinity));
 
 /**
  * Whether an intact disk of the present cluster has at least the writes of the newest snapshot. Without a survey, a
@@ -38,17 +25,15 @@ export const areDisksSuperseded = (evidence: Evidence): boolean =>
  */
 export function hasDiskAsNewAsSnapshot(input: Input, copies: Copies): boolean {
   const { target, seen, memory } = input;
-  const { snapshot, surveyed, hasSnapshot } = copies;
+  const sources = dataSources(input, copies.surveyed);
+  const hasNoBackup = copies.hasSnapshot === false || seen.storedBackups?.found.length === 0;
+  // A backup at a target that cannot be listed may be later.
+  if (seen.storedBackups?.isComplete === false) return false;
   return survivorsOf(target, seen, surveyOf(input, copies), memory).current.some(({ node: { name } }) => {
     const facts = seen.nodes[name];
-    const identity = facts?.data.identity;
-    if (typeof identity !== "object" || logsDamage(facts)) return false;
-    if (surveyed === undefined) return hasSnapshot === false || facts?.process === "yes";
-    // A backup that exists only at a copy target was not read.
-    if (snapshot === undefined) return !seen.backups?.copies.length;
-    const revision = surveyed[name]?.revision;
-    // The revisions of different clusters cannot be compared.
-    return snapshot.clusterId === identity.clusterId && revision !== undefined &&
-      revision >= snapshot.revision;
+    if (logsDamage(facts)) return false;
+    if (hasNoBackup || orderOn(sources, name) === "newer") return true;
+    if (copies.surveyed !== undefined) return sources.backups.length === 0;
+    return facts?.process === "yes" && !mayBackupBeNewest(input);
   });
 }

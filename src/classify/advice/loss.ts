@@ -18,12 +18,12 @@ import {
   nodesAhead,
   noLossText,
 } from "../../playbook/survey/lost_writes.ts";
-import { mayBeBehind } from "../../playbook/survey/newer_snapshot.ts";
 import type { MemberDatabase } from "../../rules/recovery/s19_member_database.ts";
 import { dispensableVoters, hasIntactData } from "../../rules/recovery/s19_never_started.ts";
 import type { Recovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
 import { divergedOnDisk } from "../../rules/s27_stored_histories.ts";
 import { FORMER_CLUSTER } from "../../rules/s01_bootstrap.ts";
+import { bestOrder, dataSources, mayBackupBeNewest, orderOn, writesOnlyInBackups } from "../data_sources.ts";
 import type { Input } from "../input.ts";
 import type { Copies } from "./copies.ts";
 import { failedAmong } from "./own_errors.ts";
@@ -34,10 +34,17 @@ export const SINCE_SNAPSHOT = "all writes since that snapshot";
 const OTHER_HISTORIES = "the writes of each history that is not kept";
 
 /**
- * The writes that a repair within the same cluster may lose. It loses none if all members have one history, and the
- * intact disks meet every majority.
+ * The writes that a repair within the same cluster may lose. It loses none if all members have one history, the
+ * intact disks meet every majority, and no backup shows later writes.
  */
-export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target">): Way["loses"] {
+export function lossInSameCluster(input: Pick<Input, "seen" | "target" | "memory">): Way["loses"] {
+  const loss = lossAmongMembers(input);
+  if (loss !== null || input.seen.state === "held") return loss;
+  const sources = dataSources(input);
+  return writesOnlyInBackups(sources, bestOrder(sources)).join(", and ") || null;
+}
+
+function lossAmongMembers({ seen, target }: Pick<Input, "seen" | "target">): Way["loses"] {
   if (seen.conflicts.length > 0) return UNKNOWN_LOSS;
   if (seen.divergence !== undefined || divergedOnDisk(seen, Object.keys(seen.nodes)) !== undefined) {
     return OTHER_HISTORIES;
@@ -115,9 +122,9 @@ export function lossOfRecovery(
 ): string {
   if (recovery.kind === "decided") return "any write that the disk of the interrupted recovery lacked";
   const { target, seen } = input;
-  const inSnapshot = onlyInSnapshot(input, copies, recovery.node.name);
   // Without a survey, neither the ends of the logs nor the newest member list are known.
   const isSurveyed = copies.surveyed !== undefined;
+  const inSnapshot = onlyInSnapshot(input, copies, isSurveyed ? recovery.node.name : undefined);
   if (isSurveyed && hasEveryWrite(recovery) && inSnapshot.length === 0) {
     const dropped = allDropped(consequences).join(", and ");
     return dropped === "" ? noLossText(recovery) : `${dropped}; otherwise ${noLossText(recovery)}`;
@@ -139,12 +146,23 @@ export function lossOfRecovery(
   return withDroppedData(losses.length === 0 ? NOT_ON_DISK : losses.join(", and "), consequences);
 }
 
-export const lossOfDatabase = (input: Input, copies: Copies, { node, revision }: MemberDatabase): string =>
-  [`all writes after revision ${revision}`, ...onlyInSnapshot(input, copies, node)].join(", and ");
+export function lossOfDatabase(
+  input: Input,
+  { surveyed }: Copies,
+  { node, revision }: MemberDatabase,
+): string {
+  const sources = dataSources(input, surveyed);
+  const order = sources.disks.find((disk) => disk.node === node)?.ofDatabase;
+  return [`all writes after revision ${revision}`, ...writesOnlyInBackups(sources, order)].join(", and ");
+}
 
-function onlyInSnapshot({ seen }: Input, { snapshot, surveyed }: Copies, node: string): readonly string[] {
-  if (snapshot === undefined || !mayBeBehind(snapshot, seen.nodes[node], surveyed?.[node])) return [];
-  return [`possibly the later writes in snapshot ${snapshot.name}`];
+/** Without `node`, the command chooses the disk. */
+function onlyInSnapshot(input: Input, { surveyed }: Copies, node: string | undefined): readonly string[] {
+  const sources = dataSources(input, surveyed);
+  const order = node === undefined ? bestOrder(sources) : orderOn(sources, node);
+  // The end of a run reads no disks, so it names a backup that only a survey could rule out.
+  const isOpen = surveyed === undefined && order === "unknown" && mayBackupBeNewest(input);
+  return writesOnlyInBackups(sources, isOpen ? "mayBeOlder" : order);
 }
 
 const allDropped = (consequences: Consequences): readonly string[] => [

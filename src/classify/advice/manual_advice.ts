@@ -10,15 +10,22 @@ import { type Member, memberOn, takesPart, voters } from "../../model/observatio
 import { type Problem, withUnblock } from "../../model/problem.ts";
 import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { during } from "../../playbook/projection.ts";
-import { hostNode, type Input } from "../input.ts";
-import { objectionsTo, policyObjections } from "../objections.ts";
+import { hostNode, type Input, isDesired } from "../input.ts";
+import { nodeObjection, objectionsTo, policyObjections } from "../objections.ts";
 import { requestedTask, shutdownBeside } from "../requests.ts";
+import { fitted, withFailedLogin } from "./host_state.ts";
 
-/**
- * Rewrites the problem's advice so that it is safe: it either uses Quorate's own commands for the stop, or says what
- * must be fixed first. Calling it twice changes nothing.
- */
-export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advised): Advised {
+/** Rewrites the problem's advice so that it is safe, and fits the state of its hosts. Calling it twice changes nothing. */
+export function judgeAdvice<Advised extends Problem>(input: Input, unjudged: Advised): Advised {
+  const problem = judgeEffect(input, withFailedLogin(input.seen, unjudged));
+  if (problem.unblock === undefined) return problem;
+  const preconditions = isRefusal(problem) ? preconditionsOf(problem) : problem.preconditions ?? [];
+  const fit = (advice: string): AdviceText => fitted(input.seen, advice, preconditions);
+  return withUnblock(problem, fit(problem.unblock), problem.firstStep && fit(problem.firstStep));
+}
+
+/** Advice that stops a member either uses Quorate's own commands for that, or says what must be fixed first. */
+function judgeEffect<Advised extends Problem>(input: Input, problem: Advised): Advised {
   const declared = effectOf(problem);
   if (declared === undefined || declared.isPermitted !== undefined) return problem;
   const { state, conflicts } = input.seen;
@@ -54,7 +61,7 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   const effect = { ...declared, isPermitted: first === undefined };
   const verb = effect.does === "stops" ? "stop" : "restart";
   if (first === undefined) {
-    const isByHand = effect.byHand || raised.length > 0 || input.target.policy.readOnly !== undefined;
+    const isByHand = effect.byHand || raised.length > 0 || !nodes.every((node) => canMaintain(input, node));
     const how = isByHand
       ? `by hand, ${oneAtATime("quorate status")}`
       : `with ${commandsFor(input, effect, nodes)}`;
@@ -154,8 +161,15 @@ function isOwnLimit(problem: Problem, objection: Refusal): boolean {
     keyOf(problem) === keyOf(objection);
 }
 
-function commandsFor({ target }: Input, effect: ManualEffect, nodes: readonly string[]): string {
-  if (effect.does === "restarts" && effect.nodes === undefined) {
+/** Whether Quorate's commands can stop this member, and start it again. A later `apply` would not start one that is leaving. */
+const canMaintain = (input: Input, name: string): boolean =>
+  input.target.policy.readOnly === undefined && isDesired(input, name) &&
+  nodeObjection({ name }, input.seen.nodes[name], "start") === undefined;
+
+function commandsFor({ target, seen }: Input, effect: ManualEffect, nodes: readonly string[]): string {
+  // `quorate restart` refuses unless all members are healthy.
+  const areHealthy = seen.members.every(({ role, health }) => role === "observer" || health === "healthy");
+  if (effect.does === "restarts" && effect.nodes === undefined && areHealthy) {
     return `\`quorate restart ${target.service}\``;
   }
   const work = effect.does === "restarts" ? " -- true" : "";

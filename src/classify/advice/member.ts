@@ -35,6 +35,10 @@ export function memberWays(input: Input, { rule, reason, preconditions }: Refusa
   switch (reason?.kind) {
     case "memberSilent":
       return forDeadMember(input, memberById(seen, reason.member), [replacement]);
+    case "unreachable":
+      // A rejected key or login is no fault of the host.
+      if (reason.trouble !== "unreachable") return [];
+      return forDeadMember(input, memberOn(seen, reason.node), [replacement]);
     case "unsupported":
       // The service cannot start on the member's own host, but it may start on another.
       if (reason.what !== "start") return [];

@@ -7,8 +7,11 @@ import { causesIn } from "../../model/causes.ts";
 import { commandText } from "../../model/command_line.ts";
 import { findCause } from "../../model/diagnosis.ts";
 import type { Observation } from "../../model/observation.ts";
+import { preconditionsOf } from "../../model/refusal.ts";
 import { systemctl } from "../../model/unit_command.ts";
-import type { Obstacle } from "./candidate.ts";
+import { toReach } from "../../model/usual_advice.ts";
+import { firstStepOf, type Obstacle } from "./candidate.ts";
+import { fitted } from "./host_state.ts";
 
 /**
  * The steps that remove these obstacles. If the plugin knows the cause on a node, its fix replaces the general advice
@@ -67,8 +70,8 @@ export function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: reado
     case "failed":
       return `${findCause(obstacle.node)}, and fix it${nodes.length === 1 ? "" : ` on ${names}`}`;
     case "noAccess":
-      return obstacle.trouble.unblock;
+      return toReach(names, obstacle.trouble);
     case "refused":
-      return obstacle.refusal.unblock;
+      return fitted(seen, firstStepOf(obstacle.refusal), preconditionsOf(obstacle.refusal));
   }
 }

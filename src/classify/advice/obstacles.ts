@@ -9,6 +9,7 @@ import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { distinct, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
+import { failedLoginOf } from "../../model/usual_advice.ts";
 import { full, heldByPerson } from "../../rules/node_fit.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import { nodeObjection } from "../objections.ts";
@@ -20,11 +21,8 @@ import { toWork } from "./own_errors.ts";
  * start it.
  */
 export function obstaclesOf(seen: Observation, facts: NodeFacts, isMissing: boolean): readonly Obstacle[] {
-  const { node, trouble } = facts;
-  if (!facts.reached) {
-    if (trouble === undefined || trouble.code === "unreachable") return [hostDown(node)];
-    return [{ ...hostDown(node), kind: "noAccess", trouble }];
-  }
+  const { node } = facts;
+  if (!facts.reached) return [unreachedHost(seen, node)];
   const known = knownObstacles(seen, facts, isMissing);
   if (known.length > 0) return known;
   if (isMissing || hasFailed(facts)) return [{ kind: "failed", node, preconditions: toWork([node]) }];
@@ -57,7 +55,9 @@ function knownObstacles(seen: Observation, facts: NodeFacts, isMissing: boolean)
     found.push({ kind: "expired", node, paths, preconditions: [{ kind: "certificateValid", node, paths }] });
   }
   // This node was fenced for a recovery on `decider`. Only that host shows whether a new cluster has started.
-  if (isMissing && decider !== undefined && !seen.nodes[decider]?.reached) found.push(hostDown(decider));
+  if (isMissing && decider !== undefined && !seen.nodes[decider]?.reached) {
+    found.push(unreachedHost(seen, decider));
+  }
   if (isFrozen(facts)) {
     found.push({ kind: "frozen", node, remedies: [{ do: "unit", node, verb: "restart" }] });
   }
@@ -74,11 +74,11 @@ function fromRefusal(node: string, refusal: Refusal): Obstacle {
   return { ...common, kind: "refused", refusal };
 }
 
-export const hostDown = (node: string): Obstacle => ({
-  kind: "hostDown",
-  node,
-  preconditions: [{ kind: "hostUp", node }],
-});
+export function unreachedHost({ nodes }: Observation, node: string): Obstacle {
+  const trouble = failedLoginOf(nodes[node]);
+  const host = { node, preconditions: [{ kind: "hostUp", node }] } as const;
+  return trouble === undefined ? { ...host, kind: "hostDown" } : { ...host, kind: "noAccess", trouble };
+}
 
 /** The obstacle of a node whose data Quorate could not identify. */
 export function dataObstacle({ node, data }: NodeFacts): Obstacle {

@@ -4,6 +4,8 @@
  * @module
  */
 import { memberOn } from "../../model/observation.ts";
+import { nodesOf } from "../../model/problem.ts";
+import type { ReasonKind } from "../../model/reason.ts";
 import { needsOperator, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay, Obstacle } from "./candidate.ts";
@@ -59,7 +61,9 @@ function commandOf({ remedies = [] }: Refusal): CandidateWay["command"] {
 export function sharedAdvice(input: Input, refusal: Refusal, all: readonly Refusal[]): CandidateWay {
   const own = ownAdvice(input, refusal);
   const kind = obstacleIn(refusal)?.kind;
-  const alike = all.filter((other) => obstacleIn(other)?.kind === kind);
+  const alike = all.filter((other) =>
+    obstacleIn(other)?.kind === kind && other.reason?.kind === refusal.reason?.kind
+  );
   if (kind === undefined || alike.length < 2) return own;
   return {
     ...own,
@@ -80,5 +84,10 @@ function obstacleIn(refusal: Refusal): Obstacle | undefined {
   if (reason?.kind === "heldByPerson" && remedy?.do === "unit") {
     return { kind: "unit", node: reason.node, verb: remedy.verb };
   }
-  return undefined;
+  const [node] = nodesOf(refusal);
+  const isOfHost = HOST_FAULTS.includes(reason?.kind) && remedy === undefined;
+  return isOfHost && node !== undefined ? { kind: "refused", node, refusal } : undefined;
 }
+
+/** The faults that an operator can fix on all hosts at once, because that interrupts no member. */
+const HOST_FAULTS: readonly (ReasonKind | undefined)[] = ["unreachable", "lacksPrograms", "diskFull"];

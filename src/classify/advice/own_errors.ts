@@ -10,10 +10,11 @@ import type { Precondition } from "../../model/precondition.ts";
 
 export { ownErrorOf };
 
-/** The nodes on which a change starts an existing member. */
+/** The nodes on which a change starts an existing member, or tests why it exits. */
 export function startedBy(change: Change): readonly string[] {
   if (change.case === "restart") return change.nodes.map(({ name }) => name);
-  return change.case === "repairCrashed" ? [change.node.name] : [];
+  const testsExit = change.case === "rebuild" && !change.requested && change.why !== undefined;
+  return change.case === "repairCrashed" || testsExit ? [change.node.name] : [];
 }
 
 /** The given nodes whose members have exited with an error of their own. */

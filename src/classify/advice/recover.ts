@@ -19,7 +19,7 @@ import { chooseRecovery, judgeNewCluster, recoveryChange } from "../recovery.ts"
 import { type Attempt, type CandidateWay, isOpen, type Obstacle } from "./candidate.ts";
 import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
 import { lossOfRecovery, NOT_ON_DISK } from "./loss.ts";
-import { dataObstacle, hostDown } from "./obstacles.ts";
+import { dataObstacle, unreachedHost } from "./obstacles.ts";
 import { toWork } from "./own_errors.ts";
 
 /** Checks `recover` from each disk against the rules, the newest disk first. */
@@ -45,7 +45,7 @@ function tryRecovery(input: Input, copies: Copies, from: string | undefined): At
     ...from !== undefined && { from },
   };
   const surveyed = surveyOf(input, copies);
-  const recovery = chooseRecovery({ target, service: judge }, seen, surveyed, options, copies.snapshot);
+  const recovery = chooseRecovery({ target, service: judge }, seen, surveyed, options);
   const closed = { rung: "recover", ...from !== undefined && { node: from } } as const;
   if (!("kind" in recovery)) return { ...closed, objections: recovery };
 
@@ -117,7 +117,7 @@ function unreadDisks(input: Input, copies: Copies, gone: readonly string[]): rea
     if (facts === undefined) {
       return { kind: "notInConfig", node, preconditions: [{ kind: "configured", key: `nodes.${node}` }] };
     }
-    return facts.reached ? dataObstacle(facts) : hostDown(node);
+    return facts.reached ? dataObstacle(facts) : unreachedHost(seen, node);
   });
   const args = recoverFrom(target.service, undefined, gone.filter((node) => !nodes.includes(node)));
   return [{

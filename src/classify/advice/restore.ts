@@ -5,10 +5,13 @@
  * @module
  */
 import { Descent } from "../../model/descent.ts";
+import { plain, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
+import type { StoredBackup } from "../../model/stored_backups.ts";
 import { memberDatabases, restoreArgs } from "../../rules/recovery/s19_member_database.ts";
 import { recoverFrom } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { judgeRestore } from "../../rules/recovery/s19_restore.ts";
+import { dataSources, writesOnlyInBackups } from "../data_sources.ts";
 import { type Input, lacks } from "../input.ts";
 import { judgeNewCluster, restoreChange } from "../recovery.ts";
 import type { Attempt, CandidateWay } from "./candidate.ts";
@@ -41,8 +44,14 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
     loses: withDroppedData(lossOfDatabase(input, copies, database), consequences),
   }));
   // If a disk has later writes, `restore` accepts the newest snapshot only if it is named explicitly.
-  const isDefault = "kind" in judgeRestore(target, seen, surveyed, { gone, known: memory }, copies.snapshot);
-  const args = restoreArgs(target.service, gone, isDefault ? undefined : copies.snapshot?.name);
+  const [newest] = dataSources(input).backups;
+  const byDefault = newest?.revision === undefined
+    ? undefined
+    : { ...newest, revision: BigInt(newest.revision) };
+  const isDefault = "kind" in judgeRestore(target, seen, surveyed, { gone, known: memory }, byDefault);
+  const args = restoreArgs(target.service, gone, isDefault ? undefined : newest?.name);
+  const limit = newest && limitOfPlugin(input, newest, restore.node.name);
+  if (limit !== undefined) return [...fromDatabases, { rung: "restore", objections: [limit] }];
   const fromSnapshot = snapshotWay(input, copies, args);
   return [...fromDatabases, {
     ...fromSnapshot,
@@ -54,11 +63,29 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
   }];
 }
 
-function lossOfNewestBackup({ seen, memory }: Input): string {
-  const backup = { clusterId: seen.newestBackupOf, takenMs: seen.newestBackupMs ?? Infinity };
-  return new Descent(memory, seen.nodes).mayBeAfterReplacement(backup)
-    ? `${SINCE_SNAPSHOT}, and all writes since a recovery replaced cluster ${backup.clusterId}`
-    : SINCE_SNAPSHOT;
+/** Why the plugin does not restore this backup, as far as its manifest shows. */
+function limitOfPlugin({ judge, seen }: Input, { counts }: StoredBackup, node: string): Refusal | undefined {
+  const facts = seen.nodes[node];
+  if (counts === undefined || facts === undefined) return undefined;
+  const objection = judge.cannotRestore?.({
+    revision: undefined,
+    hash: undefined,
+    damage: undefined,
+    details: counts,
+  }, facts);
+  return objection?.isLimit ? plain(objection) : undefined;
+}
+
+function lossOfNewestBackup(input: Input): string {
+  const sources = dataSources(input);
+  const [newest] = sources.backups;
+  if (newest === undefined) return SINCE_SNAPSHOT;
+  const isReplaced = new Descent(input.memory, input.seen.nodes).mayBeAfterReplacement(newest);
+  return [
+    `all writes since snapshot ${newest.name}`,
+    ...isReplaced ? [`all writes since a recovery replaced cluster ${newest.clusterId}`] : [],
+    ...writesOnlyInBackups(sources, undefined),
+  ].join(", and ");
 }
 
 const restoreWith = (args: readonly string[]): Omit<CandidateWay, "loses"> => ({

@@ -5,100 +5,29 @@
  * @module
  */
 import { Descent } from "../../model/descent.ts";
-import type { Aside, DataPlace, NodeFacts } from "../../model/node.ts";
-import { formerClusters } from "../../model/observation.ts";
+import type { NodeFacts } from "../../model/node.ts";
 import { servingHosts } from "../../model/old_cluster.ts";
+import { type DataSources, dataSources, writesOnlyInBackups } from "../data_sources.ts";
 import type { Input } from "../input.ts";
+import type { SetAsideData } from "../set_aside_data.ts";
 import { type CandidateWay, type DataOrigin, isOpen } from "./candidate.ts";
-import { isBeforeBackups } from "./data_order.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
 import { newClusters } from "./new_cluster.ts";
 import { ago } from "./set_aside_wording.ts";
 
-/** One directory that was set aside. */
-interface SetAsideData {
-  readonly facts: NodeFacts;
-  readonly place: DataPlace;
-  readonly aside: Aside;
-  /** When the directory was last changed, on the manager's wall clock. */
-  readonly changedMs: number;
-}
-
-/** The newest data that was set aside, if no node has any other data of the service. */
-export function lastSetAsideData(input: Pick<Input, "seen" | "memory">): SetAsideData | undefined {
-  const descent = new Descent(input.memory, input.seen.nodes);
-  const all = setAsideData(input);
-  const latest = all.filter(({ aside }) =>
-    !all.some((other) => descent.hasReplaced(other.aside.clusterId, aside.clusterId))
-  );
-  // Of unrelated clusters, prefer the present one, and then the one with the newest backup.
-  const rank = ({ aside: { clusterId } }: SetAsideData): number =>
-    (descent.isReplaced(clusterId) ? 0 : 2) + Number(clusterId === input.seen.newestBackupOf);
-  return latest.toSorted((one, other) => rank(other) - rank(one) || other.changedMs - one.changedMs)[0];
-}
-
-function setAsideData(input: Pick<Input, "seen" | "memory">): readonly SetAsideData[] {
-  const { state, nodes } = input.seen;
-  if (state !== "lost" && state !== "never-formed") return [];
-  const reached = Object.values(nodes).filter((facts) => facts.reached);
-  if (reached.some(({ data }) => data.state === "present")) return [];
-
-  // Skip nodes whose data state is unknown. Their disk may only be unmounted, and a copy would then be written
-  // underneath the mount point.
-  const all = reached.filter(({ data }) => data.state !== "unknown").flatMap((facts) => {
-    const { place } = facts.data;
-    if (place === undefined) return [];
-    return facts.aside.map((aside) => ({ facts, place, aside, changedMs: changedMs(aside, facts) }));
-  });
-  const clusters = ownClusters(input, all.map(({ aside }) => aside));
-  return all.filter(({ aside }) => clusters.has(aside.clusterId));
-}
-
 /**
- * When the set-aside data was last written. It uses the times of the files, because a dead member's data may have been
- * set aside long after its last write.
- */
-function changedMs({ at, writtenMs = Infinity }: Aside, { clockOffsetMs = 0 }: NodeFacts): number {
-  const setAsideMs = Date.parse(at.replace(/^(....)(..)(..)T(..)(..)/, "$1-$2-$3T$4:$5:"));
-  return Math.min(setAsideMs, writtenMs) - clockOffsetMs;
-}
-
-/**
- * The cluster ids that this service has had. They distinguish its data from a package's default data, which most hosts
- * also have, with the same ids everywhere.
- */
-function ownClusters(
-  { seen, memory }: Pick<Input, "seen" | "memory">,
-  asides: readonly Aside[],
-): ReadonlySet<string> {
-  const latched = Object.values(seen.nodes).flatMap(({ latch }) =>
-    typeof latch === "object" ? latch.clusterId : []
-  );
-  const withSeveralMembers = asides.filter((one) =>
-    asides.some((other) => other.clusterId === one.clusterId && other.memberId !== one.memberId)
-  );
-  const ids = [
-    ...latched,
-    ...formerClusters(seen.nodes),
-    ...memory.clusterId === undefined ? [] : [memory.clusterId],
-    ...memory.former ?? [],
-    ...withSeveralMembers.map(({ clusterId }) => clusterId),
-  ];
-  return new Set(ids);
-}
-
-/**
- * Adds the option of recovering from set-aside data. It comes before a restore if that data is proven to be newer than
- * every backup, and otherwise last.
+ * Adds the option of recovering from set-aside data. It comes last if a backup is known to be later, and otherwise before
+ * a restore.
  */
 export function withSetAsideData(input: Input, ways: readonly CandidateWay[]): readonly CandidateWay[] {
   const { unlistedCluster } = input.target;
   const hasData = ways.some(({ command }) => command?.[0] === "apply") ||
     (unlistedCluster !== undefined && servingHosts(unlistedCluster).length > 0);
-  const data = hasData ? undefined : lastSetAsideData(input);
-  if (data === undefined) return ways;
-  const way = wayBack(input, data);
-  if (!isBeforeBackups(input, data.aside.clusterId, data.changedMs)) return [...ways, way];
+  const sources = dataSources(input);
+  const [data] = sources.setAside;
+  if (hasData || data === undefined) return ways;
+  const way = wayBack(input, sources, data);
+  if (!data.comesFirst) return [...ways, way];
   return [...ways.filter(keepsNewerData), way, ...ways.filter((other) => !keepsNewerData(other))];
 }
 
@@ -109,9 +38,14 @@ function keepsNewerData({ rung, source, action }: CandidateWay): boolean {
   return !hasNoData && (rung === "start" || rung === "recover" || source === "database");
 }
 
-function wayBack(input: Input, data: SetAsideData): CandidateWay {
+function wayBack(input: Input, sources: DataSources, data: DataSources["setAside"][number]): CandidateWay {
   const { facts: { node }, place, aside } = data;
-  const { origin, loses } = originAndLoss(input, data);
+  const { origin, loses } = originAndLoss(input, sources, data);
+  // Otherwise the loss is unknown anyway, or covers those writes.
+  const inBackups = writesOnlyInBackups(
+    sources,
+    origin.is === "dated" && data.comesFirst ? data.order : undefined,
+  );
   const recovery = recoveryAfterCopy(input, data);
   return {
     rung: "recover",
@@ -119,14 +53,18 @@ function wayBack(input: Input, data: SetAsideData): CandidateWay {
     source: "setAside",
     preconditions: [{ kind: "dataMounted", node }],
     remedies: recovery?.remedies ?? [],
-    loses,
+    loses: [loses, ...inBackups].join(", and "),
     action: { kind: "copyBack", node, place, aside, origin },
     command: recovery?.command,
   };
 }
 
 /** The times of the files give the data's age only if no other cluster can have later writes. */
-function originAndLoss(input: Input, data: SetAsideData): { origin: DataOrigin; loses: string } {
+function originAndLoss(
+  input: Input,
+  { backups, setAside }: DataSources,
+  data: SetAsideData,
+): { origin: DataOrigin; loses: string } {
   const { memory, seen } = input;
   const { clusterId } = data.aside;
   const descent = new Descent(memory, seen.nodes);
@@ -141,7 +79,7 @@ function originAndLoss(input: Input, data: SetAsideData): { origin: DataOrigin; 
         : `all writes since that cluster's history parted from the present one. When that was is ${UNKNOWN_LOSS}`,
     };
   }
-  const rival = [seen.newestBackupOf, ...setAsideData(input).map(({ aside }) => aside.clusterId)]
+  const rival = [backups[0]?.clusterId, ...setAside.map(({ aside }) => aside.clusterId)]
     .find((other) => other !== undefined && other !== clusterId && !descent.isReplaced(other));
   if (rival !== undefined) return { origin: { is: "rivalled", rival }, loses: UNKNOWN_LOSS };
   const { changedMs } = data;

@@ -7,9 +7,9 @@ import { duration } from "../../model/duration.ts";
 import type { Aside, DataPlace } from "../../model/node.ts";
 import { followProcedure } from "../../model/procedures.ts";
 import { pointOf } from "../../node/mount_proof.ts";
+import { dataSources } from "../data_sources.ts";
 import type { Input } from "../input.ts";
 import type { Actions, DataOrigin } from "./candidate.ts";
-import { isBeforeBackups } from "./data_order.ts";
 
 export const copyBackText = (input: Input, { node, place, aside, origin }: Actions["copyBack"]): string =>
   `${node} still has data that Quorate has set aside${originText(input, aside, origin)}. ` +
@@ -25,16 +25,18 @@ function originText(input: Input, { clusterId }: Aside, origin: DataOrigin): str
       return `. It is from cluster ${clusterId}, and the data of cluster ${origin.rival} may be newer`;
     case "dated": {
       const age = ago(input, origin.changedMs);
-      return `, and that was last changed ${age} ago${comparison(input, clusterId, origin.changedMs)}`;
+      return `, and that was last changed ${age} ago${comparison(input)}`;
     }
   }
 }
 
-function comparison(input: Input, clusterId: string, changedMs: number): string {
-  const { newestBackupMs } = input.seen;
-  if (newestBackupMs === undefined) return "";
-  const order = isBeforeBackups(input, clusterId, changedMs) ? "older" : "newer";
-  return `. The newest backup is ${order}: it was taken ${ago(input, newestBackupMs)} ago`;
+function comparison(input: Input): string {
+  const { backups: [newest], setAside: [data] } = dataSources(input);
+  if (newest === undefined) return "";
+  const taken = `was taken ${ago(input, newest.takenMs)} ago`;
+  if (!data?.comesFirst) return `. The newest backup is newer: it ${taken}`;
+  if (data.order !== "mayBeOlder") return `. The newest backup is older: it ${taken}`;
+  return `. The newest backup ${taken}; \`quorate recover\` compares the two before it asks for confirmation`;
 }
 
 /**

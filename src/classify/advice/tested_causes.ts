@@ -4,6 +4,7 @@
  * @module
  */
 import { advise } from "../../model/advise.ts";
+import { withoutGuesses } from "../../model/causes.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
 import { reportsDamage, reportsLeader } from "../../model/member_process.ts";
 import { type FailedTest, isSplit, nodesOf, type Problem } from "../../model/problem.ts";
@@ -23,7 +24,7 @@ export function testedCauses(
   if (problem === undefined || isSplit(problem)) return [];
   const explainsProblem = (cause: Problem): boolean =>
     input.seen.state !== "held" || nodesOf(problem).some((node) => nodesOf(cause).includes(node));
-  return unmet.filter(explainsProblem).map((cause) => withCaution(input, cause));
+  return withoutGuesses(unmet.filter(explainsProblem)).map((cause) => withCaution(input, cause));
 }
 
 /** Puts the cures of the failed tests ahead of the options, or into the first one. */

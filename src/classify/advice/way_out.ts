@@ -7,7 +7,7 @@
 import { causesIn } from "../../model/causes.ts";
 import { toRenew } from "../../model/certificate_expiry.ts";
 import type { Case, Change, Verdict } from "../../model/change.ts";
-import { hasFailed, hasMoved, logsDamage } from "../../model/member_process.ts";
+import { hasExitedSilently, hasFailed, hasMoved, logsDamage } from "../../model/member_process.ts";
 import type { Reason } from "../../model/reason.ts";
 import { needsOperator, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
@@ -17,7 +17,7 @@ import type { Input } from "../input.ts";
 import { neverHadQuorum } from "../never_formed.ts";
 import { actionKey, type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
-import { areDisksSuperseded } from "./data_order.ts";
+import { isBehindBackup } from "./data_order.ts";
 import { lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
 import { judgeAdvice } from "./manual_advice.ts";
 import { memberWays } from "./member.ts";
@@ -49,8 +49,8 @@ export function tryRungs(
 ): { readonly open: readonly CandidateWay[]; readonly closed: readonly ClosedWay[] } {
   const attempts = attemptsFor(input, verdict, copies);
   const unique = new Map(attempts.filter(isOpen).map((way) => [actionKey(way), way]));
-  const costOf = ({ rung, source }: CandidateWay): number =>
-    source === "disk" && areDisksSuperseded(input) ? rungs.length : rungs.indexOf(rung);
+  const costOf = (way: CandidateWay): number =>
+    isBehindBackup(input, copies, way) ? rungs.length : rungs.indexOf(way.rung);
   return {
     open: [...unique.values()].sort((one, other) => costOf(one) - costOf(other)),
     closed: attempts.filter(isClosed),
@@ -109,7 +109,10 @@ function forPendingChange(input: Input, change: Change, copies: Copies): readonl
   const action = {
     kind: "apply",
     change,
-    failed: failedAmong(seen, uncorrected),
+    // While the quorum is held, `apply` tests the data, which is more than a silent log can tell.
+    failed: failedAmong(seen, uncorrected).filter((node) =>
+      seen.state !== "held" || !hasExitedSilently(seen.nodes[node])
+    ),
     frozen: [],
     moved: [],
   } as const;

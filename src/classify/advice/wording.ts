@@ -11,7 +11,7 @@ import { commandText } from "../../model/command_line.ts";
 import { findCause } from "../../model/diagnosis.ts";
 import { durationText } from "../../model/duration.ts";
 import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
-import { movedText } from "../../model/member_process.ts";
+import { hasExitedSilently, movedText } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { FailedTest } from "../../model/problem.ts";
@@ -22,6 +22,7 @@ import { stopText } from "../../rules/recovery/s19_unqueried.ts";
 import type { Input } from "../input.ts";
 import { configUpdateText } from "../outdated_config.ts";
 import { type Actions, type CandidateWay, firstStepOf } from "./candidate.ts";
+import { fitted } from "./host_state.ts";
 import { mayCarryQuorum } from "./manual_advice.ts";
 import { obstacleStep, obstacleSteps, stepsWithCures } from "./obstacle_wording.ts";
 import { failedAmong, ownErrorOf } from "./own_errors.ts";
@@ -31,10 +32,13 @@ import { bringClusterBackText, listClusterText, listVotersText } from "./unliste
 type Words = Pick<Way, "text" | "instruction" | "effect" | "condition">;
 
 export function worded(input: Input, candidate: CandidateWay): Way {
-  const { action: _action, isOwnAdvice: _isOwnAdvice, toStop = [], toCure, unlessOthersServe, ...way } =
-    candidate;
+  const { action: _action, toStop = [], toCure, unlessOthersServe, ...way } = candidate;
   const usual = afterStops(toStop, withoutRestarts(input, candidate, wordsOf(input, candidate)));
-  const words = toCure === undefined ? usual : { ...usual, ...afterCures(toCure, way.command) };
+  const cured = toCure === undefined ? usual : { ...usual, ...afterCures(toCure, way.command) };
+  const fit = (text: string): string => fitted(input.seen, text, way.preconditions);
+  const words = cured.instruction === undefined
+    ? cured
+    : { ...cured, text: fit(cured.text), instruction: fit(cured.instruction) };
   if (!unlessOthersServe) return { ...way, ...words };
   const caution = "if no other host serves this cluster,";
   const { text, instruction = text } = words;
@@ -196,9 +200,9 @@ function wordsOf(input: Input, way: CandidateWay): Words {
 const findSnapshot = (service: string): string =>
   `find a snapshot. If \`quorate snapshots ${service}\` lists none, add --snapshot FILE to the restore`;
 
-const hasBackup = ({ seen: { backups } }: Input): boolean =>
-  backups !== undefined &&
-  (backups.newestMs !== undefined || backups.copies.some(({ takenMs }) => takenMs !== undefined));
+const hasBackup = ({ seen: { backups, storedBackups } }: Input): boolean =>
+  (storedBackups?.found.length ?? 0) > 0 || backups !== undefined &&
+    (backups.newestMs !== undefined || backups.copies.some(({ takenMs }) => takenMs !== undefined));
 
 const outageWait = ({ target }: Input): string =>
   `${durationText(target.policy.deadAfterMs)} (policy.deadAfter)`;
@@ -232,6 +236,7 @@ function applyWords({ seen, target }: Input, { change, failed, frozen, moved }: 
   return {
     text: [...steps.map(({ text }) => text), run].join(". Then "),
     instruction: steps.map(({ instruction }) => instruction).join("; "),
+    ...change.case === "rebuild" && { effect: effectOf(change, target) },
   };
 }
 
@@ -270,19 +275,21 @@ function effectOf(change: Change, { desired }: Input["target"]): string {
  * already shows it.
  */
 function errorWords({ nodes }: Observation, failed: readonly string[]): Words {
-  const [first = ""] = failed;
+  const uncured = failed.filter((node) => !nodes[node]?.notices.some(({ cure }) => cure !== undefined));
+  const [first = ""] = [...uncured, ...failed];
   // Prefer the plugin's fix, because an error can mislead: Ceph reports an intact store as corrupt if it opens the
   // store with the wrong backend.
   const cure = causesIn({
     nodes: Object.fromEntries(Object.entries(nodes).filter(([node]) => failed.includes(node))),
   })?.cure;
-  const instruction = cure ??
-    `read the rest of the log with \`quorate explain ${first}\`, and fix the error on ${listed(failed)}`;
   const error = `${first} has failed with "${ownErrorOf(nodes[first])}"`;
-  return {
-    instruction,
-    text: cure === undefined ? `${error}: ${instruction}` : `${error}. Probable fix ${cure}`,
-  };
+  if (uncured.length === 0) return { instruction: cure, text: `${error}. Probable fix ${cure}` };
+  const search = hasExitedSilently(nodes[first])
+    ? findCause(first)
+    : `read the rest of the log with \`quorate explain ${first}\``;
+  const read = `${search}, and fix the error on ${listed(uncured)}`;
+  const instruction = cure === undefined ? read : `${read}; and ${cure}`;
+  return { instruction, text: `${error}: ${instruction}` };
 }
 
 function startByHandWords(seen: Observation, nodes: readonly string[]): Words {
@@ -300,13 +307,10 @@ function bringBackWords(
   seen: Observation,
   { count, nodes, obstacles, unlistedUrls, objection }: Actions["bringBack"],
 ): Words {
-  const steps = stepsWithCures(
-    seen,
-    obstacles.filter(({ kind, node }) => kind !== "hostDown" || !nodes.includes(node)),
-  );
-  const bring = steps.length === 0
-    ? `bring ${someOf(count, nodes)} back`
-    : `bring ${someOf(count, nodes)} back (${steps.join("; ")})`;
+  const areHostsDown = obstacles.every(({ kind, node }) => kind === "hostDown" && nodes.includes(node));
+  const steps = stepsWithCures(seen, areHostsDown ? [] : obstacles);
+  const goal = areHostsDown ? `bring ${someOf(count, nodes)} back` : `repair ${someOf(count, nodes)}`;
+  const bring = steps.length === 0 ? goal : `${goal} (${steps.join("; ")})`;
   const additions = unlistedUrls.map((url) =>
     `Also add the host of ${url} under \`nodes:\`, so that Quorate can check it`
   );

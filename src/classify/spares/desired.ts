@@ -12,6 +12,7 @@ import { advise } from "../../model/advise.ts";
 import { type Change, provisionedBy, type Verdict } from "../../model/change.ts";
 import { namedBy } from "../../model/change_key.ts";
 import type { HostNode, Notice } from "../../model/node.ts";
+import { hasUntrustedHostKey } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
 import { unrelatedCluster } from "../../rules/s01_bootstrap.ts";
@@ -133,7 +134,7 @@ export function upcomingProvision(input: Input): Change | undefined {
   return input.target.spares?.some(({ name }) => name === node) ? change : undefined;
 }
 
-/** Adds to a refusal whether a spare will replace its node. No operator is needed while a spare is ready. */
+/** Adds to a refusal whether a spare will replace its node. While a spare is ready, only a host key needs an operator. */
 function explained(
   refusal: Refusal,
   decisions: readonly SpareDecision[],
@@ -145,7 +146,7 @@ function explained(
     : reason && "node" in reason && reason.node;
   const decision = decisions.find(({ node }) => node.name === about);
   if (decision === undefined) return refusal;
-  if (decision.spare === undefined || decision.needsOperator) {
+  if (decision.spare === undefined || decision.needsOperator || hasUntrustedHostKey(refusal)) {
     const isSpare = spares.includes(decision.node) &&
       refusal.remedies?.some((one) => one.do === "removeMember");
     const unblock = isSpare

@@ -16,6 +16,7 @@ import { heldByPerson } from "../../rules/node_fit.ts";
 import { isDead } from "../../rules/s05_health.ts";
 import type { Input } from "../input.ts";
 import { cannotJoin } from "../join_objection.ts";
+import { hasNewSystem } from "../reinstalled.ts";
 import { isFollowed, isStalled } from "../stalled.ts";
 
 type Policy = Target["policy"];
@@ -63,10 +64,12 @@ function mayCount({ seen }: Input, node: HostNode): boolean {
   if (seen.state !== "held" || seen.conflicts.length > 0 || facts === undefined) return false;
   if (facts.hold !== undefined) return false;
   // On a reinstalled host the unit is disabled although no operator has stopped the member.
-  const isReinstalled = facts.latch === "none" && facts.data.state !== "present";
+  const member = memberOn(seen, node.name);
+  const isReinstalled = member !== undefined && facts.latch === "none" && facts.data.state !== "present" &&
+    hasNewSystem(seen, member, facts);
   // If no member is expected to run on the node, only a masked unit shows that an operator has taken it out of service.
   // Otherwise a stopped and disabled unit does too.
-  const hold = memberOn(seen, node.name) === undefined || isReinstalled ? "masked" : "stopped";
+  const hold = member === undefined || isReinstalled ? "masked" : "stopped";
   return !facts.reached || heldByPerson(node, facts, hold) === undefined;
 }
 

@@ -6,8 +6,8 @@
 import { resolve } from "node:path";
 import { type CommandWrapper, deliver, hostOf, placeOf } from "../../alerts/delivery.ts";
 import { sendHeartbeat } from "../../alerts/heartbeat.ts";
-import { CHANNELS } from "../../alerts/incident.ts";
 import { testMessage } from "../../alerts/message.ts";
+import { destinationOf, receiversOf } from "../../config/receivers.ts";
 import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError, warningLine } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
 import { toggle } from "../flags.ts";
@@ -19,7 +19,7 @@ type AlertFlags = GlobalFlags & { readonly test: boolean };
 export default command("alert", alert, {
   flags: {
     test: toggle(
-      "Send a test alert to the webhook and the alert command in the config, and request the heartbeat",
+      "Send a test alert to each receiver in the config, and request the heartbeat",
     ),
   },
 });
@@ -32,10 +32,10 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   if (read === undefined) return EXIT.config;
   const dir = stateDir(cli, flags);
   const named = read.configs.flatMap(({ alerts, services }) =>
-    CHANNELS.flatMap((channel) => alerts?.[channel] === undefined ? [] : [{ alerts, channel, services }])
+    receiversOf(alerts).map((receiver) => ({ receiver, services }))
   );
   // Send only one test to each receiver, because the configs in a folder often name the same one.
-  const receivers = Map.groupBy(named, ({ alerts, channel }) => JSON.stringify([channel, alerts[channel]]));
+  const receivers = Map.groupBy(named, ({ receiver }) => destinationOf(receiver));
   const heartbeats = new Map(
     read.configs.flatMap(({ alerts }) =>
       alerts?.heartbeat === undefined ? [] : [[alerts.heartbeat, alerts.timeoutMs]]
@@ -46,17 +46,17 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
     return EXIT.config;
   }
   await Deno.mkdir(dir, { recursive: true, mode: 0o700 }).catch(() => {});
-  const commands = named.filter(({ channel }) => channel === "command").map(({ alerts }) => alerts.timeoutMs);
+  const commands = named.flatMap(({ receiver }) => receiver.command ? receiver.timeoutMs : []);
   const launch = commands.length === 0
     ? undefined
     : await launcher(cli, flags, read.path, Math.max(...commands));
   const sent = await Promise.all([...receivers.values()].flatMap((same) => {
     const names = same.flatMap(({ services }) => services.map((one) => one.name));
-    return same.slice(0, 1).map(async ({ alerts, channel }) => {
+    return same.slice(0, 1).map(async ({ receiver }) => {
       const message = testMessage(names, Deno.hostname(), new Date().toISOString());
       return {
-        place: placeOf(channel, alerts),
-        trouble: await deliver(channel, alerts, message, dir, launch),
+        place: placeOf(receiver),
+        trouble: await deliver(receiver, message, dir, launch),
       };
     });
   }));

@@ -4,8 +4,10 @@
  * @module
  */
 import { resolve } from "node:path";
+import type { Config } from "../../config/config.ts";
 import { applyWithJobs } from "../../manager/jobs.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
+import { checkWithoutWaiting } from "../../engine/read_only_check.ts";
 import type { Happening } from "../../model/event.ts";
 import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";
 import { duration } from "../../model/duration.ts";
@@ -19,6 +21,7 @@ import {
   selectValid,
   withBroken,
 } from "../config.ts";
+import { acceptFiles } from "../config_acceptance.ts";
 import { ConfigSignals, withSignals } from "../config_signals.ts";
 import { noteUnattendedStart } from "../unattended_start.ts";
 import { type ApplyWait, applyWaits, whyBusy } from "../wait_for_other_run.ts";
@@ -31,11 +34,12 @@ import { atLeastOne, output, services, time, toggle } from "../flags.ts";
 import { type AcceptFlag, acceptFlag, operatorFor } from "../accept_flag.ts";
 import { passAccepting } from "../../manager/accepted_risks.ts";
 import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
+import { type PlanFlag, planFlag, withPlanId } from "../plan_flag.ts";
 import { command } from "../command.ts";
 import type { Work } from "../../features/job.ts";
 import { type Request, toRebuild } from "../../model/request.ts";
 
-type ApplyFlags = RunFlags & AllowFlag & AcceptFlag & {
+type ApplyFlags = RunFlags & AllowFlag & PlanFlag & AcceptFlag & {
   /** `jitter` and `deadline` are in milliseconds. */
   readonly jitter?: number;
   readonly deadline?: number;
@@ -43,6 +47,7 @@ type ApplyFlags = RunFlags & AllowFlag & AcceptFlag & {
   readonly wait: boolean;
   readonly clientsUpdated?: boolean;
   readonly dismissHooks?: boolean;
+  readonly configComplete?: boolean;
 };
 
 export default command("apply", apply, {
@@ -63,7 +68,9 @@ export default command("apply", apply, {
     clientsUpdated: toggle(
       "Confirm that the clients have the new addresses, and forget those that are missing",
     ),
+    configComplete: toggle("Confirm that you have deleted the last lines of the config on purpose"),
     allow: allowFlag,
+    plan: planFlag,
     accept: acceptFlag,
   },
   positional: services,
@@ -75,6 +82,7 @@ function apply(
     readonly retry: boolean;
     readonly dismissHooks: boolean;
     readonly clientsUpdated: boolean;
+    readonly configComplete: boolean;
   },
   ...names: string[]
 ): Promise<number> {
@@ -104,7 +112,10 @@ export async function applyTo(
   if (stop.signal.aborted) return EXIT.ok;
   if (flags.deadline !== undefined) stop.deadline(flags.deadline);
   const dir = stateDir(cli, flags);
-  const files = await readFiles(cli, flags, false);
+  const isComplete = ({ services }: Config): boolean =>
+    flags.configComplete === true &&
+    (names.length === 0 || services.some(({ name }) => names.includes(name)));
+  const files = await readFiles(cli, { ...flags, isComplete }, false);
   const isPlain = request === undefined;
   // Send no alert about config errors from a terminal. The operator has just seen them, and may be trying a draft whose
   // incident no later run would resolve.
@@ -118,11 +129,14 @@ export async function applyTo(
     if (reportsConfig) await signalsFor([]).report();
     throw error;
   }
+  // A shrink takes several runs (S9), so its approval lasts as long as `members:` stays the same.
+  const shrinking = flags.allow?.includes("remove") ? read.services.map(({ service }) => service.name) : [];
+  await acceptFiles(cli, flags, files, shrinking);
   const rebuild = toRebuild(request);
   if (rebuild !== undefined) read.services.forEach((one) => requireNode(one, rebuild));
 
   using _unattended = isApply ? await noteUnattendedStart(cli, flags, read, names) : undefined;
-  const composed = compose(withApproved(read.services, flags), dir, cli, (host, why) => {
+  const composed = compose(withPlanId(withApproved(read.services, flags), flags), dir, cli, (host, why) => {
     if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
   });
   const signals = signalsFor(read.services.map(({ service }) => service.name));
@@ -131,11 +145,15 @@ export async function applyTo(
   const { wait, clientsUpdated } = flags;
   const host = flags.state === undefined && !cli.env["QUORATE_STATE"] ? Deno.hostname() : undefined;
   const watches = new Map(read.configs.map(({ path }) => [path, changeWatch([resolve(cli.cwd, path)])]));
-  const waitOf = ({ configPath }: Composition): ApplyWait => ({
+  const waitOf = (run: Composition): ApplyWait => ({
     toTheEnd: wait,
     host,
     stop: stop.signal,
-    configChanged: () => watches.get(configPath)?.() === true,
+    configChanged: () => watches.get(run.configPath)?.() === true,
+    // A request cannot be left to another manager, which does not know of it.
+    hasNothingToDo: async () =>
+      isApply && !clientsUpdated && !flags.dismissHooks &&
+      (await checkWithoutWaiting(run)).verdict.kind === "steady",
   });
 
   const reportsWaiting = isVerbose(flags) || (wait && !flags.quiet);
@@ -153,8 +171,8 @@ export async function applyTo(
   const reported = reportsConfig ? signals.report(ended.signal) : undefined;
   const code = await passAccepting(manager, work, { ...pass, request, repairsMeanwhile: isPlain }, operator)
     .finally(() => ended.abort());
-  const isComplete = isPlain && reportsConfig && !stop.signal.aborted;
-  const heartbeat = isComplete &&
+  const isWholePass = isPlain && reportsConfig && !stop.signal.aborted;
+  const heartbeat = isWholePass &&
     signals.heartbeat(read.services.map(({ config }) => config), manager);
   const hostJobs = isPlain ? hostJobsFor(read) : undefined;
   const afterPass = Promise.all([hostJobs?.(manager, stop.signal), heartbeat, reported]);
@@ -185,25 +203,22 @@ async function applyInTurn(
       silent = true;
       return true;
     },
-    why(other, waitedMs) {
-      const why = whyBusy(wait, other, waitedMs);
+    async why(other, waitedMs) {
+      const why = await whyBusy(wait, other, waitedMs);
       busy = why !== undefined;
       if (why !== undefined) report.busy(name, why);
       return why;
     },
   };
   const { stop } = wait;
-  const { outcome } = await inTurn(run, patience, emit, stop, (emit) => applyWithJobs(run, emit, stop));
-  const hasRequest = run.clientsUpdated || run.dismissesHooks ||
-    (run.request !== undefined && run.request.do !== "retry");
-  if (hasRequest && outcome === "yielded" && !busy) {
-    // A scheduled run may leave the work to another manager. A request cannot be left, because the other manager does
-    // not know of it.
-    report.busy(
-      name,
-      "another management node is changing this service; run the same command again when that change has ended",
-    );
-    return exitCodeOf.unfinished;
-  }
-  return exitCodeOf[busy ? "unfinished" : outcome];
+  const { outcome, waiting } = await inTurn(
+    run,
+    patience,
+    emit,
+    stop,
+    (emit) => applyWithJobs(run, emit, stop),
+  );
+  // A request such as `rebuild` is done, whatever planned work waits beside it.
+  const asksForPlannedWork = [undefined, "retry", "failback"].includes(run.request?.do);
+  return exitCodeOf[busy || (waiting && asksForPlannedWork) ? "unfinished" : outcome];
 }

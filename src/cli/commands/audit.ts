@@ -4,25 +4,27 @@
  * @module
  */
 import { adopt } from "../../features/adopt/adopt.ts";
-import { auditOf, withPresentState } from "../../features/audit/audit.ts";
-import { testHosts } from "../../features/audit/host_tests.ts";
+import { withPresentState } from "../../features/audit/audit.ts";
 import { assessRemark } from "../../classify/before_adoption.ts";
 import { remarkLinesFor } from "../../features/adopt/report.ts";
 import { startsNewCluster } from "../../model/way.ts";
 import { ONLY_SETTINGS } from "../../features/adopt/unconfirmed.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { COLUMNS } from "../../report/wrap.ts";
-import { examine } from "../../features/audit/examine.ts";
+import { localMachine } from "../../features/schedule/protection.ts";
+import type { Detail } from "../../manager/examination/evidence.ts";
+import { examine } from "../../manager/examination/examine.ts";
+import { here } from "../../manager/local_exec.ts";
 import { withoutCache } from "../../features/audit/tool_cache.ts";
 import { compose } from "../../manager/compose.ts";
 import { type Audit, auditExitCode } from "../../model/audit.ts";
 import { auditPage } from "../../features/audit/report_html.ts";
 import { auditText } from "../../features/audit/report.ts";
-import { auditJson } from "../../released/audit.ts";
+import { auditJson } from "../../features/audit/json.ts";
 import { assessmentJson } from "../../report/assessment_json.ts";
 import type { Invocation } from "../../report/next_action.ts";
 import { screenOptions } from "../screen_options.ts";
-import { auditAll } from "../auditor.ts";
+import { auditFor } from "../auditor.ts";
 import { type Cli, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { readFiles, selectCheckable, withBroken } from "../config.ts";
@@ -76,17 +78,21 @@ async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<n
     onElectionWait: provisionalScreen(cli, flags),
   });
   const invocation = screenOptions(flags, cli.out);
-  const audits = await auditAll(
-    await Promise.all(composed.runs().map(asApplyWould)),
-    dir,
-    invocation,
-    listsCopies(flags),
-  );
+  const machine = localMachine(here);
+  const shows = [...tablesOf(flags), "protections"] as const;
+  const runs = await Promise.all(composed.runs().map(asApplyWould));
+  const audits = await Promise.all(runs.map(async (run) => {
+    const examination = await examine(run, { depth: "deep", shows, dir, machine });
+    return withPresentState(auditFor(run, examination, dir), examination, invocation);
+  }));
   await report(cli, flags, audits, invocation);
   return withBroken(read, auditExitCode(audits));
 }
 
-const listsCopies = (flags: AuditFlags): boolean => flags.output !== "text" || isVerbose(flags);
+function tablesOf(flags: AuditFlags): readonly Detail[] {
+  const listsCopies = flags.output !== "text" || isVerbose(flags);
+  return listsCopies ? ["readiness", "hosts", "copies"] : ["readiness", "hosts"];
+}
 
 async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[]): Promise<number> {
   if (name !== undefined) {
@@ -115,14 +121,7 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     }
     return refusalCodes[found.kind];
   }
-  const { run, checked, input, readiness } = search.checked(found.plan);
-  const situation = {
-    run,
-    checked,
-    readiness,
-    hosts: await testHosts(run, checked.seen),
-    management: undefined,
-  };
+  const { run, checked, readiness } = search.checked(found.plan);
   const from = searchFlags(flags);
   const selected = cli.env["QUORATE_CONFIG"];
   const { areMembersGuessed = false } = found;
@@ -133,17 +132,16 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     widerSearch: areMembersGuessed ? [`quorate audit ${from} --from HOST`] : undefined,
   };
   const canAsk = cli.ask !== undefined && !flags.noInput;
-  const predicted = {
-    ...auditOf(situation, checked.verdict),
-    next: `quorate init ${from}${canAsk ? " --unattended" : ""}`,
-  };
-  const audits = [
-    withPresentState(
-      predicted,
-      await examine(run, checked, { hasSnapshot: false, areMembersGuessed, listsCopies: listsCopies(flags) }),
-      invocation,
-    ),
-  ];
+  const examination = await examine(run, {
+    depth: "deep",
+    shows: tablesOf(flags),
+    // A stored snapshot with this service's name may be of another cluster.
+    checked: { ...checked, seen: { ...checked.seen, storedBackups: { found: [], isComplete: true } } },
+    areMembersGuessed,
+    known: { readiness },
+  });
+  const next = `quorate init ${from}${canAsk ? " --unattended" : ""}`;
+  const audits = [withPresentState({ ...auditFor(run, examination), next }, examination, invocation)];
   await report(cli, flags, audits, invocation);
   // A guess about a member's data is relevant to any repair. The guess about further members is relevant only if the
   // advice is a new cluster.
@@ -156,7 +154,7 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
       cli,
       flags,
       remarks.flatMap((remark) =>
-        remarkLinesFor(assessRemark(input, remark), { ...invocation, columns: COLUMNS })
+        remarkLinesFor(assessRemark(checked.input, remark), { ...invocation, columns: COLUMNS })
       ),
     );
   }

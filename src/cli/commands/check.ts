@@ -5,7 +5,7 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 import { environmentProblems } from "../../authoring/check/secrets.ts";
-import { type Checked, checkWithoutHosts } from "../../authoring/check/without_hosts.ts";
+import { type CheckedFile, checkWithoutHosts } from "../../authoring/check/without_hosts.ts";
 import { typeProblems } from "../../authoring/types/type_check.ts";
 import type { Chosen, ConfigProblem, OwnPlaybook, OwnPlugin } from "../../config/config.ts";
 import { parseConfig } from "../../config/read.ts";
@@ -84,7 +84,7 @@ export async function check(cli: Cli, flags: HostFlags, file: string): Promise<n
 const NO_COMPILER =
   "its types: this executable has no TypeScript compiler. Run tsc or `deno check` in a folder that `quorate types` prepared";
 
-function summary(file: string, { checked, unchecked }: Checked): readonly Line[] {
+function summary(file: string, { checked, unchecked }: CheckedFile): readonly Line[] {
   const list = (title: string, items: readonly string[]): readonly Line[] =>
     items.map((item, index) => [`  ${(index === 0 ? title : "").padEnd(13)}${item}`]);
   const hasCompiler = KIND === "from source";

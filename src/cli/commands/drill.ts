@@ -17,6 +17,7 @@ import { jsonText } from "../../report/json.ts";
 import { ink } from "../../report/lines.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { type Cli, EXIT, Exit, printDocument, stateDir, UsageError, viaSsh } from "../cli.ts";
+import { receiversOf } from "../../config/receivers.ts";
 import { command } from "../command.ts";
 import { type Selection, selectServices, withBroken } from "../config.ts";
 import { anyText, output, services, toggle } from "../flags.ts";
@@ -95,7 +96,7 @@ async function runDrills(
   const dir = stateDir(cli, flags);
   const { services } = selection;
   const timeouts = services.flatMap(({ config: { alerts } }) =>
-    alerts?.command === undefined ? [] : alerts.timeoutMs
+    receiversOf(alerts).flatMap(({ command, timeoutMs }) => command ? timeoutMs : [])
   );
   const launch = timeouts.length === 0
     ? undefined

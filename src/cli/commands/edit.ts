@@ -19,6 +19,7 @@ import {
   reviewed,
   servicesIn,
 } from "../config.ts";
+import { asSaved, confirmSaved, shrinkWarnings } from "../config_acceptance.ts";
 import { DraftError, draftOf } from "../config_draft.ts";
 import { withoutSecrets } from "../../config/secrets.ts";
 import { diffLines } from "../../report/diff.ts";
@@ -102,22 +103,23 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
         ]]);
       }
       const diff = diffLines(edited.path, withoutSecrets(draft.before), withoutSecrets(text));
-      await showPlans(cli, { ...flags, output: "text" }, servicesIn([config]), undefined, [...diff, blank]);
-      say(cli, flags, movedToSpares(edited.config, config));
-      // Also accept `p` and `g`, the answers of earlier releases.
+      await showPlans(cli, { ...flags, output: "text" }, servicesIn([asSaved(config)]), undefined, [
+        ...diff,
+        blank,
+      ]);
+      say(cli, flags, [...movedToSpares(edited.config, config), ...shrinkWarnings(config)]);
       const answer = askChoice(ask, "Save, edit again, or quit? [s/e/q]", {
         s: "place",
-        p: "place",
         e: "again",
         q: "leave",
-        g: "leave",
       });
       if (answer === "again") continue;
       if (answer === "leave") return keepDraft("not saved", EXIT.failed);
+      const timer = timerOf(absolute(cli, edited.path));
       await draft.place(text);
+      await confirmSaved(cli, flags, { text, config }, timer?.asked.state);
       await draft.remove();
       say(cli, flags, [[["green", `${edited.path} is saved`], ": the next `quorate apply` uses it"]]);
-      const timer = timerOf(absolute(cli, edited.path));
       if (timer !== undefined && changesTimer(edited.config, config)) {
         say(cli, flags, [
           [
@@ -189,12 +191,12 @@ const codeOf = ({ cause }: DraftError): number => cause instanceof TooLarge ? EX
 /** The config file, or the named file of a config folder. */
 async function fileToEdit(cli: Cli, flags: GlobalFlags, name: string | undefined): Promise<Edited> {
   const { path, files } = await loadFiles(cli, flags);
-  const nameOf = (file: Loaded): string => file.path.slice(path.length).replace(/^\/+/, "");
+  const relativePath = (file: Loaded): string => file.path.slice(path.length).replace(/^\/+/, "");
   const isFolder = files.some((file) => file.path !== path);
   const [only] = files;
-  const one = isFolder ? files.find((file) => nameOf(file) === name) : only;
+  const one = isFolder ? files.find((file) => relativePath(file) === name) : only;
   if (isFolder && one === undefined) {
-    const names = files.map(nameOf);
+    const names = files.map(relativePath);
     throw new UsageError(
       name === undefined
         ? `${path} is a folder, so specify which file to edit: ${names.join(", ")}`

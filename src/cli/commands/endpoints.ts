@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { findOtherQuorum } from "../../engine/facts/other_quorums.ts";
-import { viewOf } from "../../engine/facts/view.ts";
+import { findOtherQuorum } from "../../engine/probes/other_quorums.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import { type EndpointFormat, endpointFormats, endpointsText, noEndpoints } from "../../model/endpoints.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import { compose } from "../../manager/compose.ts";

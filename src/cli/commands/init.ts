@@ -132,14 +132,14 @@ function isThere(path: string): boolean {
   }
 }
 
-/** Writes a file that does not exist yet. Throws an {@linkcode Exit} if it cannot. */
-export async function writeNew(cli: Cli, file: string, text: string, mode = 0o666): Promise<void> {
+/** Writes a new file that only its owner can read, because a config may get secrets. Throws an {@linkcode Exit} if it cannot. */
+export async function writeNew(cli: Cli, file: string, text: string): Promise<void> {
   if (file === "-") return cli.out.write(text);
   const path = isAbsolute(file) ? file : join(cli.cwd, file);
   try {
     await Deno.mkdir(dirname(path), { recursive: true });
     // Use `createNew`, because another process may have created the file since it was checked.
-    using written = await Deno.open(path, { write: true, createNew: true, mode });
+    using written = await Deno.open(path, { write: true, createNew: true, mode: 0o600 });
     await writeAll(written, new TextEncoder().encode(text));
     await written.sync();
   } catch (error) {

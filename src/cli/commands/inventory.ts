@@ -5,7 +5,7 @@
  */
 import { inventoryOf } from "../../classify/inventory.ts";
 import { substituted, substitutionsIn } from "../../classify/spares/substitution.ts";
-import { viewOf } from "../../engine/facts/view.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import { compose } from "../../manager/compose.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import { defaultInventory } from "../../model/inventory.ts";

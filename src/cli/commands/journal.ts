@@ -3,7 +3,9 @@
  *
  * @module
  */
-import { type Damaged, followJournal, type JournalRun, readJournal } from "../../state/journal_reader.ts";
+import type { Damaged } from "../../state/journal_files.ts";
+import { followJournal } from "../../state/journal_follower.ts";
+import { type JournalRun, readJournal } from "../../state/journal_reader.ts";
 import { durationHint, millis } from "../../model/duration.ts";
 import type { Event } from "../../model/event.ts";
 import { ndjson } from "../../report/json.ts";

@@ -4,19 +4,16 @@
  * @module
  */
 import { withCertificates } from "../../features/certs/job.ts";
-import { explained } from "../../features/diagnosis/requirements/explained.ts";
-import { findingsWithRates } from "../../features/diagnosis/slow.ts";
-import { checkReadOnly } from "../../engine/read_only_check.ts";
+import { approvalOf } from "../../engine/plan_approval.ts";
 import type { Request } from "../../model/request.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/exit_codes.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import { planService } from "../../plan/plan.ts";
-import { type ShownPlan, withImpacts } from "../../report/impact.ts";
+import { type ShownPlan, withApproval, withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, errorLine, EXIT, say, stateDir, viaSsh } from "../cli.ts";
-import { asScheduled } from "../../manager/scheduled_runs.ts";
 import { compose, type Composition } from "../../manager/compose.ts";
 import { mistakesAsWarnings, selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
@@ -26,6 +23,7 @@ import { allows } from "../../model/allowed_work.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 import { asApplyWould } from "../../manager/own_cluster.ts";
+import { examine } from "../../manager/examination/examine.ts";
 
 type PlanFlags = PrintedPlan & AllowFlag & { readonly detailedExitcode?: boolean };
 
@@ -55,7 +53,7 @@ export async function showPlans(
   request?: Request,
   beforeSummary: readonly Line[] = [],
 ): Promise<number> {
-  await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags), {});
   const runs = await Promise.all(composed.runs(request).map(asApplyWould));
   return await showRuns(cli, flags, services, runs, beforeSummary);
 }
@@ -68,19 +66,7 @@ export async function showRuns(
   runs: readonly Composition[],
   beforeSummary: readonly Line[] = [],
 ): Promise<number> {
-  const found = await Promise.all(runs.map(async (run) => {
-    const one = await planOf(run, stateDir(cli, flags));
-    // Diagnose the members only for a plain plan as text. The dry run of a request is about that request, and other
-    // formats do not show the evidence.
-    if ("failed" in one || run.request !== undefined || flags.output !== "text") return one;
-    const { diagnoses, unmet } = await findingsWithRates(run, one.seen, run.stateDir ?? stateDir(cli, flags));
-    const { seen, assessment } = one;
-    return {
-      ...one,
-      diagnoses,
-      assessment: assessment && await explained(run, { seen, target: run.target, assessment }, unmet),
-    };
-  }));
+  const found = await Promise.all(runs.map((run) => planOf(run, stateDir(cli, flags))));
   const plans = found.filter((one): one is ShownPlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);
   await printPlans(cli, flags, plans, services, beforeSummary);
@@ -99,13 +85,23 @@ async function planOf(
 ): Promise<ShownPlan | { readonly service: string; readonly failed: string }> {
   try {
     const { service, target, request } = run;
+    // The dry run of a request is about that request, and shows no diagnosis.
+    const depth = request === undefined ? "report" : "check";
+    const examination = await examine(run, { depth, dir, isPlan: true });
     const plan = await withCertificates(
       run,
-      await asScheduled(run, await checkReadOnly(run), dir),
-      (checked) =>
-        withImpacts(planService(service, target, checked, request), service, checked.target ?? target),
+      examination,
+      (checked) => {
+        const present = checked.target ?? target;
+        const approval = request === undefined
+          ? approvalOf(service, { ...checked, target: present })
+          : undefined;
+        const shown = withImpacts(planService(service, target, checked, request), service, present);
+        return withApproval(shown, approval, service, present);
+      },
     );
-    return { ...plan, isRequest: request !== undefined, ...await rebootsIn(run, plan) };
+    const { diagnoses } = examination;
+    return { ...plan, diagnoses, isRequest: request !== undefined, ...await rebootsIn(run, plan) };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

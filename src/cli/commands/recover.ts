@@ -4,10 +4,10 @@
  * @module
  */
 import { chooseRecovery } from "../../classify/recovery.ts";
+import { backupsForPrompt } from "../../engine/newest_backup.ts";
 import { recoveryChange } from "../../engine/recovery_proposal.ts";
-import { newestSnapshot } from "../../features/backup/newest_snapshot.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
-import { type Cli, EXIT, Exit } from "../cli.ts";
+import { type Cli, EXIT, Exit, say, warningLine } from "../cli.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { command } from "../command.ts";
 import { oneNode, theService } from "../flags.ts";
@@ -22,16 +22,23 @@ export default command("recover", recover, {
 });
 
 function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> {
-  return confirmAndRun(cli, flags, name, async ({ service, target, outside, backups }) => {
+  return confirmAndRun(cli, flags, name, async ({ service, target, outside }) => {
     const missing = missingFor("recover", service);
     if (missing !== undefined) {
       throw new Exit(EXIT.failed, `the plugin ${service.plugin} cannot recover a service: ${missing}`);
     }
-    const snapshot = await newestSnapshot({ backups });
+    const stored = await backupsForPrompt({ service, target, outside });
+    if (stored.storedBackups?.isComplete === false) {
+      say(cli, flags, [
+        warningLine(
+          "not all backups can be listed, so one may be newer than the disks. `quorate snapshots` shows why",
+        ),
+      ]);
+    }
     const how: Prepared["how"] = {
       obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "recover", seen, on),
       judge: (seen, surveyed, wishes) =>
-        chooseRecovery({ target, service }, seen, surveyed, wishes, snapshot),
+        chooseRecovery({ target, service }, { ...seen, ...stored }, surveyed, wishes),
       change: (begins, token) => {
         if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
         return recoveryChange(begins, token);

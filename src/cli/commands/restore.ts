@@ -6,6 +6,7 @@
 import { basename, resolve } from "node:path";
 import { chooseRestore, onlyDatabase } from "../../classify/recovery.ts";
 import type { Chosen } from "../../config/config.ts";
+import { backupsForPrompt } from "../../engine/newest_backup.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { findDatabases, restoreChange } from "../../engine/recovery_proposal.ts";
 import type { SnapshotReader } from "../../features/backup/restore_points.ts";
@@ -87,6 +88,8 @@ async function prepare(
     throw failed(`the plugin ${service.plugin} cannot restore a snapshot: ${missing}`);
   }
   const remote = await snapshotOnNode(flags, run, downloads);
+  const isCopy = snapshot === undefined && run.backups?.isHeld === true;
+  const ofOriginal = isCopy ? (await backupsForPrompt(run)).storedBackups?.ofOriginal : undefined;
   const stored = await findSnapshots(
     cli,
     { ...flags, ...remote && { snapshot: remote.path } },
@@ -94,6 +97,7 @@ async function prepare(
     readSnapshot,
     await outside.store.readMemory(),
     downloads,
+    ofOriginal?.mayBeLater || ofOriginal?.mayBeMeant ? ofOriginal.name : undefined,
   );
   const { revisions, clusterId, encrypted } = stored;
   if (encrypted !== undefined) return withoutIdentity(flags, run, origin, clusterId, encrypted);
@@ -126,7 +130,7 @@ async function prepare(
   const how: Prepared["how"] = {
     obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "restore", seen, on),
     judge: (seen, surveyed, wishes) =>
-      chooseRestore({ target, service }, seen, surveyed, wishes, sight, byDefault),
+      chooseRestore({ target, service }, seen, surveyed, wishes, sight, byDefault, stored.point),
     change: (source, token) => {
       if (source.kind !== "snapshot") throw new TypeError("Cannot restore without a snapshot");
       const highest = [...revisions, ...source.revisions ?? []]

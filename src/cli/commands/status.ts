@@ -29,8 +29,10 @@ import { readFiles, selectCheckable, withBroken } from "../config.ts";
 import { firstAnswers, provisionalScreen } from "../first_answers.ts";
 import { output, services, toggle } from "../flags.ts";
 import { screenOptions } from "../screen_options.ts";
-import { checkStatus } from "../status_facts.ts";
+import { STATUS_TABLES, statusOf } from "../status_results.ts";
+import { examine } from "../../manager/examination/examine.ts";
 import { asApplyWould } from "../../manager/own_cluster.ts";
+import { VERSION } from "../version.ts";
 
 type StatusFlags = GlobalFlags & {
   readonly output: "text" | "json" | "yaml" | "html";
@@ -54,7 +56,14 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   });
   const machine = localMachine(here);
   const runs = await Promise.all(composed.runs().map(asApplyWould));
-  const results = await Promise.all(runs.map((run) => checkStatus(run, dir, "current", machine)));
+  const shows = flags.output === "html" ? [...STATUS_TABLES, "hosts"] as const : STATUS_TABLES;
+  // Only the short screen reuses passed readiness tests, because it does not say that they have passed.
+  const isShort = flags.output === "text" && !flags.check && !isVerbose(flags);
+  const reusesTestsOf = isShort ? VERSION : undefined;
+  const all = await Promise.all(
+    runs.map((run) => statusOf(run, examine(run, { depth: "report", shows, dir, machine, reusesTestsOf }))),
+  );
+  const results = all.map(({ result }) => result);
   const checked = results.filter((one): one is CheckedService => "assessment" in one);
   const failed = results.flatMap((one) => "failed" in one ? [one] : []);
   if (flags.output === "text") {
@@ -63,8 +72,7 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
       ...schedulerFacts(checked, isVerbose(flags)).flatMap((one) => [blank, labelled(one)]),
     ]);
   } else if (flags.output === "html") {
-    const { PageAudits } = await import("../auditor.ts");
-    const audits = await new PageAudits(dir, false).of(runs, results);
+    const audits = (await import("../auditor.ts")).pageAudits(all, dir, false);
     const { renderStatusPage } = await import("../status_page.ts");
     cli.out.write(await renderStatusPage(results, dir, runs, { audits }));
   } else {

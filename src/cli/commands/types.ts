@@ -22,11 +22,12 @@ export default command("types", types, {
 
 async function types(cli: Cli, flags: GlobalFlags, folder: string): Promise<number> {
   const dir = isAbsolute(folder) ? folder : join(cli.cwd, folder);
+  const files = await library();
   try {
     await Deno.remove(`${dir}/${LIBRARY}`, { recursive: true }).catch((error) => {
       if (!(error instanceof Deno.errors.NotFound)) throw error;
     });
-    for (const [name, text] of Object.entries(library())) {
+    for (const [name, text] of Object.entries(files)) {
       const path = `${dir}/${LIBRARY}/${name}`;
       await Deno.mkdir(dirname(path), { recursive: true });
       await Deno.writeTextFile(path, text);

@@ -60,6 +60,7 @@ function reasonsIn({ verdict, seen }: Pick<CheckResult, "verdict" | "seen">): re
     case "quorumLost":
       return [verdict.refusal.evidence];
     case "steady":
+      if (verdict.deferred) return verdict.deferred.map(({ evidence }) => evidence);
       return seen.members
         .filter(({ health, role }) => health !== "healthy" && role !== "observer")
         .map((member) => `${memberText(member)} is ${member.maintenance ? "in maintenance" : "not healthy"}`);

@@ -5,6 +5,7 @@
  */
 import { join, resolve } from "node:path";
 import type { Config } from "../../config/config.ts";
+import { acceptedConfigPath } from "../../manager/accepted_config.ts";
 import { applyWithJobs } from "../../manager/jobs.ts";
 import { inTurn } from "../../engine/lock_wait.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
@@ -15,10 +16,12 @@ import { stampOf } from "../../state/file_stamp.ts";
 import { type Address, addressOf } from "../../manager/watch/http.ts";
 import { runPasses } from "../../manager/watch/passes.ts";
 import { watchdog } from "../../manager/watch/watchdog.ts";
+import { withoutRepeats } from "../../report/repeated_refusals.ts";
 import { statePaths } from "../../state/paths.ts";
-import { type Cli, errorLine, EXIT, Exit, say, stateDir, viaSsh, warningLine } from "../cli.ts";
+import { type Cli, errorLine, EXIT, Exit, isVerbose, say, stateDir, viaSsh, warningLine } from "../cli.ts";
 import { command, orExitCode } from "../command.ts";
 import { type ReadFiles, readFiles, selectCheckable } from "../config.ts";
+import { acceptFiles } from "../config_acceptance.ts";
 import { ConfigSignals, refusalOfFile, withSignals } from "../config_signals.ts";
 import { output, services, time } from "../flags.ts";
 import type { RunFlags } from "../reporter.ts";
@@ -64,7 +67,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     throw new Exit(EXIT.failed, `cannot listen there: ${server.message}; name another address`);
   }
   await using _server = server;
-  using session = openSession(cli, flags);
+  using session = openSession(cli, flags, undefined, isVerbose(flags) ? undefined : withoutRepeats());
   const { report, stop } = session;
   using _watchdog = watchdog();
   const intervalMs = flags.every ?? 60_000;
@@ -78,7 +81,10 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     const configs = state.configs = flags.listen
       ? read.configs.map((one) => withMetrics(one, dir))
       : read.configs;
-    const watched = await filesOf(cli, files, configs);
+    await acceptFiles(cli, flags, files);
+    // Another command may confirm the config.
+    const records = files.files.map((file) => acceptedConfigPath(dir, resolve(cli.cwd, file.path)));
+    const watched = [...await filesOf(cli, files, configs), ...records];
     const stamp = stampOf(watched);
     // While the config is invalid, also reread it periodically, because the fix may be in a file that is not watched
     // yet, such as a missing import.

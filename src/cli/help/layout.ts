@@ -63,7 +63,7 @@ export function partsOf(name: CommandName, { parameters }: Pick<Command<Cli>, "p
   const letters = new Map(Object.entries(aliases).map(([letter, flag]) => [String(flag), letter]));
   const rows = Object.entries(flags).map(([flag, about]) => ({
     isShared: Object.hasOwn(globalFlags, flag),
-    row: [nameOf(flag, letters.get(flag), about), meaningOf(about)] as const,
+    row: [flagLabel(flag, letters.get(flag), about), meaningOf(about)] as const,
   }));
   const args = positional?.kind === "array" ? [positional.parameter] : positional?.parameters ?? [];
   return {
@@ -111,7 +111,7 @@ interface Flag {
   readonly default?: unknown;
 }
 
-function nameOf(flag: string, letter: string | undefined, { kind, placeholder, values }: Flag): string {
+function flagLabel(flag: string, letter: string | undefined, { kind, placeholder, values }: Flag): string {
   const long = `--${flag.replaceAll(/[A-Z]/g, (capital) => `-${capital.toLowerCase()}`)}`;
   const value = values?.join("|") ?? (kind === "parsed" ? placeholder ?? "VALUE" : "");
   return `${letter === undefined ? "   " : `-${letter},`} ${long} ${value}`.trimEnd();

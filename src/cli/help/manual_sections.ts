@@ -31,7 +31,7 @@ export const exits: readonly HelpRow[] = [
   ["4", "The quorum is lost. The output says which members are missing, and what to do."],
   [
     "5",
-    "A change is not finished, or another run on this machine holds the lock of the service. The next run continues.",
+    "A change is not finished, waits for its time, or is left to another run that holds the lock of the service. The next run continues.",
   ],
   ["64", "The command line is wrong."],
   ["70", "Quorate has a defect."],

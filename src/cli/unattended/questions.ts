@@ -102,7 +102,10 @@ function askSpares(interview: Interview, hosts: Hosts): Promise<void> {
 async function askBackups(interview: Interview): Promise<void> {
   const { cli, flags } = interview;
   await interview.settle({ flag: "backupEvery", fallback: "6h", read: ([backupEvery]) => ({ backupEvery }) });
-  if (interview.choices.backupEvery === undefined) return;
+  if (interview.choices.backupEvery === undefined) {
+    interview.choices = { ...interview.choices, backupEvery: false };
+    return;
+  }
   const askOptional = (question: string, fallback: string): string | undefined => {
     const answer = interview.isInteractive ? interview.ask(question, fallback) : fallback;
     return answer === fallback ? undefined : answer;

@@ -24,12 +24,12 @@ export async function writeFiles(interview: Interview, key: NewKey | undefined):
   const { cli, flags, file } = interview;
   const { config, text } = interview.config();
   // Write the key first, so that no config ever refers to a key that was not saved.
-  if (key !== undefined) await writeNew(cli, key.path, key.text, 0o600);
+  if (key !== undefined) await writeNew(cli, key.path, key.text);
   try {
     const notes = await createFolders([config], stateDir(cli, flags)).catch((error) => {
       throw new Exit(EXIT.failed, `cannot create a folder, so no config was written: ${messageOf(error)}`);
     });
-    await writeNew(cli, file, text, config.alerts?.webhook === undefined ? undefined : 0o600);
+    await writeNew(cli, file, text);
     return notes.flatMap((note) => hang("  note    ", note, "yellow"));
   } catch (error) {
     if (key !== undefined) await Deno.remove(key.path);

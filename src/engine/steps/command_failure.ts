@@ -8,7 +8,7 @@ import { advise } from "../../model/advise.ts";
 import { findCause } from "../../model/diagnosis.ts";
 import type { Failure } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
-import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
+import { FROM_CURRENT_STATE, toReach } from "../../model/usual_advice.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
@@ -42,7 +42,7 @@ function whatHappened(reply: Reply): string {
 }
 
 function adviceFor(reply: Reply, on: string): AdviceText {
-  if (reply.kind === "unreachable") return advise({ restoreAccess: reply.trouble });
+  if (reply.kind === "unreachable") return toReach(on, reply.trouble);
   const action = on === "management"
     ? advise({ fix: "the error", on: "the management node, where this step ran" })
     : findCause(on);

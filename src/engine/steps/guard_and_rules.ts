@@ -25,9 +25,10 @@ import { runsUnlikePeers } from "../../rules/s12_joiner_settings.ts";
 import { awaitsNewQuorum, forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
 import { type InputCommand, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
-import { pollPause } from "../facts/poll_pause.ts";
-import { JUST_NOW_MS } from "../facts/view.ts";
-import { scopeOfEffect } from "../facts/refresh_scope.ts";
+import { pollPause } from "../view/poll_pause.ts";
+import { JUST_NOW_MS } from "../view/view.ts";
+import { scopeOfEffect } from "../view/refresh_scope.ts";
+import { withoutSecretSettings } from "../../playbook/dsl/secret_settings.ts";
 import { filledIn } from "./command_text.ts";
 import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
 import { foreignHost } from "../../rules/s33_own_hosts.ts";
@@ -148,7 +149,7 @@ export async function prepare(execution: Execution, step: Step, action: Acting):
     }
 
     const on = resolveWhere(step.on, seen);
-    const commands = commandsOf(execution, action, seen);
+    const commands = commandsOf(execution, step, action, seen);
     const source = sourceOf(action, seen, run);
     if (doubt === undefined && on !== undefined && commands !== undefined && source !== undefined) {
       const refusal = foreignHost(run.target, seen, [on, ...commands.alongside.map((other) => other.on)]);
@@ -229,12 +230,16 @@ function cannotResolve({ id }: Step, on: string | undefined): Refusal {
  */
 function commandsOf(
   { run, values }: Execution,
+  { effect }: Step,
   action: Acting,
   seen: Observation,
 ): Pick<Ready, "text" | "filled" | "alongside"> | undefined {
   if (action.do !== "run") return { text: transferText(action), filled: transferText(action), alongside: [] };
   const keys = new Map([...values?.keys() ?? []].map((key) => [key, `<${key}>`]));
-  const [text, filled] = [keys, values].map((known) => filledIn(action.command, seen, run, known));
+  // An operator's own command may contain secrets in any form.
+  const isOperators = effect.does === "maintains" && !effect.reboots;
+  const text = isOperators ? "sh -c …" : filledIn(withoutSecretSettings(action.command), seen, run, keys);
+  const filled = filledIn(action.command, seen, run, values);
   const alongside = (action.alongside ?? []).map(({ node, command }) => ({
     on: node,
     text: filledIn(command, seen, run) ?? "",

@@ -14,7 +14,7 @@ import type { HostWork } from "../../model/request.ts";
 import { hostChange, stepsFor } from "../../plan/requests.ts";
 import { badOrder } from "../../rules/order.ts";
 import { needsLocks } from "../../rules/quorum/s06_maintenance.ts";
-import { viewOf } from "../facts/view.ts";
+import { viewOf } from "../view/view.ts";
 import { nodeLocksOnly } from "../lease.ts";
 import { type Locks, nodeLocks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";

@@ -27,8 +27,8 @@ import { PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { observedEvent } from "../facts/observed_event.ts";
-import { viewOf, WHOLE_CHECK_MS } from "../facts/view.ts";
+import { observedEvent } from "../view/observed_event.ts";
+import { viewOf, WHOLE_CHECK_MS } from "../view/view.ts";
 import { inputOf } from "../read_only_check.ts";
 import type { Execution, Monitoring } from "./step_context.ts";
 
@@ -207,7 +207,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     const sinceMs = this.#now - this.#reported.at;
     if (!isUrgent && sinceMs < (key === this.#reported.key ? REPEAT_MS : WHOLE_CHECK_MS)) return;
     this.#reported = { at: this.#now, key };
-    const event = observedEvent(seen, "change", ms, outage);
+    const event = observedEvent(seen, "change", ms, outage, this.execution.run.target.desired);
     // Warn about these voters now. A run reports its refusals only when no change is left, and that may take many runs.
     const silent = voters(seen).filter(({ node = "", health, maintenance }) =>
       health === "unhealthy" && !maintenance && seen.nodes[node]?.reached === false &&

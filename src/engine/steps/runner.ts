@@ -13,7 +13,7 @@ import { type Observation, stepContext } from "../../model/observation.ts";
 import { ELECTION_AFTER_UNDO_MS, PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import { STEP_CHECKS } from "../../plan/additions.ts";
 import { stepsFor } from "../../plan/requests.ts";
-import { viewOf } from "../facts/view.ts";
+import { viewOf } from "../view/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { runCommandStep } from "./command_step.ts";
 import { DrainRecord } from "./drain_record.ts";

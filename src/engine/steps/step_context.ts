@@ -10,7 +10,7 @@ import type { Memory, Observation, UndeclaredEffect } from "../../model/observat
 import type { Lease } from "../lease.ts";
 import type { Locks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
-import type { View } from "../facts/view.ts";
+import type { View } from "../view/view.ts";
 import type { StepCheckName } from "../../plan/additions.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
@@ -136,27 +136,16 @@ export type StepEnd =
 /** The end of a step after which no further step begins. */
 export type EarlyEnd = Exclude<StepEnd, { readonly kind: "done" | "skipped" }>;
 
-/** A disconnected session of this manager may hold its lock for this long, while its last command finishes. */
-const OWN_LOCK_MS = 20_000;
-
-/**
- * The session that holds the lock on a node. If this manager's own disconnected session still holds the lock, it waits
- * for the release.
- */
+/** The session that holds the lock on a node. */
 export async function sessionOn(
   execution: Execution,
   node: string,
 ): Promise<Session | Extract<StepEnd, { kind: "refused" | "yielded" }>> {
-  const { clock, holder } = execution.run.outside;
-  const since = clock.now();
-  while (true) {
-    const reply = await execution.locks.on(node);
-    if (reply.kind === "held") return reply.session;
-    if (reply.kind === "refused") return reply;
-    const own = reply.holder.startsWith(holder);
-    if (!own || clock.now() - since > OWN_LOCK_MS) return { kind: "yielded", holder: reply.holder };
-    await clock.sleep(500);
-  }
+  const reply = await execution.locks.on(node);
+  if (reply.kind === "held") return reply.session;
+  return reply.kind === "busy"
+    ? { kind: "yielded", holder: reply.holder }
+    : { kind: "refused", refusal: reply.refusal };
 }
 
 /**

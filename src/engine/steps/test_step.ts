@@ -9,7 +9,7 @@ import type { HostNode } from "../../model/node.ts";
 import type { Command } from "../../playbook/dsl/command.ts";
 import { run as runCommand, step } from "../../playbook/dsl/step.ts";
 import { node as onNode } from "../../playbook/dsl/where.ts";
-import { viewOf } from "../facts/view.ts";
+import { viewOf } from "../view/view.ts";
 import { nodeLocksOnly } from "../lease.ts";
 import { nodeLocks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";

@@ -12,9 +12,10 @@ import { forbidsEffect } from "../../rules/effects.ts";
 import { NOT_AFTER_MS } from "./send.ts";
 import { logEntryOf } from "./log_entry.ts";
 import { isStillStarting, STILL_STARTING } from "./slow_start.ts";
+import { withoutSecretSettings } from "../../playbook/dsl/secret_settings.ts";
 import { filledIn, script } from "./command_text.ts";
 import { type Execution, leaseForbids, sessionOn } from "./step_context.ts";
-import { JUST_NOW_MS } from "../facts/view.ts";
+import { JUST_NOW_MS } from "../view/view.ts";
 import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
 import { checkEffect, type SentCommand } from "./effect_check.ts";
 import { foreignHost } from "../../rules/s33_own_hosts.ts";
@@ -86,14 +87,14 @@ async function undoStep(execution: Execution, step: Step, reversal: Undo): Promi
   for (let attempts = 1;; attempts++) {
     const prepared = await prepareUndo(execution, step, reversal);
     if (prepared === undefined || "ok" in prepared) return prepared;
-    const { on, text } = prepared;
+    const { on, text, filled } = prepared;
     const preparedAt = clock.now();
     const session = await leaseForbids(execution) ?? await sessionOn(execution, on);
     const detail = `${on}: ${text}`;
     if ("kind" in session) return { ok: false, detail };
     // The wait for the lock or the lease took time, and a member may have come back meanwhile.
     if (clock.now() - preparedAt > JUST_NOW_MS && attempts < MOST_ATTEMPTS) continue;
-    const reply = await session.run(script(text, execution.run, on), {
+    const reply = await session.run(script(filled, execution.run, on), {
       timeoutMs: UNDO_MS,
       notAfterMs: NOT_AFTER_MS,
       log: {
@@ -118,7 +119,7 @@ async function prepareUndo(
   execution: Execution,
   step: Step,
   reversal: Undo,
-): Promise<SentCommand | UndoResult | undefined> {
+): Promise<SentCommand & { readonly filled: string } | UndoResult | undefined> {
   const alive = await execution.locks.alive();
   const isDue = await isStillDue(execution, reversal);
   // While the members' lists differ, a list without the learner does not prove that the learner is gone.
@@ -131,12 +132,13 @@ async function prepareUndo(
     execution.locks.lost(execution.run.target, seen, alive);
   if (objection !== undefined) return { ok: false, detail: objection.evidence };
   const on = resolveWhere(step.on, seen);
-  const text = filledIn(reversal.command, seen, execution.run);
-  if (on === undefined || text === undefined) {
+  const text = filledIn(withoutSecretSettings(reversal.command), seen, execution.run);
+  const filled = filledIn(reversal.command, seen, execution.run);
+  if (on === undefined || text === undefined || filled === undefined) {
     return { ok: false, detail: "there is no node to run the step on" };
   }
   const foreign = foreignHost(execution.run.target, seen, [on]);
-  return foreign === undefined ? { on, text, before: seen } : { ok: false, detail: foreign.evidence };
+  return foreign === undefined ? { on, text, filled, before: seen } : { ok: false, detail: foreign.evidence };
 }
 
 /**

@@ -10,7 +10,7 @@ import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
 import { PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import { evaluate } from "../../playbook/dsl/evaluate.ts";
 import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
-import { refusalOf } from "../../playbook/dsl/refused.ts";
+import { refusalOf, unmetCondition } from "../../playbook/dsl/refused.ts";
 import type { Asking, Step } from "../../playbook/dsl/step.ts";
 import { hasExpired } from "../../model/certificate_expiry.ts";
 import { notKnown } from "./guard_and_rules.ts";
@@ -68,16 +68,7 @@ async function requireCondition(
     emit({ event: "stepDone", step: name, ms: clock.now() - startedAt });
     return { kind: "done" };
   }
-  return {
-    kind: "refused",
-    refusal: {
-      rule: "playbook",
-      evidence: action.why,
-      unblock: action.unblock,
-      reason: { kind: "stepForbids", step: step.id },
-      ...(action.actionable === false ? { actionable: false } as const : {}),
-    },
-  };
+  return { kind: "refused", refusal: unmetCondition(step.id, action) };
 }
 
 async function waitFor(execution: Execution, step: Step, until: Probe, name: StepName): Promise<StepEnd> {

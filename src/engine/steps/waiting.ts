@@ -15,7 +15,8 @@ import { memberOn, type Observation, type Policy } from "../../model/observation
 import type { Stall } from "../../model/proof.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { runsOwnCluster, servedAloneText } from "../../rules/s03_joiner.ts";
+import { servedAloneText } from "../../model/stopped_joiner.ts";
+import { joinerServesApart, runsOwnCluster } from "../../rules/s03_joiner.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 
 /**
@@ -81,6 +82,8 @@ export class Waiting {
     const { execution } = this;
     const impostor = Object.values(seen.nodes).find(runsOwnCluster);
     if (impostor !== undefined) return { kind: "outdated", why: servedAloneText(impostor.node) };
+    const loneJoiner = pending.find((node) => joinerServesApart(seen, node));
+    if (loneJoiner !== undefined) return { kind: "outdated", why: `${loneJoiner} serves without the voters` };
     const now = execution.run.outside.clock.now();
     const limitMs = execution.stallLimitMs ?? Infinity;
     this.lastSeen = [

@@ -99,9 +99,9 @@ export async function chooseConfig(
 /** Sorts n2 before n10. The member list is ordered by id. */
 export function sortedByName(hosts: readonly ProbedHost[]): readonly ProbedHost[] {
   const collator = new Intl.Collator("en", { numeric: true });
-  const nameOf = ({ asks, member, name }: ProbedHost): string =>
+  const hostLabel = ({ asks, member, name }: ProbedHost): string =>
     shortName(asks?.hostname?.out) ?? (member?.name || name);
-  return hosts.toSorted((first, second) => collator.compare(nameOf(first), nameOf(second)));
+  return hosts.toSorted((first, second) => collator.compare(hostLabel(first), hostLabel(second)));
 }
 
 function optionsToKeepSettings({ plugin, wishes }: Search): Wishes {

@@ -121,7 +121,7 @@ export async function hostsOfMembers(
       kind: "unkeepable",
       remarks: withoutAddress.map((member) => ({
         kind: "stop",
-        evidence: `the host of ${nameOf(member)} cannot be found from its peer URL ${
+        evidence: `the host of ${memberLabel(member)} cannot be found from its peer URL ${
           member.peerUrls.join(",")
         }`,
         unblock: advise({ to: "name its host as well", addFlags: "--from HOST" }),
@@ -130,7 +130,7 @@ export async function hostsOfMembers(
   }
   const places = unprobed.map((member) => {
     const address = addressOf(search, member) ?? "";
-    return { name: `${nameOf(member)} at ${address}`, address };
+    return { name: `${memberLabel(member)} at ${address}`, address };
   });
   const found = (await probe(search, places)).flatMap((host, index) => {
     const member = unprobed[index];
@@ -156,4 +156,5 @@ export function refusedLogins(hosts: readonly ProbedHost[]): Refused | undefined
   };
 }
 
-const nameOf = (member: RecordedMember): string => `member ${member.name === "" ? member.id : member.name}`;
+const memberLabel = (member: RecordedMember): string =>
+  `member ${member.name === "" ? member.id : member.name}`;

@@ -66,7 +66,7 @@ export function adoptedText(
     "    # The desired members. Edit this list, and `quorate apply` does the rest.",
     ...unconfirmed === undefined ? [] : [comment(doubt, "    ")],
     `    members: [${nodes.map(({ name }) => scalar(name)).join(", ")}]`,
-    ...unconfirmed === undefined ? [] : ["    existing: true # never start an empty cluster in its place"],
+    "    existing: true # never start an empty cluster in its place",
     block({ policy: readOnly === "" ? undefined : { readOnly }, options, nodeOptions }, "    "),
   ].join("\n");
 }

@@ -16,7 +16,7 @@ import type {
   SetupProblem,
   Wishes,
 } from "../../playbook/contract/adopt.ts";
-import { asObstacle } from "../../released/adoption.ts";
+import { asObstacle } from "../../playbook/checks/remarks.ts";
 import type { ProbedHost } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 

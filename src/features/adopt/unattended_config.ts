@@ -16,7 +16,7 @@ export interface Choices {
   readonly spares?: readonly Spare[];
   /** The zone of each node. */
   readonly zones?: Readonly<Record<string, string>>;
-  readonly backupEvery?: string;
+  readonly backupEvery?: string | false;
   readonly copyTo?: readonly (string | CopyTarget)[];
   readonly encryptTo?: readonly string[];
   readonly defrag?: boolean;
@@ -49,9 +49,11 @@ export function withChoices(text: string, service: string, choices: Choices): st
     const after = settings.items.findIndex(({ key }) => isScalar(key) && key.value === "members") + 1;
     settings.items.splice(after, 0, doc.createPair("spares", spares.map(({ name }) => name), { flow: true }));
   }
+  // The interview asks for the encryption whenever there are copies.
+  const encryption = copyTo && (encryptTo ?? "none");
   set(
     [...own, "policy", "backup"],
-    backupEvery === undefined ? undefined : { every: backupEvery, copyTo, encryptTo },
+    backupEvery === undefined ? undefined : { every: backupEvery, copyTo, encryptTo: encryption },
   );
   set([...own, "policy", "defrag"], defrag || undefined);
   set([...own, "options", "tls", "issue"], choices.ca === undefined ? undefined : { ca: choices.ca }, {

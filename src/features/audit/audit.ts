@@ -10,6 +10,7 @@ import {
   type AuditFinding,
   auditOutcomes,
   type AuditRow,
+  type DataCopy,
 } from "../../model/audit.ts";
 import type { Verdict } from "../../model/change.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -18,11 +19,12 @@ import { voters } from "../../model/observation.ts";
 import { stateText } from "../../report/format.ts";
 import { type Invocation, wayBack } from "../../report/next_action.ts";
 import { managerLoss, totalLoss } from "./disasters.ts";
-import { type Examined, reassess } from "./examine.ts";
 import { patchDay, powerLoss } from "./host_restarts.ts";
 import { certificateExpiry, databaseFull } from "./limits.ts";
 import { diskLoss, hostLoss, processCrash, zoneLoss } from "./member_failures.ts";
 import { type AuditInput, votersOf } from "./situation.ts";
+import type { Assessment } from "../../model/assessment.ts";
+import type { Diagnosis } from "../../model/diagnosis.ts";
 
 const ROWS: Readonly<Record<AuditEvent, (situation: AuditInput) => readonly AuditFinding[]>> = {
   processCrash,
@@ -37,12 +39,12 @@ const ROWS: Readonly<Record<AuditEvent, (situation: AuditInput) => readonly Audi
   managerLoss,
 };
 
-/** Builds the audit of one service. `verdict` is the verdict for its present state. */
-export function auditOf(situation: AuditInput, verdict: Verdict): Audit {
+/** Builds the audit of one service. `assessment` is that of its present state. */
+export function auditOf(situation: AuditInput, assessment: Assessment): Audit {
   const { seen } = situation.checked;
   const { name, plugin } = situation.run.service;
   const { state } = seen;
-  const problem = seen.conflicts[0] ?? firstRefusal(verdict);
+  const problem = seen.conflicts[0] ?? firstRefusal(assessment.verdict);
   const isClear = state === "held" && seen.conflicts.length === 0 && votersOf(situation).length > 0;
   const unclear: AuditFinding = {
     outcome: "unknown",
@@ -56,7 +58,7 @@ export function auditOf(situation: AuditInput, verdict: Verdict): Audit {
     plugin,
     state,
     quorum: seen.quorum,
-    assessment: reassess(situation.run, { ...situation.checked, verdict }),
+    assessment,
     management: managementText(situation),
     ...otherOwner.length > 0 && { otherOwner },
     complete: isClear && situation.readiness !== undefined &&
@@ -80,14 +82,14 @@ function firstRefusal(verdict: Verdict): Refusal | undefined {
  */
 export function withPresentState(
   audit: Audit,
-  { assessment, diagnoses, copies }: Examined,
+  { diagnoses, copies }: { readonly diagnoses: readonly Diagnosis[]; readonly copies?: readonly DataCopy[] },
   invocation: Invocation,
 ): Audit {
+  const { assessment } = audit;
   const ways = assessment.ways.map((way) => wayBack(audit.name, way, invocation));
   const problems = assessment.problems.map(({ evidence }) => evidence);
   return {
     ...audit,
-    assessment,
     ...diagnoses.length > 0 && { diagnoses },
     ...problems.length > 0 && ways[0] && { next: ways[0].commands[0] },
     ...copies && { outage: { problems, diagnoses, copies, ways } },

@@ -15,7 +15,7 @@ import {
   votersOf,
 } from "./situation.ts";
 
-const BACKUP = "policy.backup: { every: 6h, copyTo: [URL] }";
+const BACKUP = "policy.backup: { every: 6h, copyTo: [URL], encryptTo: [KEY] }";
 const minute = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")}Z`;
 
 export function totalLoss(situation: AuditInput): readonly AuditFinding[] {
@@ -65,7 +65,12 @@ function restore(situation: AuditInput): readonly AuditFinding[] {
     }];
   }
   if (seen.backups === undefined) return unprotected("no backups are scheduled", BACKUP);
-  const { newestMs, verifiedMs, copies, problems } = seen.backups;
+  const { newestMs, verifiedMs, copies, problems, skipped } = seen.backups;
+  const skips = skipped === undefined || problems.length > 0 ? [] : unprotected(
+    `the daily backup was skipped: ${skipped}`,
+    `correct that; then quorate backup ${service.name}`,
+  );
+  if (newestMs === undefined && skips.length > 0) return skips;
   if (newestMs === undefined) return unprotected("there is no backup yet", `quorate backup ${service.name}`);
   const newest = `the backup of ${minute(newestMs)}`;
   const tests = management?.drill?.checks.filter(({ part }) => part === "restore") ?? [];
@@ -90,15 +95,18 @@ function restore(situation: AuditInput): readonly AuditFinding[] {
   const identityFlag = backups.policy.encryptTo === undefined ? "" : " --identity KEY";
   const drillAdvice = isProven ? undefined : `${drill}${identityFlag} proves that a backup copy opens`;
   const day = management?.drill?.endedAt.slice(0, 10);
+  // A drill tests only backup copies.
+  const testRestore = backups.isDefault ? `quorate backup ${service.name}` : drill;
   return [
+    ...skips,
     ...stale === undefined ? [] : unprotected(stale.evidence, stale.unblock),
     ...isProven || verifiedMs !== undefined
       ? []
-      : [{ outcome: "unknown", evidence: "no backup was restored as a test", unblock: drill } as const],
+      : [{ outcome: "unknown", evidence: "no backup was restored as a test", unblock: testRestore } as const],
     ...needsOperator(
       situation,
       `you restore ${newest}${policy.readOnly === undefined ? "" : " by hand"}`,
-      copies.length === 0 ? "policy.backup.copyTo: [URL] keeps a backup copy off this machine" : drillAdvice,
+      copies.length === 0 ? `${BACKUP} keeps a backup copy off this machine` : drillAdvice,
       "quorumLost",
     ),
     ...isProven ? [{ evidence: `the drill of ${day} restored a backup and read it back` }] : [],

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { askOn } from "../../engine/facts/node_checks.ts";
+import { askOn } from "../../engine/view/node_checks.ts";
 import { askAutomaticStops } from "../maintenance/automatic_stops.ts";
 import hostShell from "../maintenance/host.sh" with { type: "text" };
 import { type Unprotected, unprotectedIn } from "../maintenance/unprotected.ts";
@@ -66,7 +66,7 @@ async function testHost(
   const { outside: { fleet }, target: { policy } } = run;
   const service = placedOn(run.service, node);
   const { supervisor = systemd, dataDir, logDir } = service;
-  const isSystemd = supervisor.capabilities?.systemdUnit === true;
+  const isSystemd = supervisor.capabilities.systemdUnit;
   const unit = supervisor.ownUnit ?? service.unit;
   const questions = [
     ...isSystemd || supervisor.ownUnit !== undefined ? [`audit_unit ${quote(unit)}`] : [],

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { receiversOf } from "../../config/receivers.ts";
 import type { Config } from "../../config/config.ts";
 import { playbookRefusal } from "../../config/load_error.ts";
 import { readDrillRecord } from "../drill/record.ts";
@@ -36,7 +37,9 @@ export function managementOf(
   const ownHosts = config?.services.filter((one) => one.name === name).flatMap(hostsOf) ?? [];
   return {
     scheduler: playbookRefusal(config, name) ?? schedulerProblem(stateOf("scheduler")),
-    alertsOn: stateOf("alerts")?.state === "notConfigured" ? undefined : config?.alerts?.on,
+    alertsOn: stateOf("alerts")?.state === "notConfigured"
+      ? undefined
+      : receiversOf(config?.alerts).flatMap(({ on }) => on),
     hasMetrics: servesMetrics || config?.metrics !== undefined,
     hasHeartbeat: config?.alerts?.heartbeat !== undefined,
     hasLeases: config?.lock !== undefined,

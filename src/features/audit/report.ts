@@ -12,6 +12,7 @@ import {
   type AuditRow,
   type DataCopy,
 } from "../../model/audit.ts";
+import { waitingText } from "../../model/deferral.ts";
 import { firstScreen, type ScreenInput } from "../../report/first_screen.ts";
 import { blank, columns, cut, type Line, type Span, type Style } from "../../report/lines.ts";
 import { COLUMNS, wrap } from "../../report/wrap.ts";
@@ -129,7 +130,10 @@ function copyLines({ outage }: Audit, verbose: boolean): readonly Line[] {
   return [blank, ...verbose ? table : table.map((line) => cut(line, COLUMNS))];
 }
 
-/** What the predictions do not cover: ids that contradict each other, settings, and another tool that manages the members. */
+/**
+ * What the predictions do not cover: ids that contradict each other, settings, another tool that manages the members,
+ * and work that waits for its time.
+ */
 export const notesOf = ({ assessment, otherOwner = [] }: Audit): readonly AuditFinding[] => [
   ...assessment.warnings.filter(({ code, certainty }) =>
     code === "setting" || code === "notInEffect" || (code === "identity" && certainty === "proven")
@@ -139,6 +143,7 @@ export const notesOf = ({ assessment, otherOwner = [] }: Audit): readonly AuditF
       ...unblock !== undefined && { unblock },
     })),
   ...otherOwner,
+  ...[waitingText(assessment.verdict) ?? []].flat().map((evidence) => ({ evidence })),
 ];
 
 const noteLines = (audit: Audit): readonly Line[] =>

@@ -4,9 +4,9 @@
  * @module
  */
 import { clusterObjections, nodeObjection, objectionsToRunning } from "../../classify/objections.ts";
-import { compareData } from "../../engine/facts/data_and_network_checks.ts";
-import { withRollback } from "../../engine/facts/position_tracker.ts";
-import type { View } from "../../engine/facts/view.ts";
+import { compareData } from "../../engine/probes/data_and_network_checks.ts";
+import { withRollback } from "../../engine/view/position_tracker.ts";
+import type { View } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { Changes } from "../../model/change.ts";

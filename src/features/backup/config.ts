@@ -4,8 +4,13 @@
  * @module
  */
 import * as v from "valibot";
-import { type BackupPolicy, type CopyTarget, RETENTION_DEFAULTS } from "../../model/backup_policy.ts";
-import { durationText } from "../../model/duration.ts";
+import {
+  type BackupPolicy,
+  type CopyTarget,
+  RETENTION_DEFAULTS,
+  undecidedTargets,
+} from "../../model/backup_policy.ts";
+import { A_DURATION, durationText } from "../../model/duration.ts";
 import type { PolicySection } from "../../config/format.ts";
 import type { ServiceConfig } from "../../config/config.ts";
 import { file, flag, integer, interval, path, setting, text } from "../../config/value_types.ts";
@@ -46,6 +51,11 @@ const bucketSchema = v.strictObject({
   credentialsFile: optional(file),
 }, "a map of url, endpoint, region, pathStyle, ca and credentialsFile");
 
+const recipientsSchema = v.pipe(
+  v.array(text("an age public key, which starts with age1", /^age1[a-z0-9]{58,}$/)),
+  v.minLength(1, "a list of at least one age public key, or none"),
+);
+
 const count = (doc: string, min: number, fallback: number) => setting(integer(min, 10_000), doc, fallback);
 const BACKUP = "false, or a map with the keys dir, keep, every, verify, retain, copyTo and encryptTo";
 
@@ -59,9 +69,12 @@ const backupSchema = v.union([
         "How many pre-change snapshots to keep, and how many old data directories to keep on each node.",
         10,
       ),
-      every: optional(
-        interval("Take a backup this often, such as `6h`. Default: no scheduled backups.", 1_000),
-      ),
+      every: optional(v.pipe(
+        v.union([interval("An interval.", 1_000), v.literal(false)], `${A_DURATION}, or false`),
+        description(
+          "Take, verify and copy a backup this often, such as `6h`. `false`: only on request. Default: one a day, which is neither verified nor copied.",
+        ),
+      )),
       verify: setting(flag, "Restore each backup on a follower as a test. Default: true."),
       retain: setting(
         v.strictObject({
@@ -87,12 +100,13 @@ const backupSchema = v.union([
         "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. An S3 destination can also be written as a map with the keys url, endpoint, region, pathStyle, ca and credentialsFile.",
       ),
       encryptTo: optional(v.pipe(
-        v.array(
-          text("an age public key, which starts with age1", /^age1[a-z0-9]{58,}$/),
-          "a list of age public keys",
+        v.union(
+          [recipientsSchema, v.literal("none")],
+          "a list of age public keys, which start with age1, or none",
         ),
-        v.minLength(1, "a list of at least one age public key"),
-        description("Encrypt the copies with age, for these recipients (age public keys)."),
+        description(
+          "Encrypt the copies with age, for these recipients (age public keys), or `none`. Without this key, nothing is copied to `ssh://` or `s3://`.",
+        ),
       )),
     }, BACKUP),
     description("Settings for scheduled backups, and for the snapshot before each membership change."),
@@ -105,7 +119,7 @@ function backupOf(
   placed: (path: string) => string,
 ): BackupPolicy | false {
   if (written === false) return false;
-  const { every, copyTo, ...unchanged } = written;
+  const { every, copyTo, encryptTo, ...unchanged } = written;
   const targets = copyTo?.map((entry) => {
     const target: CopyTarget = typeof entry === "string" ? { url: entry } : entry;
     const { url, ca, credentialsFile } = target;
@@ -116,7 +130,14 @@ function backupOf(
       ...credentialsFile && { credentialsFile: placed(credentialsFile) },
     };
   });
-  return { ...unchanged, ...every && { everyMs: every }, ...targets && { copyTo: targets } };
+  return {
+    ...unchanged,
+    ...every && { everyMs: every },
+    ...every === false && { isUnscheduled: true },
+    ...targets && { copyTo: targets },
+    ...Array.isArray(encryptTo) && { encryptTo },
+    ...encryptTo === "none" && { allowsUnencrypted: true },
+  };
 }
 
 /**
@@ -131,7 +152,7 @@ function* bucketProblems(written: unknown, place: Place): Generator<ConfigFindin
 }
 
 function* backupProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<ConfigFinding> {
-  const { everyMs, copyTo = [], encryptTo, retain } = policy.backup || {};
+  const { everyMs, copyTo = [], encryptTo } = policy.backup || {};
   const warningAt = (keys: Place, message: string, hint: string): ConfigFinding => ({
     ...errorAt(keys, message, hint),
     severity: "warning",
@@ -156,12 +177,19 @@ function* backupProblems({ plugin, policy }: ServiceConfig, place: Place): Gener
       "give each target its own path or prefix",
     );
   }
-  if (everyMs === undefined && (copyTo.length > 0 || retain !== undefined)) {
-    const key = copyTo.length > 0 ? "copyTo" : "retain";
+  const undecided = undecidedTargets(policy.backup || {}).map(({ url }) => url);
+  if (undecided.length > 0) {
     yield warningAt(
-      ["backup", key],
-      `no backups are scheduled, so ${key} applies only when you run \`quorate backup\``,
-      "to schedule backups, add a key such as every: 6h",
+      ["backup", "copyTo"],
+      `nothing is copied to ${undecided.join(", ")}, because encryptTo is missing`,
+      "add encryptTo: [age1…] with a public key from age-keygen, or encryptTo: none",
+    );
+  }
+  if (everyMs === undefined && copyTo.length > 0) {
+    yield warningAt(
+      ["backup", "copyTo"],
+      "every is not set to an interval, so copyTo applies only when you run `quorate backup`",
+      "to copy backups regularly, add a key such as every: 6h",
     );
   }
   if (everyMs !== undefined && everyMs < 60_000) {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import pTimeout from "p-timeout";
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import { type HashedPrefix, runningHash } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
@@ -118,8 +119,15 @@ export interface CopyListing {
   readonly damaged: readonly string[];
 }
 
-/** The copies at all targets. */
-export async function listCopies(backups: Backups): Promise<CopyListing> {
+/** The names of the files at a target, and its manifests. */
+async function contentsOfTarget(backups: Backups, target: CopyTarget, stop: AbortSignal | undefined) {
+  await using destination = await openDestination(backups, target, stop);
+  const files = await destination.list();
+  return { files, manifests: await manifestsIn(destination, files) };
+}
+
+/** The copies at all targets. A target that takes longer than `limitMs` counts as unlisted. */
+export async function listCopies(backups: Backups, limitMs?: number): Promise<CopyListing> {
   const errors: string[] = [];
   const damaged: string[] = [];
   const unlisted: string[] = [];
@@ -127,9 +135,12 @@ export async function listCopies(backups: Backups): Promise<CopyListing> {
     (backups.policy.copyTo ?? []).map(async (target): Promise<readonly Copy[]> => {
       const folder = `${target.url}/${backups.service}`;
       try {
-        await using destination = await openDestination(backups, target);
-        const files = await destination.list();
-        const manifests = await manifestsIn(destination, files);
+        const contents = contentsOfTarget(
+          backups,
+          target,
+          limitMs === undefined ? undefined : AbortSignal.timeout(limitMs),
+        );
+        const { files, manifests } = await pTimeout(contents, { milliseconds: limitMs ?? Infinity });
         const damagedManifests = files.filter((file) =>
           isManifest(file) && manifests.every(({ name }) => name !== nameIn(file))
         );

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { viewOf } from "../../engine/facts/view.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { PlannedStep, ServicePlan } from "../../model/plan.ts";
 import { planChange } from "../../plan/steps.ts";
-import type { Backups } from "./records.ts";
+import { type Backups, writableTargets } from "./records.ts";
 import { chooseSource } from "./choose_follower.ts";
 
 /** Makes the same checks as a backup. Takes no lock, and does not contact the copy targets. */
@@ -18,7 +18,7 @@ export async function planBackup(run: ServiceRun, backups: Backups): Promise<Ser
   if ("refusal" in choice) return { ...plan, case: "refused", refusals: [choice.refusal] };
   const change = { ...choice.change, why: "an operator asked for it" };
   const { planned } = planChange(service, target, choice.seen, change, true);
-  const copies = (backups.policy.copyTo ?? []).map(({ url }): PlannedStep => ({
+  const copies = writableTargets(backups).map(({ url }): PlannedStep => ({
     id: `copy:${url}`,
     title: `copy the backup to ${url}, and delete expired copies`,
     on: "management",

@@ -7,12 +7,14 @@ import { isUnconfirmedCopy } from "../../model/unconfirmed_copy.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { EndedPass, Job, Work } from "../job.ts";
+import { mayBeTemporary, notingAdoption } from "./default_backups.ts";
 import type { BackupRun } from "./records.ts";
 import { scheduleOf } from "./schedule.ts";
 
 export const backupJob: Job = {
   plannedAs: BACKUP,
   problems: (run) => run.backupStatus?.().problems,
+  afterRun: notingAdoption,
   async afterPass(pass) {
     const code = await dueBackups(pass);
     await writeBackupMetrics(pass);
@@ -49,9 +51,10 @@ export const backupWork = (stop: AbortSignal): Work => async (run: BackupRun, em
 async function dueBackups(pass: EndedPass): Promise<number> {
   const { runs, serving, clock } = pass;
   const due = runs.filter(({ service, backups }: BackupRun) => {
-    if (!serving.has(service.name)) return false;
-    const schedule = backups?.policy.everyMs === undefined ? undefined : scheduleOf(backups, clock.wall());
-    return schedule !== undefined && (schedule.isDue || schedule.dueCopies.length > 0);
+    if (!serving.has(service.name) || backups?.policy.everyMs === undefined) return false;
+    if (backups.isDefault && mayBeTemporary(backups)) return false;
+    const { isDue, dueCopies } = scheduleOf(backups, clock.wall());
+    return isDue || dueCopies.length > 0;
   });
   const problems = (): string =>
     JSON.stringify(due.map((run) => run.backupStatus?.().problems.map((r) => r.reason)));

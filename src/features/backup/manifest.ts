@@ -21,12 +21,18 @@ const schema = v.object({
   node: v.string(),
   version: v.optional(v.string()),
   revision: v.optional(v.string()),
-  /** `landmarks` and `recovered` have the same meaning as in `SnapshotSight`. */
+  /** `called`, `logIndex`, `landmarks` and `recovered` have the same meaning as in `SnapshotSight`. */
+  called: v.optional(v.string()),
+  logIndex: v.optional(v.pipe(v.string(), v.digits())),
   landmarks: v.optional(v.record(v.string(), v.object({ at: v.number(), digest: v.string() }))),
   recovered: v.optional(v.boolean()),
+  /** The numbers among the plugin's `details`, which show whether it would refuse a restore. */
+  counts: v.optional(v.record(v.string(), v.number())),
   /** The number of keys or znodes. */
   entries: v.optional(v.number()),
   verified: v.boolean(),
+  /** Set if the backup was taken by default, without a schedule in the config. */
+  isDefault: v.optional(v.boolean()),
   /** The size and hash of the snapshot itself. */
   ...digest,
   /** The size and hash of the stored file, which is named `name` + `suffix`. Only in the manifest of a copy. */

@@ -4,9 +4,11 @@
  * @module
  */
 import type { Chosen } from "../../config/config.ts";
+import { wantsDefaultBackups } from "../../model/backup_policy.ts";
 import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import { servicePaths, snapshotsDir } from "../../state/paths.ts";
 import type { Backups } from "./records.ts";
+import { DAY_MS } from "./retention.ts";
 
 /**
  * The locations of a service's backups. Undefined if its plugin does not support backups. `isHeld`: the cluster is an
@@ -25,6 +27,7 @@ export function backupsOf(
   return {
     service: name,
     policy,
+    ...wantsDefaultBackups(service.policy) && { policy: { ...policy, everyMs: DAY_MS }, isDefault: true },
     folder: snapshotsDir(stateDir, name, isHeld ? undefined : policy.dir),
     ...isHeld && { isHeld },
     recordFile: servicePaths(stateDir, name).backups,

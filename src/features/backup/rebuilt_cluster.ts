@@ -9,16 +9,24 @@ import type { Manifest } from "./manifest.ts";
 
 /** What is known about the data in a snapshot. A snapshot that was taken as part of a change has no cluster id. */
 export type Contents = Partial<
-  Pick<Manifest, "clusterId" | "revision" | "landmarks" | "entries" | "recovered">
+  Pick<
+    Manifest,
+    "clusterId" | "revision" | "called" | "logIndex" | "counts" | "landmarks" | "entries" | "recovered"
+  >
 >;
 
-export const contentsOf = (
-  { revision, landmarks, recovered }: SnapshotSight,
-): Omit<Contents, "clusterId"> => ({
-  revision: revision?.toString(),
-  landmarks,
-  recovered,
-});
+export function contentsOf(sight: SnapshotSight): Omit<Contents, "clusterId"> {
+  const { revision, called, logIndex, details = {}, landmarks, recovered } = sight;
+  const counts = Object.entries(details).filter(([, value]) => Number.isFinite(value));
+  return {
+    revision: revision?.toString(),
+    ...called !== undefined && { called },
+    ...logIndex !== undefined && { logIndex: logIndex.toString() },
+    ...counts.length > 0 && { counts: Object.fromEntries(counts) },
+    landmarks,
+    recovered,
+  };
+}
 
 export const revisionOf = ({ revision }: Contents): bigint | undefined =>
   /^\d+$/.test(revision ?? "") ? BigInt(revision ?? 0) : undefined;

@@ -6,7 +6,7 @@
 import type { ConfiguredRun } from "../job.ts";
 import { join } from "node:path";
 import * as v from "valibot";
-import type { BackupPolicy, CopyTarget } from "../../model/backup_policy.ts";
+import { type BackupPolicy, type CopyTarget, undecidedTargets } from "../../model/backup_policy.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import type { SnapshotBytes } from "../../model/store.ts";
 import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
@@ -29,6 +29,10 @@ export interface Backups {
    * read (S33).
    */
   readonly isHeld?: true;
+  /** True if the config has no schedule, so that `policy.everyMs` is the default. */
+  readonly isDefault?: true;
+  /** True if no earlier run has recorded a cluster in the state directory. */
+  readonly isFirstRun?: boolean;
   /** The SSH settings for `ssh://` targets. */
   readonly ssh: SshSettings;
   readonly surroundings?: LocalEnvironment | undefined;
@@ -87,5 +91,7 @@ export interface BackupRun extends ConfiguredRun {
 }
 
 /** The targets to which backups are copied. */
-export const writableTargets = ({ policy, isHeld }: Backups): readonly CopyTarget[] =>
-  isHeld ? [] : policy.copyTo ?? [];
+export function writableTargets({ policy, isHeld }: Backups): readonly CopyTarget[] {
+  const undecided = undecidedTargets(policy);
+  return isHeld ? [] : policy.copyTo?.filter((target) => !undecided.includes(target)) ?? [];
+}

@@ -6,6 +6,7 @@
 import { isEmptied, lostBy, revisionOf } from "./rebuilt_cluster.ts";
 import type { RestorePoint } from "./restore_points.ts";
 import { isFuture } from "./retention.ts";
+import type { Descent } from "../../model/descent.ts";
 import { duration } from "../../model/duration.ts";
 import type { Rollback } from "../../model/position.ts";
 
@@ -77,6 +78,22 @@ export function doubtAboutNewest(
     `For the data from before that, add ${choice(beforeRebuild)}. For the newest snapshot, add ${
       choice(newest)
     }`;
+}
+
+/** Names a backup that is later than the one which the operator has chosen. `chosen` is undefined for a file from elsewhere. */
+export function laterBackupText(
+  chosen: RestorePoint | undefined,
+  points: readonly RestorePoint[],
+  descent: Descent,
+): string | undefined {
+  const ordered = descent.newestFirst(points.filter(({ copyName }) => copyName === chosen?.copyName));
+  if (chosen === undefined) {
+    return ordered[0] && `the stored snapshot ${ordered[0].name} may have later writes than this file`;
+  }
+  const later = ordered.find(({ clusterId = chosen.clusterId ?? "", takenMs }) =>
+    descent.isNewer({ clusterId, takenMs }, chosen)
+  );
+  return later && `the snapshot ${later.name} is later than this one`;
 }
 
 /** The newest backup of another cluster that has served beside the newest backup's cluster. `points` has the newest first. */

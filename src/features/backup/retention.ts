@@ -28,6 +28,7 @@ export const newestFirst = (backups: readonly Manifest[], nowMs: number): readon
  *
  * Only days and weeks that have a backup are counted, so neither an outage nor a clock jump expires anything. Backups
  * from before the cluster was replaced, rebuilt or emptied are kept, and so are those of its original or its copies.
+ * A default backup replaces only default backups.
  */
 export function expired(
   backups: readonly Manifest[],
@@ -54,5 +55,6 @@ export function expired(
     candidates.find((backup) => backup.verified),
     isRebuilt ? continued.at(-1) : undefined,
   ]);
-  return candidates.filter((backup) => !kept.has(backup) && backup !== current);
+  return candidates.filter((backup) => !kept.has(backup) && backup !== current)
+    .filter(({ isDefault }) => isDefault || !current.isDefault);
 }

@@ -13,6 +13,7 @@ import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { Request } from "../../model/request.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
+import { noRoomText, roomIn, SHORT_RETENTION } from "./disk_room.ts";
 import { lostBy } from "./rebuilt_cluster.ts";
 import { type Manifest, nameIn } from "./manifest.ts";
 import {
@@ -27,7 +28,7 @@ import {
 } from "./records.ts";
 import { expired, newestFirst } from "./retention.ts";
 import { type CopyEnd, RunningCopies } from "./running_copies.ts";
-import { scheduleOf } from "./schedule.ts";
+import { scheduleOf, undecidedCopies } from "./schedule.ts";
 import { DamagedBackup, type SnapshotSource } from "./snapshot_source.ts";
 import { busy, type Unsuccessful } from "./take.ts";
 
@@ -40,6 +41,9 @@ interface Job {
   emit(happening: Happening): void;
   take(onDownload: (source: SnapshotSource) => void): Promise<Manifest | Unsuccessful>;
 }
+
+const isDefaultRun = ({ backups, request }: Job): boolean =>
+  backups.isDefault === true && request?.do !== "backup";
 
 /** Emits the end of the run, and returns its exit code. */
 export async function runBackups(job: Job): Promise<number> {
@@ -56,6 +60,7 @@ export async function runBackups(job: Job): Promise<number> {
     isBusy = held === undefined;
     if (!isBusy) {
       for await (const result of work(job)) results.push(result);
+      if (job.request?.do === "backup") results.push(...refuseUndecidedCopies(job));
     } else if (job.request?.do === "backup") {
       results.push(busy(lock.note()?.holder ?? "on this machine"));
     }
@@ -68,9 +73,45 @@ export async function runBackups(job: Job): Promise<number> {
   const failure = results.find((one) => one !== undefined);
   const changed = results.filter((one) => one === undefined).length;
   const success = changed > 0 ? "converged" : "steady";
+  const end = {
+    event: "runEnded",
+    changed,
+    ms: clock.now() - began,
+    ...job.request?.do !== "backup" && { isBackup: true as const },
+  } as const;
+  if (failure !== undefined && isDefaultRun(job)) {
+    // Nobody has asked for this backup, so it does not fail the run.
+    const text = `the daily backup was skipped: ${failure.why}`;
+    if (!job.stop.aborted) emit({ event: "warned", text });
+    emit({ ...end, outcome: "steady" });
+    return exitCodeOf.steady;
+  }
   const outcome = failure?.outcome ?? (isBusy ? "yielded" : success);
-  emit({ event: "runEnded", outcome, changed, ms: clock.now() - began, ...failure && { why: failure.why } });
+  emit({ ...end, outcome, ...failure && { why: failure.why } });
   return exitCodeOf[outcome];
+}
+
+function refuseUndecidedCopies({ backups, emit }: Job): readonly Unsuccessful[] {
+  const refusals = undecidedCopies(backups);
+  if (refusals.length > 0) emit({ event: "refused", refusals });
+  return refusals.map(({ evidence }) => ({ outcome: "refused", why: evidence }));
+}
+
+/** Takes the backup. A default backup is not begun if one of the last one's size would not fit. */
+async function takeIfRoom(
+  job: Job,
+  onDownload: Parameters<Job["take"]>[0],
+): Promise<Manifest | Unsuccessful> {
+  const { backups, clock } = job;
+  try {
+    const { newest } = scheduleOf(backups, clock.wall());
+    const lacksRoom = (): boolean => isDefaultRun(job) && roomIn(backups) < (newest?.bytes ?? 0);
+    // Otherwise the old default backups would keep the space that a repair, or the new backup, needs.
+    if (newest !== undefined && lacksRoom()) await deleteExpired(job, { ...newest, isDefault: true });
+    return lacksRoom() ? { outcome: "failed", why: noRoomText(backups) } : await job.take(onDownload);
+  } catch (error) {
+    return { outcome: "failed", why: reasonOf(error) };
+  }
 }
 
 /** Takes the backup and makes its copies, and yields the result of each. Undefined means success. */
@@ -93,8 +134,9 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
     ...progress,
     sinceMs: Math.min(progress.sinceMs ?? Infinity, clock.wall()),
   });
+  // A default backup is never overdue. If each run ends before it does, only its failures can slow and report the tries.
   const failed = ({ outcome, why }: Unsuccessful) => (progress: BackupProgress): BackupProgress =>
-    outcome === "unfinished"
+    outcome === "unfinished" && !isDefaultRun(job)
       ? progress
       : { ...progress, failure: { count: (progress.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
 
@@ -107,18 +149,16 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
     await removeUnfinished(backups);
     await recordProgress(undefined, started);
     streamedTargets = isRequested ? copyTo : scheduleOf(backups, clock.wall()).openTargets;
-    const end = await job.take((source) => copies.follow(source, streamedTargets)).catch((
-      error,
-    ): Unsuccessful => ({
-      outcome: "failed",
-      why: reasonOf(error),
-    }));
+    const end = await takeIfRoom(job, (source) => copies.follow(source, streamedTargets));
     if ("name" in end) taken = end;
     else await removeUnfinished(backups);
     yield "name" in end ? undefined : end;
     await recordProgress(undefined, "name" in end ? () => ({}) : failed(end));
   }
-  if (taken !== undefined) await deleteExpired(job, taken);
+  if (taken !== undefined) {
+    warnIfRebuilt(job, taken);
+    await deleteExpired(job, taken);
+  }
 
   const { newest, dueCopies } = scheduleOf(backups, clock.wall());
   const backup = taken ?? newest;
@@ -145,7 +185,7 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   }
 }
 
-async function deleteExpired({ backups, clock, emit }: Job, taken: Manifest): Promise<void> {
+function warnIfRebuilt({ backups, clock, emit }: Job, taken: Manifest): void {
   const previous = newestFirst(localBackups(backups), clock.wall()).find(({ name }) => name !== taken.name);
   if (previous !== undefined && lostBy(taken, [previous]).length > 0) {
     emit({
@@ -153,8 +193,13 @@ async function deleteExpired({ backups, clock, emit }: Job, taken: Manifest): Pr
       text: `the cluster was rebuilt or emptied since ${previous.name}. Its earlier backups are kept`,
     });
   }
+}
+
+async function deleteExpired({ backups, clock }: Job, newest: Manifest): Promise<void> {
   const candidates = backups.keepsAll?.() ? [] : localBackups(backups);
-  for (const { name } of expired(candidates, taken, clock.wall(), backups.policy.retain)) {
+  const isShortOfRoom = newest.isDefault && roomIn(backups) < 2 * newest.bytes;
+  const retain = backups.policy.retain ?? (isShortOfRoom ? SHORT_RETENTION : undefined);
+  for (const { name } of expired(candidates, newest, clock.wall(), retain)) {
     await Deno.remove(snapshotPath(backups, name));
     await Deno.remove(manifestPath(backups, name));
   }

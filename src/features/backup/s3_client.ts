@@ -6,8 +6,8 @@
 import { AwsV4Signer } from "aws4fetch";
 import { createHash } from "node:crypto";
 import type { CopyTarget } from "../../model/backup_policy.ts";
-import { reasonOf } from "../../state/state_error.ts";
 import type { Sink } from "./chunks.ts";
+import { credentialsOf, readTargetFile } from "./s3_credentials.ts";
 import { release, uncopied } from "./transfer_memory.ts";
 
 /** The size of one part of an upload. S3 allows 10,000 parts, so a copy may have up to 48 GiB. */
@@ -58,7 +58,7 @@ export async function s3Client(target: CopyTarget, stop?: AbortSignal): Promise<
   const base = pathStyle ? `${protocol}//${host}/${name}/` : `${protocol}//${name}.${host}/`;
   const credentials = await credentialsOf(target);
   const client = Deno.createHttpClient(
-    target.ca === undefined ? {} : { caCerts: [await readSetting(target.ca)] },
+    target.ca === undefined ? {} : { caCerts: [await readTargetFile(target.ca)] },
   );
 
   async function send(
@@ -179,32 +179,3 @@ export const valuesOf = (tag: string, xml: string): readonly string[] =>
   [...xml.matchAll(new RegExp(`<${tag}>([^<]*)</${tag}>`, "g"))].map(([, value = ""]) =>
     value.replaceAll("&amp;", "&")
   );
-
-const readSetting = (path: string): Promise<string> =>
-  Deno.readTextFile(path.replace(/^~(?=\/)/, Deno.env.get("HOME") ?? "~")).catch((error) => {
-    throw new Error(`cannot read ${path}: ${reasonOf(error, "read")}`);
-  });
-
-/**
- * Reads the S3 credentials. The file has `NAME=VALUE` lines with the names of AWS's variables, in upper or lower case.
- * In AWS's own credentials file, the default profile is used.
- */
-async function credentialsOf({ credentialsFile }: CopyTarget) {
-  const sections = credentialsFile === undefined
-    ? undefined
-    : (await readSetting(credentialsFile)).split(/^(?=\[)/m);
-  const text = sections?.find((one) => one.startsWith("[default]")) ?? sections?.[0];
-  const value = (name: string): string | undefined =>
-    text === undefined
-      ? Deno.env.get(name)?.trim()
-      : new RegExp(`^[ \\t]*(?:export +)?${name}[ \\t]*=[ \\t]*["']?([^\\s"']+)`, "im").exec(text)?.[1];
-  const accessKeyId = value("AWS_ACCESS_KEY_ID");
-  const secretAccessKey = value("AWS_SECRET_ACCESS_KEY");
-  const sessionToken = value("AWS_SESSION_TOKEN");
-  // Reject invalid characters here, because the error about an invalid HTTP header would quote the secret.
-  if (!accessKeyId || !secretAccessKey || /[^!-~]/.test(`${accessKeyId}${sessionToken ?? ""}`)) {
-    const place = credentialsFile ?? "the environment, or in a credentialsFile";
-    throw new Error(`no valid credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ${place}`);
-  }
-  return { accessKeyId, secretAccessKey, ...sessionToken && { sessionToken } };
-}

@@ -5,7 +5,7 @@
  */
 import { advise } from "../../model/advise.ts";
 import { backoffMs } from "../../model/backoff.ts";
-import type { BackupStatus, CopyTarget } from "../../model/backup_policy.ts";
+import { type BackupStatus, type CopyTarget, undecidedTargets } from "../../model/backup_policy.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { type Manifest, takenMs } from "./manifest.ts";
 import { type BackupProgress, type Backups, localBackups, readRecord, writableTargets } from "./records.ts";
@@ -29,9 +29,31 @@ const GRACE_MS = 900_000;
  */
 const EARLY_MS = 60_000;
 
-/** Reads the schedule from the files. Without `policy.backup.every`, nothing is due. */
+/** After this many failures, a default backup is tried once an hour, because each try reads all of a member's data. */
+const QUICK_TRIES = 6;
+const HOUR_MS = 3_600_000;
+
+/** A problem for each target that gets no copy until the config has `encryptTo`. */
+export const undecidedCopies = ({ policy, isHeld }: Backups): readonly Refusal[] =>
+  (isHeld ? [] : undecidedTargets(policy)).map(({ url }) => ({
+    rule: "state",
+    evidence: `nothing is copied to ${url}, because policy.backup.encryptTo is missing. ` +
+      "An unencrypted copy shows all data to anyone who can read it there",
+    unblock: advise(
+      {
+        add: [
+          "`encryptTo: [age1…]` with a public key from age-keygen, or `encryptTo: none`,",
+          "policy.backup",
+        ],
+      },
+    ),
+    reason: { kind: "backupMissing", target: url },
+    preconditions: [{ kind: "configured", key: "policy.backup.encryptTo" }],
+  }));
+
+/** Reads the schedule from the files. If backups are turned off, nothing is due. */
 export function scheduleOf(backups: Backups, nowMs: number): Schedule {
-  const { service, policy: { everyMs = Infinity } } = backups;
+  const { service, isDefault, policy: { everyMs = Infinity } } = backups;
   const record = readRecord(backups);
   const all = newestFirst(localBackups(backups), nowMs);
   const [newest] = all;
@@ -42,7 +64,8 @@ export function scheduleOf(backups: Backups, nowMs: number): Schedule {
     if (everyMs === Infinity) return false;
     if (failure === undefined) return true;
     const wasClockSetBack = nowMs < failure.lastMs;
-    return wasClockSetBack || nowMs - failure.lastMs >= Math.min(backoffMs(failure.count), everyMs);
+    const pauseMs = isDefault && failure.count > QUICK_TRIES ? HOUR_MS : backoffMs(failure.count);
+    return wasClockSetBack || nowMs - failure.lastMs >= Math.min(pauseMs, everyMs);
   };
   const problem = (
     { sinceMs, failure }: BackupProgress,
@@ -70,18 +93,25 @@ export function scheduleOf(backups: Backups, nowMs: number): Schedule {
     target,
     progress: record.copies[target.url] ?? {},
   }));
-  const behind = copies.filter(({ progress }) => newest !== undefined && progress.name !== newest.name);
+  // Default backups are not copied.
+  const scheduled = isDefault ? [] : copies;
+  const behind = scheduled.filter(({ progress }) => newest !== undefined && progress.name !== newest.name);
+  const { failure, sinceMs = nowMs } = record.backup;
+  // Default backups promise no age, since there may be no scheduler. Only a day of failures needs an operator.
+  const isTolerated = isDefault && (failure === undefined || failure.lastMs - sinceMs < everyMs);
   return {
     newest,
     newestMs,
     verifiedMs: timeOf(verified?.name),
-    copies: copies.map(({ target: { url }, progress }) => ({ url, takenMs: timeOf(progress.name) })),
+    ...isDefault && failure && { skipped: failure.why },
+    copies: scheduled.map(({ target: { url }, progress }) => ({ url, takenMs: timeOf(progress.name) })),
     isDue: nowMs - (newestMs ?? -Infinity) >= everyMs - Math.min(everyMs / 10, EARLY_MS) &&
       mayTry(record.backup),
     dueCopies: behind.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
-    openTargets: copies.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
+    openTargets: scheduled.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
     problems: everyMs === Infinity ? [] : [
-      ...problem(record.backup, newestMs),
+      ...isTolerated ? [] : problem(record.backup, newestMs),
+      ...undecidedCopies(backups),
       ...behind.flatMap(({ target, progress }) => problem(progress, timeOf(progress.name), target.url)),
     ],
   };

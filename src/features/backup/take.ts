@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { viewOf } from "../../engine/facts/view.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import { nodeLocksOnly } from "../../engine/lease.ts";
 import { type Locks, nodeLocks } from "../../engine/node_locks.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
@@ -21,6 +21,7 @@ import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP, type BackupStepId, verifies } from "../../playbook/standard/backup.ts";
 import { writeAside } from "../../state/atomic_write.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
+import { noRoomText, roomIn } from "./disk_room.ts";
 import { contentsOf } from "./rebuilt_cluster.ts";
 import { backupName, type Manifest, manifestText } from "./manifest.ts";
 import { type Downloaded, partFile } from "./part_file.ts";
@@ -58,6 +59,7 @@ export async function takeBackup(
   onChecked: (seen: Observation) => void = () => {},
 ): Promise<Manifest | Unsuccessful> {
   const { clock } = base.outside;
+  const isDefault = backups.isDefault === true && base.request?.do !== "backup";
   // The backup's name contains the time at which its source was chosen, so `name` is assigned further down, before any
   // step runs.
   const { run, emit, results } = captureResults(
@@ -65,13 +67,17 @@ export async function takeBackup(
     report,
     () => new SnapshotSource(name, snapshotPath(backups, name)),
     onDownload,
+    isDefault ? withinRoom(backups) : undefined,
   );
 
   const view = viewOf(run);
   const choice = await chooseSource(run, backups, view);
   onChecked(choice.seen);
   if (choice.warning !== undefined) emit({ event: "warned", text: choice.warning });
-  if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
+  if ("refusal" in choice) {
+    // The run before a default backup has reported the cluster's problems already.
+    return unsuccessful({ kind: "refused", refusal: choice.refusal }, isDefault ? () => {} : emit);
+  }
 
   const { seen, change, steps } = choice;
   const name: string = backupName(run.request?.do === "backup", clock.wall());
@@ -93,12 +99,20 @@ export async function takeBackup(
     if (downloaded === undefined) {
       throw new Error("no step has fetched the snapshot: keep the step fetch-snapshot");
     }
-    const manifest = await storeBackup(run, backups, { name, seen, change, downloaded, contents });
+    const manifest = await storeBackup(run, backups, { name, seen, change, downloaded, contents, isDefault });
     reportDone();
     return manifest;
   } finally {
     await locks.close();
   }
+}
+
+/** A check that throws once a download has outgrown the room that a default backup may use. */
+function withinRoom(backups: Backups): (bytes: number) => void {
+  const room = roomIn(backups);
+  return (bytes) => {
+    if (bytes > room) throw new Error(noRoomText(backups));
+  };
 }
 
 /** What the steps of a backup produce. The fields are filled in while the steps run. */
@@ -116,6 +130,7 @@ function captureResults(
   report: Emit,
   newSource: () => SnapshotSource,
   onDownload: (source: SnapshotSource) => void,
+  checkSize?: (bytes: number) => void,
 ): { readonly run: ServiceRun; readonly emit: Emit; readonly results: Readonly<StepResults> } {
   const { store } = base.outside;
   const results: StepResults = { downloaded: undefined, contents: "" };
@@ -128,7 +143,14 @@ function captureResults(
       (found) => results.downloaded = found,
     );
     onDownload(source);
-    return file;
+    let bytes = 0;
+    return {
+      ...file,
+      async write(piece) {
+        checkSize?.(bytes += piece.length);
+        await file.write(piece);
+      },
+    };
   };
   const emit: Emit = (happening) => {
     if (happening.event === "stepDone" && happening.step.id === READ_CONTENTS) {
@@ -200,6 +222,7 @@ interface Taken {
   readonly downloaded: Downloaded;
   /** The line that the plugin has written to `contents`; see `BackupCommands.take`. */
   readonly contents: string;
+  readonly isDefault: boolean;
 }
 
 /** Checks the downloaded snapshot, gives it its final name, and then writes the manifest. */
@@ -229,7 +252,8 @@ async function storeBackup(
     ...contentsOf(found),
     ...origin && { landmarks: { ...found.landmarks, origin: { at: 0, digest: origin } } },
     ...entries && { entries: Number(entries) },
-    verified: verifies(backups.policy, seen, service),
+    verified: verifies({ ...backups.policy, isDefault: taken.isDefault }, seen, service),
+    ...taken.isDefault && { isDefault: true },
     ...digest,
   };
   await Deno.rename(`${path}.part`, path);

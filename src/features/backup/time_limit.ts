@@ -3,6 +3,7 @@
  *
  * @module
  */
+import pTimeout from "p-timeout";
 
 /** The timeout of one operation on a share or an SSH host. */
 export const OPERATION_MS = 300_000;
@@ -12,16 +13,6 @@ export const OPERATION_MS = 300_000;
 export const CLEAN_UP_MS = 10_000;
 
 /** Rejects after `ms`, or when `stop` aborts. The work continues, because a call on a hung share cannot be cancelled. */
-export async function limited<T>(work: Promise<T>, ms: number, stop?: AbortSignal): Promise<T> {
-  const { promise, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(() => reject(new Error(`no answer in ${ms / 1000} s`)), ms);
-  const stopped = (): void => reject(new Error("stopped"));
-  stop?.addEventListener("abort", stopped);
-  if (stop?.aborted) stopped();
-  try {
-    return await Promise.race([promise, work]);
-  } finally {
-    clearTimeout(timer);
-    stop?.removeEventListener("abort", stopped);
-  }
-}
+export const limited = <T>(work: Promise<T>, ms: number, stop?: AbortSignal): Promise<T> =>
+  pTimeout(work, { milliseconds: ms, message: `no answer in ${ms / 1000} s`, ...stop && { signal: stop } })
+    .catch((error) => Promise.reject(stop?.aborted ? new Error("stopped") : error));

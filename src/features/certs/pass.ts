@@ -7,7 +7,7 @@
  */
 import type { Input } from "../../classify/input.ts";
 import { clusterObjections } from "../../classify/objections.ts";
-import { lackingNodes } from "../../engine/facts/join_needs.ts";
+import { lackingNodes } from "../../engine/probes/join_needs.ts";
 import { nodeLocks } from "../../engine/node_locks.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { Ending, Preparation } from "../../engine/run_end.ts";

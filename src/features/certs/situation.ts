@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type View, viewOf } from "../../engine/facts/view.ts";
+import { type View, viewOf } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { memberText, type Observation } from "../../model/observation.ts";
 import type { Certificates, Issue } from "../../playbook/contract/capabilities/certificates.ts";

@@ -74,7 +74,10 @@ export function fileFacts(host: Gathered): readonly Fact[] {
   return [
     ...[...dataGroups].map(([name, stats]) => accessFact(name, stats)),
     // Skip systemd drop-ins here, because they are compared by their directives.
-    ...named.filter(({ path }) => !DROP_IN.test(path)).map((stat) => accessFact(stat.path, [stat])),
+    // A link among the data would also be listed as its target, on a host whose log or record names it.
+    ...named.filter(({ path }) => !DROP_IN.test(path) && !dataGroups.has(path)).map((stat) =>
+      accessFact(stat.path, [stat])
+    ),
     ...attributes.map(attributeFact),
     ...contentFacts(host, [...named, ...data]),
   ];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { askOn } from "../../engine/facts/node_checks.ts";
+import { askOn } from "../../engine/view/node_checks.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
@@ -45,6 +45,7 @@ export interface Gathered {
   readonly asks: Asks;
   readonly unit: string;
   readonly dataDir: string;
+  readonly logDir?: string | undefined;
   readonly pid: string | undefined;
   /** The addresses of the other members. */
   readonly others?: readonly string[];
@@ -71,7 +72,7 @@ export async function gather(
   const ports = service.ports?.(node) ?? [];
   const variables = {
     own_pid: pid ?? "",
-    has_unit: supervisor?.capabilities?.systemdUnit === false ? "" : "yes",
+    has_unit: supervisor?.capabilities.systemdUnit === false ? "" : "yes",
     log_dir: logDir ?? "",
     ports: ports.map(({ port }) => port).join(" "),
     hosts: [...hosts].join(" "),
@@ -98,7 +99,7 @@ diagnosis_publish ${parts.join(" ")}
   const nowMs = Number(asks?.now?.out) * 1000;
   if (asks === undefined || !(nowMs > 0)) return undefined;
   const others = target.desired.map(({ address }) => address).filter((address) => address !== node.address);
-  return { node, facts, asks, unit, dataDir, pid, others, nowMs };
+  return { node, facts, asks, unit, dataDir, logDir, pid, others, nowMs };
 }
 
 /** When the running process started, by the host's clock. The estimate may be a little late, but is never early. */

@@ -1,5 +1,5 @@
 /**
- * The expiry of certificates that the node check cannot read because they are not PEM files. Only `status` asks for it.
+ * The expiry of certificates that the node check cannot read because they are not PEM files. Only reports ask for it.
  *
  * @module
  */
@@ -14,17 +14,19 @@ import {
 import { memberOn, type Observation } from "../../model/observation.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 
-export async function withKeyStoreExpiry(run: ServiceRun, seen: Observation): Promise<Observation> {
-  const nodes = { ...seen.nodes };
-  await Promise.all(run.target.nodes.map(async (node) => {
+export async function keyStoreNotices(
+  run: ServiceRun,
+  seen: Observation,
+): Promise<Readonly<Record<string, readonly Notice[]>>> {
+  const found = await Promise.all(run.target.nodes.map(async (node) => {
     const facts = seen.nodes[node.name];
-    if (!facts?.reached || memberOn(seen, node.name) === undefined) return;
-    nodes[node.name] = { ...facts, notices: [...facts.notices, ...await keyStoreNotices(run, node, facts)] };
+    const isMember = facts?.reached && memberOn(seen, node.name) !== undefined;
+    return [node.name, isMember ? await noticesOn(run, node, facts) : []] as const;
   }));
-  return { ...seen, nodes };
+  return Object.fromEntries(found);
 }
 
-async function keyStoreNotices(
+async function noticesOn(
   run: ServiceRun,
   node: HostNode,
   facts: NodeFacts,

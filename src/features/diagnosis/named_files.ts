@@ -48,13 +48,14 @@ export function withNamedFiles(
   return all;
 }
 
-/** The file or directory whose mode denies the service access to a file that the errors name. */
-export function barredFile(
+/** The files and directories whose modes deny the service access to the files that the errors name. */
+export function barredFiles(
   host: Gathered,
   errors: readonly string[],
-): { readonly path: string; readonly text: string } | undefined {
-  const stat = namedFiles(host, errors).find(({ score }) => score === SCORES.barred)?.stat;
-  return stat && { path: stat.path, text: findingOf(stat, accountOf(host), SCORES.barred).text };
+): readonly { readonly path: string; readonly text: string }[] {
+  const barred = namedFiles(host, errors).filter(({ score }) => score === SCORES.barred);
+  return [...new Map(barred.map(({ stat }) => [stat.path, stat])).values()]
+    .map((stat) => ({ path: stat.path, text: findingOf(stat, accountOf(host), SCORES.barred).text }));
 }
 
 /** The first path in these texts that the host has found missing. */

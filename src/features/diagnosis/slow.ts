@@ -1,21 +1,17 @@
 /**
- * Decides when the rates of the members are measured, and adds them to the diagnoses. A steady run does not even load that code.
+ * Decides when the rates of the members are measured, and adds them to the diagnoses.
  *
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { Diagnosis, DiagnosisFinding, Rates } from "../../model/diagnosis.ts";
-import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
-import type { FailedTest } from "../../model/problem.ts";
 import { RATE_SECONDS } from "./time_limit.ts";
-import { startProblems } from "./requirements/start_problems.ts";
-import { diagnosesOf, unhealthyNodes } from "./unhealthy.ts";
+import { isUnstable, unhealthyNodes } from "./unhealthy.ts";
+import { hostsShowSymptom, measureRates } from "./rates/measure.ts";
 
 /** The measured rates by node. Empty if nothing was measured. */
-type MemberRates = ReadonlyMap<string, Rates>;
-
-export const isUnstable = (seen: Observation): boolean => seen.stability?.unstable !== undefined;
+export type MemberRates = ReadonlyMap<string, Rates>;
 
 /** Whether the node check shows a symptom that slowness could explain. A stopped process is not such a symptom. */
 const hasSymptom = (run: ServiceRun, seen: Observation): boolean =>
@@ -35,41 +31,21 @@ export async function ratesOf(
   seen: Observation,
 ): Promise<MemberRates> {
   if (run.outside.ask === undefined) return new Map();
-  const { measureRates } = await import("./rates/measure.ts");
   return await measureRates(run, seen, RATE_SECONDS);
 }
 
 /**
- * Measures the rates for `status` and `audit`, if there is a symptom. If the node check shows none, it first takes a
- * brief measurement on the hosts.
+ * Measures the rates if there is a symptom. `asksHosts`: if the node check shows none, a brief measurement on the hosts
+ * looks for one.
  */
-export async function ratesOnSymptom(run: ServiceRun, seen: Observation): Promise<MemberRates> {
-  if (run.outside.ask === undefined || !canCompare(seen)) return new Map();
-  const { hostsShowSymptom } = await import("./rates/measure.ts");
-  return hasSymptom(run, seen) || await hostsShowSymptom(run, seen) ? await ratesOf(run, seen) : new Map();
-}
-
-/**
- * The diagnoses that have a finding, and the tested causes, for a run and its plan. Rates are measured only if the node
- * check shows a symptom.
- */
-export async function findingsWithRates(
+export async function ratesOnSymptom(
   run: ServiceRun,
   seen: Observation,
-  dir: string,
-  nodes: readonly HostNode[] = unhealthyNodes(run, seen),
-): Promise<{ readonly diagnoses: readonly Diagnosis[]; readonly unmet: readonly FailedTest[] }> {
-  const [found, rates, requirements] = await Promise.all([
-    diagnosesOf(run, seen, dir, nodes),
-    hasSymptom(run, seen) && canCompare(seen) ? ratesOf(run, seen) : new Map(),
-    nodes.length === 0 && seen.state === "held"
-      ? { unmet: [] }
-      : import("./requirements/mod.ts").then((mod) => mod.testRequirements(run, seen)),
-  ]);
-  const diagnoses = withRates(found, rates, seen).filter(({ findings, errors }) =>
-    findings.length > 0 || errors
-  );
-  return { diagnoses, unmet: [...requirements.unmet, ...startProblems(found)] };
+  { asksHosts = true } = {},
+): Promise<MemberRates> {
+  if (run.outside.ask === undefined || !canCompare(seen)) return new Map();
+  const isDue = hasSymptom(run, seen) || (asksHosts && await hostsShowSymptom(run, seen));
+  return isDue ? await ratesOf(run, seen) : new Map();
 }
 
 const isSlow = ({ bottlenecks }: Rates): boolean => bottlenecks.some(({ isIndirect }) => !isIndirect);

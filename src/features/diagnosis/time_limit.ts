@@ -3,6 +3,7 @@
  *
  * @module
  */
+import pTimeout from "p-timeout";
 
 /** The time limit for `status`, and for the diagnosis at the end of a run. */
 export const LIMIT_MS = 10_000;
@@ -16,19 +17,6 @@ export const EXPLAIN_LIMIT_MS = 20_000;
 export const RATE_SECONDS = 5;
 
 /** The result of `work`, or undefined if `limitMs` passes or `stop` aborts first. */
-export async function inTime<T>(
-  work: Promise<T>,
-  limitMs: number,
-  stop?: AbortSignal,
-): Promise<T | undefined> {
-  const { promise, resolve } = Promise.withResolvers<undefined>();
-  const giveUp = () => resolve(undefined);
-  const timer = setTimeout(giveUp, limitMs);
-  stop?.addEventListener("abort", giveUp);
-  try {
-    return await Promise.race([work, promise]);
-  } finally {
-    clearTimeout(timer);
-    stop?.removeEventListener("abort", giveUp);
-  }
-}
+export const inTime = <T>(work: Promise<T>, limitMs: number, stop?: AbortSignal): Promise<T | undefined> =>
+  pTimeout(work, { milliseconds: Math.max(limitMs, 1), message: false, ...stop && { signal: stop } })
+    .catch((error) => stop?.aborted ? undefined : Promise.reject(error));

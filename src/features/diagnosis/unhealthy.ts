@@ -13,6 +13,8 @@ import { ownErrorOf } from "../../model/member_process.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { LIMIT_MS } from "./time_limit.ts";
 
+export const isUnstable = (seen: Observation): boolean => seen.stability?.unstable !== undefined;
+
 /**
  * The nodes to diagnose. Without a quorum there may be no member list, so a node with a latch counts too. A member in
  * maintenance does not, because it is down on purpose.

@@ -4,10 +4,10 @@
  * @module
  */
 import { type CommandWrapper, deliver, placeOf } from "../../alerts/delivery.ts";
-import { type AlertChannel, CHANNELS } from "../../alerts/incident.ts";
 import { type Message, testMessage } from "../../alerts/message.ts";
 import type { Receivers } from "../../config/alerts.ts";
 import type { Chosen } from "../../config/config.ts";
+import { destinationOf, type Receiver, receiversOf } from "../../config/receivers.ts";
 import { advise } from "../../model/advise.ts";
 import type { DrillCheck } from "../../model/drill.ts";
 import { failed, passed, withoutOutput } from "./test_run.ts";
@@ -20,26 +20,18 @@ export type AlertTest = (alerts: Receivers | undefined) => Promise<readonly Dril
  */
 export function alertTest(services: readonly Chosen[], dir: string, launch?: CommandWrapper): AlertTest {
   const sent = new Map<string, Promise<DrillCheck>>();
-  const keyOf = (channel: AlertChannel, alerts: Receivers | undefined): string =>
-    JSON.stringify([
-      channel,
-      alerts?.[channel],
-      channel === "webhook" && [alerts?.format, alerts?.routingKeyFile],
-    ]);
-  const once = (channel: AlertChannel, alerts: Receivers): Promise<DrillCheck> => {
-    const key = keyOf(channel, alerts);
+  const once = (receiver: Receiver): Promise<DrillCheck> => {
+    const key = destinationOf(receiver);
     const names = services.flatMap(({ config, service }) =>
-      keyOf(channel, config.alerts) === key ? service.name : []
+      receiversOf(config.alerts).map(destinationOf).includes(key) ? service.name : []
     );
     const check = sent.get(key) ??
-      send(channel, alerts, testMessage(names, Deno.hostname(), new Date().toISOString()), dir, launch);
+      send(receiver, testMessage(names, Deno.hostname(), new Date().toISOString()), dir, launch);
     sent.set(key, check);
     return check;
   };
   return async (alerts) => {
-    const checks = CHANNELS.flatMap((channel) =>
-      alerts?.[channel] === undefined ? [] : [once(channel, alerts)]
-    );
+    const checks = receiversOf(alerts).map(once);
     return checks.length > 0
       ? await Promise.all(checks)
       : [{ part: "alert", subject: "", result: "unused", evidence: "the config has no alerts" }];
@@ -47,28 +39,31 @@ export function alertTest(services: readonly Chosen[], dir: string, launch?: Com
 }
 
 async function send(
-  channel: AlertChannel,
-  alerts: Receivers,
+  receiver: Receiver,
   test: Message,
   dir: string,
   launch: CommandWrapper | undefined,
 ): Promise<DrillCheck> {
   // PagerDuty opens an incident for any alert. A change event uses the same key, and pages nobody.
-  const isChange = channel === "webhook" && alerts.format === "pagerduty";
-  const error = await deliver(channel, alerts, isChange ? { ...test, kind: "change" } : test, dir, launch);
+  const isChange = receiver.format === "pagerduty";
+  const error = await deliver(receiver, isChange ? { ...test, kind: "change" } : test, dir, launch);
   return {
     part: "alert",
-    subject: channel,
+    subject: receiver.name,
     ...error === undefined
       ? passed(
-        `${placeOf(channel, alerts)} accepted a test ${
+        `${placeOf(receiver)} accepted a test ${
           isChange ? "as a change event, which pages nobody" : "alert"
         }`,
       )
       : failed(
         withoutOutput(error),
         advise(
-          { check: `alerts.${channel} and its receiver` },
+          {
+            check: `${
+              [...receiver.place, receiver.command ? "command" : "webhook"].join(".")
+            } and its receiver`,
+          },
           { note: "`quorate alert --test` repeats the test" },
         ),
       ),

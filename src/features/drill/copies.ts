@@ -9,7 +9,9 @@ import type { AdviceText } from "../../model/advice_text.ts";
 import { advise } from "../../model/advise.ts";
 import { type Copy, downloadCopy, isEncrypted, listCopies, readCopy } from "../backup/copies.ts";
 import { WrongIdentity } from "../backup/encryption.ts";
-import { takenMs } from "../backup/manifest.ts";
+import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
+import { nameOfCopy } from "../../model/unconfirmed_copy.ts";
+import { type Manifest, takenMs } from "../backup/manifest.ts";
 import type { Backups } from "../backup/records.ts";
 import { isFuture, newestFirst } from "../backup/retention.ts";
 import type { CopyTarget } from "../../model/backup_policy.ts";
@@ -78,7 +80,7 @@ async function testTarget(
   identity: string | undefined,
   restored: Map<string, TestResult>,
 ): Promise<TestResult> {
-  const copy = await newestCopy(backups, target, drill.run.outside.clock.wall());
+  const copy = await newestCopy(drill, backups, target);
   if ("result" in copy) return copy;
   const { manifest } = copy;
   const path = join(backups.folder, "drill");
@@ -101,8 +103,19 @@ async function testTarget(
 const newBackupAdvice = ({ service }: Backups): AdviceText =>
   advise({ note: `\`quorate backup ${service}\` stores a new backup copy` });
 
-/** Finds the newest copy at a target. If that copy is damaged, the test fails rather than use an older one. */
-async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): Promise<Copy | TestResult> {
+/** Whether a backup is of this cluster, or of one that it comes from. A target may also have those of other clusters. */
+export function isOfCluster(
+  { clusterId, copyName }: Pick<Manifest, "clusterId" | "copyName">,
+  target: Target,
+  seen: Observation,
+): boolean {
+  if (copyName !== undefined && copyName !== nameOfCopy(target, seen)) return false;
+  return clusterId === (seen.clusterId ?? clusterId) || formerClusters(seen.nodes).has(clusterId);
+}
+
+/** Finds the cluster's newest copy at a target. If that copy is damaged, the test fails rather than use an older one. */
+async function newestCopy(drill: DrillRun, backups: Backups, target: CopyTarget): Promise<Copy | TestResult> {
+  const nowMs = drill.run.outside.clock.wall();
   const { copies, damaged, unlisted, errors } = await listCopies({
     ...backups,
     policy: { ...backups.policy, copyTo: [target] },
@@ -110,14 +123,18 @@ async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): 
   if (unlisted.length > 0) {
     return failed(errors.join("; "), advise({ check: "the destination and its credentials" }));
   }
-  const [newest] = newestFirst(copies.map(({ manifest }) => manifest), nowMs);
+  const seen = await drill.view.observe();
+  const own = copies.map(({ manifest }) => manifest).filter((manifest) =>
+    isOfCluster(manifest, drill.run.target, seen)
+  );
+  const [newest] = newestFirst(own, nowMs);
   const newestMs = newest === undefined ? -Infinity : takenMs(newest.name);
   const damagedManifest = damaged.find((file) => takenMs(file) > newestMs && !isFuture(takenMs(file), nowMs));
   if (damagedManifest !== undefined) {
     return failed(`the manifest ${damagedManifest} is damaged`, newBackupAdvice(backups));
   }
   const copy = copies.find(({ manifest }) => manifest === newest);
-  if (copy === undefined) return failed("there is no backup copy", newBackupAdvice(backups));
+  if (copy === undefined) return failed("there is no backup copy of this cluster", newBackupAdvice(backups));
   return copy.damage === undefined
     ? copy
     : failed(`${copy.manifest.name}: ${copy.damage}`, newBackupAdvice(backups));

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Chosen } from "../../config/config.ts";
-import { viewOf } from "../../engine/facts/view.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import type { DrillCheck } from "../../model/drill.ts";
 import type { AlertTest } from "./alerts.ts";
 import { testCertificate } from "./certificate.ts";

@@ -6,7 +6,7 @@
 import type { AdviceText } from "../../model/advice_text.ts";
 import { advise } from "../../model/advise.ts";
 import { cleanUp, type Stopped } from "../backup/take.ts";
-import type { View } from "../../engine/facts/view.ts";
+import type { View } from "../../engine/view/view.ts";
 import { nodeLocksOnly } from "../../engine/lease.ts";
 import type { Locks } from "../../engine/node_locks.ts";
 import { runChange } from "../../engine/steps/change.ts";

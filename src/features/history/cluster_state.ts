@@ -4,8 +4,8 @@
  * @module
  */
 import { conditionOf, isDown } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { type Member, memberText, type Observation } from "../../model/observation.ts";
+import type { HostNode, NodeFacts } from "../../model/node.ts";
+import { type Member, memberOn, memberText, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { instabilityText } from "../../model/stability.ts";
 import { shortened } from "../../node/last_error.ts";
@@ -18,7 +18,7 @@ import type { ClusterState, MemberState } from "./record.ts";
 export function clusterState(
   seen: Observation,
   outage: Refusal | undefined,
-  desired: number,
+  desired: readonly HostNode[],
   before: ClusterState | undefined,
 ): ClusterState {
   const state = provenState(seen, outage, before);
@@ -32,7 +32,9 @@ export function clusterState(
   return {
     state,
     ...state === "held" && { quorum: seen.quorum },
-    desired,
+    desired: desired.length,
+    ...state === "held" && desired.some(({ name }) => memberOn(seen, name)?.role !== "voter") &&
+      { lacksVoter: true },
     ...evidence !== undefined && { evidence: shortened(evidence) },
     ...instability !== undefined && { unstable: instability },
     members: members.map((member) => withHost(member, seen.nodes[member.name], former.get(member.name)))
@@ -56,9 +58,11 @@ const sortKey = (name: string): string =>
   `${name.toLowerCase().replaceAll(/\d+/g, (digits) => digits.padStart(20, "0"))} ${name}`;
 
 /** A key for comparing two states. It ignores their evidence texts. */
-export const gistOfState = ({ state, quorum, desired, members, unstable }: ClusterState): string =>
+export const gistOfState = (
+  { state, quorum, desired, lacksVoter, members, unstable }: ClusterState,
+): string =>
   JSON.stringify([
-    [state, quorum?.voters, quorum?.healthy, quorum?.margin, desired, unstable !== undefined],
+    [state, quorum?.voters, quorum?.healthy, quorum?.margin, desired, lacksVoter, unstable !== undefined],
     members.map((
       member,
     ) => [

@@ -6,6 +6,7 @@
 import type { Config } from "../../config/config.ts";
 import { hideSecrets } from "../../config/secrets.ts";
 import { isMap } from "../../config/unknown_keys.ts";
+import { withChecksum } from "../../model/secret.ts";
 import { HIDDEN_VALUE, isSecret, type SettingChange, type Settings } from "../../model/settings.ts";
 
 const SHARED = ["ssh", "lock", "alerts", "metrics"];
@@ -31,14 +32,10 @@ function flattened(path: string, value: unknown): readonly (readonly [string, st
   const key = path.slice(path.lastIndexOf(".") + 1);
   const text = textOf(value);
   const isHidden = key === "command" || isSecret(path, text) || textOf(hideSecrets(value, key)) !== text;
-  return [[path, isHidden ? `${HIDDEN_VALUE}${checksum(text)}` : text]];
+  return [[path, isHidden ? withChecksum(text) : text]];
 }
 
 const textOf = (value: unknown): string => Array.isArray(value) ? `[${value.join(", ")}]` : String(value);
-
-/** A 16-bit checksum. That is enough to show that a secret has changed, and too little to identify it. */
-const checksum = (text: string): number =>
-  [...text].reduce((sum, one) => (sum * 257 + (one.codePointAt(0) ?? 0)) % 65_521, 0);
 
 /**
  * The differences between two configs. A node that joins or leaves appears only as a change of `members` or `spares`,

@@ -34,6 +34,8 @@ const cluster = v.object({
   ),
   /** The number of members in the config. */
   desired: v.number(),
+  /** A node of the config has no vote. The counts do not show that while another voter is about to leave. */
+  lacksVoter: v.exactOptional(v.literal(true)),
   evidence: text,
   /** Why the service is unstable (S30). */
   unstable: text,

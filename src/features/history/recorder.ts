@@ -82,7 +82,7 @@ export class HistoryRecorder {
       const watch = runningWatch(dir, service);
       const times = afterCheck(last, nowMs, isFirst, watch);
       const isResumed = wasUnchecked(last, nowMs, watch);
-      const cluster = clusterState(seen, outage, desired.length, last.cluster);
+      const cluster = clusterState(seen, outage, desired, last.cluster);
       const isSame = last.cluster !== undefined && gistOfState(last.cluster) === gistOfState(cluster);
       unchanged = isSame ? last.cluster : undefined;
       if (isSame && isCurrent && !isResumed) return { last: times };

@@ -65,7 +65,7 @@ class Replay {
   #checkedMs = -Infinity;
   #leader: string | undefined;
   /** The margin when all voters were last healthy. */
-  #fullMargin = 0;
+  #fullMargin: number | undefined;
   /** The changes in progress: maps each change's title, which names its nodes, to the run that makes it. */
   readonly #changes = new Map<string, string>();
   /** The members that have failed, and that no change has named since. */
@@ -166,14 +166,15 @@ class Replay {
   }
 
   /**
-   * The state of the quorum at a check. After a member was removed, it counts as reduced while the config asks for more
-   * members and the cluster tolerates fewer failures than before.
+   * The state of the quorum at a check. After a member was removed, it counts as reduced while a member of the config has
+   * no vote, and the cluster tolerates fewer failures than before.
    */
-  #stateOf({ state, quorum, desired }: CheckRecord): QuorumSpan["state"] {
+  #stateOf({ state, quorum, desired, lacksVoter }: CheckRecord): QuorumSpan["state"] {
     if (state !== "held" || quorum === undefined) return state === "lost" ? "lost" : "unknown";
     const { voters, margin, healthy, leaders = voters } = quorum;
     const bestMargin = Math.min(quorumOf(voters, voters).margin, leaders - 1);
-    const isShort = voters < desired && margin < this.#fullMargin;
+    this.#fullMargin ??= bestMargin;
+    const isShort = (voters < desired || lacksVoter) && margin < this.#fullMargin;
     if (healthy < voters || margin < bestMargin || isShort) return "reduced";
     this.#fullMargin = margin;
     return "full";

@@ -5,8 +5,8 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import type { Checks } from "../../engine/facts/node_checks.ts";
-import { viewOf } from "../../engine/facts/view.ts";
+import type { Checks } from "../../engine/view/node_checks.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import type { Happening } from "../../model/event.ts";
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { failuresIn } from "../../model/readiness.ts";
@@ -93,7 +93,7 @@ const hashOf = (value: unknown): string => createHash("sha256").update(JSON.stri
  * The hashes that decide whether stored results are still valid. They change with the config, and with a restart, an
  * upgrade or a new setting on a member or a spare.
  */
-function stampsOf(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>, version: string): Stamps {
+export function stampsOf(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>, version: string): Stamps {
   const { desired, spares = [] } = run.target;
   const config = [version, writtenMs(run.configPath)];
   const stateOf = ({ name }: HostNode): unknown => {

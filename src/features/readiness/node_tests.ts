@@ -4,8 +4,8 @@
  * @module
  */
 import type { Backups } from "../backup/records.ts";
-import { joinNeeds } from "../../engine/facts/join_needs.ts";
-import { testNeeds } from "../../engine/facts/need_tests.ts";
+import { joinNeeds } from "../../engine/probes/join_needs.ts";
+import { testNeeds } from "../../engine/probes/need_tests.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";

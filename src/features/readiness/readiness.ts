@@ -6,8 +6,8 @@
  */
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { provisionReason } from "../../classify/provision.ts";
-import { checkNetwork } from "../../engine/facts/data_and_network_checks.ts";
-import { unresolvableAddress } from "../../engine/facts/dns_check.ts";
+import { checkNetwork } from "../../engine/probes/data_and_network_checks.ts";
+import { unresolvableAddress } from "../../engine/probes/dns_check.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation, voters } from "../../model/observation.ts";
@@ -56,7 +56,13 @@ export async function checkReadiness(
     const tested = await testOn(run, seen, node, due);
     return wanted.map((need) =>
       tested[due.indexOf(need)] ??
-        { check: need.id, node: node.name, neededFor: need.neededFor, result: "ok" }
+        {
+          check: need.id,
+          node: node.name,
+          result: "ok",
+          ...passedOn(node, need.id),
+          neededFor: need.neededFor,
+        }
     );
   };
   const ofMember = async (one: Voter): Promise<readonly ReadinessResult[]> => [

@@ -10,8 +10,10 @@ import { inputOf } from "../../engine/read_only_check.ts";
 import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
+import { hasUntrustedHostKey } from "../../model/problem.ts";
 import { failuresIn, problemsIn, type ReadinessProblem } from "../../model/readiness.ts";
 import { preconditionsOf } from "../../model/refusal.ts";
+import { failedLoginOf } from "../../model/usual_advice.ts";
 import { substitutionsIn } from "../../classify/spares/substitution.ts";
 import {
   broken,
@@ -106,10 +108,10 @@ function faultsOf(
     nodes: [name],
     preconditions: [preconditionsOf(obstacle)[0] ?? { kind: "freeNode" }],
     evidence: `the spare ${name} could not replace a member: ${obstacle.evidence}`,
-    unblock: isReached
+    unblock: isReached || failedLoginOf(input.seen.nodes[name]) !== undefined
       ? obstacle.unblock
       : advise({ bringBack: name }, "or", { add: ["another host", "`spares:`"], with: "`quorate edit`" }),
-    mayPass: true,
+    ...!hasUntrustedHostKey(obstacle) && { mayPass: true },
   }];
 }
 
@@ -124,7 +126,7 @@ function usedUp(service: string, { inUse }: SpareUse): ProtectionProblem {
       `the spare ${spare} stands in for ${member}, which ${isDown ? "is down" : "cannot join"}`
     ).join("; "),
     unblock: advise(
-      { bringBack: members.join(" or ") },
+      { repair: members.join(" or ") },
       "or",
       { add: ["a host", "`spares:`"], with: "`quorate edit`" },
       ".",

@@ -11,9 +11,18 @@ import { cronStarts } from "./cron.ts";
 import type { ManagementNode, ProtectedRun, Sources } from "../protection_sources.ts";
 import { jitterS } from "./schedule.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
-import { type ProtectionProblem, spanText } from "../../model/protection.ts";
-import { installedFor, localMachine } from "./protection.ts";
+import { broken, type ProtectionProblem, type ProtectionState, spanText } from "../../model/protection.ts";
+import { installedFor, localMachine, schedulerState } from "./protection.ts";
 import { sameClusterDir } from "../../state/cluster_dirs.ts";
+
+/** The state of the scheduler. It also counts as broken if its runs do not make the changes that wait for `policy.window`. */
+export async function schedulerInWindowState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
+  const { window } = run.target.policy;
+  const scheduler = await schedulerState(run, sources);
+  if (window === undefined || scheduler.state === "broken") return scheduler;
+  const problems = await windowProblems("policy.window", window, run, sources);
+  return problems.length === 0 ? scheduler : broken("the window for planned changes does not work", problems);
+}
 
 /** The problems of one time window. `key` is the window's key in the config. */
 export async function windowProblems(

@@ -7,7 +7,7 @@ import { type ServiceState, voterFaults } from "../../model/service_state.ts";
 import { count } from "../../report/format.ts";
 import type { Line, Style } from "../../report/lines.ts";
 import { serviceStateText } from "../../report/state_text.ts";
-import { byUrgency, nameOf, type StatusResult } from "./many_services.ts";
+import { byUrgency, serviceNameOf, type StatusResult } from "./many_services.ts";
 
 /** A headline names at most this many services. The list below it has all. */
 const MOST_NAMED = 3;
@@ -31,7 +31,7 @@ function styleOfState(state: ServiceState | undefined): Style {
 export function pageHeadline(services: readonly StatusResult[]): Line {
   const states = byUrgency(services).map((result) => {
     const state = stateOfResult(result);
-    return { style: styleOfState(state), text: `${nameOf(result)}: ${serviceStateText(state)}` };
+    return { style: styleOfState(state), text: `${serviceNameOf(result)}: ${serviceStateText(state)}` };
   });
   const shown = STYLES.filter((style) => style !== "green" || services.length === 1)
     .flatMap((style) => states.filter((state) => state.style === style));

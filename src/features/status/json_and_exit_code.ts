@@ -306,11 +306,14 @@ function measuresOf(
 
 /**
  * The exit code of `status --check`. Routine work that is due does not count as a problem, but a broken protection
- * does.
+ * of the config does.
  */
 export function checkCode({ assessment: { severity }, protections = [], readiness }: CheckedService): number {
   if (severity === "outage") return exitCodeOf.quorumLost;
-  if (severity === "needsOperator" || protections.some(({ state }) => state === "broken")) {
+  if (
+    severity === "needsOperator" ||
+    protections.some(({ state, isDefault }) => state === "broken" && !isDefault)
+  ) {
     return exitCodeOf.refused;
   }
   if (severity !== "none") return exitCodeOf.unfinished;

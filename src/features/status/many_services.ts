@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { waitingText } from "../../model/deferral.ts";
 import { outOfSync, type Warning } from "../../model/assessment.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { problemsIn } from "../../model/readiness.ts";
@@ -55,9 +56,11 @@ const urgencyOf = (result: StatusResult): Urgency => {
       return unlessBroken("waiting");
     case "change":
       // If a pending change has already failed, report the service as failed.
+      if (result.assessment.lastFailure !== undefined) return "failed";
       return failedChanges(memory ?? {}).length > 0 ? "failed" : unlessBroken("with changes pending");
     case "steady":
-      return standing.length > 0 || outOfSync(result.assessment) ? "with a problem" : unlessBroken("in sync");
+      if (standing.length > 0 || outOfSync(result.assessment)) return "with a problem";
+      return unlessBroken(waitingText(result.assessment.verdict) ? "waiting" : "in sync");
   }
 };
 
@@ -65,7 +68,7 @@ const urgencyOf = (result: StatusResult): Urgency => {
 export const byUrgency = (services: readonly StatusResult[]): readonly StatusResult[] =>
   URGENCY.flatMap((urgency) => services.filter((result) => urgencyOf(result) === urgency));
 
-export const nameOf = (result: StatusResult): string =>
+export const serviceNameOf = (result: StatusResult): string =>
   "failed" in result ? result.service : result.seen.service;
 
 /** The service's state, such as "quorum lost", in its color. */

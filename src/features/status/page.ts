@@ -14,7 +14,7 @@ import { anchorOf, isQuiet, type Listed, overviewHtml } from "./html/overview.ts
 import { serviceHtml } from "./html/service.ts";
 import { STYLE } from "./html/style.ts";
 import { tableHtml } from "./html/table.ts";
-import { byUrgency, nameOf, type StatusResult, summary } from "./many_services.ts";
+import { byUrgency, serviceNameOf, type StatusResult, summary } from "./many_services.ts";
 import { head } from "./tables.ts";
 
 /** What the page shows. */
@@ -47,7 +47,7 @@ export function statusPage(
   const nowMs = Date.parse(time);
   const sorted = byUrgency(services).map((result) => ({
     result,
-    history: histories.find(({ service }) => service === nameOf(result)),
+    history: histories.find(({ service }) => service === serviceNameOf(result)),
   }));
   const quiet = sorted.length > ALWAYS_OPEN ? sorted.filter((one) => isQuiet(one, nowMs)) : [];
   const open = sorted.filter((one) => !quiet.includes(one));

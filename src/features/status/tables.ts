@@ -23,7 +23,7 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
 /** The table of the members. `verbose` adds their ids. */
 export function memberTable({ target, seen, uptimes }: CheckedService, verbose: boolean): TextTable {
   const isListKnown = seen.members.length > 0 || seen.state === "never-formed";
-  const members = membersOf(target, seen, uptimes).toSorted((a, b) => compareNames(nameOf(a), nameOf(b)));
+  const members = membersOf(target, seen, uptimes).toSorted((a, b) => compareNames(rowLabel(a), rowLabel(b)));
   return [
     head("MEMBER", ...(verbose ? ["ID"] : []), "ADDRESS", "ROLE", "HEALTH", "VERSION", ...MEASURES, ""),
     ...members.map((member) => memberRow(member, isListKnown, verbose)),
@@ -35,18 +35,23 @@ export const nodeTable = ({ target, seen }: CheckedService): TextTable => [
   ...target.nodes.map(({ name }) => nodeRow(name, seen.nodes[name])),
 ];
 
+function dataText(facts: NodeFacts | undefined): string {
+  if (facts?.impostor === "joiner") return "own cluster";
+  return facts?.data.suspected ? "damaged?" : facts?.data.state ?? "unknown";
+}
+
 const nodeRow = (name: string, facts: NodeFacts | undefined): readonly Span[] => [
   name,
   facts?.reached ? "ok" : ["red", facts?.trouble?.code ?? "unreachable"],
   unitText(facts),
-  facts?.data.suspected ? "damaged?" : facts?.data.state ?? "unknown",
+  dataText(facts),
   facts?.disk === undefined ? dash : bytes(facts.disk.freeBytes),
 ];
 
 function memberRow(member: MemberStatus, isListKnown: boolean, verbose: boolean): readonly Span[] {
   const sizes = [member.databaseBytes, member.quotaBytes].filter((size) => size !== undefined);
   return [
-    nameOf(member),
+    rowLabel(member),
     ...verbose ? [idCell(member)] : [],
     member.address ?? dash,
     member.leader ? ["bold", "leader"] : member.role ?? dash,
@@ -61,7 +66,7 @@ function memberRow(member: MemberStatus, isListKnown: boolean, verbose: boolean)
 
 function idCell(member: MemberStatus): Span {
   if (member.id === null) return dash;
-  const hasOtherName = member.name !== "" && member.name !== nameOf(member);
+  const hasOtherName = member.name !== "" && member.name !== rowLabel(member);
   return hasOtherName ? `${member.id} (${member.name})` : member.id;
 }
 
@@ -84,7 +89,7 @@ function remarksOn(member: MemberStatus, isListKnown: boolean): readonly string[
   return remarks;
 }
 
-const nameOf = ({ node, name, id }: MemberStatus): string => node ?? (name || (id ?? ""));
+const rowLabel = ({ node, name, id }: MemberStatus): string => node ?? (name || (id ?? ""));
 
 /** Compares names in natural order, so that n2 comes before n10. */
 export function compareNames(left: string, right: string): number {

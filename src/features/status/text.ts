@@ -8,6 +8,8 @@ import { firstScreen, type ScreenOptions } from "../../report/first_screen.ts";
 import { expiriesIn } from "../../model/certificate_expiry.ts";
 import { changeTitle, namedChange } from "../../model/change.ts";
 import type { BackupStatus } from "../../model/backup_policy.ts";
+import { waitingText } from "../../model/deferral.ts";
+import { windowText } from "../../model/time_window.ts";
 import { memberOn } from "../../model/observation.ts";
 import { meetsEveryMajority } from "../../model/quorum.ts";
 import { failuresIn, problemsIn } from "../../model/readiness.ts";
@@ -60,6 +62,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
     operation: [
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
       ...(target.policy.allow ? [["allowed", target.policy.allow.join(", ") || "nothing"] as const] : []),
+      ...(target.policy.window ? [["window", windowText(target.policy.window)] as const] : []),
       ...(target.policy.readOnly === undefined
         ? []
         : [["read-only", ["yellow", target.policy.readOnly]] as const]),
@@ -101,6 +104,10 @@ function stateFact(checked: CheckedService): Span {
         ...brokenIn(checked).map(({ evidence }) => evidence),
         outOfSync(checked.assessment) ?? [],
       ].flat();
+      const waiting = waitingText(verdict);
+      if (waiting !== undefined) {
+        return [broken.length > 0 ? "yellow" : "cyan", [state, waiting, ...broken].join("; ")];
+      }
       if (broken.length > 0) return ["yellow", `${state}; nothing to change, but ${broken.join("; ")}`];
       return `${state}; ${problems.length === 0 ? "in sync" : "nothing to change"}`;
     }
@@ -152,13 +159,14 @@ function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusPa
   if (backups === undefined) return [];
   const age = (ms: number | undefined): string =>
     ms === undefined ? "none yet" : `${shortAge(Math.max(0, nowMs - ms) / 1000)} old`;
-  const { newestMs, verifiedMs, copies } = backups;
+  const { newestMs, verifiedMs, copies, skipped } = backups;
   const verification = (): string => {
     if (verifiedMs === undefined) return "not verified";
     return verifiedMs === newestMs ? "verified" : `the newest verified backup is ${age(verifiedMs)}`;
   };
   return [
     ["backup", newestMs === undefined ? age(newestMs) : `${age(newestMs)}, ${verification()}`],
+    ...skipped === undefined ? [] : [["", ["yellow", `the daily backup was skipped: ${skipped}`]] as const],
     ...copies.map(({ url, takenMs }) => ["copy", `${age(takenMs)}, ${url}`] as const),
   ];
 }

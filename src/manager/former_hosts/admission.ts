@@ -7,7 +7,7 @@
 import { aliasOf, whyNotReplaced } from "../../classify/replaced_line.ts";
 import type { NodeConfig } from "../../config/config.ts";
 import { afterElection } from "../../engine/election.ts";
-import { viewOf } from "../../engine/facts/view.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { FormerHost, HostNode, NodeFacts } from "../../model/node.ts";
 import type { Observation, OutsideHost } from "../../model/observation.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { testRecordedAddress } from "../../engine/facts/recorded_address.ts";
+import { testRecordedAddress } from "../../engine/probes/recorded_address.ts";
 import { endpointIn, hostAndPort } from "../../model/endpoint.ts";
 import type { NodeConfig } from "../../config/config.ts";
 import type { NodeFacts, RecordedMember } from "../../model/node.ts";
@@ -44,7 +44,7 @@ interface SnapshotOrigin {
   readonly clusterId?: string | undefined;
 }
 
-export interface Evidence {
+export interface ClusterEvidence {
   readonly seen: Observation;
   /** The snapshot of a restore. An archive that an operator has made may list no members. */
   readonly snapshot: SnapshotOrigin | undefined;
@@ -62,7 +62,7 @@ export interface FoundCluster extends OldCluster {
 export async function findOldCluster(
   run: Composition,
   origin: RunIngredients,
-  evidence: Evidence,
+  evidence: ClusterEvidence,
 ): Promise<FoundCluster> {
   const { seen } = evidence;
   const idOnNodes = meantClusterOnNodes(origin, evidence);
@@ -152,7 +152,7 @@ async function recordOfSuccessor(
   run: Composition,
   { root, chosen }: RunIngredients,
   idOnNodes: string | undefined,
-  { snapshot, gone }: Evidence,
+  { snapshot, gone }: ClusterEvidence,
 ): Promise<OwnedState | undefined> {
   if (idOnNodes === undefined && snapshotHosts(snapshot).some((address) => gone.includes(address))) {
     return undefined;
@@ -178,7 +178,7 @@ async function recordOfSuccessor(
 async function isKnownSnapshot(
   run: Composition,
   state: OwnedState,
-  snapshot: Evidence["snapshot"],
+  snapshot: ClusterEvidence["snapshot"],
 ): Promise<boolean> {
   const { former = [], replacement } = await memoryIn(run, state) ?? {};
   const { clusterId = "" } = snapshot ?? {};
@@ -220,7 +220,10 @@ function stateOfPredecessor(
  * The cluster whose data or latches the nodes have, unless it was replaced already, or `--gone` names the hosts of
  * another cluster. The nodes may still hold an earlier test restore.
  */
-function meantClusterOnNodes({ root, chosen }: RunIngredients, evidence: Evidence): string | undefined {
+function meantClusterOnNodes(
+  { root, chosen }: RunIngredients,
+  evidence: ClusterEvidence,
+): string | undefined {
   const { seen, snapshot, gone } = evidence;
   const replaced = formerClusters(seen.nodes);
   const all = Object.values(seen.nodes).filter(({ data }) => data.state !== "pristine");
@@ -239,7 +242,7 @@ function meantClusterOnNodes({ root, chosen }: RunIngredients, evidence: Evidenc
 function recordOf(
   { root, chosen, state: presumed }: RunIngredients,
   shownId: string | undefined,
-  { snapshot, gone }: Evidence,
+  { snapshot, gone }: ClusterEvidence,
 ): OwnedState | undefined {
   const states = [presumed, ...statesOf(root, chosen)].filter(({ owner }) => owner?.clusterId !== undefined);
   if (shownId !== undefined) return states.find(({ owner }) => owner?.clusterId === shownId);
@@ -261,7 +264,7 @@ function getsForeignData(
   { root, chosen }: RunIngredients,
   state: OwnedState | undefined,
   voters: readonly OldVoter[],
-  { snapshot }: Evidence,
+  { snapshot }: ClusterEvidence,
 ): boolean {
   const inSnapshot = snapshotHosts(snapshot);
   if (inSnapshot.length === 0 || listsOwnHost(run, voters, snapshot)) return false;
@@ -275,7 +278,7 @@ function getsForeignData(
 function listsOwnHost(
   { service, target }: Composition,
   voters: readonly OldVoter[],
-  snapshot: Evidence["snapshot"],
+  snapshot: ClusterEvidence["snapshot"],
 ): boolean {
   const inSnapshot = snapshotHosts(snapshot);
   return voters.some(({ address }) => inSnapshot.includes(address)) ||
@@ -285,7 +288,7 @@ function listsOwnHost(
 function votersOf(
   shownId: string | undefined,
   state: OwnedState | undefined,
-  { seen, snapshot }: Evidence,
+  { seen, snapshot }: ClusterEvidence,
 ): readonly OldVoter[] {
   const recorded: readonly OldVoter[] = state?.owner?.hosts ?? [];
   const listed = shownId === undefined ? [] : votersOnNodes(seen, shownId);
@@ -319,11 +322,11 @@ function votersOnNodes({ nodes, members }: Observation, clusterId: string): read
   ];
 }
 
-const votersIn = (snapshot: Evidence["snapshot"]): readonly OldVoter[] =>
+const votersIn = (snapshot: ClusterEvidence["snapshot"]): readonly OldVoter[] =>
   (snapshot?.members ?? []).flatMap(asVoter);
 
 /** The addresses of the voters that a snapshot lists. */
-export const snapshotHosts = (snapshot: Evidence["snapshot"]): readonly string[] =>
+export const snapshotHosts = (snapshot: ClusterEvidence["snapshot"]): readonly string[] =>
   votersIn(snapshot).map(({ address }) => address);
 
 function asVoter({ id, name, role, peerUrls }: RecordedMember): readonly OldVoter[] {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Chosen } from "../../config/config.ts";
-import { viewOf } from "../../engine/facts/view.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import { clusterIdsOn } from "../../model/cluster_ids.ts";
 import { serves } from "../../model/member_lists.ts";
 import type { NodeFacts } from "../../model/node.ts";

@@ -3,9 +3,10 @@
  *
  * @module
  */
-import { listCopies } from "../../features/backup/copies.ts";
+import { basename } from "node:path";
+import { type CopyListing, listCopies } from "../../features/backup/copies.ts";
 import { takenMs } from "../../features/backup/manifest.ts";
-import { localBackups } from "../../features/backup/records.ts";
+import { type Backups, localBackups } from "../../features/backup/records.ts";
 import { isFuture } from "../../features/backup/retention.ts";
 import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
 import type { OldHost } from "../../model/old_cluster.ts";
@@ -41,14 +42,15 @@ export interface NewestBackup {
 
 /** The original's newest backup. Without a record of the original, any cluster counts that is not known to be a copy. */
 export async function newestBackupOfOriginal(
-  { backups, outside }: Composition,
+  backups: Backups | undefined,
   origin: RunIngredients,
   state: OwnedState | undefined,
   seen: Observation,
+  listing?: CopyListing,
 ): Promise<NewestBackup> {
   if (backups === undefined) return { newest: undefined, unlisted: [] };
   const { service, policy } = backups;
-  const { copies, unlisted } = await listCopies(backups);
+  const { copies, unlisted } = listing ?? await listCopies(backups);
   const originals = originalClusters(seen.nodes);
   const ownIds = [seen.clusterId, ...formerClusters(seen.nodes)].filter((id = "") => !originals.includes(id));
   const manifests = [
@@ -62,8 +64,11 @@ export async function newestBackupOfOriginal(
   const local = state === undefined ? [] : (await allSnapshots(state.dir, service, policy.dir)).own;
   const [newest] = [
     ...manifests.map(({ name }) => ({ name, takenMs: takenMs(name) })),
-    ...local.filter(({ unfinished }) => !unfinished).map(({ path, takenMs }) => ({ name: path, takenMs })),
-  ].filter((one) => !isFuture(one.takenMs, outside.clock.wall()))
+    ...local.filter(({ unfinished }) => !unfinished).map(({ path, takenMs }) => ({
+      name: basename(path, ".snapshot"),
+      takenMs,
+    })),
+  ].filter((one) => !isFuture(one.takenMs, Date.now()))
     .toSorted((one, other) => other.takenMs - one.takenMs);
   return { newest, unlisted };
 }

@@ -25,23 +25,27 @@ export async function copyState(
 ): Promise<ProtectionState | undefined> {
   const original = await originalOf(origin, seen, name);
   const isConfirmed = name === run.target.policy.confirmedCopy;
-  // In a failover, the original's config file lists hosts that may have a stopped rehearsal. The advice for a lost quorum
-  // would start that old data.
+  // In a failover, the original's config file lists hosts that may have a rehearsal. Its old data must not pass for the
+  // original's, whether it serves or the advice for a lost quorum would start it.
+  // The same holds for a new config file, with which the stopped copy has never served.
+  const isNewFile = seen.state === "lost" && !hasFileOf(origin.state, origin.chosen);
   const mayBeFailover = !isConfirmed && original.state !== undefined &&
-    hasFileOf(original.state, origin.chosen);
+    (isNewFile || hasFileOf(original.state, origin.chosen));
   if (seen.state !== "held" && !(seen.state === "lost" && mayBeFailover)) return undefined;
   if (isConfirmed) {
     if (!original.isAbandoned) return undefined;
     return returnedOriginal(await checkOriginal(run, origin, original.state));
   }
   const held = heldEffects(origin, original);
-  if (held === undefined) return undefined;
+  if (held === undefined && !mayBeFailover) return undefined;
   const [hosts, backups] = await Promise.all([
     checkOriginal(run, origin, original.state),
-    newestBackupOfOriginal(run, origin, original.state, seen),
+    newestBackupOfOriginal(run.backups, origin, original.state, seen),
   ]);
-  const state = unconfirmedCopy(run, seen, { name, held, dataMs: original.dataMs, hosts, backups });
-  return seen.state === "held" || state.problems?.[0]?.subject === STALE_COPY ? state : undefined;
+  const facts = { name, held: held ?? "this cluster is a copy", dataMs: original.dataMs, hosts, backups };
+  const state = unconfirmedCopy(run, seen, facts);
+  const isHeldBack = seen.state === "held" && held !== undefined;
+  return isHeldBack || state.problems?.[0]?.subject === STALE_COPY ? state : undefined;
 }
 
 /** What waits for the confirmation, as a sentence. Undefined if nothing does. */
@@ -151,9 +155,11 @@ function backupText(
   { dataMs, backups: { newest, unlisted } }: CopyFacts,
   ageOf: (ms: number) => string,
 ): string {
-  if (newest !== undefined && dataMs === undefined) return `Its newest backup is ${ageOf(newest.takenMs)}`;
+  if (newest !== undefined && dataMs === undefined) {
+    return `Its newest backup is ${ageOf(newest.takenMs)}: ${newest.name}`;
+  }
   if (newest !== undefined && newest.takenMs > (dataMs ?? 0)) {
-    return `It has a later backup, which is ${ageOf(newest.takenMs)}`;
+    return `It has a later backup, which is ${ageOf(newest.takenMs)}: ${newest.name}`;
   }
   if (unlisted.length > 0) {
     return `It may have a later backup in ${unlisted.join(", ")}, which cannot be listed`;

@@ -6,7 +6,7 @@
  * @module
  */
 import type { Chosen } from "../../config/config.ts";
-import { viewOf } from "../../engine/facts/view.ts";
+import { viewOf } from "../../engine/view/view.ts";
 import { clusterIdsOn } from "../../model/cluster_ids.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";

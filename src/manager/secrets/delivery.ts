@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { readSecret } from "../../config/secret_sources.ts";
 import type { Outside } from "../../engine/outside.ts";
 import { advise } from "../../model/advise.ts";
 import type { Fleet, Reply, Session } from "../../model/fleet.ts";
@@ -11,9 +12,9 @@ import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
 import { DOCUMENT_START, withEditedErrors } from "../../node/document.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { secretsIn } from "../../playbook/dsl/secret.ts";
+import { secretValuesIn } from "../../playbook/dsl/secret_settings.ts";
 import { here } from "../local_exec.ts";
 import { maskOf } from "./mask.ts";
-import { readSecret } from "./sources.ts";
 
 /** The exit code if a secret cannot be read: EX_CONFIG. It must not be 1, which a probe would take for the answer "no". */
 const UNREADABLE = 78;
@@ -70,6 +71,14 @@ const sessionWithSecrets = (session: Session, folder: string): Session => ({
 });
 
 async function deliver(script: string, folder: string, output: Output, send: Send): Promise<Reply> {
+  const reply = await sendWithSecrets(script, folder, output, send);
+  if (reply.kind === "exited" && reply.code === 0) return reply;
+  // A service that rejects a setting may quote its value.
+  const values = secretValuesIn(script);
+  return values.length === 0 ? reply : masked(reply, output, maskOf(values));
+}
+
+async function sendWithSecrets(script: string, folder: string, output: Output, send: Send): Promise<Reply> {
   const secrets = secretsIn(script);
   if (secrets.size === 0) return await send(script);
   const lines = [`quorate_secret_variables=${quote([...secrets.keys()].join(" "))}`];

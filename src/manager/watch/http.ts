@@ -24,13 +24,21 @@ export interface Page {
   readonly status?: number;
 }
 
+const isLoopback = (host: string): boolean => /^(localhost\.?|127(\.\d+){3}|::1|\[::1\])$/i.test(host);
+
 /** Serves these pages by their path. Returns the error if the address cannot be used. */
 export function serve(
   address: Address,
   pages: Readonly<Record<string, () => Promise<Page>>>,
 ): AsyncDisposable | Error {
   const answer = async ({ method, url }: Request): Promise<Response> => {
-    const { pathname } = new URL(url);
+    const { pathname, hostname } = new URL(url);
+    // A web page can point its own name at 127.0.0.1, and would then read these pages through the operator's browser.
+    if (isLoopback(address.hostname) && !isLoopback(hostname)) {
+      return new Response("on loopback, the Host header must be localhost or a loopback address\n", {
+        status: 421,
+      });
+    }
     const page = Object.hasOwn(pages, pathname) ? pages[pathname] : undefined;
     if (page === undefined) return new Response(`try ${Object.keys(pages).join(", ")}\n`, { status: 404 });
     if (method !== "GET" && method !== "HEAD") {

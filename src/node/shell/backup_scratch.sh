@@ -14,16 +14,17 @@ quorate_scratch_remove() {
 	rm -rf --one-file-system -- "$1"
 }
 
-# DIR SECONDS DATA COPIES [KIB]: creates DIR if there is room for so many copies of DATA, each of at least KIB. A timer removes it
-# after SECONDS, in case the manager is killed.
+# DIR SECONDS DATA COPIES [KIB [PERCENT]]: creates DIR if there is room for so many copies of DATA, each of at least KIB, and PERCENT
+# of the disk stay free. A timer removes it after SECONDS, in case the manager is killed.
 # Reads: quorate_scratch (from quorate_scratch_name).
 quorate_scratch_create() (
 	quorate_scratch_remove "$1" && mkdir -p -- "${1%/*}" || exit
 	used=$(du -skD -- "$3" 2>/dev/null | cut -f 1) && free=$(stat -f -c '%a * %S / 1024' -- "${1%/*}") || exit
 	[ "${used:-0}" -ge "${5:-0}" ] || used=$5
+	size=$(stat -f -c '%b * %S / 1024' -- "${1%/*}") || exit
 	# The member may be on the same disk, and must not run out of space.
 	# shellcheck disable=SC2004
-	needed=$((${used:-0} * $4 + 262144)) free=$(($free))
+	needed=$((${used:-0} * $4 + 262144 + ($size) * ${6:-0} / 100)) free=$(($free))
 	[ "$free" -ge "$needed" ] ||
 		{ quorate_fail "a backup needs $((needed / 1024)) MiB in ${1%/*}, and $((free / 1024)) MiB are free"; exit; }
 	timeout 30 systemd-run -q --collect --unit="$quorate_scratch-expiry" --on-active="$2" --timer-property=RemainAfterElapse=no \

@@ -162,7 +162,7 @@ quorate_test_run() {
 
 # PORT: starts the unit of a preflight (src/supervisors/systemd/preflight.sh). It refuses unless the unit's process listens on PORT,
 # and still runs a second later. If the host cannot isolate that unit, the service was never started, so this only warns.
-# Reads: called (from ceph_starts_empty or kafka_starts_empty); node, unit (from the caller).
+# Reads: called (from the caller); node, unit (from the caller).
 # Reads: trial_dir, trial_unit (from quorate_trial); trial_said, trial_why (from quorate_trial_tells).
 quorate_preflight_listens() {
 	preflight_port=$1

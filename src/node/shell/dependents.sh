@@ -1,11 +1,6 @@
 # When systemd stops a unit, it also stops the units that require it, and it does not start them again. So Quorate records those
 # dependent units in the mark `dependents` before a stop, and starts them once the member runs again (S29).
 
-# UNIT…: the name that sv_dependents had in earlier releases.
-quorate_dependents() {
-	sv_dependents "$@"
-}
-
 # SERVICE UNIT: records the active units that a stop of UNIT would stop too. Call it before each stop of a member.
 quorate_note_dependents() (
 	service=$1 unit=$2

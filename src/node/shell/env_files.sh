@@ -8,6 +8,7 @@ quorate_set_keys() (
 	newline='
 '
 	content='' found_keys=' ' is_changed='' lacks_final_newline=''
+	quorate_before_secrets "$file" "$@" || exit
 
 	if [ -e "$file" ]; then
 		quorate_open "$file" || exit

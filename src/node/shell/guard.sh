@@ -31,7 +31,7 @@ quorate_unguard() {
 }
 
 # Part of the node check. Answers `guard` for a latched member with data, unless its guard is in effect.
-# Reads: dir (from etcd_check_data); quorate_guarded, quorate_log_dir (from src/node/shell.ts).
+# Reads: dir (from the caller); quorate_guarded, quorate_log_dir (from src/node/shell.ts).
 quorate_check_guard() {
 	[ -n "${quorate_guarded-}" ] && [ -s latch.out ] && quorate_has_data "$dir" || return 0
 	sv_check_guard "$dir" ${quorate_log_dir:+"$quorate_log_dir"}

@@ -76,11 +76,6 @@ quorate_check_links() {
 	quorate_real_path "$1" >/dev/null
 }
 
-# PATH DEPTH: the released name of quorate_check_links.
-quorate_check_each_link() {
-	quorate_check_links "$1"
-}
-
 # DIR: changes to this directory. Names that begin with ./ then stay in it, whatever is renamed meanwhile.
 quorate_enter() {
 	quorate_entered=$(quorate_real_path "$1") && quorate_enter_real "$quorate_entered"

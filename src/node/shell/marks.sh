@@ -44,6 +44,20 @@ quorate_unmark() (
 	rm -f -- "$@" && quorate_sync .
 )
 
+# SERVICE UNIT PROCESS DIR: adds the processes of a member that was just started on empty data to the record of its join, as
+# PID@START. It never fails the start: without these lines, a later run only asks instead of stopping the member.
+quorate_note_joiner() (
+	mark=/var/lib/quorate/$1/witnesses
+	text=$(cat -- "$mark") || exit 0
+	# The main process may still be a script that is about to execute the service.
+	for pid in $({ sv_value "$2" MainPID; echo; quorate_pids "$3" "$2" "$4"; } 2>/dev/null | sort -u); do
+		stat=$(cat "/proc/$pid/stat" 2>/dev/null) || continue
+		text="$text
+process=$pid@$(printf '%s\n' "${stat##*) }" | cut -d ' ' -f 20)"
+	done
+	quorate_replace "$mark" 644 "$text" || :
+)
+
 # SERVICE: deletes the record of a join that was given up. It stays if the node has served a cluster of its own, because no run
 # may then repeat the join automatically.
 quorate_abandon_join() {

@@ -1,7 +1,7 @@
 # Finds paths of a service that stay valid when it is upgraded. They change nothing.
 
 # PID: prints the path by which the process was started. /proc/PID/exe has all links resolved, and so names one version.
-# Reads: quorate_proc (from etcd_adopt or zk_probe_stopped).
+# Reads: quorate_proc (from the caller).
 quorate_started_as() (
 	name=$(quorate_process_words "$1" | head -n 1) exe=$(readlink -- "${quorate_proc:-/proc}/$1/exe") || exit
 	case $name in

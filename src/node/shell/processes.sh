@@ -58,11 +58,52 @@ quorate_is_exiting() {
 	[ $# -gt 19 ] && [ $(($7 & 4)) != 0 ]
 }
 
-# PROCESS UNIT DIR [CGROUP]: prints the live processes of a service; 3: unknown. They are those of its unit, and those that use
-# its data directory: started by hand, or in a container. Containers have units and paths of the same names, which are not ours.
-# Shells count only if there is nothing else.
-# Reads: quorate_log_dir, quorate_only_file (from src/node/shell.ts).
+# USUAL PID…: prints the name under which a service runs, given the processes that may be its members. Only one that accepts
+# connections counts, so a wrapper or a backup does not. The usual name is the default, and wins if a member has it.
+quorate_server_name() (
+	usual=$1 found=''
+	shift
+	for id; do
+		read -r name <"/proc/$id/comm" && [ -n "$(quorate_listeners "$id")" ] || continue
+		[ "$name" != "$usual" ] || { found='' && break; }
+		found=$name
+	done 2>/dev/null
+	printf '%s\n' "${found:-$usual}"
+)
+
+# PATTERN: prints the processes that have such a file open for writing. The mode of a link in /proc shows that.
+quorate_writers() {
+	find /proc/[0-9]*/fd -maxdepth 1 -lname "$1" -perm -200 2>/dev/null | cut -d / -f 3 | uniq
+}
+
+# PROCESS DIR: prints another name under which the member may run: that of a server which writes to its data, even if that has been
+# deleted, or else has the service's marker. ZooKeeper has no data open before its first write.
+# Reads: quorate_data_files, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
+# Reads: quorate_launch_marker, quorate_launch_open_file (from src/playbook/contract/launch.ts).
+quorate_other_name() (
+	folder=$2 files=${quorate_launch_open_file:-${quorate_data_files-}}
+	[ -z "${quorate_log_dir-}" ] || folder=$quorate_log_dir files=${quorate_log_files-}
+	{
+		[ -z "$files" ] || quorate_writers "$(readlink -m -- "$folder")/$files*"
+		[ -z "${quorate_launch_marker-}" ] || quorate_pids_with "$quorate_launch_marker"
+	} | while read -r id; do quorate_server_name "$1" "$id"; done | grep -m 1 -vxF -- "$1"
+)
+
+# PROCESS UNIT DIR [CGROUP]: prints the live processes of a service, also if they have another name; 3: unknown.
 quorate_pids() (
+	pids=$(quorate_pids_named "$@") code=$?
+	if { [ -z "$pids" ] || quorate_is_shell "${pids%%[!0-9]*}"; } && name=$(quorate_other_name "$1" "$3"); then
+		shift
+		pids=$(quorate_pids_named "$name" "$@") || code=$?
+	fi
+	[ -z "$pids" ] || printf '%s\n' "$pids"
+	exit "$code"
+)
+
+# The same for one name. The processes are those of the unit, and those that use the data directory: started by hand, or in a
+# container. Containers have units and paths of the same names, which are not ours. Shells count only if there is nothing else.
+# Reads: quorate_log_dir, quorate_only_file (from src/node/shell.ts).
+quorate_pids_named() (
 	nl='
 ' unsure='' shells='' found=''
 	for p in /proc/[0-9]*; do
@@ -192,7 +233,7 @@ quorate_other_endpoint() (
 
 # HOST PORT OTHER…: the same in a check, which then reports the mismatch (other_endpoint.ts). Sets quorate_real to HOST:PORT, and
 # quorate_host and quorate_port to its parts. Call it only after a query has failed, so that a healthy member costs nothing.
-# Reads: pid (from etcd_nested).
+# Reads: pid (from look_process).
 quorate_listens_elsewhere() {
 	case $1 in *:*) quorate_real="[$1]:$2" ;; *) quorate_real=$1:$2 ;; esac
 	shift 2

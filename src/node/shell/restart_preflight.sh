@@ -28,7 +28,7 @@ quorate_stays() {
 
 # DIR SCRIPT [ARGUMENT…]: runs SCRIPT in DIR, with the user and groups of the member's process. Returns 0 without
 # running it if that is not possible.
-# Reads: node (from quorate_can_return or etcd_check_data); pid (from quorate_can_return or look).
+# Reads: node (from the caller); pid (from quorate_can_return or look_process).
 quorate_as_member() (
 	[ -n "$pid" ] && cd -- "$1" || exit 0
 	script=$2
@@ -54,7 +54,7 @@ quorate_may_use() {
 # Prints the first data directory in which the process `pid` cannot create files. The test uses the mounts and the user
 # of that process. If that user owns the directory and has write permission, testing as root is enough: only a mount or
 # an attribute can still forbid the write, and both apply to root too.
-# Reads: dir (from etcd_check_data); pid (from look).
+# Reads: dir (from the caller); pid (from look_process).
 # Reads: quorate_data_files, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
 quorate_unwritable() {
 	for quorate_one in "$dir/${quorate_data_files-}" ${quorate_log_dir:+"$quorate_log_dir/${quorate_log_files-}"}; do

@@ -148,7 +148,7 @@ quorate_find_tool() {
 
 # SECONDS NAME ARGUMENT…: replaces this shell with a tool of the service, as the user that quorate_user_for chooses. The variables
 # that $quorate_credentials names are lent to that user.
-# Reads: quorate_credentials (from etcd_run or etcd_ctl); quorate_tool (from quorate_find_tool).
+# Reads: quorate_credentials (from the caller); quorate_tool (from quorate_find_tool).
 quorate_exec_tool() {
 	quorate_limit_seconds=$1 quorate_become=''
 	! quorate_find_tool "$2" || quorate_user_for "$quorate_tool"

@@ -94,7 +94,7 @@ quorate_lend() {
 }
 
 # NAME…: lends the files that up to three variables name, and sets these to the new paths.
-# Reads: quorate_become (from etcdctl or quorate_exec_tool); quorate_lent (from quorate_lend).
+# Reads: quorate_become (from the caller); quorate_lent (from quorate_lend).
 # Reads: quorate_loaded, quorate_loaded_from (from quorate_load_variables).
 quorate_lend_variables() {
 	[ -n "$quorate_become" ] || return 0

@@ -309,19 +309,21 @@ function withUnit(client: Client, interval: Interval): Client {
 
 /** Updates how many voters the client's list names, and whether it has lost one. */
 function withList(client: Client, interval: Interval): Client {
-  const { voters, lost, publishes } = interval;
+  const { voters, lost, removed, publishes, wallMs } = interval;
   const { list, running } = client;
   const shortest = listedMembers({ ...client, followsPublished: false }, voters);
   const usesRunningList = shortest.isRunning && running !== undefined && running.origin !== "assumed";
   const usedList = usesRunningList ? running : list;
   const listed = listedAmong(usedList, voters).length;
   const isAssumed = list.origin === "assumed";
+  const shortenedMs = listedAmong(usedList, removed).length > 0 ? wallMs : client.shortenedMs ?? wallMs;
   return {
     ...client,
     followsPublished: publishes && !list.isLocal && (isAssumed || listsAll(list, voters)),
     knowsNewerMember: isAssumed &&
       (client.knowsNewerMember || !listsAll(list, stayingMembersOf(client, interval))),
     mostListed: Math.max(client.mostListed, listed),
+    shortenedMs: listed < client.mostListed ? shortenedMs : undefined,
     lostDeadMember: listed < 2 && (client.lostDeadMember === true || listedAmong(usedList, lost).length > 0),
   };
 }

@@ -27,8 +27,12 @@ export function withOwner(own: Checking, { path, variable, listsMembers = false 
       const reading = own.read(asks, node);
       const [, how, tool = "", file] = GENERATED_ANSWER.exec(asks.generated?.out ?? "") ?? [];
       if (file === undefined) return reading;
-      const by = tool === "-" ? "another tool" : tool;
-      const generated: Generated = { file, by, isMarked: how === "marked", listsMembers };
+      const generated: Generated = {
+        file,
+        ...tool !== "-" && { by: tool },
+        isMarked: how === "marked",
+        listsMembers,
+      };
       return { ...reading, details: { ...reading.details, generated } };
     },
   };

@@ -99,19 +99,19 @@ export interface Discovery {
   read(found: readonly FoundHost[], wishes: Wishes, yaml?: (text: string) => unknown): Discovered;
 }
 
-/** The released form of a {@linkcode SetupProblem}. */
+/** A {@linkcode SetupProblem} as plain sentences. */
 export interface Remark {
   readonly kind: "stop" | "readOnly" | "note";
   readonly what: string;
   readonly now: string;
 }
 
-/** The released form of {@linkcode Discovered}. */
+/** {@linkcode Discovered}, with remarks in place of problems. */
 export interface Adopted extends Omit<Discovered, "problems"> {
   readonly remarks: readonly Remark[];
 }
 
-/** The released form of a {@linkcode Discovery}. Only `src/released/adoption.ts` reads it. */
+/** A {@linkcode Discovery} that reports remarks. Only `src/playbook/checks/remarks.ts` reads it. */
 export interface Adopt extends Omit<Discovery, "unsupportedRelease" | "read"> {
   unsupportedRelease?(asks: Asks, wishes: Wishes): Pick<Remark, "what" | "now"> | undefined;
   read(found: readonly FoundHost[], wishes: Wishes, yaml?: (text: string) => unknown): Adopted;

@@ -9,7 +9,6 @@ import type {
   ConfigurationCapability,
   InspectionCapability,
   MembershipCapability,
-  ReadinessCapability,
   RecoveryCapability,
   RunbookCapability,
   Service,
@@ -21,6 +20,7 @@ import type { Refusal } from "../../model/refusal.ts";
 import { withExpiry } from "../checks/certificate_expiry.ts";
 import { withOwner } from "../checks/other_owner.ts";
 import { certificateShell, certificateTask } from "../certificates.ts";
+import { secretFileTasks, type SettingsInFiles } from "../secret_files.ts";
 import type { Late } from "../dsl/command.ts";
 import { lateValue } from "../dsl/late_values.ts";
 import type { Adopt } from "./adopt.ts";
@@ -81,7 +81,6 @@ export interface Capabilities {
   readonly configuration?: Partial<ConfigurationCapability>;
   readonly inspection?: InspectionCapability;
   readonly upgrade?: UpgradeCapability;
-  readonly readiness?: ReadinessCapability;
   readonly recovery?: Partial<RecoveryCapability>;
   readonly runbook?: Partial<Pick<RunbookCapability, "probeShell">> & {
     /** If undefined, the runbook shows the current value, or a word that the operator has to replace. */
@@ -109,7 +108,6 @@ export type Described<B> =
   & Groups["configuration"]
   & Groups["inspection"]
   & Groups["upgrade"]
-  & Groups["readiness"]
   & Groups["recovery"]
   & Groups["runbook"]
   & {
@@ -134,11 +132,36 @@ interface PluginDefinition<S extends OptionsSpec, B> {
   unsupportedOptions?(to: Binding<OptionsOf<S>>): Refusal | undefined;
   /** The tasks that `policy.defrag` turns on. They run with any playbook. */
   defrag?(policy: DefragPolicy): readonly Task<B>[];
+  /** Where Quorate writes the config's settings. If one is a secret, those files are closed to other users. */
+  settingsInFiles?(options: OptionsOf<S>): SettingsInFiles | undefined;
   /** Needs `readSnapshot`. */
   readonly backup?: BackupCommands<B>;
 }
 
-/** Makes a plugin. Authors get this function through `src/released/plugin_hooks.ts`, which has an example. */
+/**
+ * Makes a plugin. `describe` gets the options as its own spec types them; the playbook's cases get what `describe` gives
+ * as `facts`.
+ *
+ * @example
+ * ```ts
+ * import { type Cases, definePlugin, type Described } from "quorate";
+ *
+ * interface Facts {
+ *   readonly unit: string;
+ *   readonly port: number | undefined;
+ * }
+ * export const pluginOf = (playbook: Cases<Facts>, described: (facts: Facts) => Described<Facts>) =>
+ *   definePlugin({
+ *     name: "example",
+ *     options: {
+ *       unit: { kind: "string", doc: "The systemd unit.", default: "example.service" },
+ *       port: { kind: "integer", doc: "The client port.", min: 1, max: 65535 },
+ *     },
+ *     playbook,
+ *     describe: ({ options }) => described({ unit: options.unit, port: options.port }),
+ *   });
+ * ```
+ */
 export const definePlugin = <const S extends OptionsSpec, B>(plugin: PluginDefinition<S, B>): Plugin => ({
   name: plugin.name,
   options: plugin.options,
@@ -180,6 +203,8 @@ function bind<S extends OptionsSpec, B>(
     builtInTasks.push(certificateTask(managedCertificates, name, own.unit, playbook.restartMember));
   }
   if (defrag) builtInTasks.push(...plugin.defrag?.(defrag) ?? []);
+  const inFiles = plugin.settingsInFiles?.(options);
+  if (inFiles) builtInTasks.push(...secretFileTasks<B>(inFiles));
   const tasks = [...builtInTasks, ...playbook.tasks ?? []];
   const cases = builtInTasks.length > 0 ? { ...playbook, tasks } : playbook;
   const derived: Service["derived"] = (key, seen, desired) =>
@@ -214,7 +239,7 @@ function bind<S extends OptionsSpec, B>(
 
 /** Moves the fields of each capability to the top level of the description. */
 function flatten(description: Described<unknown>) {
-  const { facts: _, membership, configuration, inspection, upgrade, readiness, recovery, runbook, ...core } =
+  const { facts: _, membership, configuration, inspection, upgrade, recovery, runbook, ...core } =
     description;
   return {
     ...core,
@@ -222,7 +247,6 @@ function flatten(description: Described<unknown>) {
     ...configuration,
     ...inspection,
     ...upgrade,
-    ...readiness,
     ...recovery,
     ...runbook,
   };

@@ -115,7 +115,7 @@ export interface Need {
 }
 
 /** Each is one call of a shell function, which may use `$service`, `$node`, `$unit` and `$dir`. Neither may change the member's data. */
-export interface DamageTests {
+interface DamageTests {
   /**
    * Tests a copy of the data outside the limits of the unit. It returns 0 if the data is intact, 3 if it is damaged, and another code
    * if the test could not run. The last line on standard error says why.

@@ -44,7 +44,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     const node = subjectNodeOf(change);
     return node === undefined ? common : serviceOn(node);
   };
-  const { comparison, diagnostics, survey, ports, effective, joiner } = common;
+  const { comparison, diagnostics, survey, ports, effective, joiner, joinerVersion } = common;
   // An optional function, such as `writes`, is wrapped only if the plugin has it.
   return {
     ...common,
@@ -70,6 +70,13 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     drift: (facts, node, member, seen) => serviceOn(node.name).drift(facts, node, member, seen),
     ...common.configured && { configured: (node) => serviceOn(node.name).configured?.(node) ?? {} },
     ...joiner && { joiner: (node, seen) => (serviceOn(node.name).joiner ?? joiner)(node, seen) },
+    ...joinerVersion && {
+      joinerVersion: {
+        ...joinerVersion,
+        install: (node, version, seen) =>
+          serviceOn(node.name).joinerVersion?.install(node, version, seen) ?? [],
+      },
+    },
     forecast: (start) => serviceOn(start.node.name).forecast?.(start),
     ...common.writes &&
       { writes: (change, node, seen) => serviceOn(node.name).writes?.(change, node, seen) ?? {} },

@@ -30,7 +30,6 @@ import type { CertificatesCapability } from "./capabilities/certificates.ts";
 import type { ConfigurationCapability } from "./capabilities/configuration.ts";
 import type { InspectionCapability } from "./capabilities/inspection.ts";
 import type { MembershipCapability } from "./capabilities/membership.ts";
-import type { ReadinessCapability } from "./capabilities/readiness.ts";
 import type { RecoveryCapability } from "./capabilities/recovery.ts";
 import type { RunbookCapability } from "./capabilities/runbook.ts";
 import type { UpgradeCapability } from "./capabilities/upgrade.ts";
@@ -39,7 +38,6 @@ export type * from "./capabilities/certificates.ts";
 export type * from "./capabilities/configuration.ts";
 export type * from "./capabilities/inspection.ts";
 export type * from "./capabilities/membership.ts";
-export type * from "./capabilities/readiness.ts";
 export type * from "./capabilities/recovery.ts";
 export type * from "./capabilities/runbook.ts";
 export type * from "./capabilities/upgrade.ts";
@@ -150,7 +148,6 @@ export interface Service
     ConfigurationCapability,
     InspectionCapability,
     UpgradeCapability,
-    ReadinessCapability,
     RecoveryCapability,
     RunbookCapability {
   /** The plugin has options that may differ between nodes, under `nodeOptions:`. */

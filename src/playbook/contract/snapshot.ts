@@ -11,6 +11,8 @@ export interface SnapshotSight {
   readonly revision: bigint | undefined;
   /** That revision as the service's own tools write it. Default: `revision N`. */
   readonly called?: string | undefined;
+  /** The index of its last log entry, as in `Surveyed.log`. Needed if the revision of a disk may lag behind its log. */
+  readonly logIndex?: bigint | undefined;
   /** Lower-case hex SHA-256 of the data. */
   readonly hash: string | undefined;
   /** The oldest version of the service that can read it, such as "3.5.0". */

@@ -32,11 +32,7 @@ export interface SupervisorCapabilities {
 export interface Supervisor {
   /** POSIX sh that defines the `sv_*` functions; `primitives.sh` and `queries.sh` in `src/supervisors/systemd` specify them. */
   readonly shell: string;
-  /**
-   * What the supervisor supports. If omitted, Quorate calls the functions of the start guard and the restart preflight, and
-   * those that are not defined do nothing.
-   */
-  readonly capabilities?: SupervisorCapabilities;
+  readonly capabilities: SupervisorCapabilities;
   /** Functions that replace those of `shell` or of `src/node/shell`. Each can call the one that it replaces as `plain_NAME`. */
   readonly overrides?: string;
   /** The programs that these shell functions need on a node. */

@@ -22,6 +22,8 @@ import type { Step } from "./step.ts";
 
 /** Each hook returns steps for one node. A step id without a colon gets `:NODE` appended. */
 export interface Hooks<O> {
+  /** Before the first step of each planned change, but of no repair. Its steps can only refuse, as `notNow` does. */
+  readonly beforeChange?: (facts: ChangeFacts<O>) => readonly Step[];
   /** Before each planned interruption of a serving member, and before each removal. Its steps need the effect `nothing`. */
   readonly beforeStop?: (facts: StopFacts<O>) => readonly Step[];
   /** When that member is healthy again. Each run repeats it until it succeeds. Its steps need the effect `nothing`. */
@@ -46,6 +48,7 @@ const NAMES: readonly string[] = [
   "afterJoin",
   "beforeLeave",
   "afterLeave",
+  "beforeChange",
 ];
 
 type OptionsOf<C> = C extends Cases<infer O> ? O : never;
@@ -129,10 +132,11 @@ function stepsOfCall(hooks: Hooks<unknown>, call: HookCall, facts: LeaveFacts<un
       return node === undefined ? [] : stepsOf(call.hook, hooks[call.hook], { ...facts, node }, name);
     case "afterLeave":
       return stepsOf(call.hook, hooks.afterLeave, facts, name);
+    case "beforeChange":
     case "afterChange": {
       const { change } = call;
       if (change === undefined) return [];
-      const steps = stepsOf(call.hook, hooks.afterChange, { ...facts, ...change }, name);
+      const steps = stepsOf(call.hook, hooks[call.hook], { ...facts, ...change }, name);
       return steps.map((step) => ({ ...step, hook: call }));
     }
   }

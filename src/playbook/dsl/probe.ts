@@ -107,7 +107,7 @@ export function probeText(probe: Probe, members: readonly NamedMember[] = []): s
   const text = (inner: Probe): string => probeText(inner, members);
   switch (probe.ask) {
     case "fact":
-      return `${nameOf(probe.of, members)} ${words[probe.fact][0]}`;
+      return `${subjectText(probe.of, members)} ${words[probe.fact][0]}`;
     case "setting":
       return `${probe.key} on ${probe.node} is ${probe.is}`;
     case "quorum":
@@ -116,7 +116,7 @@ export function probeText(probe: Probe, members: readonly NamedMember[] = []): s
       return probe.writes ? "a write commits" : "the quorum is held";
     case "settled": {
       if (probe.well.length === 0) return "no other member became unhealthy";
-      const names = probe.well.map((awaited) => nameOf(awaited, members)).join(", ");
+      const names = probe.well.map((awaited) => subjectText(awaited, members)).join(", ");
       const verb = probe.well.length === 1 ? "is" : "are";
       return `${names} ${verb} healthy, and no other member became unhealthy`;
     }
@@ -144,13 +144,13 @@ interface NamedMember {
   readonly node: string | undefined;
 }
 
-const nameOf = (of: Subject, members: readonly NamedMember[]): string =>
+const subjectText = (of: Subject, members: readonly NamedMember[]): string =>
   "node" in of ? of.node : members.find((member) => member.id === of.member)?.node ?? `member ${of.member}`;
 
 function negatedText(probe: Probe, members: readonly NamedMember[]): string {
   switch (probe.ask) {
     case "fact":
-      return `${nameOf(probe.of, members)} ${words[probe.fact][1]}`;
+      return `${subjectText(probe.of, members)} ${words[probe.fact][1]}`;
     case "setting":
       return `${probe.key} on ${probe.node} is not ${probe.is}`;
     case "quorum":

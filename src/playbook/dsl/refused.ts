@@ -1,5 +1,5 @@
 /**
- * Turns a `refuse` step into a refusal.
+ * Turns a `refuse` step, or a `must` step whose condition is false, into a refusal.
  *
  * @module
  */
@@ -15,6 +15,15 @@ export function refusalOf({ do: _do, why, ...rest }: Refuses): Refusal {
     ? refusal
     : { ...rest, evidence: why, preconditions: [{ kind: "playbookAllows", place: "refuse" }] };
 }
+
+/** The refusal of the `must` step with this id. */
+export const unmetCondition = (id: string, action: Extract<Asking, { readonly do: "must" }>): Refusal => ({
+  rule: "playbook",
+  evidence: action.why,
+  unblock: action.unblock,
+  reason: { kind: "stepForbids", step: id },
+  ...(action.actionable === false ? { actionable: false } as const : {}),
+});
 
 const hasAdvice = (refusal: Omit<Refusal, never>): refusal is Refusal =>
   refusal.actionable === false || refusal.remedies !== undefined || refusal.preconditions !== undefined ||

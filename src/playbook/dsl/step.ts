@@ -101,7 +101,7 @@ export interface Retry {
   readonly unserved?: true;
 }
 
-export interface Common {
+interface Common {
   /** One line for plans and reports. */
   readonly title?: string;
   /** The time limit in milliseconds. Default: 60 s. */

@@ -106,6 +106,9 @@ function wrongOptional(step: Fields): string | undefined {
 /** These hooks are inserted into every kind of change, and may run alone, so no order of effects could be checked for them. */
 function wrongHookEffect(step: Fields): string | undefined {
   const hook = fieldsOf(step.hook)?.hook;
+  if (hook === "beforeChange" && !["must", "refuse"].includes(String(fieldsOf(step.action)?.do))) {
+    return "a step of the hook beforeChange can only refuse: use notNow(…), must(…) or refuse(…)";
+  }
   if (hook !== "beforeStop" && hook !== "afterStart" && hook !== "afterChange") return undefined;
   return hasEffect(step) ? `a step of the hook ${hook} needs the effect nothing` : undefined;
 }

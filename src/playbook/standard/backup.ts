@@ -18,6 +18,8 @@ import { node } from "../dsl/where.ts";
 export const BACKUP = "backup";
 
 const DEFAULT_STEP_TIMEOUT_MS = 600_000;
+/** The share of a node's disk that a default backup leaves free. Ceph's monitors exit below it. */
+const DEFAULT_RESERVE_PERCENT = 5;
 
 export const backupStepIds = [
   "snapshot",
@@ -51,6 +53,8 @@ export const standardBackup = ({ steps }: BackupSubject): BackupSubject["steps"]
 export interface BackupSettings {
   /** If false, the snapshot is not test-restored. */
   readonly verify?: boolean | undefined;
+  /** A default backup starts no test instance, and leaves more of the node's disk free. */
+  readonly isDefault?: boolean | undefined;
   /** The time limit of each step, in milliseconds. */
   readonly timeoutMs?: number | undefined;
 }
@@ -60,10 +64,10 @@ export type SourceFacts<O> = Omit<BackupFacts<O>, "dir" | "file">;
 
 /** Whether a backup is verified by a test restore. That test never runs on the leader, so a cluster with one voter has none. */
 export const verifies = (
-  { verify }: BackupSettings,
+  { verify, isDefault }: BackupSettings,
   seen: Observation,
   { cannotVerify }: Pick<BackupCommands<never>, "cannotVerify"> = {},
-): boolean => verify !== false && !cannotVerify && voters(seen).length > 1;
+): boolean => verify !== false && !isDefault && !cannotVerify && voters(seen).length > 1;
 
 /** Adds the paths of the temporary files on the node. */
 export function backupFacts<O>(source: SourceFacts<O>): BackupFacts<O> {
@@ -85,7 +89,8 @@ function standardSteps<O>(
   const expirySeconds = Math.ceil(4 * timeoutMs / 1000);
   // A test restore needs room for a second copy of the data.
   const copies = isVerified ? 2 : 1;
-  const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(facts)} ${copies}`;
+  const room = settings.isDefault ? [copies, 0, DEFAULT_RESERVE_PERCENT] : [copies];
+  const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(facts)} ${room}`;
   const isFollower = must(
     not(leader(member(facts.member.id))),
     `${name} has become the leader`,

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { hasMarks } from "../../model/latch_history.ts";
 import { type HostNode, type NodeFacts, runsWithoutData } from "../../model/node.ts";
 import { formerClusters, type Member, type Observation } from "../../model/observation.ts";
 import { type Command, derived, memberId, sh, text } from "../dsl/command.ts";
@@ -224,6 +225,23 @@ export const nodesToLatch = (
   joined: readonly HostNode[],
   left?: Member,
 ): readonly HostNode[] => nodes.filter((node) => joined.includes(node) || isVoterToLatch(node, seen, left));
+
+/**
+ * The other nodes whose latches are written again after the first latch of `node`, if that is the last one missing. They
+ * then record that all hosts have marks, which is the evidence of a later reinstallation (docs/design/machines.md).
+ */
+export function peersToRelatch(
+  node: HostNode,
+  desired: readonly HostNode[],
+  seen: Observation,
+): readonly HostNode[] {
+  const own = seen.nodes[node.name];
+  if (own === undefined || hasMarks(own)) return [];
+  const peers = nodesToLatch(desired, seen, []).filter(({ name }) =>
+    name !== node.name && seen.members.some((member) => member.node === name && member.health === "healthy")
+  );
+  return peers.every(({ name }) => typeof seen.nodes[name]?.latch === "object") ? peers : [];
+}
 
 function isVoterToLatch({ name }: HostNode, seen: Observation, left: Member | undefined): boolean {
   const facts = seen.nodes[name];

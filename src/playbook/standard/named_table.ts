@@ -27,20 +27,22 @@ export function namedRows(playbook: Cases<never>): {
   const phases = new Map<string, AnyPhase>();
   const rows = new Map<TableCase, Row<string>>();
   /** Different phases with the same name get a number. */
-  function nameOf(phase: AnyPhase, wanted = phase.name || "phase"): string {
+  function uniquePhaseName(phase: AnyPhase, wanted = phase.name || "phase"): string {
     let name = wanted;
     for (let count = 2; (phases.get(name) ?? phase) !== phase; count++) name = `${wanted}${count}`;
     phases.set(name, phase);
     return name;
   }
   const namesOf = (order: Order<AnyPhase>): Order<string> =>
-    order.map((entry) => typeof entry === "function" ? nameOf(entry) : entry.map((phase) => nameOf(phase)));
+    order.map((entry) =>
+      typeof entry === "function" ? uniquePhaseName(entry) : entry.map((phase) => uniquePhaseName(phase))
+    );
   for (const kind of tableCases) {
     const steps = playbook[kind];
     if (steps === undefined) continue;
     const lists = rowOf(steps)?.lists;
     if (lists === undefined) {
-      rows.set(kind, [nameOf(steps, `${kind}Steps`)]);
+      rows.set(kind, [uniquePhaseName(steps, `${kind}Steps`)]);
       continue;
     }
     const byVariant = Object.fromEntries(lists.map(({ variant, order }) => [variant, namesOf(order)]));

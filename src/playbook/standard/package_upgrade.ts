@@ -122,6 +122,27 @@ export function packageUpgrade<Id extends string>(
   return [prepareUpgrade, install, switchVersion, endUpgrade].flatMap((phase) => [...phase(change, context)]);
 }
 
+/**
+ * The steps that install a version on a node whose member does not run, for `joinerVersion`. `install` gets the argument
+ * HOW of `quorate_install`. There are none if the config has no source for that version.
+ */
+export const installForJoin = (
+  node: HostNode,
+  program: Programmed,
+  version: string,
+  install: (how: string) => Command,
+): readonly Step[] =>
+  given(howToInstall(program, version), (how) => [
+    ...bringPackages(node, program, version),
+    step(`install:${node.name}`, run(install(how)), {
+      title: `install version ${version} on ${node.name}`,
+      on: onNode(node),
+      effect: installs(node, version),
+      idempotent: true,
+      timeoutMs: 900_000,
+    }),
+  ]);
+
 /** Ends the upgrade of a member that is healthy with its new version. From then on there is no rollback. */
 export const endUpgradeStep = (node: HostNode, command: Command, title: string): Step<`works:${string}`> =>
   step(`works:${node.name}`, run(command), { title, on: onNode(node), effect: nothing, idempotent: true });

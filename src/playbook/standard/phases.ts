@@ -16,6 +16,7 @@ import {
   inLane,
   latchBeforeRebuild,
   nodesToLatch,
+  peersToRelatch,
   prune,
   setAside,
   setAsideToRebuild,
@@ -93,6 +94,13 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
   const onEach: typeof eachInLane = (nodes, stepsOf) =>
     nodes.flatMap((node) => laneIfParallel(node.name, stepsOf(node)));
 
+  /** The latches of the `peers` record that `first` has a mark, so they must wait for its latch. */
+  function latchInOrder(first: HostNode, peers: readonly HostNode[], context: C) {
+    const nodes = [first, ...peers.filter(({ name }) => name !== first.name)];
+    const steps = nodes.flatMap((node) => operations.latch(node, context));
+    return nodes.length === 1 ? steps : inLane("latch", steps);
+  }
+
   /** The member that this change removes, if any. */
   function leavingMember(change: Membership, context: C): Member | undefined {
     if (change.case === "add") return undefined;
@@ -164,10 +172,21 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
     settle: (change: Membership, context: C) => {
       const joined = change.case === "remove" ? [] : [change.node];
       const left = leavingMember(change, context);
-      const toLatch = nodesToLatch(context.nodes, context.seen, joined, left);
+      // The latch of a member that is being replaced must keep the former size of a small cluster (S10).
+      const keepsFormerSize = context.desired.length < 3 && change.case !== "remove";
+      const toLatch = nodesToLatch(
+        keepsFormerSize ? context.desired : context.nodes,
+        context.seen,
+        joined,
+        left,
+      );
+      // The join of a planned replacement is already confirmed, so its node has no mark until its latch.
+      const isConfirmed = change.case === "replace" && !change.dead;
       return [
         ...laneIfParallel("wait", [waitSettled("wait-all", joined, context.seen, left)]),
-        ...onEach(toLatch, (node) => operations.latch(node, context)),
+        ...isConfirmed
+          ? latchInOrder(change.node, toLatch, context)
+          : onEach(toLatch, (node) => operations.latch(node, context)),
       ];
     },
 
@@ -216,7 +235,8 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
     latch: (change: ChangeOf<"bootstrap" | "repairConfig">, context: C) =>
       change.case === "bootstrap"
         ? onEach(change.nodes, (node) => operations.latch(node, context))
-        : given(holdsItsData(context.seen, change.member), () => operations.latch(change.node, context)),
+        : given(holdsItsData(context.seen, change.member), () =>
+          latchInOrder(change.node, peersToRelatch(change.node, context.desired, context.seen), context)),
     waitQuorum: () => [waitQuorum()],
     waitHealthy: (change: Bootstrap | Pick<Due, "node">, context: C) => [
       "node" in change ? waitSettled("wait-all", [change.node], context.seen) : waitFormed(change.nodes),

@@ -4,6 +4,7 @@
  * @module
  */
 import type { HostNode } from "../../model/node.ts";
+import type { StoredBackup } from "../../model/stored_backups.ts";
 import type { Later, Survivor } from "./survivors.ts";
 
 export interface NewClusterSource {
@@ -30,4 +31,8 @@ export interface FromDisk extends NewClusterSource {
   readonly diverged?: true;
   /** A later cluster that has, or may have, replaced the one on this disk. Its writes are lost. */
   readonly later?: Later;
+  /** The writes that this disk lacks or may lack, and that a backup has, as noun phrases. */
+  readonly onlyInBackups?: readonly string[];
+  /** The cluster's newest backup, if it has or may have more than this disk. */
+  readonly laterBackup?: StoredBackup & { readonly isProven: boolean };
 }

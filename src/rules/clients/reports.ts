@@ -20,7 +20,10 @@ import type { RuleInput } from "../rule.ts";
 import { desiredEndpoints, isTooShort, needsAddress } from "./lists.ts";
 import { namesText, strandedText, updateAdvice, updatedCommand } from "../../model/client_text.ts";
 
-type State = Pick<RuleInput, "target" | "seen" | "memory" | "judge">;
+type State = Pick<RuleInput, "target" | "seen" | "memory" | "judge" | "wallMs">;
+
+/** How long a connected client is reported, if its list is only assumed. A newer member among its connections speaks against that list. */
+const ASSUMED_MS = { unopposed: 86_400_000, opposed: 600_000 } as const;
 
 /** The record of the clients. Undefined without a quorum, because no client can connect then. */
 const recordOf = ({ seen, memory }: State): ClientRecord | undefined =>
@@ -115,8 +118,13 @@ function isStranded(client: Client, record: ClientRecord): boolean {
 function outdatedLists(
   state: State,
   { voters }: ClientRecord,
-  clients: readonly Client[],
+  outdated: readonly Client[],
 ): readonly Refusal[] {
+  const clients = outdated.filter((client) => {
+    const { connectedTo, knowsNewerMember, shortenedMs = state.wallMs } = client;
+    if (reportedList(client, voters).origin === "read" || connectedTo.length === 0) return true;
+    return state.wallMs - shortenedMs < ASSUMED_MS[knowsNewerMember ? "opposed" : "unopposed"];
+  });
   if (clients.length === 0) return [];
   const stranded = clients.map((client) => ({ name: client.name, ...reportedList(client, voters) }));
   const endpoints = desiredEndpoints(state);

@@ -53,7 +53,8 @@ function twinOf({ nodes }: Observation, { node, data: { identity: own } }: NodeF
   })?.node;
 }
 
-function withoutData({ node, data, joining, latch }: NodeFacts): string {
+function withoutData({ node, data, joining, latch, impostor }: NodeFacts): string {
+  if (impostor === "joiner") return `the data on ${node} is that of a cluster of its own`;
   switch (data.state) {
     case "damaged":
       return `the data on ${node} is damaged: ${data.why}`;

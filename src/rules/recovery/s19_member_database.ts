@@ -10,9 +10,15 @@ import { formerClusters, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import type { DefaultSnapshot } from "../../playbook/survey/newer_snapshot.ts";
 import { isAhead, type Survivor } from "../../playbook/survey/survivors.ts";
 import { recoverFrom } from "./s19_recover_not_needed.ts";
+
+/** The snapshot that `restore` uses if the operator names none. */
+export interface DefaultSnapshot {
+  /** The name to pass to `--snapshot`. */
+  readonly name: string;
+  readonly revision: bigint;
+}
 
 export interface MemberDatabase {
   readonly node: string;

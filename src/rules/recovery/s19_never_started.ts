@@ -35,8 +35,8 @@ export function unstartedVoters(
 ): readonly UnstartedVoter[] {
   const all = Object.values(seen.nodes);
   const entries = all.flatMap(listOn);
-  const nameOf = (member: RecordedMember): string => nodeOfMember(target, seen, member) ?? member.id;
-  const listed = entries.filter(({ role }) => role === "voter").map(nameOf);
+  const nodeOrId = (member: RecordedMember): string => nodeOfMember(target, seen, member) ?? member.id;
+  const listed = entries.filter(({ role }) => role === "voter").map(nodeOrId);
   // If the lists differ, count every voter that any of them has. A larger cluster needs more intact disks.
   const voters = [...new Set([...listed, ...votersOf(seen).filter((name) => name !== "")])];
   const intact = voters.filter((name) => {
@@ -47,7 +47,7 @@ export function unstartedVoters(
   const areEnoughIntact = meetsEveryMajority(intact.length, voters.length);
 
   return [...new Set(listed)].flatMap((name) => {
-    const isEntry = (member: RecordedMember): boolean => nameOf(member) === name;
+    const isEntry = (member: RecordedMember): boolean => nodeOrId(member) === name;
     const { data, latch } = seen.nodes[name] ?? {};
     const hasRun = entries.filter(isEntry).some((member) => member.name !== "") ||
       typeof latch === "object" || typeof data?.identity === "object";

@@ -10,11 +10,10 @@ import type { Observation, Target } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import type { DefaultSnapshot } from "../../playbook/survey/newer_snapshot.ts";
 import type { NewClusterSource } from "../../playbook/survey/source.ts";
 import { type Survivor, survivorsOf } from "../../playbook/survey/survivors.ts";
 import { interruptedRecovery } from "./s19_interrupted_recovery.ts";
-import { memberDatabases, olderThan } from "./s19_member_database.ts";
+import { type DefaultSnapshot, memberDatabases, olderThan } from "./s19_member_database.ts";
 import {
   cannotBeginOn,
   clustersSeen,
@@ -29,6 +28,8 @@ export interface Restore extends NewClusterSource {
   readonly kind: "snapshot";
   readonly memberId?: string;
   readonly survivors: readonly Survivor[];
+  /** The nodes whose data is proven to be older than the snapshot. */
+  readonly olderDisks?: readonly string[];
   /** The revisions on the disks that could be read. */
   readonly revisions?: readonly bigint[];
   /** The node that has the prepared data of an interrupted recovery. */

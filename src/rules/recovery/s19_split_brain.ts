@@ -216,7 +216,7 @@ function unreachableHost(
     return {
       rule: "S19",
       evidence: `${node} is not gone: SSH reaches it, although the check failed: ${trouble?.detail}`,
-      unblock: trouble === undefined ? advise({ again: true }) : advise({ restoreAccess: trouble }),
+      unblock: trouble === undefined ? advise({ again: true }) : toReach(node, trouble),
       reason: { kind: "notGone", node },
       preconditions: [{ kind: "hostUp", node }],
     };

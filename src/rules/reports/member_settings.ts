@@ -48,6 +48,8 @@ function notInEffect(input: RuleInput, table: SettingsTable, node: HostNode): re
     return configured.length > 0 && facts.hasUnreadSettings ? [unverified(node)] : [];
   }
   const differing = configured.filter(([name, value]) => {
+    // The plugin has reported it, with a more specific cure.
+    if (facts.notices.some(({ code, about }) => code === "notInEffect" && about === name)) return false;
     const given = running[name]?.value;
     // The node hides the value of a secret, so only its presence can be verified.
     if (given !== undefined && isSecret(name, given)) return false;

@@ -36,7 +36,7 @@ export function servesOtherDirectory(seen: Observation): Refusal | undefined {
       { note: "that discards the writes since the change" },
     )
     : advise(
-      followProcedure("move-data-aside", `for both directories: ${oneAtATime()}`),
+      followProcedure("move-data-aside", `for both directories on ${nodes.join(", ")}: ${oneAtATime()}`),
       "then",
       { correct: "its settings" },
       "and",

@@ -28,7 +28,23 @@ export const lastingProblems = (seen: Observation): readonly Refusal[] => [
   ...foreignUnitProblems(seen),
   ...unmanageable(seen),
   ...expiring(seen),
+  ...undecided(seen),
 ];
+
+/** One problem for each key that the config has to state. */
+function undecided(seen: Observation): readonly Refusal[] {
+  const found = Object.values(seen.nodes).filter(({ node }) => memberOn(seen, node) !== undefined)
+    .flatMap(({ notices }) =>
+      notices.flatMap(({ text, undecided }) => undecided ? { text, ...undecided } : [])
+    );
+  return [...new Map(found.map((one) => [one.key, one])).values()].map(({ text, key, unblock }) => ({
+    rule: "S22",
+    evidence: text,
+    unblock,
+    reason: { kind: "unsupported", what: "undecided", setting: key },
+    preconditions: [{ kind: "configured", key }],
+  }));
+}
 
 /** Problems of the data that last until an operator acts. */
 export const alarms = (seen: Observation): readonly Refusal[] => [

@@ -129,6 +129,11 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       host.marks.delete("former");
       return failed(why);
     },
+    ceph_install_for_join: async ([, , , version = ""]) => {
+      await world.time.sleep(world.random.int(1_000, 20_000));
+      ceph.programs.install(host.name, version);
+      return ok;
+    },
     ceph_upgraded: soon(() => {
       host.marks.delete("former");
       return ok;

@@ -37,6 +37,9 @@ export class RunHistory {
   recovered = false;
   /** When its manager last stored a snapshot, in this run or an earlier one. */
   storedAt = -Infinity;
+  /** The change for which it stored that snapshot, and the present change. A replacement counts as its addition. */
+  storedFor: string | undefined;
+  change: string | undefined;
   removed = 0;
   /** The id of the voter whose removal the run last requested, unless the run has added a voter since. */
   lastRemoved: string | undefined;
@@ -45,6 +48,8 @@ export class RunHistory {
   checkedAt = -Infinity;
   /** By host: when the run last got no answer from that host. */
   readonly missed = new Map<string, number>();
+  /** The hosts whose lock the run has asked for. */
+  readonly triedLocks = new Set<string>();
   /** At one of the run's steps, some host had a latch. */
   latched = false;
   /** The node whose member an operator has asked to rebuild. */
@@ -53,6 +58,8 @@ export class RunHistory {
   gone: readonly string[] = [];
   /** When the last change that affected serving members was completed. */
   disturbed = -Infinity;
+  /** The members whose lines the config has lost by a fault. */
+  lostLines: readonly string[] = [];
   /** The config has spares, or had them before an edit. */
   hadSpares: boolean;
 
@@ -87,10 +94,16 @@ export function begins(world: World, by: RunHistory, kind: Case, subject: string
       `${kind} begins ${world.time.now - by.disturbed} ms after`,
     );
   }
+  if (
+    by.target.policy.cutOff !== undefined && (kind === "bootstrap" || isEditOfLostLine(by, kind, subject))
+  ) {
+    world.violate("an unconfirmed config is not followed", `${kind} ${subject}`);
+  }
   by.case = kind;
   by.recovered ||= kind === "recover" || kind === "restore";
   by.successor = kind === "replace" || kind === "repairWiped" ? subject.split("→").at(-1) : undefined;
   by.joiner = kind === "add" ? subject : by.successor;
+  by.change = kind === "add" || kind === "replace" ? `add ${by.joiner}` : `${kind} ${subject}`;
   by.initial = initialStateOf(world, by);
   // A host outside the config may be in another world.
   const retired = kind === "retire" ? world.hosts.get(subject)?.volume.disk : undefined;
@@ -100,6 +113,9 @@ export function begins(world: World, by: RunHistory, kind: Case, subject: string
   by.snapshot = by.promoted = by.owesSnapshot = false;
   by.voters = Math.max(by.voters, votersOf(world.record() ?? []).length);
 }
+
+const isEditOfLostLine = ({ lostLines }: RunHistory, kind: Case, subject: string): boolean =>
+  (kind === "remove" || kind === "replace") && lostLines.includes(subject.split("→")[0] ?? "");
 
 /** Is called when a run has completed a change. */
 export function completes(world: World, by: RunHistory): void {
@@ -117,16 +133,21 @@ export function completes(world: World, by: RunHistory): void {
   by.case = by.initial = undefined;
 }
 
-/** A run needs the locks of most members. Exactly half is enough with most voters, if a learner's lock is among the rest. */
+/** A run needs the locks of most members. Exactly half is enough with most voters, if the run could not lock a learner. */
 function hasEnoughLocks(world: World, by: RunHistory): boolean {
   const members = (world.record() ?? []).flatMap((member) => {
     const node = world.nodeOf(member);
-    return node === undefined ? [] : { ...member, isLocked: world.host(node.name).lock?.by === by };
+    return node === undefined
+      ? []
+      : { ...member, host: world.host(node.name), isLocked: world.host(node.name).lock?.by === by };
   });
   const surplus = (some: typeof members): number =>
     2 * some.filter(({ isLocked }) => isLocked).length - some.length;
   if (surplus(members) !== 0) return surplus(members) > 0;
-  return surplus(members.filter(({ role }) => role === "voter")) > 0;
+  const lacksLearner = members.some(({ role, host, isLocked }) =>
+    role === "learner" && !isLocked && (by.missed.has(host.name) || by.triedLocks.has(host.name))
+  );
+  return lacksLearner && surplus(members.filter(({ role }) => role === "voter")) > 0;
 }
 
 /** Is called when a step with an effect starts on a node. */

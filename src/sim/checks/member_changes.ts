@@ -88,7 +88,7 @@ export function addsVoter(by: RunHistory): void {
   by.removed = Math.max(0, by.removed - 1);
 }
 
-/** S18: only a repair may come before its snapshot, and the replacement of a dead member may use a recent one. */
+/** S18: only a repair may come before its snapshot, and a retry or the replacement of a dead member may use a recent one. */
 function judgeWithoutSnapshot(
   world: World,
   by: RunHistory,
@@ -96,7 +96,7 @@ function judgeWithoutSnapshot(
   removed: RecordedMember | undefined,
 ): void {
   const isRecent = world.time.now - by.storedAt <= 3_600_000 + by.target.policy.deadlineMs;
-  if (by.case === "replace" && by.hadSpares && isRecent) return;
+  if (isRecent && (by.storedFor === by.change || (by.case === "replace" && by.hadSpares))) return;
   // `judgeRemoval` checks that a member which is repaired as wiped has no data. A join that fails removes its learner.
   if (by.case === "repairWiped" || (by.case === "add" && removed?.role !== "voter")) by.owesSnapshot = true;
   else world.violate("the members change only after a snapshot", what);
@@ -194,10 +194,31 @@ function judgeRemoval(
   );
   const isHealthy = serves(world, leader, removed) && !isFull && world.time.now - world.lastCut > NOTICE_MS;
   const peer = [...world.cluster.peers].find((peer) => peer.id === removed.id);
-  if (
-    by.case === "replace" && !joined && isHealthy && known(world) && peer?.ready && !differs(world, peer) &&
-    world.time.now - peer.listensAt > NOTICE_MS
-  ) {
+  const isKnownHealthy = isHealthy && known(world) && peer?.ready && !differs(world, peer) &&
+    world.time.now - peer.listensAt > NOTICE_MS;
+  if (by.case === "replace" && !joined && isKnownHealthy) {
     world.violate("who is well is not replaced as dead", what);
   }
+  const joiner = planned && isKnownHealthy ? earlierJoinerNeeding(world, by, peer, before) : undefined;
+  if (joiner !== undefined) {
+    world.violate("a join is confirmed before its witness leaves", `${what}: ${joiner.name} has the mark`);
+  }
+  const isUnpermitted = desired.length < (policy.minMembers ?? 3) && votersOf(before).length <= 3;
+  if (by.case === "remove" && isUnpermitted && isKnownHealthy && by.lostLines.includes(peer.host)) {
+    world.violate("a config that is cut off shrinks no cluster", what);
+  }
+}
+
+/** A voter of an earlier change whose mark names this witness, on a host that the run has reached. */
+function earlierJoinerNeeding(
+  world: World,
+  by: RunHistory,
+  witness: SimulatedPeer,
+  members: readonly RecordedMember[],
+): Host | undefined {
+  if (world.host(witness.host).marks.has("witnesses")) return undefined;
+  return [...world.hosts.values()].find(({ name, peer, marks }) =>
+    name !== by.successor && !by.missed.has(name) && peer !== undefined && isVoter(members, peer.id) &&
+    marks.get("witnesses")?.get("witnesses")?.split(",").includes(witness.id)
+  );
 }

@@ -240,7 +240,6 @@ export function starts(world: World, host: Host): void {
     );
   }
   if (host.marks.has("intent") && !host.marks.has("latch")) return;
-  if (host.wasStoppedDuringAdoption && !host.marks.has("latch")) return;
   const since = host.stoppedByPerson;
   const member = world.record()?.find((member) => member.id === host.volume.disk?.memberId);
   if (since !== undefined && member !== undefined && world.time.now - since > NOTICE_MS) {

@@ -84,9 +84,9 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
   S18: ["wrongStep"],
   S19: ["quorumLost"],
   S22: ["unsupported"],
-  S23: ["paused", "notAllowed", "readOnly", "upgradePaused"],
+  S23: ["paused", "notAllowed", "deferred", "planDiffers", "readOnly", "upgradePaused"],
   // Members that wait for a quorum during their start answer nothing, for up to `policy.joinTimeout`.
-  S24: ["quorumUnknown", "membersUnread", "listNotSeen"],
+  S24: ["quorumUnknown"],
   S26: ["marginAtRisk", "joinUnderWay"],
   S27: ["diverged"],
   S28: ["pathBlocked"],
@@ -317,13 +317,8 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
         );
     }
     case "stillCounted":
-      return listsDiffer(truth);
     case "listNotSeen":
-      // S24 claims only that the list on a lost disk is unknown. That may last while diverged data stops every other change.
-      return rule !== "S24"
-        ? listsDiffer(truth)
-        : isDiverged(truth, []) && record(truth).some(({ id }) => id === reason.member) &&
-          hosts(truth).every((host) => disk(host)?.memberId !== reason.member);
+      return listsDiffer(truth);
     case "undeclaredEffect":
       // Quorate cannot distinguish the effect of its step from a simultaneous change by an operator.
       return [...truth.world.faults.keys()].some((kind) => kind.startsWith("another hand"));
@@ -336,7 +331,8 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
       return (truth.failed.get(reason.change) ?? 0) >= reason.tries;
     case "joinUnderWay":
       return record(truth).some((member) =>
-        member.id === reason.member && (member.role === "learner" || !truth.world.cluster.started(member))
+        member.id === reason.member && (member.role === "learner" || !truth.world.cluster.started(member) ||
+          (!isSound(truth, member.id) && at(truth.world.nodeOf(member)?.name ?? "")?.marks.has("witnesses")))
       );
     case "keepsNobody":
       return votersOf(record(truth)).every((member) =>
@@ -355,12 +351,14 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
       return lost(truth);
     case "quorumUnknown":
       return truth.world.record() === undefined && reason.nodes.every((node) => at(node)?.process);
-    case "membersUnread":
-      return reason.nodes.every((node) => at(node)?.marks.has("witnesses"));
     case "paused":
       return truth.target.policy.paused;
     case "notAllowed":
       return truth.target.policy.allow?.some((kind) => reason.kinds.includes(kind)) === false;
+    case "deferred":
+      return (truth.target.policy.window ?? truth.target.policy.planId) !== undefined;
+    case "planDiffers":
+      return truth.target.policy.planId === reason.id;
     case "readOnly":
       return truth.target.policy.readOnly !== undefined;
     case "upgradePaused":

@@ -53,6 +53,8 @@ export function withOwnCluster(world: World, host: Host, facts: NodeFacts): Node
       role: "voter",
       term: 1n,
       index: 1n,
+      // Each model has one of these counters.
+      committed: { index: "1", zxid: "1", "Paxos version": "1" },
     },
   };
 }

@@ -53,7 +53,7 @@ export function breakStarts(world: World, host: Host, forMs: number): void {
   });
 }
 
-const cutBoth = (world: World, first: string, second: string, closed: boolean): void => {
+export const cutBoth = (world: World, first: string, second: string, closed: boolean): void => {
   world.cut(first, second, closed);
   world.cut(second, first, closed);
 };
@@ -117,6 +117,19 @@ export function wipe(world: World, host: Host): boolean {
   }
   erase(host.own);
   world.end(host, "exit-code");
+  return true;
+}
+
+/** An operator stops and disables a running member, for at least `shortestMs`. */
+export function disableUnit(world: World, host: Host, shortestMs: number): boolean {
+  if (host.peer === undefined || !host.unit.enabled) return false;
+  world.end(host, "success");
+  host.unit = { ...host.unit, enabled: false };
+  host.stoppedByPerson = world.time.now;
+  later(world, shortestMs, 90_000, () => {
+    if (host.stoppedByPerson !== undefined) host.unit = { ...host.unit, enabled: true };
+    host.stoppedByPerson = undefined;
+  });
   return true;
 }
 
@@ -223,19 +236,7 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
     host.clockMs += world.random.int(-3_600_000, 3_600_000);
     return true;
   }],
-  [2, "is stopped and disabled by a person", (world, host) => {
-    if (host.peer === undefined || !host.unit.enabled) return false;
-    world.end(host, "success");
-    host.unit = { ...host.unit, enabled: false };
-    host.stoppedByPerson = world.time.now;
-    host.wasStoppedDuringAdoption = host.marks.size === 0 &&
-      [...world.hosts.values()].some(({ marks }) => marks.has("latch"));
-    later(world, 5_000, 90_000, () => {
-      if (host.stoppedByPerson !== undefined) host.unit = { ...host.unit, enabled: true };
-      host.stoppedByPerson = undefined;
-    });
-    return true;
-  }],
+  [2, "is stopped and disabled by a person", (world, host) => disableUnit(world, host, 5_000)],
 ];
 
 /** Faults of a manager and of its paths to the hosts. They affect no voter. */

@@ -177,6 +177,11 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
       zk.programs.exchange(host.name, version);
       return ok;
     }),
+    zk_install_for_join: soon(async ([, , , , version = ""]) => {
+      await pause(200, 3_000);
+      zk.programs.install(host.name, version);
+      return ok;
+    }),
     zk_put_back: soon(async ([, , , , , program = ""]) => {
       const former = zk.programs.former(host.name);
       if (former === undefined) return failed("no other version was installed here");

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import pTimeout from "p-timeout";
 import { connect as tcpConnect } from "node:net";
 import type { Duplex } from "node:stream";
 import { NodeSSH } from "node-ssh";
@@ -166,14 +167,6 @@ async function attempt(
   };
   let refusal: Trouble | { readonly askFor: readonly string[] } | undefined;
   const attempted = login(endpoint, resources.keys);
-  const deadline = Promise.withResolvers<never>();
-  const timer = setTimeout(
-    () => deadline.reject(new Error(`no answer within ${endpoint.connectTimeoutMs / 1000} s`)),
-    endpoint.connectTimeoutMs,
-  );
-  const stop = () => deadline.reject(new Error("it was closed"));
-  resources.signal.addEventListener("abort", stop);
-  if (resources.signal.aborted) stop();
   const open = async () => {
     let sock: Duplex;
     if (via !== undefined) sock = await via.forward(endpoint.host, endpoint.port);
@@ -214,8 +207,13 @@ async function attempt(
     return connection;
   };
   try {
-    return await Promise.race([open(), deadline.promise]);
-  } catch (thrown) {
+    return await pTimeout(open(), {
+      milliseconds: endpoint.connectTimeoutMs,
+      message: `no answer within ${endpoint.connectTimeoutMs / 1000} s`,
+      signal: resources.signal,
+    });
+  } catch (error) {
+    const thrown = resources.signal.aborted ? new Error("it was closed") : error;
     progress.over = true;
     progress.sock?.destroy();
     if (refusal !== undefined) return refusal;
@@ -223,9 +221,6 @@ async function attempt(
     return progress.sock instanceof ProxySocket && !progress.sock.answered
       ? proxyTrouble(endpoint, progress.sock, thrown)
       : explain(endpoint, progress.phase, thrown);
-  } finally {
-    clearTimeout(timer);
-    resources.signal.removeEventListener("abort", stop);
   }
 }
 

@@ -24,7 +24,9 @@ export function explain(endpoint: SshEndpoint, phase: ConnectPhase, thrown: unkn
   const [said, unblock] = endpoint.jump !== undefined && isProhibited(thrown)
     ? ["forwarding is administratively prohibited there", allowForwarding(endpoint.jump.name)]
     : describeError(thrown, phase);
-  return { code: "unreachable", detail: `${addressText(endpoint)}${from}: ${said}, while ${phase}`, unblock };
+  const detail = `${addressText(endpoint)}${from}: ${said}, while ${phase}`;
+  const hasAnswered = codeOf(thrown) === "ECONNREFUSED" || (phase !== "connecting" && unblock !== SLOW);
+  return { code: "unreachable", detail, unblock, ...hasAnswered && { hasAnswered } };
 }
 
 /** SSH_OPEN_ADMINISTRATIVELY_PROHIBITED (RFC 4254, 5.1), as ssh2 reports it. */

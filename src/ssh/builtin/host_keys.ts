@@ -43,12 +43,12 @@ export class HostKeys {
 
   /** The known key types of an endpoint, from the lines that are not hashed. */
   types(endpoint: SshEndpoint): readonly string[] {
-    return this.#of(endpoint).plainTypes(nameOf(endpoint));
+    return this.#of(endpoint).plainTypes(knownHostsName(endpoint));
   }
 
   /** Verifies a key in wire format. `asked`: the types that were requested first. */
   judge(endpoint: SshEndpoint, key: Uint8Array, asked: readonly string[]): Judgement {
-    const verdict = this.#of(endpoint).verdict(nameOf(endpoint), key);
+    const verdict = this.#of(endpoint).verdict(knownHostsName(endpoint), key);
     if (verdict.kind === "known") return "known";
     if (verdict.kind === "unknown" && verdict.otherTypes.some((type) => !asked.includes(type))) {
       return { askFor: verdict.otherTypes };
@@ -58,12 +58,12 @@ export class HostKeys {
 
   /** The file that has a `@cert-authority` line for the endpoint. */
   authority(endpoint: SshEndpoint): string | undefined {
-    return this.#of(endpoint).authority(nameOf(endpoint))?.file;
+    return this.#of(endpoint).authority(knownHostsName(endpoint))?.file;
   }
 
   /** Whether a key of the endpoint itself is known. */
   knows(endpoint: SshEndpoint): boolean {
-    return this.#of(endpoint).knows(nameOf(endpoint));
+    return this.#of(endpoint).knows(knownHostsName(endpoint));
   }
 
   #of({ knownHosts: files }: SshEndpoint): KnownHosts {
@@ -88,7 +88,7 @@ export function fingerprint(key: Uint8Array): string {
   return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
 
-function nameOf({ host, port, hostKeyAlias }: SshEndpoint): HostName {
+function knownHostsName({ host, port, hostKeyAlias }: SshEndpoint): HostName {
   return hostKeyAlias === undefined ? { host, port } : { host, port, alias: hostKeyAlias };
 }
 
@@ -106,7 +106,7 @@ function trouble(
   verdict: Exclude<HostVerdict, { kind: "known" }>,
 ): Trouble {
   const type = keyTypeOf(key) ?? "unknown";
-  const name = lookupNames(nameOf(endpoint))[0] ?? endpoint.host;
+  const name = lookupNames(knownHostsName(endpoint))[0] ?? endpoint.host;
   // Cloud setups often configure /dev/null together with StrictHostKeyChecking no. A key that is added there is lost.
   const isDiscarded = endpoint.knownHosts[0] === "/dev/null";
   const store = endpoint.knownHosts[0];

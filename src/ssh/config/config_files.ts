@@ -5,11 +5,15 @@
  */
 import { userInfo } from "node:os";
 import type { Trouble } from "../../model/fleet.ts";
+import { matchesPattern } from "../builtin/known_hosts.ts";
 import { messageOf } from "../trouble.ts";
 import { parseSshConfig, parseSshG, type SshConfig, type SshOptions } from "./ssh_config.ts";
 
 /** OpenSSH's own bound on nested `Include` (readconf.c, READCONF_MAX_DEPTH). */
 const MAX_INCLUDE_DEPTH = 16;
+
+/** `~user`, tokens, variables, escapes and bracket patterns. OpenSSH evaluates an `Include` that has them. */
+const ONLY_FOR_OPENSSH = /^~[^/]|[%$\\[]/;
 
 /** `base`: the folder at which relative includes start. */
 export function readConfig(path: string, base: string, home: string, depth = 0): SshConfig {
@@ -21,6 +25,7 @@ export function readConfig(path: string, base: string, home: string, depth = 0):
   }
   return parseSshConfig(text, (pattern) => {
     if (depth >= MAX_INCLUDE_DEPTH) return [];
+    if (ONLY_FOR_OPENSSH.test(pattern)) return undefined;
     return glob(includedPath(pattern, base, home)).map((file) => readConfig(file, base, home, depth + 1));
   });
 }
@@ -30,21 +35,16 @@ function includedPath(pattern: string, base: string, home: string): string {
   return pattern.startsWith("/") ? pattern : `${base}/${pattern}`;
 }
 
-/** The files that match a path with `*` and `?`, in the shell's order. */
+/** The files that match a path with `*` and `?`, in the shell's order. `globSync` reads a variable that the executable may not. */
 function glob(pattern: string): readonly string[] {
   let found = [""];
   for (const part of pattern.split("/").slice(1)) {
-    if (!/[*?]/.test(part)) {
-      found = found.map((directory) => `${directory}/${part}`);
-      continue;
-    }
-    const test = new RegExp(
-      `^${part.replace(/[^*?\w]/g, "\\$&").replaceAll("*", ".*").replaceAll("?", ".")}$`,
-    );
+    const matches = (name: string): boolean =>
+      matchesPattern(name, part) && (part.startsWith(".") || !name.startsWith("."));
     found = found.flatMap((directory) =>
-      namesIn(`${directory}/`)
-        .filter((name) => test.test(name) && (part.startsWith(".") || !name.startsWith(".")))
-        .map((name) => `${directory}/${name}`)
+      (/[*?]/.test(part) ? namesIn(`${directory}/`).filter(matches) : [part]).map((name) =>
+        `${directory}/${name}`
+      )
     );
   }
   return found;
@@ -83,9 +83,10 @@ export async function querySshG(host: string, home: string): Promise<SshOptions 
   } catch (thrown) {
     return {
       code: "unreachable",
-      detail: `ssh_config has Match blocks, and "ssh -G ${host}" could not tell what they mean: ${
-        messageOf(thrown)
-      }`,
+      detail:
+        `ssh_config has a Match or Include that only OpenSSH can evaluate, and "ssh -G ${host}" failed: ${
+          messageOf(thrown)
+        }`,
       unblock:
         "install the OpenSSH client on this machine, or set user, port, identityFiles and jump in the Quorate config",
     };

@@ -105,12 +105,23 @@ export async function findEndpoint(
   const direct = hop(host, settings, options, local);
   const through = settings.jump === undefined ? options.proxyjump : [settings.jump];
   if (isSet(through)) {
-    const hops = through.join(",").split(",").map((part) => part.trim());
-    const jump = await findJump(hops, settings, local, 0);
+    const jump = await findJump(hopsTo(direct, through), settings, local, 0);
     return isTrouble(jump) ? jump : { ...direct, jump };
   }
   return settings.jump === undefined ? withProxy(direct, options) : direct;
 }
+
+/** The tokens that OpenSSH expands in ProxyJump and ProxyCommand. They describe the destination, not the hop. */
+const proxyTokens = ({ name, host, port, user, hostKeyAlias }: SshEndpoint) => ({
+  h: host,
+  k: hostKeyAlias ?? name,
+  n: name,
+  p: String(port),
+  r: user,
+});
+
+const hopsTo = (destination: SshEndpoint, proxyJump: readonly string[]): readonly string[] =>
+  proxyJump.join(",").split(",").map((part) => expand(part.trim(), proxyTokens(destination)));
 
 /** Whether the ProxyCommand passes a file descriptor to `ssh`. The built-in client does not support that. */
 export const passesConnection = ({ proxycommand, proxyusefdpass }: SshOptions): boolean =>
@@ -118,10 +129,8 @@ export const passesConnection = ({ proxycommand, proxyusefdpass }: SshOptions): 
 
 /** Adds the ProxyCommand that ssh_config sets for the endpoint. */
 function withProxy(endpoint: SshEndpoint, options: SshOptions): SshEndpoint | Trouble {
-  const { name, host, port, user, hostKeyAlias } = endpoint;
   if (passesConnection(options) && endpoint.given.client !== "built-in") return endpoint;
-  const tokens = { h: host, k: hostKeyAlias ?? name, n: name, p: String(port), r: user };
-  const proxy = proxyCommand(options, tokens);
+  const proxy = proxyCommand(options, proxyTokens(endpoint));
   return typeof proxy === "object" ? proxy : { ...endpoint, proxy };
 }
 
@@ -159,7 +168,7 @@ async function findJump(
     );
     if (before !== undefined) before = { ...resolved, jump: before };
     else if (isSet(options.proxyjump)) {
-      const first = await findJump(options.proxyjump.join(",").split(","), settings, local, depth + 1);
+      const first = await findJump(hopsTo(resolved, options.proxyjump), settings, local, depth + 1);
       if (isTrouble(first)) return first;
       before = { ...resolved, jump: first };
     } else {
@@ -178,7 +187,7 @@ export function parseHop(
 ):
   | { readonly user: string | undefined; readonly host: string; readonly port: number | undefined }
   | undefined {
-  const found = /^(?:ssh:\/\/)?(?:([^@\s]+)@)?(?:\[([^\]\s]+)\]|([^:@\[\]/\s]+))(?::(\d+))?\/?$/.exec(text);
+  const found = /^(?:ssh:\/\/)?(?:(\S+)@)?(?:\[([^\]\s]+)\]|([^:@\[\]/\s]+))(?::(\d+))?\/?$/.exec(text);
   const host = found?.[2] ?? found?.[3];
   if (!found || !host) return undefined;
   const port = found[4] === undefined ? undefined : Number(found[4]);
@@ -203,6 +212,7 @@ function hop(
     r: user,
     u: local.localUser,
     d: local.home,
+    i: String(Deno.uid()),
     k: first("hostkeyalias") ?? name,
     l: hostname(),
     L: hostname().split(".")[0] ?? "",

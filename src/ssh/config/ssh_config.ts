@@ -46,15 +46,15 @@ type Item =
   | { readonly kind: "option"; readonly keyword: SshKeyword; readonly args: readonly string[] }
   | { readonly kind: "host"; readonly patterns: readonly string[] }
   | { readonly kind: "match"; readonly all: boolean; readonly final: boolean }
-  | { readonly kind: "include"; readonly files: readonly SshConfig[] };
+  | { readonly kind: "include"; readonly files: readonly SshConfig[]; readonly isUnread: boolean };
 
 /** One file, with the files it includes. */
 export interface SshConfig {
   readonly items: readonly Item[];
 }
 
-/** Reads the files that an `Include` argument names. */
-export type Include = (pattern: string) => readonly SshConfig[];
+/** Reads the files that an `Include` argument names. Undefined if only OpenSSH can tell which files those are. */
+export type Include = (pattern: string) => readonly SshConfig[] | undefined;
 
 /**
  * Parses the text of one ssh_config file.
@@ -78,8 +78,14 @@ export function parseSshConfig(text: string, include: Include): SshConfig {
     else if (keyword === "match") {
       const criteria = args.join(" ").toLowerCase();
       items.push({ kind: "match", all: criteria === "all", final: criteria === "final all" });
-    } else if (keyword === "include") items.push({ kind: "include", files: args.flatMap(include) });
-    else if (keyword === "proxycommand") {
+    } else if (keyword === "include") {
+      const files = args.flatMap((pattern) => include(pattern));
+      items.push({
+        kind: "include",
+        files: files.flatMap((file) => file ?? []),
+        isUnread: files.includes(undefined),
+      });
+    } else if (keyword === "proxycommand") {
       // A shell parses the command, including its quotes and comments.
       items.push({ kind: "option", keyword, args: [raw.replace(/^\s*[^\s=]+[\s=]*/, "").trimEnd()] });
     } else if (isKeyword(keyword)) items.push({ kind: "option", keyword, args });
@@ -112,11 +118,14 @@ export function sshOptions(configs: readonly SshConfig[], host: string): SshOpti
 }
 
 /**
- * Whether a `Match` block has a relevant keyword, which only `ssh -G` can resolve. With `hints`, only the keywords in `HINTS` are
- * relevant; without it, only the others. Red Hat's ssh_config has a hint under `Match final all`, which applies to every host.
+ * Whether a `Match` block has a relevant keyword, or an `Include` was not read. Only `ssh -G` can resolve those.
+ * With `hints`, only the keywords in `HINTS` are relevant; without it, only the others. Red Hat's ssh_config
+ * has a hint under `Match final all`, which applies to every host.
  */
 export function needsSsh(configs: readonly SshConfig[], hints = false): boolean {
-  const matters = (item: Item) => item.kind === "option" && isHint(item.keyword) === hints;
+  const isUnread = (item: Item) => item.kind === "include" && item.isUnread;
+  const matters = (item: Item) =>
+    isUnread(item) || (item.kind === "option" && isHint(item.keyword) === hints);
   const holdsOption = (config: SshConfig): boolean =>
     config.items.some((i) => matters(i) || (i.kind === "include" && i.files.some(holdsOption)));
   const walk = (config: SshConfig): boolean => {
@@ -124,7 +133,7 @@ export function needsSsh(configs: readonly SshConfig[], hints = false): boolean 
     for (const item of config.items) {
       if (item.kind === "host") inMatch = false;
       else if (item.kind === "match") inMatch = !item.all && !(hints && item.final);
-      else if (inMatch && matters(item)) return true;
+      else if (isUnread(item) || (inMatch && matters(item))) return true;
       else if (item.kind === "include" && item.files.some(inMatch ? holdsOption : walk)) return true;
     }
     return false;

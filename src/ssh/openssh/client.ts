@@ -4,6 +4,7 @@
  *
  * @module
  */
+import pTimeout from "p-timeout";
 import { Buffer } from "node:buffer";
 import { agentKeys } from "../builtin/agent.ts";
 import { readCertificate, readCertificateFile } from "../builtin/user_certificate.ts";
@@ -64,18 +65,11 @@ export async function connect(
     return { ...await troubleFrom(messageOf(thrown)), unblock: OWN_FOLDER };
   }
   const connection = new OpenSsh(endpoint.name, process, place, warden);
-  const late = Promise.withResolvers<string>();
-  const timer = setTimeout(
-    late.resolve,
-    endpoint.connectTimeoutMs,
-    `no answer within ${endpoint.connectTimeoutMs / 1000} s`,
-  );
-  const stop = () => late.resolve("it was closed");
-  life.signal.addEventListener("abort", stop);
-  if (life.signal.aborted) stop();
-  const problem = await Promise.race([connection.ready, late.promise]);
-  clearTimeout(timer);
-  life.signal.removeEventListener("abort", stop);
+  const problem = await pTimeout(connection.ready, {
+    milliseconds: endpoint.connectTimeoutMs,
+    signal: life.signal,
+    fallback: () => `no answer within ${endpoint.connectTimeoutMs / 1000} s`,
+  }).catch(() => "it was closed");
   if (problem === undefined) return connection;
   await connection.close();
   return await troubleFrom([connection.said, problem].filter((text) => text !== "").join("\n"));

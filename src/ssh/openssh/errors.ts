@@ -50,6 +50,8 @@ export function troubleOf(endpoint: SshEndpoint, said: string, clues: Clues = {}
   }
   if (has(/HOST IDENTIFICATION HAS CHANGED/)) {
     const stored = lines.find((line) => /^Offending .* key in /.test(line));
+    // `ssh` prints the command with the right name and file.
+    const removal = lines.find((line) => /^\s*ssh-keygen -f /.test(line))?.trim() ?? "ssh-keygen -R";
     return {
       code: "hostKeyChanged",
       detail:
@@ -57,7 +59,7 @@ export function troubleOf(endpoint: SshEndpoint, said: string, clues: Clues = {}
           stored === undefined ? "" : `. ${stored}`
         }`,
       unblock:
-        `compare the fingerprint of the new key with the fingerprint on the host; if they match, remove the old key (ssh-keygen -R) and ${
+        `compare the fingerprint of the new key with the fingerprint on the host; if they match, remove the old key (${removal}) and ${
           accept(endpoint)
         }`,
     };
@@ -116,7 +118,11 @@ export function troubleOf(endpoint: SshEndpoint, said: string, clues: Clues = {}
   // After a ProxyCommand has failed, `ssh` prints UNKNOWN in place of the server's address.
   const wasRejected = has(/exchange_identification: /) && has(/^Connection (closed|reset) by (?!UNKNOWN)/);
   const detail = `${who}: ${words}`;
-  if (wasRejected) return { code: "unreachable", detail, unblock: TURNED_AWAY };
+  if (wasRejected) return { code: "unreachable", detail, unblock: TURNED_AWAY, hasAnswered: true };
+  const isDirect = clues.via === undefined && !has(/\bUNKNOWN port/);
+  if (isDirect && has(/^ssh: connect to host .*: Connection refused|^Unable to negotiate with /)) {
+    return { code: "unreachable", detail, unblock: byHand, hasAnswered: true };
+  }
   return { code: "unreachable", detail, unblock: has(/^no answer within/) ? SLOW : byHand };
 }
 

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import pTimeout from "p-timeout";
 import type { Reply } from "../../model/fleet.ts";
 import {
   type Channel,
@@ -95,11 +96,7 @@ export async function uploadFile(
   const output = process.output();
   const input = process.stdin.getWriter();
   const write = (bytes: Uint8Array): Promise<boolean> => input.write(bytes).then(() => true, () => false);
-  const late = Promise.withResolvers<Reply>();
-  const timer = setTimeout(
-    () => late.resolve({ kind: "timedOut", stdout: new Uint8Array(), stderr: new Uint8Array() }),
-    timeoutMs,
-  );
+  const timedOut = (): Reply => ({ kind: "timedOut", stdout: new Uint8Array(), stderr: new Uint8Array() });
   const send = async (): Promise<Reply> => {
     await write(new TextEncoder().encode(`quorate\n${path}\n`));
     for await (const piece of pieces) if (!await write(piece)) break;
@@ -110,9 +107,8 @@ export async function uploadFile(
       : { kind: "exited", code, stdout, stderr };
   };
   try {
-    return await Promise.race([send(), late.promise]);
+    return await pTimeout(send(), { milliseconds: timeoutMs, fallback: timedOut });
   } finally {
-    clearTimeout(timer);
     kill();
   }
 }

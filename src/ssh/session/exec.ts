@@ -95,13 +95,14 @@ export async function runScript(
   timeoutMs: number,
   settings: ExecSettings,
   isRepeatable = false,
+  parts: readonly AnswerReader[] = [],
 ): Promise<Reply | Trouble> {
   const tag = newTag();
   const input = runInput(tag, script, timeoutMs);
   const ready = isRepeatable ? await nextShellOf(connection, settings).take() : undefined;
   const shell = ready ?? await RemoteShell.open(connection, input, settings, timeoutMs + GRACE_MS);
   if (!(shell instanceof RemoteShell)) return shell;
-  const reader = new AnswerReader(tag, settings.maxOutput);
+  const reader = new AnswerReader(tag, settings.maxOutput, parts);
   const begun = performance.now();
   const asked = shell.ask(reader, input.bytes, timeoutMs + GRACE_MS);
   shell.channel.end();
@@ -122,7 +123,7 @@ export function replyOf(
   answer: ReplyStreams,
   begun: number,
   timeoutMs: number,
-  settings: ExecSettings,
+  settings: Pick<ExecSettings, "maxOutput">,
 ): Reply {
   const { code, stdout, stderr } = answer;
   if (answer.late) return { kind: "timedOut", stdout: new Uint8Array(), stderr };

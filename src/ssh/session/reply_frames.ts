@@ -35,8 +35,8 @@ export class AnswerReader {
   readonly #late: string;
   readonly #done = Promise.withResolvers<ReplyStreams>();
 
-  /** `limit`: how many bytes of output are kept, both streams together. */
-  constructor(tag: string, limit: number) {
+  /** `limit`: how many bytes of output are kept, both streams together. `parts` read the answers within this one. */
+  constructor(tag: string, limit: number, readonly parts: readonly AnswerReader[] = []) {
     this.#late = `${tag} late\n`;
     this.#out = new StreamReader(tag, limit);
     this.#err = new StreamReader(tag, limit);
@@ -48,10 +48,12 @@ export class AnswerReader {
   }
 
   stdout(piece: Uint8Array): void {
+    for (const part of this.parts) part.stdout(piece);
     this.#take(this.#out, piece);
   }
 
   stderr(piece: Uint8Array): void {
+    for (const part of this.parts) part.stderr(piece);
     this.#take(this.#err, piece);
   }
 

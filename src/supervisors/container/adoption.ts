@@ -4,7 +4,7 @@
  * @module
  */
 import { advise } from "../../model/advise.ts";
-import { adoptWith, discoveryOf, problemOfRemark } from "../../released/adoption.ts";
+import { adoptWith, discoveryOf, problemOfRemark } from "../../playbook/checks/remarks.ts";
 import type {
   Adopt,
   Discovery,

@@ -9,7 +9,7 @@ container_is() {
 	[ "$1" = "${container_unit:-$unit}" ] && container_read "$1"
 }
 
-# Reads: dir (from etcd_check_data); quorate_log_dir (from src/node/shell.ts).
+# Reads: dir (from the caller); quorate_log_dir (from src/node/shell.ts).
 sv_check() {
 	# The folder of the answers, where container_tools reports that it has stopped waiting.
 	container_answers=$PWD
@@ -27,7 +27,7 @@ sv_show() (
 	printf '%s\n' "$shown"
 )
 
-# Reads: unit (from etcd_try or zk_try).
+# Reads: unit (from the caller).
 quorate_unit_show() {
 	plain_quorate_unit_show || return
 	! container_is "$unit" || trial_shown=$(printf '%s\n' "$trial_shown" | container_as_service)
@@ -134,6 +134,11 @@ quorate_data_dir() {
 quorate_unit_user() {
 	quorate_become='' quorate_uid=0 quorate_gid=0
 	return 1
+}
+
+# The process in a container has another user than its unit.
+quorate_runs_as_unit_user() {
+	false
 }
 
 # FILE KEY=VALUE…: writes settings, with each path translated into the one that the container sees.

@@ -193,7 +193,7 @@ container_owner() (
 # TOOL ARGUMENT: the preflight (S12); the caller sets `node`, `unit` and `dir`. Runs this tool of the image in a temporary container
 # with the unit's options, and then on the host. That proves the runtime, the image and the mounts, but not the service's settings.
 # Reads: container_cache (from container_tools); container_image, container_runtime (from container_read).
-# Reads: dir, node, unit (from etcd_try); quorate_log_dir (from src/node/shell.ts).
+# Reads: dir, node, unit (from the caller); quorate_log_dir (from src/node/shell.ts).
 container_preflight() (
 	tool=$1 argument=$2
 	# An obstacle has two lines: the problem, and its fix.

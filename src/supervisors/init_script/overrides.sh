@@ -54,7 +54,7 @@ quorate_boot() {
 }
 
 # The script would write the pid file of the real service.
-# Reads: unit (from etcd_try or zk_try).
+# Reads: unit (from the caller).
 quorate_can_try() {
 	! init_script_is "$unit" || { trial_why="an init script starts it"; return 1; }
 	plain_quorate_can_try

@@ -12,7 +12,7 @@
 #   linesOf     reads a text file without its comments, and joins continued lines
 #   assign      records NAME=VALUE, and returns whether the line was an assignment
 #   script      follows a script, each only once and at most four levels deep
-#   commands    splits a line at the shell's operators
+#   commands    splits a line at the shell's operators; each part sees the variables that the earlier ones have set
 #   command     skips prefixes such as `exec`, then sets `found` or follows the command further
 #   launched    tries each word after a launcher such as sudo as the beginning of the command
 systemd_read_start() (
@@ -34,9 +34,13 @@ systemd_read_start() (
 		}
 		return done
 	}
-	function expand(text,   done, name, value) {
+	function withoutCalls(text) {
 		if (depth > 0) gsub(/\$\(dirname "?\$0"?\)|\$\{0%\/\*\}/, folders[depth], text)
 		gsub(/\$\([^)]*\)+|`[^`]*`/, UNKNOWN, text)
+		return text
+	}
+	function expand(text,   done, name, value) {
+		text = withoutCalls(text)
 		while (match(text, /\$(\{[^{}]*\}|[A-Za-z_][A-Za-z0-9_]*|[@*0-9])/)) {
 			done = done substr(text, 1, RSTART - 1)
 			name = substr(text, RSTART + 1, RLENGTH - 1)
@@ -96,8 +100,8 @@ systemd_read_start() (
 		depth--
 	}
 	function commands(line,   parts, count, i) {
-		count = split(unquoted(expand(line)), parts, /&&|\|\||[;|&]/)
-		for (i = 1; i <= count && found == ""; i++) command(parts[i])
+		count = split(withoutCalls(line), parts, /&&|\|\||[;|&]/)
+		for (i = 1; i <= count && found == ""; i++) command(unquoted(expand(parts[i])))
 	}
 	function command(text,   words, count, i, rest) {
 		sub(/[ \t][0-9]?[<>].*/, "", text)
@@ -183,7 +187,7 @@ start_flags() {
 
 # PATH: prints it as an absolute path. Fails if it is empty, unknown, or YAML that is not a plain value.
 # A relative path begins at the working directory, which is the second line of start_text.
-# Reads: start_text (from zk_as_java or start_read).
+# Reads: start_text (from the caller).
 start_path() {
 	# The service may expand a $ in its own settings. One in its command line is a part of the name.
 	case $1 in *\$*) start_words | grep -qF -- "\$${1#*\$}" || return ;; esac

@@ -12,7 +12,12 @@ quorate_process_words() {
 	quorate_filter_words "$1" tr '\000\n' '\n '
 }
 
-# ID: prints its variables in the same way, as NAME=VALUE.
+# TEXT: prints the processes that have this text in their command line.
+quorate_pids_with() {
+	grep -lsF -- "$1" /proc/[0-9]*/cmdline | cut -d / -f 3
+}
+
+# ID: prints its variables as quorate_process_words prints its words, as NAME=VALUE.
 # Reads: quorate_process (from quorate_locate_process).
 quorate_process_variables() {
 	quorate_locate_process "$1"

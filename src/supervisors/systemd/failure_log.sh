@@ -8,7 +8,7 @@ quorate_last_words() {
 
 # INVOCATION: the end of the journal of a failed start, without stack traces. Lines from before the last change of the data
 # say nothing about the data that is there now: an operator may have repaired it since.
-# Reads: dir (from etcd_check_data); quorate_log_dir (from src/node/shell.ts).
+# Reads: dir (from the caller); quorate_log_dir (from src/node/shell.ts).
 systemd_last_log() {
 	changed=0
 	for time in $(quorate_change_times "$dir" ${quorate_log_dir:+"$quorate_log_dir"/*/*}); do

@@ -5,7 +5,7 @@
 # Custom plugins call and override these functions, and use the `trial_*` variables, so both keep their released names.
 
 # Sets trial_shown, what systemd knows of the unit. A question costs it a hundredth of a second, so all is asked at once.
-# Reads: unit (from etcd_try or zk_try).
+# Reads: unit (from the caller).
 quorate_unit_show() {
 	trial_shown=$(start_show 10 "$unit" -p Id -p LoadState -p User -p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory \
 		-p StateDirectory -p CacheDirectory -p LogsDirectory) || quorate_fail "systemctl show $unit failed"
@@ -13,7 +13,7 @@ quorate_unit_show() {
 
 # Checks that the user, folder and environment files of the unit in trial_shown exist. Sets trial_own if the unit has a user or a
 # root that another unit cannot get.
-# Reads: called, file (from the caller); dir, node, unit (from etcd_try or zk_try); start_file (from start_names_file).
+# Reads: called, file (from the caller); dir, node, unit (from the caller); start_file (from start_names_file).
 # Reads: trial_shown (from quorate_unit_show or sv_can_start).
 quorate_unit_fits() {
 	trial_own='' trial_makes='' trial_name=$unit quorate_user='' trial_now="correct $unit on $node, or what it names"
@@ -68,7 +68,7 @@ quorate_after() {
 }
 
 # Begins a test start. Sets trial_unit, the name of its unit, and trial_dir, the folder of its files.
-# Reads: dir, unit (from etcd_try or zk_try); quorate_near, quorate_path (from quorate_near).
+# Reads: dir, unit (from the caller); quorate_near, quorate_path (from quorate_near).
 quorate_trial() {
 	quorate_end_if_read_only
 	quorate_check_links "$dir" && quorate_near "$dir" || return
@@ -90,7 +90,7 @@ quorate_trial_over() {
 
 # This node can start a unit as $unit is, in a network and with mounts of its own. Otherwise quorate_cannot or trial_why says
 # why not.
-# Reads: trial_own (from quorate_unit_fits); unit (from etcd_try or zk_try).
+# Reads: trial_own (from quorate_unit_fits); unit (from the caller).
 quorate_can_try() {
 	trial_why=''
 	quorate_can_bind || return
@@ -106,7 +106,7 @@ quorate_can_try() {
 # runs COMMAND, is written first. Nothing has to survive a crash. A function named by $preflight_fill puts files into
 # /proc/self/fd/6, which is that folder before its user gets it.
 # Reads: preflight_fill (from the caller); trial_dir, trial_near, trial_real, trial_unit (from quorate_trial).
-# Reads: trial_elsewhere (from quorate_has_spare_memory); unit (from etcd_try or zk_try).
+# Reads: trial_elsewhere (from quorate_has_spare_memory); unit (from the caller).
 quorate_trial_files() {
 	quorate_sync() { :; }
 	umask 022
@@ -169,8 +169,8 @@ quorate_trial_hosts() {
 # place of the data, and with all else read-only. What systemd would read of the unit's name is written out. Beside a running member it
 # sends no signals, because a start script may first kill what it takes for a stale process.
 # Reads: file (from the caller); quorate_beside (from quorate_can_return); trial_dir, trial_real (from quorate_trial).
-# Reads: trial_env (from etcd_preflight_files); trial_lines (from quorate_trial_unit); trial_name (from quorate_unit_fits).
-# Reads: trial_scratch (from quorate_trial_files); trial_text (from quorate_can_try or zk_preflight_files).
+# Reads: trial_env (from the caller); trial_lines (from quorate_trial_unit); trial_name (from quorate_unit_fits).
+# Reads: trial_scratch (from quorate_trial_files); trial_text (from the caller).
 quorate_trial_text() {
 	name=${trial_name%.service} prefix=${trial_name%.service} instance=''
 	case $name in *@*) prefix=${name%%@*} instance=${name#*@} ;; esac
@@ -238,7 +238,7 @@ quorate_trial_start() {
 # CODE PATTERN: ends the test start, which has exited with CODE. Sets trial_said, the output of the service, and trial_why, the end of that.
 # 1: it proves nothing about the service. PATTERN: the service itself was reached, as this shows. All before it, such as a script
 # that asks a server, may fail only because the test start is isolated.
-# Reads: quorate_beside (from quorate_can_return); trial_text (from quorate_can_try or zk_preflight_files).
+# Reads: quorate_beside (from quorate_can_return); trial_text (from the caller).
 # Reads: trial_unit (from quorate_trial).
 quorate_trial_tells() {
 	sv_stop "$trial_unit" 30 2>/dev/null

@@ -3,7 +3,7 @@
 
 # UNIT: the supervisor's part of the node check. Asks `unit` (for Supervisor.read), `fence` (exit code 0: it is on the disk), and
 # optionally `dependents`, `at-boot` and `last-log` (of a failed start). Sets $main, the main process or nothing, and $cgroup.
-# Reads: dir (from etcd_check_data).
+# Reads: dir (from the caller).
 sv_check() {
 	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
 		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \

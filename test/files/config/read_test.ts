@@ -274,7 +274,7 @@ Deno.test("parseConfig() fills in the defaults", () => {
   const { config, problems } = parseConfig(service(""), "/etc/quorate/quorate.yaml", configFormat);
   assert.deepEqual(problems, []);
   assert.deepEqual(config?.nodes[1], { name: "n2", host: "h2", address: "h2", labels: {}, ssh: {} });
-  assert.deepEqual(config?.services, [{
+  assert.deepEqual(config?.services.map(({ digest: _, ...rest }) => rest), [{
     name: "a",
     plugin: plugins[0],
     members: config?.nodes,

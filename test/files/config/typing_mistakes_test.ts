@@ -21,6 +21,20 @@ const NBSP = "\u00a0";
  * contain.
  */
 const slips: readonly (readonly [what: string, text: string, at: string, says: string])[] = [
+  [
+    "a policy at the top level",
+    GOOD + "policy: { moveAll: true }\n",
+    "10:1",
+    "policy belongs under the service",
+  ],
+  ["a dotted key at the top level", GOOD + "policy.moveAll: true\n", "10:1", "as policy: { moveAll: … }"],
+  ["a dotted key in a service", GOOD + "    policy.moveAll: true\n", "10:5", "as policy: { moveAll: … }"],
+  [
+    "the options of a replaced node",
+    GOOD + "    nodeOptions: { n9: { memberName: a } }\n",
+    "10:20",
+    "delete this entry",
+  ],
   ["a title on top", "My cluster\n" + GOOD, "1:1", "# "],
   ["a title above a comment", "My cluster\n\n# of etcd\n# and more\n" + GOOD, "1:1", "# "],
   [

@@ -12,7 +12,6 @@ const HARMLESS: Record<string, string> = {
   "src/features/backup/copy_over_ssh.ts": "stores copies on a host that is not a member",
   "src/features/certs/peer_addresses.ts": "resolves the name of a node",
   "src/cli/first_answers.ts": "passes on the scripts of a search, and notices a slow host",
-  "src/cli/status_facts.ts": "reads the uptime of a process",
   "src/engine/node_locks.ts": "holds the lock files in /run",
   "src/features/maintenance/automatic_stops.ts": "reads the settings of update jobs",
   "src/features/maintenance/host.ts": "reads the boot id, and whether an update needs a reboot",
@@ -27,7 +26,8 @@ const HARMLESS: Record<string, string> = {
 };
 
 /** The runner itself, the node checks, and the implementations of a fleet. */
-const isExempt = (file: string) => /^src\/(engine\/(steps|facts)|ssh|sim|authoring\/testing)\//.test(file);
+const isExempt = (file: string) =>
+  /^src\/(engine\/(steps|view|probes)|ssh|sim|authoring\/testing)\//.test(file);
 
 Deno.test("outside the step runner, only the listed files send commands to a node", () => {
   const sends =
@@ -37,7 +37,7 @@ Deno.test("outside the step runner, only the listed files send commands to a nod
 });
 
 Deno.test("the node checks use no session, so they cannot act under a lock", () => {
-  const checks = files.filter((file) => file.startsWith("src/engine/facts/"));
+  const checks = files.filter((file) => /^src\/engine\/(view|probes)\//.test(file));
   assert.ok(checks.length > 5);
   assert.deepEqual(checks.filter((file) => /\bsession\b|fleet\.(lock|upload)/i.test(codeOf(file))), []);
 });

@@ -29,10 +29,12 @@ Deno.test("a snapshot's revision matches `etcdctl snapshot status`, and its hash
     const [bytes, revision] of [[empty, 0n], [older, 151n], [newer, 71n], [of36, 41n], [of37, 41n]] as const
   ) {
     const hash = hashOf(bytes.subarray(0, -32));
-    const { members: _, version: _version, landmarks: _landmarks, ...sight } = await readSnapshot(
-      fileOf(bytes),
-    );
+    const { members: _, version: _version, landmarks: _landmarks, logIndex = 0n, ...sight } =
+      await readSnapshot(
+        fileOf(bytes),
+      );
     assert.deepEqual(sight, { revision, hash, damage: undefined });
+    assert.ok(logIndex >= revision && logIndex < revision + 20n, "each of these writes is one log entry");
   }
 });
 

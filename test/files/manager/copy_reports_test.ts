@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { assess } from "../../../src/classify/assess.ts";
 import { withLineage } from "../../../src/classify/lineage.ts";
 import { forgetHosts, hostsOfReplaced } from "../../../src/cli/forget_hosts.ts";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { backupName, manifestText } from "../../../src/features/backup/manifest.ts";
 import { ownershipState } from "../../../src/manager/former_hosts/protection.ts";
 import { alertKeyOf, inOwnState } from "../../../src/manager/own_cluster.ts";
@@ -16,11 +16,16 @@ import { firstScreen } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { cluster, input, target, unreachable } from "../../unit/core_samples.ts";
 import { besideProduction, PRODUCTION, serving, type Site, STAGING, stopped } from "./site.ts";
+import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
+import { cannotRecord } from "../../../src/engine/run_memory.ts";
+import { examine } from "../../../src/manager/examination/examine.ts";
 
 const NAME = "c0123abc";
 const CONFIRMED = `, confirmedCopy: ${NAME}`;
 const DAY = 86_400_000;
 const NOW = Date.now();
+/** The scripted hosts answer only the node check. */
+const UNASKED = { ask: () => Promise.resolve(undefined) };
 const WEEK_OLD: CopyOrigin = { dataMs: NOW - 7 * DAY, wasSilent: false, originalId: "production" };
 
 /** Staging serves a copy of production. Without `origin`, it is one that release 0.7.0 has made. */
@@ -47,6 +52,27 @@ async function stateOf(site: Site, path = "/production.yaml"): Promise<Protectio
 }
 
 const problemOf = async (site: Site) => (await stateOf(site)).problems?.[0] ?? assert.fail();
+
+besideProduction(
+  "every report ranks an open decision first, also if the state is unwritable",
+  async (site) => {
+    startCopy(site, WEEK_OLD);
+    backUpProduction(site, NOW - 2 * DAY);
+    site.hosts[PRODUCTION] = unreachable;
+    const { evidence } = await problemOf(site);
+    const run = await inOwnState(site.runOf("/production.yaml", STAGING), true);
+    const checked = await checkReadOnly({ ...run, outside: { ...run.outside, ...UNASKED } });
+    const actions = new Set();
+    for (const depth of ["causes", "report", "deep"] as const) {
+      for (const known of [{}, { obstacles: [cannotRecord("the disk is full")] }]) {
+        const { assessment } = await examine(run, { depth, dir: site.root, checked, known });
+        assert.equal(assessment.problems[0]?.evidence, evidence, depth);
+        actions.add(assessment.ways[0]?.text);
+      }
+    }
+    assert.equal(actions.size, 1);
+  },
+);
 
 besideProduction(
   "the restore of a silent original's later backup precedes the confirmation",
@@ -219,6 +245,11 @@ besideProduction("status advises the later backup before the start of a stopped 
 
   site.hosts[PRODUCTION] = unreachable;
   assert.equal((await stateOf(site, "/rehearsal.yaml")).state, "unknown", "this config is no failover");
+  assert.equal(
+    (await stateOf(site, "/failover.yaml")).problems?.[0]?.subject,
+    "staleCopy",
+    "a new one may be",
+  );
   const run = await inOwnState(site.runOf("/production.yaml", STAGING), true);
   const seen = await viewOf(run).observe();
   const decisions = dataDecisionsIn([{ name: "ownership", ...await ownershipState(run, { seen }) }]);
@@ -228,3 +259,25 @@ besideProduction("status advises the later backup before the start of a stopped 
   assert.match(screen, /Next .* gone for good.*, run `quorate restore kv --foreign --gone 192.0.2.1`/);
   assert.doesNotMatch(screen, /No acknowledged write/);
 });
+
+besideProduction(
+  "a rehearsal's sources include production's backup, and its own snapshots hide nothing",
+  async (site) => {
+    startCopy(site, WEEK_OLD);
+    await site.apply("/rehearsal.yaml", STAGING);
+    const ofOriginal = async (path: string) => {
+      const run = await inOwnState(site.runOf(path, STAGING), true);
+      backUp(run.backups?.folder ?? assert.fail(), NOW, { clusterId: "copy", copyName: NAME });
+      // A damaged snapshot is no source.
+      Deno.writeTextFileSync(`${run.backups?.folder}/${backupName(true, NOW + 1_000)}.snapshot`, "");
+      const stored = await run.outside.ownBackups?.(await viewOf(run).observe(), 60_000);
+      assert.deepEqual(stored?.found.map(({ clusterId }) => clusterId), ["copy"]);
+      return [stored?.ofOriginal?.name, stored?.ofOriginal?.mayBeLater, stored?.ofOriginal?.mayBeMeant];
+    };
+    const source = backUpProduction(site, NOW - 7 * DAY);
+    assert.deepEqual(await ofOriginal("/rehearsal.yaml"), [source, false, false]);
+    assert.deepEqual(await ofOriginal("/production.yaml"), [source, false, true]);
+    const later = backUpProduction(site, NOW - 2 * DAY);
+    assert.deepEqual(await ofOriginal("/rehearsal.yaml"), [later, true, false]);
+  },
+);

@@ -1,8 +1,8 @@
 /** The service has failed over to STAGING. Then its config names the first host again. */
 import assert from "node:assert/strict";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
-import type { Evidence } from "../../../src/manager/former_hosts/old_cluster.ts";
+import type { ClusterEvidence } from "../../../src/manager/former_hosts/old_cluster.ts";
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";
 import type { Lineage } from "../../../src/model/old_cluster.ts";
 import { fileStore } from "../../../src/state/store.ts";
@@ -24,7 +24,7 @@ async function failOver(site: Site): Promise<void> {
 async function judged(
   site: Site,
   host: string,
-  snapshot?: Evidence["snapshot"],
+  snapshot?: ClusterEvidence["snapshot"],
   gone: readonly string[] = [],
 ): Promise<Lineage & { readonly replaced: readonly string[] | undefined }> {
   const run = site.runOf(CONFIG, host);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { removal } from "../../../src/classify/removal.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { inputOf } from "../../../src/engine/read_only_check.ts";
 import { compose, type Composed, type Composition } from "../../../src/manager/compose.ts";
 import { withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";

@@ -1,6 +1,6 @@
 /** A copy of production's config names another host, and uses the same state directory. */
 import assert from "node:assert/strict";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { givenUpEarlier, withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
 import { ownershipState } from "../../../src/manager/former_hosts/protection.ts";
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";

@@ -1,7 +1,7 @@
 /** Test helper: a manager with real files, whose production cluster has one scripted host. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { compose, type Composed, type Composition } from "../../../src/manager/compose.ts";
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";
 import { inOwnState, recordingCluster } from "../../../src/manager/own_cluster.ts";

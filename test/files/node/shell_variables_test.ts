@@ -38,14 +38,20 @@ Deno.test("the Reads: lines of each shell function list exactly its inputs", () 
 });
 
 Deno.test("a Reads: line names only files that exist, and functions that set the variable", () => {
-  const isValid = (variable: string, source: string) => {
+  const isValid = (file: string, variable: string, source: string) => {
     if (source === "the caller") return true;
     if (source.includes("/")) return existsSync(`${root}${source}`);
-    return functions.some(({ name, assigned }) => name === source && assigned.includes(variable));
+    const named = functions.filter(({ name }) => name === source);
+    // The core cannot rely on the function of one plugin, only on one that each plugin may define.
+    const isOfOnePlugin = named.length === 1 && named[0]?.file.startsWith("plugins/");
+    if (file.startsWith("src/") && isOfOnePlugin) return false;
+    return named.some(({ assigned }) => assigned.includes(variable));
   };
   const wrong = checked.flatMap(({ file, name, declared }) =>
     declared.map((each) => ({ file, name, ...each }))
   )
-    .filter(({ variable, source }) => !source.split(" or ").every((each) => isValid(variable, each)));
+    .filter(({ file, variable, source }) =>
+      !source.split(" or ").every((each) => isValid(file, variable, each))
+    );
   assert.deepEqual(wrong, []);
 });

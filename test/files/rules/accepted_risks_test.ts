@@ -92,7 +92,7 @@ Deno.test("a rolling restart skips an unhealthy member, and needs a confirmation
 });
 
 Deno.test("a removal beyond the limit that stops another unit needs both confirmations", () => {
-  const t = { ...target(THREE), desired: target("n1 n2").desired };
+  const t = target("n1 n2", THREE);
   const seen = cluster(t, THREE);
   const { n3 } = seen.nodes;
   assert.ok(n3);

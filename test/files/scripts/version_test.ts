@@ -17,10 +17,9 @@ Deno.test("the version is a plain release number only in a release", () => {
 // A release cannot contain its own commit hash, so the first change after the release adds the hash.
 Deno.test("the tests of earlier releases include the last one", () => {
   assert.equal(LAST_RELEASE.version, older[0], "see the section Release of ARCHITECTURE.md");
-  const { commit } = LAST_RELEASE;
-  const files = [`${commit}.txt`, `examples-${commit}.tar.gz`, `journal-${commit}.jsonl.gz`];
-  const folder = new URL("../../unit/released/", import.meta.url);
-  assert.deepEqual(files.filter((name) => !existsSync(new URL(name, folder))), []);
+  assert.ok(
+    existsSync(new URL(`../../unit/released/journal-${LAST_RELEASE.commit}.jsonl.gz`, import.meta.url)),
+  );
 });
 
 Deno.test("the npm package has the same version as the executable", () =>

@@ -38,7 +38,7 @@ Deno.test("a damaged record differs from an unreadable one, and a further field 
 
 Deno.test("the state directory has the paths that earlier releases use", () => {
   assert.deepEqual(Object.values({ ...statePaths(""), ...servicePaths("", "kv") }).toSorted(), [
-    ...["alerts/kv.json", "backups/kv.json", "clients/kv", "clusters", "configs"],
+    ...["accepted", "alerts/kv.json", "backups/kv.json", "clients/kv", "clusters", "configs"],
     ...["drills/kv.lock", "drills/last/kv.json", "drills/reports/kv"],
     ...[
       "healthy/kv",

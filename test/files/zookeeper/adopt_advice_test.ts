@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt/adopt.ts";
 import type { FoundHost } from "../../../src/playbook/contract/adopt.ts";
-import { discoveryOf } from "../../../src/released/adoption.ts";
+import { discoveryOf } from "../../../src/playbook/checks/remarks.ts";
 import { answered } from "../../unit/node/host.ts";
 import { recorded } from "../../unit/zookeeper/options.ts";
 

@@ -84,6 +84,11 @@ export class KubeadmSite extends Theirs {
     const path = ["services", "etcd", ...key.split(".")];
     if (value === undefined) config.deleteIn(path);
     else config.setIn(path, value);
+    if (key === "members" && Array.isArray(value) && value.length < 3) {
+      config.setIn(["services", "etcd", "policy", "minMembers"], value.length);
+    }
+    // Without a last comment, the deletion of the last key would look like a truncated file.
+    config.comment = " end";
     await Deno.writeTextFile(this.config, config.toString({ lineWidth: 0 }));
   }
 

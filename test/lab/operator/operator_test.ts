@@ -102,10 +102,12 @@ async function follow(
   screen: string,
 ): Promise<{ readonly isCured: boolean; readonly failures: readonly string[] }> {
   const { instruction, mentioned, commands } = nextOf(screen);
-  const reading = mentioned.filter((command) => /^quorate explain|journalctl/.test(command));
-  const failures = [...await failuresOf(site, shell, reading)];
+  const beforeEdit = mentioned.filter((command) =>
+    /^quorate explain|journalctl|^systemctl stop/.test(command)
+  );
+  const failures = [...await failuresOf(site, shell, beforeEdit)];
   if (instruction !== "") await site.onEach(() => UNDO);
-  const changing = mentioned.filter((command) => !reading.includes(command));
+  const changing = mentioned.filter((command) => !beforeEdit.includes(command));
   if (changing.length === 0 && /\b(and|then) (re)?start\b/i.test(instruction)) await restart(site);
   failures.push(...await failuresOf(site, shell, [...changing, ...commands]));
   const isNamed = instruction === "" ||

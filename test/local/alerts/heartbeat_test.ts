@@ -32,19 +32,25 @@ for (const { monitor: subject, body, status, requests, error } of answers) {
 
 emptyFolder.test("apply requests the heartbeat once after a pass, and other commands do not", async ({ run, write }) => {
   await using server = monitor();
-  await write("quorate.yaml", `${unreachable}alerts: { heartbeat: "${server.url}/t0ken" }\n`);
+  await write(
+    "quorate.yaml",
+    `${unreachable}alerts: { heartbeat: "${server.url}/t0ken", command: [/bin/true] }\n`,
+  );
   await run("status");
   await run("restart", "metadata");
   assert.deepEqual(server.heartbeats, []);
   await run("apply");
   assert.deepEqual(server.heartbeats, ["GET /t0ken"]);
-  assert.match((await run("alert", "--test")).out, /^sent +the heartbeat monitor at 127\.0\.0\.1:\d+\n$/);
+  assert.match((await run("alert", "--test")).out, /^sent +the heartbeat monitor at 127\.0\.0\.1:\d+$/m);
 });
 
 emptyFolder.test("a monitor that hangs causes a warning after the run, and keeps its exit code", async ({ run, write }) => {
   const released = Promise.withResolvers<Response>();
   await using server = monitor(() => released.promise);
-  await write("quorate.yaml", `${unreachable}alerts: { heartbeat: "${server.url}/t0ken", timeout: 1s }\n`);
+  await write(
+    "quorate.yaml",
+    `${unreachable}alerts: { heartbeat: "${server.url}/t0ken", command: [/bin/true], timeout: 1s }\n`,
+  );
   const { code, err } = await run("apply");
   released.resolve(new Response());
   assert.equal(code, 3);
@@ -54,12 +60,22 @@ emptyFolder.test("a monitor that hangs causes a warning after the run, and keeps
 emptyFolder.test("no output and no history has the path of the heartbeat", async ({ run, write, dir }) => {
   const shown: string[] = [];
   for (const url of ["http://127.0.0.1:1/t0ken", "http://127.0.0.1:1/t0ken2", "127.0.0.1:1/t0ken"]) {
-    await write("quorate.yaml", `${unreachable}alerts:\n  heartbeat: ${url}\n`);
+    await write("quorate.yaml", `${unreachable}alerts:\n  command: [/bin/true]\n  heartbeat: ${url}\n`);
     shown.push(JSON.stringify([await run("apply"), await run("validate", "--effective")]));
   }
   shown.push(Deno.readTextFileSync(`${dir}/state/journal.jsonl`));
   assert.match(shown.join(), /was not reached[^]*heartbeat cannot be that[^]*alerts\.heartbeat/);
   assert.doesNotMatch(shown.join(), /t0ken/);
+});
+
+emptyFolder.test("a heartbeat that is the only receiver is withheld while no host answers", async ({ run, write }) => {
+  await using server = monitor();
+  await write("quorate.yaml", `${unreachable}alerts: { heartbeat: "${server.url}/ping" }\n`);
+  assert.match(
+    (await run("apply")).err,
+    /the heartbeat is withheld, because a repair of metadata is blocked/,
+  );
+  assert.deepEqual(server.heartbeats, []);
 });
 
 /** No host answers, so an alert is due. The server rejects the alerts while `rejects()` is true. */

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { monitorSurvey } from "../../../plugins/ceph-mon/recovery/survey.ts";
 import { cannotRestore, readSnapshot } from "../../../plugins/ceph-mon/recovery/snapshot.ts";
 import { osdsInSnapshot } from "../../../plugins/ceph-mon/recovery/osds.ts";
-import { mayBeBehind } from "../../../src/playbook/survey/newer_snapshot.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { Host } from "../../unit/node/host.ts";
@@ -89,15 +88,10 @@ Deno.test("a survey reports the map in the store, which an operator may have cha
   assert.deepEqual([names(0), names(1)], [["n1", "n2"], undefined]);
 });
 
-Deno.test("a store that ends before the snapshot is known to be possibly behind it", () => {
+Deno.test("the revision of a store is its last commit, as that of a snapshot is", () => {
   const survey = monitorSurvey({ ids: {}, createCluster: false, port: 3300, legacyPort: 0 });
-  const isBehind = (out: string) =>
-    mayBeBehind(
-      { name: "b", revision: 4711n },
-      undefined,
-      survey.read({ log: { code: 0, out, err: "" } }, []),
-    );
-  assert.deepEqual(["4710 0\n", "4711 0\n", "4711 1 300\n"].map(isBehind), [true, false, false]);
+  const revisionOf = (out: string) => survey.read({ log: { code: 0, out, err: "" } }, []).revision;
+  assert.deepEqual(["4710 0\n", "4711 0\n", "4711 1 300\n"].map(revisionOf), [4710n, 4711n, 4711n]);
 });
 
 Deno.test("a survey warns of a corrupt block, and not of a store that it could not read in time", () => {

@@ -125,20 +125,29 @@ withConfig.test("SIGTERM, --deadline and an edit of the config end --wait with 5
   assert.match(err, /--deadline has passed/);
 });
 
-Deno.test("only a run of this machine makes apply wait or exit with 5, unless --wait is given", () => {
+Deno.test("apply waits only for a run of this machine, and exits with 0 only if it leaves no difference", async () => {
   const wait: ApplyWait = {
     toTheEnd: false,
     host: "mgmt1",
     stop: new AbortController().signal,
     configChanged: () => false,
+    hasNothingToDo: () => Promise.resolve(true),
   };
-  const judged = (holder: string, waitedMs: number, more: Partial<ApplyWait> = {}): readonly boolean[] => {
-    const args = [{ ...wait, ...more }, { holder, local: false, changing: undefined }, waitedMs] as const;
-    return [applyWaits(...args), whyBusy(...args) !== undefined];
+  const judged = async (
+    holder: string,
+    waitedMs: number,
+    more: Partial<ApplyWait> = {},
+    changing?: string,
+  ) => {
+    const args = [{ ...wait, ...more }, { holder, local: false, changing }, waitedMs] as const;
+    return [applyWaits(...args), await whyBusy(...args) !== undefined];
   };
-  assert.deepEqual(judged("mgmt1:7 since noon", 0), [true, true]);
-  assert.deepEqual(judged("mgmt1:7 since noon", CHECK_MS), [false, true]);
-  assert.deepEqual(judged("mgmt1:7 since noon", 0, { host: undefined }), [false, false]);
-  assert.deepEqual(judged("mgmt10:7 since noon", 0), [false, false]);
-  assert.deepEqual(judged("mgmt10:7 since noon", 100 * CHECK_MS, { toTheEnd: true }), [true, true]);
+  const differs = { hasNothingToDo: () => Promise.resolve(false) };
+  assert.deepEqual(await judged("mgmt1:7 since noon", 0), [true, true]);
+  assert.deepEqual(await judged("mgmt1:7 since noon", CHECK_MS), [false, true]);
+  assert.deepEqual(await judged("mgmt1:7 since noon", 0, { host: undefined }), [false, false]);
+  assert.deepEqual(await judged("mgmt10:7 since noon", 0), [false, false]);
+  assert.deepEqual(await judged("mgmt10:7 since noon", 0, differs), [false, true]);
+  assert.deepEqual(await judged("mgmt10:7 since noon", 0, {}, "members"), [false, true]);
+  assert.deepEqual(await judged("mgmt10:7 since noon", 100 * CHECK_MS, { toTheEnd: true }), [true, true]);
 });

@@ -50,7 +50,7 @@ emptyFolder.test("edit shows the plan, replaces the config atomically, and keeps
   await write("real/kept.yaml", config);
   await Deno.chmod(`${dir}/real/kept.yaml`, 0o640);
   await Deno.symlink("real/kept.yaml", `${dir}/quorate.yaml`);
-  const { code, out, err, asked } = await edit(folder, [append("# more")], ["p"]);
+  const { code, out, err, asked } = await edit(folder, [append("# more")], ["s"]);
   assert.deepEqual([code, asked.length], [0, 1], err);
   assert.match(out, /^metadata \(etcd\): no host can be reached/);
   assert.match(
@@ -78,13 +78,13 @@ emptyFolder.test("an edit that swaps a member and a spare names the command that
 withConfig.test("errors are reported with line and column, and the edit goes on or is kept", async (folder) => {
   const { dir } = folder;
   const editors = [append("wrong: 1"), 'sed -i /wrong/d "$1"; echo "# right" >>"$1"', append("wrong: 2")];
-  const first = await edit(folder, editors, ["", "p"]);
+  const first = await edit(folder, editors, ["", "s"]);
   assert.equal(first.code, 0, first.err);
   const lines = config.split("\n").length;
   assert.match(first.err, new RegExp(`^quorate\\.yaml:${lines}:1: error: `));
   assert.equal(await Deno.readTextFile(`${dir}/quorate.yaml`), `${config}# right\n`);
 
-  const second = await edit(folder, editors, ["g"]);
+  const second = await edit(folder, editors, ["q"]);
   assert.equal(second.code, 78);
   assert.equal(await Deno.readTextFile(`${dir}/quorate.yaml`), `${config}# right\n`);
   const [copy] = copies(dir);
@@ -96,7 +96,7 @@ withConfig.test("errors are reported with line and column, and the edit goes on 
 
 withConfig.test("a config that somebody else changed meanwhile is not overwritten", async (folder) => {
   const { dir } = folder;
-  const { code, err } = await edit(folder, [`${append("# mine")}; echo "# theirs" >>quorate.yaml`], ["p"]);
+  const { code, err } = await edit(folder, [`${append("# mine")}; echo "# theirs" >>quorate.yaml`], ["s"]);
   assert.equal(code, 1);
   assert.match(err, /quorate\.yaml was changed by somebody else meanwhile; .*your text is kept in /);
   assert.equal(await Deno.readTextFile(`${dir}/quorate.yaml`), `${config}# theirs\n`);

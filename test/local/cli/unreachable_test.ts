@@ -12,6 +12,7 @@ withConfig.test("status exits with 0 even if hosts are unreachable, and its JSON
   assert.deepEqual(service.nodes[3], { name: "n4", reachable: false, service: "unknown", data: "unknown" });
   assert.deepEqual(Object.keys(service).sort(), [
     "assessment",
+    "backups",
     "case",
     "members",
     "name",

@@ -65,16 +65,16 @@ emptyFolder.test("options that forbid changes on any host are an error, unless t
 });
 
 const WARNINGS: readonly (readonly [service: string, top: string, message: RegExp])[] = [
-  [backup("copyTo: [/tmp]"), "", /no backups are scheduled, so copyTo/],
-  [backup("retain: { last: 2 }"), "", /no backups are scheduled, so retain/],
+  [backup("copyTo: [/tmp]"), "", /every is not set to an interval, so copyTo/],
+  [backup("every: 6h, copyTo: ['ssh://vault/srv']"), "", /nothing is copied to ssh:.*encryptTo is missing/],
   [backup("every: 1s"), "", /a backup every 1s/],
   [backup("every: 6h, copyTo: [/nonexistent]"), "", /\/nonexistent does not exist/],
   [
-    backup("every: 6h, copyTo: [{ url: 's3://bucket', credentialsFile: s3.env }]"),
+    backup("every: 6h, copyTo: [{ url: 's3://bucket', credentialsFile: s3.env }], encryptTo: none"),
     "",
     /s3\.env does not exist/,
   ],
-  [backup("every: 6h, copyTo: [{ url: 's3://bucket', ca: ~/ }]"), "", /~\/ is not a file/],
+  [backup("every: 6h, copyTo: [{ url: 's3://bucket', ca: ~/ }], encryptTo: none"), "", /~\/ is not a file/],
   ["policy: { replaceAfter: 10m }", "", /replaceAfter has no effect/],
   ["policy: { deadline: 9s }", "", /may never complete a change/],
   ["policy: { joinTimeout: 3s }", "", /can never join/],
@@ -132,7 +132,7 @@ emptyFolder.test("a rejected value gets a message that names its cause", async (
     [backup("every: 1h30m"), /hint: write 90m\n/],
     [backup("every: 1.5 hours"), /hint: write 90m\n/],
     [backup("every: 6"), /hint: add a unit, such as 6s, 6m or 6h\n/],
-    [backup("every: 1M"), /1h or 7d\n$/],
+    [backup("every: 1M"), /1h or 7d, or false\n$/],
     [backup("copyTo: [/mnt/../etc]"), /expected: a path without \/\/, \. and \.\./],
     [backup("copyTo: ['ssh://host/my%20backups']"), /without percent-encoding/],
     [backup("copyTo: ['/mnt/${HOST}']"), /variables are not expanded/],

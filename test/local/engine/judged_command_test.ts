@@ -58,7 +58,11 @@ Deno.test("a judge refuses with its evidence, also if that has several lines", a
   const w = judgedBy(() => ({ is: "refused", evidence: "one\ntwo\n", unblock: "correct it" }));
   await ends(w, "refused", 0);
   const [refusal] = w.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
-  assert.deepEqual([refusal?.rule, refusal?.evidence, refusal?.unblock], ["S12", "one; two", "correct it"]);
+  assert.deepEqual([refusal?.rule, refusal?.evidence, refusal?.unblock], [
+    "S12",
+    "one; two",
+    "for n4, correct it",
+  ]);
 });
 
 Deno.test("a judged command fetches all facts again after a wait", async () => {

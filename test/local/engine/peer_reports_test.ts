@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
+import { nodeChecks } from "../../../src/engine/view/node_checks.ts";
 import type { Fleet } from "../../../src/model/fleet.ts";
 import type { Tri } from "../../../src/model/tri.ts";
 import { Host, identity, n1, service, sight, view } from "../../unit/node/host.ts";

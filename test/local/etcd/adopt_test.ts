@@ -10,9 +10,10 @@ import { Host } from "../../unit/node/host.ts";
  * Runs the probe on a host whose fake etcd has a unique process name, because real etcd processes may run on
  * this machine.
  */
-async function probed(host: Host): Promise<Asks> {
+async function probed(host: Host, usualName = host.process): Promise<Asks> {
   const text = probeScript([{ name: "etcd", probe: etcd.adopt?.probe ?? "" }])
-    .replaceAll("quorate_processes etcd", `quorate_processes ${host.process}`);
+    .replaceAll("quorate_server_name etcd", `echo ${host.process}; :`)
+    .replace('[ "$name" = etcd ]', `[ "$name" = ${usualName} ]`);
   const { bytes } = await host.sh(text);
   const asks = readDocument(bytes)?.services.get("etcd");
   assert.ok(asks, "the probe came back whole");
@@ -55,6 +56,33 @@ Deno.test("etcd's probe reports that no process runs", async () => {
   assert.deepEqual([asks.processes?.code, asks.processes?.out], [0, ""]);
   const { remarks } = etcd.adopt?.read([{ name: "n1", asks, member: undefined }], {}) ?? { remarks: [] };
   assert.equal(remarks[0]?.kind, "stop");
+});
+
+Deno.test("a process of another name is not adopted, or run, unless its binary is etcd", async () => {
+  await using host = new Host();
+  const pid = await host.start();
+  const processes = { code: 0, out: `${pid} host edge.service\n`, err: "" };
+  const asks: Asks = { ...await probed(host, "etcd"), processes };
+  assert.equal(asks[`binary.${pid}`], undefined);
+  const { remarks = [] } = etcd.adopt?.read([{ name: "n1", asks, member: undefined }], {}) ?? {};
+  assert.match(JSON.stringify(remarks[0]), new RegExp(`etcd is built into ${host.process}`));
+});
+
+Deno.test("a stopped unit is found by the content of its binary, whatever that is called", async () => {
+  for (
+    const [text, expected] of [["etcd Version: %s", /^01 host store.service/], ["backup", /^$/]] as const
+  ) {
+    await using host = new Host();
+    const binary = host.write("kvstore", `\x7fELF\0${text}`);
+    Deno.chmodSync(binary, 0o755);
+    host.write("units/store.service", `[Service]\nUser=etcd\nExecStart=${binary} --name n1\n`);
+    host.unit({
+      Id: "store.service",
+      User: "etcd",
+      ExecStart: `{ path=${binary} ; argv[]=${binary} --name n1 ; ignore_errors=no }`,
+    });
+    assert.match((await probed(host)).stopped?.out ?? "none", expected);
+  }
 });
 
 Deno.test("the initial cluster names the other hosts", async () => {

@@ -6,6 +6,7 @@ import { checkScript } from "../../../src/node/check.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
+import { testsFor } from "../../../src/playbook/contract/node_tests.ts";
 import type { Options } from "../../../src/playbook/contract/options.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
@@ -15,7 +16,9 @@ import { Host, n1 } from "../../unit/node/host.ts";
 /** Runs one readiness test of a member, and returns its standard error. */
 async function said(host: Host, id: string, options: Options = {}): Promise<string> {
   const { service, target } = bound({ plugin: etcd, options });
-  const need = service.memberNeeds?.(n1, sampleCluster(target, target.desired)).find((one) => one.id === id);
+  const need = testsFor(service, "member", n1, sampleCluster(target, target.desired)).flat().find((one) =>
+    one.id === id
+  );
   assert.ok(need);
   const text = `node=n1 unit=kv.service dir=${host.path("data")}\n${renderCommand(need.test, () => "")}`;
   return (await host.sh(`${preambleFor(text, service)}\n${text}`)).err;

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { loadConfig } from "../../../src/config/find_file.ts";
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { cronFile } from "../../../src/features/schedule/cron.ts";
 import { compose } from "../../../src/manager/compose.ts";
 import { configFormat } from "../../../src/manager/registry.ts";
-import { asScheduled } from "../../../src/manager/scheduled_runs.ts";
+import { examine } from "../../../src/manager/examination/examine.ts";
 import { emptyFolder, unreachable } from "../../files/cli/run.ts";
 
 /**
@@ -23,13 +22,13 @@ async function lastRunWarnings(dir: string): Promise<readonly string[]> {
   const [run] = composed.runs();
   assert.ok(run !== undefined);
   const machine = { root: dir, sh: () => Promise.resolve("") };
-  const { assessment } = await asScheduled(run, await checkReadOnly(run), `${dir}${state}`, machine);
+  const { assessment } = await examine(run, { depth: "report", dir: `${dir}${state}`, machine });
   return assessment.warnings.map(({ evidence }) => evidence).filter((text) =>
     text.startsWith("the last run")
   );
 }
 
-emptyFolder.test("asScheduled() reports a refusal that only the last run has met, until another run follows", async ({ run, write, dir }) => {
+emptyFolder.test("examine() reports a refusal that only the last run has met, until another run follows", async ({ run, write, dir }) => {
   await write("quorate.yaml", `${unreachable}lock: { etcd: ["http://127.0.0.1:1"] }\n`);
   assert.deepEqual(await lastRunWarnings(dir), []);
   assert.equal((await run("apply", "-c", `${dir}/quorate.yaml`)).code, 3);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type Command, renderCommand, secret, sh, text } from "quorate";
 import { here } from "../../../src/manager/local_exec.ts";
 import { fleetWithSecrets, hereWithSecrets } from "../../../src/manager/secrets/delivery.ts";
-import { readStoredSecret } from "../../../src/manager/secrets/sources.ts";
+import { readStoredSecret } from "../../../src/config/secret_sources.ts";
 import type { Fleet, Reply } from "../../../src/model/fleet.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { readDocument } from "../../../src/node/document.ts";
@@ -118,4 +118,19 @@ Deno.test("secret() rejects a wrong source, and its use as a string", () => {
   assert.throws(() => secret({ env: "A B" }), /one file or one variable/);
   assert.throws(() => secret({ file: "" }), /one file or one variable/);
   assert.throws(() => `Bearer ${token}`, /a secret is not a string/);
+});
+
+Deno.test("secrets.env takes a comment only after quotes, and an ambiguous line fails only its own variable", async () => {
+  using dir = tempFolder({ "secrets.env": `A="a #b" # "note"\r\nB=a#b\r\nC=abc  # note\r\n` });
+  const read = (env: string) => readStoredSecret({ env }, dir.path);
+  assert.deepEqual([await read("A"), await read("B")], [{ value: "a #b" }, { value: "a#b" }]);
+  const { error = "" } = await read("C");
+  assert.match(error, /secrets\.env.*in line 3, .*put the value in quotes/);
+  assert.doesNotMatch(error, /abc/);
+});
+
+Deno.test("the error of a command does not quote its secret setting", async () => {
+  using dir = tempFolder({});
+  const { err } = await runIn(dir.path, sh`echo ${"a.password=hunter2"} | cut -d = -f 2 >&2; false`);
+  assert.equal(err.trim(), "(secret)");
 });

@@ -57,6 +57,19 @@ onHost.test("quorate_pids names a process that the unit runs", async (host) => {
   assert.equal((await run(host, `quorate_pids ${host.process} etcd.service /nowhere`)).out, "");
 });
 
+onHost.test("a server of another name counts while it writes to the data, even after that was deleted", async (host) => {
+  const pids = async () =>
+    (await run(host, `quorate_data_files='*.wal'; quorate_pids ${host.process} - ${host.path("data")} none`))
+      .out;
+  const file = host.write("data/1.wal", "");
+  using _log = await Deno.open(file, { write: true });
+  assert.equal(await pids(), "", "a writer that accepts no connections");
+  using _listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  assert.equal(await pids(), `${Deno.pid}\n`);
+  Deno.removeSync(file);
+  assert.equal(await pids(), `${Deno.pid}\n`);
+});
+
 // https://github.com/kubernetes-sigs/kubespray/issues/894
 onHost.test("a script that has the name of the service counts only while the service itself does not run", async (host) => {
   const script = host.path(`bin/wrapper/${host.process}`);

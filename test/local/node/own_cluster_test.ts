@@ -41,3 +41,16 @@ onHost.test("an abandoned join loses its record, unless the node has served alon
   await run(host, `${MARK} servedAlone=yes && quorate_abandon_join metadata`);
   assert.equal((await recordOn(host))?.servedAlone, true);
 });
+
+onHost.test("the start of a joiner records its process, and never fails", async (host) => {
+  const data = host.path("data");
+  const note = `quorate_note_joiner metadata etcd.service ${host.process} ${data}`;
+  assert.equal((await run(host, note)).code, 0);
+  assert.equal(await recordOn(host), undefined);
+
+  await run(host, `mkdir -p ${data} && ${MARK}`);
+  const pid = await host.start({ ETCD_DATA_DIR: data });
+  assert.equal((await run(host, note)).code, 0);
+  const startTicks = Deno.readTextFileSync(`/proc/${pid}/stat`).split(" ")[21];
+  assert.deepEqual((await recordOn(host))?.processes, [`${pid}@${startTicks}`]);
+});

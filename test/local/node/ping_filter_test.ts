@@ -1,6 +1,6 @@
 /** The real packet test, with stand-ins for the probes that would use the network. */
 import assert from "node:assert/strict";
-import { testWritePaths } from "../../../src/engine/facts/write_paths.ts";
+import { testWritePaths } from "../../../src/engine/probes/write_paths.ts";
 import { here } from "../../../src/manager/local_exec.ts";
 import type { Fleet } from "../../../src/model/fleet.ts";
 import type { Path } from "../../../src/model/network.ts";

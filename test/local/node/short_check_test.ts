@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { loadConfig } from "../../../src/config/find_file.ts";
-import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
+import { nodeChecks } from "../../../src/engine/view/node_checks.ts";
 import { bind, configFormat, loadPlugins } from "../../../src/manager/registry.ts";
 import type { Fleet } from "../../../src/model/fleet.ts";
 import type { HostNode } from "../../../src/model/node.ts";
@@ -33,10 +33,10 @@ const short = (services: readonly Service[], node = n1): string =>
  * functions.
  */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 46_750, later: 108_000, full: 114_000 },
-  { plugin: "zookeeper", example: "both", first: 47_250, later: 104_250, full: 105_250 },
-  { plugin: "ceph-mon", example: "ceph", first: 39_000, later: 74_250, full: 80_500 },
-  { plugin: "kafka-kraft", example: "kafka", first: 95_000, later: 95_000, full: 104_750 },
+  { plugin: "etcd", example: "both", first: 46_750, later: 109_000, full: 115_000 },
+  { plugin: "zookeeper", example: "both", first: 47_250, later: 105_250, full: 106_250 },
+  { plugin: "ceph-mon", example: "ceph", first: 39_000, later: 75_250, full: 81_500 },
+  { plugin: "kafka-kraft", example: "kafka", first: 96_000, later: 96_000, full: 105_750 },
 ] as const;
 
 for (const { plugin, example, first, later, full } of BUDGETS) {

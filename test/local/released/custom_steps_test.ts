@@ -1,11 +1,9 @@
-/** What custom steps of earlier releases rely on: the PATH, and the names of shell functions. */
+/** What custom steps rely on: the PATH, and the names of shell functions. */
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
 import { parseConfig } from "../../../src/config/read.ts";
 import { configFormat, loadPlugins, serviceOf } from "../../../src/manager/registry.ts";
 import { functionNames, preambleFor } from "../../../src/node/shell.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
-import { removedFunctions, renamedFunctions } from "../../../src/released/shell_functions.ts";
 import { Author, configOf } from "../../files/authoring/load/author.ts";
 import { rootTest } from "../../needs.ts";
 
@@ -45,29 +43,6 @@ for (const [name, change, isOnPath] of folders) {
     assert.equal(outputOf(preambleFor(command, service) + command), isOnPath ? "ran\n0\n" : "127\n");
   });
 }
-
-Deno.test("each former name of a shell function has its successor, and passes its arguments on", () => {
-  const zookeeper = serviceWith("zookeeper");
-  const etcd = serviceWith("etcd", { container: true });
-  const names = functionNames(`${etcd.shell}\n${zookeeper.shell}`, etcd.supervisor);
-  assert.deepEqual([...renamedFunctions.keys()].filter((former) => !names.includes(former)), []);
-  const command = "node=n1; zk_untried 'no Java'";
-  assert.match(outputOf(preambleFor(command, zookeeper) + command), /^warning: .* n1.*: no Java\n$/);
-});
-
-Deno.test("each shell function of 0.3.0 and 0.4.0 still exists, or is listed in src/released", () => {
-  const root = new URL("../../../", import.meta.url).pathname;
-  const defined = ["src", "plugins"].flatMap((folder) =>
-    readdirSync(root + folder, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".sh"))
-      .flatMap((path) => Deno.readTextFileSync(`${root}${folder}/${path}`).match(/^\w+(?=\(\) )/gm) ?? [])
-  );
-  const known = new Set([...defined, ...renamedFunctions.keys(), ...removedFunctions.keys()]);
-  // The functions of plugins and supervisors, except those of probes, which no step could call.
-  const released = Deno.readTextFileSync(`${root}test/local/released/shell_functions.txt`).trim().split(
-    /\s+/,
-  );
-  assert.deepEqual(released.filter((name) => !known.has(name)), []);
-});
 
 Deno.test("a plugin has every shell function that the manual lists", () => {
   const manual = Deno.readTextFileSync(new URL("../../../docs/plugin-checks.md", import.meta.url));

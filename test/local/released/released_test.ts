@@ -1,12 +1,6 @@
-/**
- * Checks that scripts, configs, playbooks and programs written for one release keep working with later
- * releases.
- */
+/** Scripts, configs, playbooks and plugins that follow the released manual keep working. */
 import assert from "node:assert/strict";
 import { asText, surface } from "../../unit/released/surface.ts";
-
-const here = new URL("../../unit/released/", import.meta.url);
-const releases = [...Deno.readDirSync(here)].map(({ name }) => name).filter((name) => name.endsWith(".txt"));
 
 /** Splits each line into entries of a name and one word, such as `quorate plan: --output`. */
 const wordsOf = (text: string): readonly string[] =>
@@ -16,11 +10,8 @@ const wordsOf = (text: string): readonly string[] =>
     return [name, ...line.slice(end).trim().split(" ").map((word) => `${name} ${word}`.trimEnd())];
   });
 
-let current: Promise<string> | undefined;
-
-for (const release of releases) {
-  Deno.test(`everything that ${release.replace(".txt", "")} offered is still there`, async () => {
-    const now = new Set(wordsOf(await (current ??= surface().then(asText))));
-    assert.deepEqual(wordsOf(Deno.readTextFileSync(new URL(release, here))).filter((w) => !now.has(w)), []);
-  });
-}
+Deno.test("everything that the released manual shows is still there", async () => {
+  const released = Deno.readTextFileSync(new URL("../../unit/released/interface.txt", import.meta.url));
+  const now = new Set(wordsOf(asText(await surface())));
+  assert.deepEqual(wordsOf(released).filter((word) => !now.has(word)), []);
+});

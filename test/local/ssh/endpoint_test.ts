@@ -214,3 +214,32 @@ Deno.test("a Match block that only selects the SSH client changes neither user n
     assert.deepEqual([db.certificatefile, other.certificatefile], [["/c"], undefined]);
     assert.deepEqual([db.user, db.identityfile, db.port], [undefined, undefined, ["2222"]]);
   }));
+
+for (const pattern of ["conf.d/[0-9]*.conf", "conf.d/[!a-z]?-*", "c*/[[:digit:]]*", "conf.d/10\\-db.conf"]) {
+  Deno.test(`Include ${pattern} reads the files that OpenSSH reads`, () =>
+    withHome({
+      config: `Include $HOME/.ssh/${pattern}\n`,
+      "conf.d/.00-hidden.conf": "User hidden\n",
+      "conf.d/10-db.conf": "Host db\n User included\n",
+    }, async () => {
+      const home = Deno.env.get("HOME") ?? "";
+      const config = `${home}/.ssh/config`;
+      Deno.writeTextFileSync(config, Deno.readTextFileSync(config).replace("$HOME", home));
+      const options = await readSurroundings().options("db");
+      assert.ok(!isTrouble(options));
+      assert.deepEqual(options.user, ["included"]);
+    }));
+}
+
+Deno.test("the tokens of ProxyJump describe the destination, also for a hop's own ProxyJump", async () => {
+  const { jump } = await found("db", {}, {
+    db: { user: ["ops@corp"], port: ["2200"], proxyjump: ["%r@%n-gate:%p"] },
+    "db-gate": { hostname: ["10.0.0.9"], proxyjump: ["outer.%h"] },
+  });
+  assert.deepEqual([jump?.user, jump?.host, jump?.port, jump?.jump?.host], [
+    "ops@corp",
+    "10.0.0.9",
+    2200,
+    "outer.10.0.0.9",
+  ]);
+});

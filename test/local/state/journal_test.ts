@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { fileJournal, recorder } from "../../../src/state/journal.ts";
-import { followJournal, readJournal } from "../../../src/state/journal_reader.ts";
+import { followJournal } from "../../../src/state/journal_follower.ts";
+import { readJournal } from "../../../src/state/journal_reader.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { gistOfRun, journalList } from "../../../src/report/journal_text.ts";
 import type { Event, Happening } from "../../../src/model/event.ts";
@@ -83,6 +84,30 @@ Deno.test("a refusal that each run repeats does not bury the run that led to it"
       assert.ok(text.split("\n").length > read.length + 1, "it is wrapped");
       assert.deepEqual(words(text), words(ink(journalList(read), false)), "no word is cut or lost");
     }
+  }));
+
+Deno.test("equal runs are counted, and a damaged line is found, across the pieces of a large file", () =>
+  inDir(async (dir) => {
+    const repeated = Array.from({ length: 5_000 }, (_, i) => run(`r${i + 1}`, "a", runs.refused));
+    const lines = [run("r0", "a", runs.failed), ...repeated].flat().map((event) => JSON.stringify(event));
+    await Deno.writeTextFile(file(dir), `${lines.toSpliced(9_000, 0, "{torn").join("\n")}\n`);
+    assert.ok((await Deno.stat(file(dir))).size > 3 * 1024 ** 2);
+    const { runs: read, damaged } = await readJournal(dir, { runs: 3, gist: gistOfRun });
+    assert.deepEqual(read.map((one) => [one.run, one.count]), [["r0", undefined], ["r5000", 5_000]]);
+    assert.deepEqual(damaged, [{ path: file(dir), line: 9_001 }]);
+    const all = await readJournal(dir, { runs: 5_000 });
+    assert.deepEqual(all.runs.map((one) => one.events), repeated);
+  }));
+
+Deno.test("equal runs before the requested time are not counted", () =>
+  inDir(async (dir) => {
+    const journal = fileJournal(dir);
+    for (const day of [1, 2, 3, 4, 5]) {
+      const time = new Date(Date.UTC(2026, 0, day)).toISOString();
+      run(`r${day}`, "a", runs.refused).forEach((event) => journal.append({ ...event, time }));
+    }
+    const read = await readJournal(dir, { runs: 3, gist: gistOfRun, sinceMs: Date.UTC(2026, 0, 4) });
+    assert.deepEqual(read.runs.map(({ count, since }) => [count, since]), [[2, "2026-01-04T00:00:00.000Z"]]);
   }));
 
 Deno.test("a missing journal is read as empty", () =>

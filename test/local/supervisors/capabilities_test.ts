@@ -18,7 +18,13 @@ const defining = (bodies: Readonly<Record<string, string>>): string =>
 /** Defines shell functions that each print their own name. */
 const saying = (...names: readonly string[]): string =>
   defining(Object.fromEntries(names.map((name) => [name, `echo ${name}`])));
-const supervisorOf = (shell: string): Supervisor => ({ shell, programs: [], read: systemd.read });
+const NONE = { startGuard: false, restartPreflight: false, systemdUnit: false };
+const supervisorOf = (shell: string, capabilities = NONE): Supervisor => ({
+  shell,
+  capabilities,
+  programs: [],
+  read: systemd.read,
+});
 
 /** Runs the restart preflight of a member with data, and then `after`. Returns the exit code and all output. */
 async function check(
@@ -42,16 +48,22 @@ async function check(
   return [code, (out + err).trim()];
 }
 
-Deno.test("a supervisor without declared capabilities gets the calls of the functions that it defines", async () => {
-  const guards = ' && quorate_guard "$dir" && quorate_unguard && quorate_move_guard';
-  const able = supervisorOf(saying("sv_can_start", "sv_guard", "sv_unguard"));
+Deno.test("a supervisor gets the calls of the capabilities that it declares", async () => {
+  const guards = ' && quorate_guard "$dir" && quorate_unguard';
+  const able = supervisorOf(saying("sv_can_start", "sv_guard", "sv_unguard"), {
+    ...NONE,
+    startGuard: true,
+    restartPreflight: true,
+  });
   assert.deepEqual(await check({ supervisor: able }, false, guards), [
     0,
     "sv_can_start\nsv_guard\nsv_unguard",
   ]);
   assert.deepEqual(await check({ supervisor: supervisorOf("") }, false, guards), [0, ""]);
-  const capabilities = { startGuard: false, restartPreflight: false, systemdUnit: false };
-  assert.deepEqual(await check({ supervisor: { ...able, capabilities } }, false, guards), [0, ""]);
+  assert.deepEqual(
+    await check({ supervisor: { ...able, capabilities: NONE } }, false, `${guards} && quorate_move_guard`),
+    [0, ""],
+  );
 });
 
 Deno.test("a declared capability without its function fails", async () => {

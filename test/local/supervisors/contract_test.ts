@@ -68,7 +68,8 @@ Deno.test("a supervisor without systemd fulfils the contract with only its own f
     sv_exec: 'quorate_exec_timeout "$@"',
   };
   const shell = Object.entries(bodies).map(([name, body]) => `${name}() {\n${body}\n}\n`).join("");
-  const bare: Supervisor = { shell, programs: [], read: systemd.read };
+  const capabilities = { startGuard: false, restartPreflight: false, systemdUnit: false };
+  const bare: Supervisor = { shell, capabilities, programs: [], read: systemd.read };
   await play(test, host, bare);
   assert.ok(!host.list(".").includes("called"), "systemctl was called");
   const { code, err } = await host.sh(`${shellFor("quorate_install", "", bare)}quorate_install x y z`);

@@ -41,6 +41,13 @@ Deno.test("start_read reads the files that a pattern matches in order, and skips
   assert.equal(await output(host, "start_read kv ^kv && start_words"), "kv\nn1\n/last\n");
 });
 
+Deno.test("start_read uses the variables that an earlier command of the same line has set", async () => {
+  await using host = new Host();
+  const command = `/bin/bash -c source ${host.write("env", "KV=/opt/kv\n")}; DIR=/data; exec $KV $DIR`;
+  host.unit({ ExecStart: `{ path=/bin/bash ; argv[]=${command} ; ignore_errors=no }` });
+  assert.equal(await output(host, "start_read kv ^/opt/kv && start_words"), "/opt/kv\n/data\n");
+});
+
 /** A unit of systemd 245 or older. busctl answers only for the unit `kv@a-1`. */
 function withUnprintable(host: Host, command: string, onBus: string): void {
   host.unit({

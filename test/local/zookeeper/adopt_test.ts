@@ -13,7 +13,7 @@ import { shellFor } from "../../../src/node/shell.ts";
  */
 async function probed(host: Host): Promise<Asks> {
   const text = probeScript([{ name: "zookeeper", probe: zookeeper.adopt?.probe ?? "" }])
-    .replace("quorate_processes java", `quorate_processes ${host.process}`)
+    .replace("quorate_server_name java", `echo ${host.process}; :`)
     .replace("zk_main=org.apache.zookeeper.server.quorum.QuorumPeerMain", "zk_main=600");
   const { bytes } = await host.sh(text);
   const asks = readDocument(bytes)?.services.get("zookeeper");

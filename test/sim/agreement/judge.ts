@@ -22,7 +22,7 @@ export interface Violation {
 }
 
 /** The comparisons that only some scenarios allow. The test fails if too few scenarios make one of them. */
-export const comparisons = ["refusals", "alerts", "plans", "commands", "waits"] as const;
+export const comparisons = ["refusals", "alerts", "plans", "commands", "waits", "afterRuns"] as const;
 
 /** `apply` runs this often, once a minute. That is longer than every default delay before a repair. */
 const TIMER_RUNS = 12;
@@ -116,12 +116,24 @@ export class Judge {
       const started = applied.events.find((event) => event.event === "changeStarted")?.case;
       this.#expect(started === planned, invariants.plan, `plan: ${planned}\napply: ${applied.text}`);
     }
+    // The reports after a run also know what that run has done.
+    const status = screenOf((await this.#run(site, "status")).text);
+    if (applied.code !== 0) await this.#compareAfterRun(site, status);
     if (!isRefused(applied)) return;
     this.compared.add("refusals");
     const screen = screenOf(applied.text);
     this.screens.push(screen);
-    this.#compare(screenOf((await this.#run(site, "status")).text), screen, "apply");
+    this.#compare(status, screen, "apply");
     this.#checkAlert(applied, screen);
+  }
+
+  async #compareAfterRun(site: LoadedSite, status: Screen): Promise<void> {
+    const screenAfter = async (line: string): Promise<Screen> => screenOf((await this.#run(site, line)).text);
+    const others = { plan: await screenAfter("plan"), audit: await screenAfter("audit") };
+    // Each command takes time, in which a delayed repair may become due.
+    if (!beginsWithProblem(await screenAfter("status"), status.problems[0] ?? "")) return;
+    this.compared.add("afterRuns");
+    for (const [line, screen] of Object.entries(others)) this.#compare(status, screen, `${line} after apply`);
   }
 
   #checkAlert(applied: Output, screen: Screen): void {

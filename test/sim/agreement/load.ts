@@ -11,7 +11,7 @@ const SOURCE = new URL("../../../src/", import.meta.url).href;
 const DOUBLES: ReadonlyMap<string, string> = new Map([
   "alerts/delivery.ts",
   "cli/reporter.ts",
-  "engine/facts/node_checks.ts",
+  "engine/view/node_checks.ts",
   "features/adopt/adopt.ts",
   "manager/compose.ts",
   "manager/local_exec.ts",

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Checks } from "../../../src/engine/facts/node_checks.ts";
-import type { PathQuery, PathResult } from "../../../src/engine/facts/port_probe.ts";
+import type { Checks } from "../../../src/engine/view/node_checks.ts";
+import type { PathQuery, PathResult } from "../../../src/engine/probes/port_probe.ts";
 import type { Outside, ReturnNotes } from "../../../src/engine/outside.ts";
 import type { About, Fleet, Reply, Session } from "../../../src/model/fleet.ts";
 import type { HostNode, NodeFacts } from "../../../src/model/node.ts";

@@ -31,7 +31,11 @@ const ownHosts: readonly Mutant[] = [
   bug(
     "the hosts of a replaced cluster need not be given up",
     ONLY_OWN_HOSTS,
-    edit("manager/former_hosts/succession", "givenUp: permitted.includes(host.address)", "givenUp: true"),
+    edit(
+      "manager/former_hosts/succession_state",
+      "givenUp: permitted.includes(host.address)",
+      "givenUp: true",
+    ),
   ),
   bug(
     "only the step runner asks whether a recorded host may be changed",
@@ -97,7 +101,7 @@ const copiedDisks: readonly Mutant[] = [
     "a clone with its original's machine id is started while the original answers",
     "no copy of a member's disk is started",
     edit(
-      "engine/facts/recorded_address",
+      "engine/probes/recorded_address",
       'state === "open")) return "answers";',
       'state === "open")) return "silent";',
     ),

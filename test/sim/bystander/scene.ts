@@ -5,7 +5,7 @@
  */
 import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
 import { type RecoveryMethod, restoreChange } from "../../../src/engine/recovery_proposal.ts";
-import type { DatedBackups } from "../../../src/model/descent.ts";
+import type { StoredBackups } from "../../../src/model/stored_backups.ts";
 import type { Happening } from "../../../src/model/event.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
@@ -74,7 +74,7 @@ export interface Succession {
   published(site: Site): void;
   /** Whether an operator has given up the cluster on this host. */
   mayFence(host: Host): boolean;
-  ownBackups(): DatedBackups;
+  ownBackups(): StoredBackups;
 }
 
 export interface Ended {

@@ -7,7 +7,7 @@
 import assert from "node:assert/strict";
 import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { survey } from "../../../src/engine/recovery_proposal.ts";
-import { reassess } from "../../../src/features/audit/examine.ts";
+import { assessVerdict } from "../../../src/classify/assess.ts";
 import type { Assessment } from "../../../src/model/assessment.ts";
 import { Descent } from "../../../src/model/descent.ts";
 import type { Memory } from "../../../src/model/observation.ts";
@@ -32,7 +32,7 @@ export class Operator {
     const work: EngineWork = async (run) => {
       const checked = await checkReadOnly(run);
       const disks = command === "audit" ? { surveyed: await survey(run, checked.seen) } : {};
-      screen = { ...reassess(run, checked, disks), memory: checked.memory };
+      screen = { ...assessVerdict(checked.input, checked.verdict, disks), memory: checked.memory };
       return { outcome: "steady", changed: 0 };
     };
     await this.scene.quorate(site, [command], { work });

@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import type { DatedBackups } from "../../../src/model/descent.ts";
+import type { StoredBackups } from "../../../src/model/stored_backups.ts";
 import type { Host } from "../../../src/sim/host.ts";
 import { type Entry, holds } from "../../../src/sim/peer.ts";
 import type { Succession } from "../bystander/scene.ts";
@@ -55,8 +55,15 @@ export class Truth implements Succession {
     return disk !== undefined && this.#replaced.has(disk.clusterId);
   }
 
-  ownBackups(): DatedBackups {
-    return { found: this.backups, isComplete: true };
+  ownBackups(): StoredBackups {
+    return {
+      found: this.backups.map(({ clusterId, takenMs }) => ({
+        name: `backup-${takenMs}`,
+        clusterId,
+        takenMs,
+      })),
+      isComplete: true,
+    };
   }
 
   write(): void {

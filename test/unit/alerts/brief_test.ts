@@ -41,7 +41,12 @@ Deno.test("an action is sent whole and with its evidence, or the text refers to 
 });
 
 Deno.test("a further problem of an open incident is the subject of its alert", () => {
-  const options = { channels: ["command"], on: ["refusal"], host: "mg", alertAfterMs: 0 } as const;
+  const options = {
+    channels: ["command"],
+    on: () => ["refusal"] as const,
+    host: "mg",
+    alertAfterMs: 0,
+  } as const;
   const [old, added] = [
     refusal("the disk is slow", "replace the disk"),
     refusal("the clock is wrong", "set the clock"),
@@ -98,4 +103,17 @@ Deno.test("the alert for a step with a long output quotes the member's error, or
     messageOf("failure", { ...summary, diagnoses }, ABOUT).text,
     /\): cannot bind\. Next: See the service's log/,
   );
+});
+
+Deno.test("a finished repair is reported as completed, although a later change has failed", () => {
+  const [rejoin, removal] = [{ case: "repairWiped", subject: "n5" }, { case: "remove", subject: "n4" }];
+  const summary: RunSummary = {
+    ...refusedBy(),
+    done: [rejoin],
+    end: { outcome: "failed", changed: 1, ms: 1 },
+  };
+  const textOf = (...changes: RunSummary["changes"]) =>
+    messageOf("change", { ...summary, changes }, ABOUT).text;
+  assert.match(textOf(rejoin), /Completed: rejoin n5 after data loss\.(?! In progress)/);
+  assert.match(textOf(rejoin, removal), /Completed: rejoin n5 after data loss\. In progress: remove n4\./);
 });

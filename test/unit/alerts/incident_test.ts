@@ -31,7 +31,7 @@ const waits: Refusal = {
 };
 const all: AlertOptions = {
   channels: ["webhook", "command"],
-  on: ["change", "refusal", "failure", "quorumLost", "recovery"],
+  on: () => ["change", "refusal", "failure", "quorumLost", "recovery"],
   host: "mg",
   alertAfterMs: 300_000,
 };
@@ -138,7 +138,7 @@ Deno.test("only the newest changes are queued for a receiver that stays down", (
       missedAfter(sum, run, serviceAlerts(undefined, run, { ...all, missed: sum }).alerts, new Set()),
     {},
   );
-  assert.deepEqual(Object.values(late).map((one) => one.changes.length), [20, 20]);
+  assert.deepEqual(Object.values(late).map((one) => one?.changes.length), [20, 20]);
   const monthLater = (run: RunSummary): MissedChanges => {
     const now = at(30 * 24 * 60, run);
     return missedAfter(late, now, serviceAlerts(undefined, now, { ...all, missed: late }).alerts, new Set());
@@ -162,9 +162,9 @@ Deno.test("a channel that never got an incident does not get its end", () => {
 });
 
 Deno.test("only the configured kinds of alert are sent", () => {
-  assert.deepEqual(alertsIn(series("refused", "converged"), { ...all, on: ["failure"] }).sent, []);
+  assert.deepEqual(alertsIn(series("refused", "converged"), { ...all, on: () => ["failure"] }).sent, []);
   assert.deepEqual(
-    alertsIn(series("refused", "steady"), { ...all, on: ["refusal"], channels: ["webhook"] }).sent,
+    alertsIn(series("refused", "steady"), { ...all, on: () => ["refusal"], channels: ["webhook"] }).sent,
     ["0 webhook refusal"],
   );
 });
@@ -504,7 +504,7 @@ Deno.test("the return of a quorum is retried for the receiver that missed it, ev
 
 Deno.test("a second loss of the quorum is sent even if recoveries are not", () => {
   const runs = [at(0, lost), at(1, refusedBy(silent)), at(2, lost)];
-  assert.deepEqual(alertsIn(runs, { ...command, on: ["quorumLost"] }).sent, [
+  assert.deepEqual(alertsIn(runs, { ...command, on: () => ["quorumLost"] }).sent, [
     "0 command quorumLost",
     "2 command quorumLost",
   ]);

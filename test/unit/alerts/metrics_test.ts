@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import type { RunSummary } from "../../../src/alerts/run_summary.ts";
 import { metricsText, type Samples, samplesIn, updated } from "../../../src/alerts/metrics.ts";
+import { world } from "../engine/world.ts";
 import { runs } from "../report/samples.ts";
 import { summaryOf } from "./receiver.ts";
 
@@ -116,4 +117,32 @@ Deno.test("the metric of unproven voters is exported only while there are any", 
   const quorum = { ...seen.quorum, unproven: 1 };
   const some = updated(none, [{ ...steady, seen: { ...seen, quorum } }], ["a"]);
   assert.deepEqual([some.get(key), updated(some, [steady], ["a"]).get(key)], [1, undefined]);
+});
+
+Deno.test("each member has its health, and completed changes are counted by their kind", async () => {
+  const hosts = world("n1 n2 n3");
+  const after = (before: ReadonlyMap<string, number>) =>
+    updated(before, [summaryOf(hosts.events, "kv")], ["kv"]);
+  const health = (samples: ReadonlyMap<string, number>) =>
+    ["n1", "n2", "n3", "n4"].map((member) =>
+      samples.get(`quorate_member_healthy{service="kv",member="${member}"}`)
+    );
+  let samples: ReadonlyMap<string, number> = new Map();
+  for (const node of ["n2", "n3"]) {
+    hosts.kill(node);
+    await hosts.apply();
+    samples = after(samples);
+  }
+  const counted = (kind: string) => samples.get(`quorate_changes_by_kind_total{service="kv",kind="${kind}"}`);
+  assert.deepEqual([counted("repairCrashed"), counted("add"), health(samples)], [2, 0, [1, 1, 1, undefined]]);
+
+  hosts.kill("n3");
+  hosts.luck = () => ({ says: "it does not start" });
+  await hosts.apply();
+  samples = after(samples);
+  assert.deepEqual([counted("repairCrashed"), health(samples)], [2, [1, 1, 0, undefined]]);
+
+  for (const node of ["n1", "n2", "n3", "n4", "n5"]) hosts.silent.add(node);
+  await hosts.apply();
+  assert.ok(!health(after(samples)).includes(1));
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { joined, messageOf } from "../../../src/alerts/message.ts";
 import { add, type RunSummary } from "../../../src/alerts/run_summary.ts";
-import { observedEvent } from "../../../src/engine/facts/observed_event.ts";
+import { observedEvent } from "../../../src/engine/view/observed_event.ts";
 import { pageHeadline } from "../../../src/features/status/headline.ts";
 import type { Happening } from "../../../src/model/event.ts";
 import type { Member } from "../../../src/model/member.ts";

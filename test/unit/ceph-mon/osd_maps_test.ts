@@ -28,3 +28,16 @@ Deno.test("an accepted map counts, an OSD of another cluster does not, and one t
   assert.match(`${clients}`, /not behind osd\.0,The newest OSD map of osd\.1, osd\.7 is unknown/);
   assert.match(`${judge({ n1: host("", "0 ab 25 /a\n") }).clients}`, /^The epoch .* is unknown/);
 });
+
+Deno.test("a restore of a snapshot from before the first OSD is refused if a remaining store lists OSDs", () => {
+  const snapshot = { revision: 1n, hash: undefined, damage: undefined, details: { osds: 0, osdEpoch: 1 } };
+  const restore = (surveyed: Record<string, Surveyed>, restoreBesideOsds = false) =>
+    monitorConsequences(
+      { ...recoveryFrom(surveyed), case: "restore", snapshot },
+      { ids: {}, restoreBesideOsds } as CephMonOptions,
+    );
+  const left = { n2: host(store(24), "") };
+  assert.match(restore(left).objection?.evidence ?? "", /the store on n2 lists OSDs/);
+  assert.equal(restore(left, true).objection, undefined);
+  assert.match(`${restore({}).clients}`, /lists no OSD/);
+});

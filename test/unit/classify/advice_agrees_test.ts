@@ -118,8 +118,9 @@ Deno.test("if all databases are behind their logs, no advice names a restore tha
   assert.deepEqual(outage?.remedies, [{ do: "quorate", args: ["recover", "kv", "--dry-run"] }]);
   assert.doesNotMatch(outage?.unblock ?? "", /quorate restore/);
 
+  const storedBackups = { found: [{ name: "old.snapshot", takenMs: 0, revision: "1" }], isComplete: true };
   const surveyed = onAll(() => ({ log, answering: [], database: "db", replayable: true } as const));
-  const { ways } = assess(state, { surveyed, snapshot: { name: "old.snapshot", revision: 1n } });
+  const { ways } = assess({ ...state, seen: { ...seen, storedBackups } }, { surveyed });
   assert.deepEqual(ways[0]?.command, ["recover", "kv"]);
   assert.deepEqual(ways.at(-1)?.command, ["restore", "kv", "--snapshot", "old.snapshot"]);
 });

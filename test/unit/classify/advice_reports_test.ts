@@ -80,7 +80,7 @@ Deno.test("new members that exit at their start are to have their error fixed, a
     assert.equal(fixes.length, 1);
     assert.match(
       fix,
-      /^n1 has failed with "no entry in the JAAS.* n2, n3.*\. Then start the members by hand/,
+      /^before any edit on n1, n2, n3, stop .*; n1 has failed with "no entry in the JAAS.* n2, n3.*\. Then start the members by hand/,
     );
     assert.doesNotMatch(JSON.stringify(ways), /aside|foreignDataRemoved/);
     assert.deepEqual(ways.filter(({ rung }) => rung === "start").map(({ loses }) => loses), [
@@ -118,8 +118,8 @@ Deno.test("members without a leader are not blamed on the network, and are named
 Deno.test("members with the id of another get their own back before a new cluster is named", () => {
   const fixWith = (more: Facts) =>
     outage((n) => n === "n1" ? leaderless(n) : { ...stopped(n), ...holds(id("n1")), ...more }).fix;
-  assert.match(fixWith({}), /^bring n2 or n3 back \(give n2 the data of member a2 again; give n3 /);
-  assert.match(fixWith(curing("correct myid")), /^bring n2 or n3 back \(on n2, n3: correct myid\): [^.]*$/);
+  assert.match(fixWith({}), /^repair n2 or n3 \(give n2 the data of member a2 again; give n3 /);
+  assert.match(fixWith(curing("correct myid")), /^repair n2 or n3 \(on n2, n3: correct myid\): [^.]*$/);
 });
 
 // https://github.com/bitnami/bitnami-docker-zookeeper/issues/35
@@ -135,7 +135,7 @@ Deno.test("status has a fix for a pending start, which begins with the members' 
 Deno.test("units that are all disabled get one instruction, and the command that starts them", () =>
   assert.match(
     outage((n) => ({ ...stopped(n), unit: { ...unit, enabled: "disabled" } })).fix,
-    /^bring 2 of n1, n2, n3 back \(enable the unit on n1, n2, n3 with `systemctl enable kv.service`\): `quorate apply` /,
+    /^repair 2 of n1, n2, n3 \(enable the unit on n1, n2, n3 with `systemctl enable kv.service`\): `quorate apply` /,
   ));
 
 // https://github.com/etcd-io/etcd/issues/3505

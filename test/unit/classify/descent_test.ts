@@ -28,9 +28,12 @@ const asideOf = (clusterId: string, hour = 12): Aside => ({
   path: `${place.dataPath}.quorate-${clusterId}`,
 });
 const backupOf = (clusterId: string | undefined, hour: number): Partial<Observation> => ({
-  newestBackupMs: NOON_MS + (hour - 12) * HOUR_MS,
-  ...clusterId && { newestBackupOf: clusterId },
+  storedBackups: {
+    found: [{ name: "b", clusterId, takenMs: NOON_MS + (hour - 12) * HOUR_MS }],
+    isComplete: true,
+  },
 });
+const NO_BACKUP = { storedBackups: { found: [], isComplete: true } };
 
 /** The config lists the first site again. The present cluster has one host, n4. */
 function reverted(seen: Observation, state: OldHost["state"], otherConfig?: string): Input {
@@ -71,7 +74,7 @@ const orders = [
   { data: "new", backup: backupOf("new", 13), first: "snapshot" },
   { data: "new", backup: backupOf("unrelated", 9), first: "snapshot" },
   { data: "old", backup: backupOf("old", 7), first: "setAside" },
-  { data: "old", backup: { hasNoBackup: true }, first: "setAside" },
+  { data: "old", backup: NO_BACKUP, first: "setAside" },
   { data: "new", backup: backupOf("new", 9), first: "setAside" },
   { data: "new", backup: backupOf("old", 13), first: "setAside" },
 ] as const;
@@ -110,7 +113,7 @@ Deno.test("if the successor serves, the screen says where, and offers no older d
   });
   const serving = { ...cluster(three, "n1 n2 n3"), clusterId: "old" };
   for (
-    const seen of [withAside([asideOf("old")], { hasNoBackup: true }), withOldDisks({}), serving, silent]
+    const seen of [withAside([asideOf("old")], NO_BACKUP), withOldDisks({}), serving, silent]
   ) {
     const state = reverted(seen, "serves");
     assert.match(screenOf(state), /Problem .*serves on n4 \(10\.0\.0\.4\).*\nNext +List only n4 /);

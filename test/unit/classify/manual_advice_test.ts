@@ -208,7 +208,7 @@ for (const state of ["empty", "blank"] as const) {
     const { ways } = assess(input(three, cluster(three, THREE, { members, nodes: { n3 } })));
     assert.match(
       ways[0]?.text ?? "",
-      /^find the cause with `quorate explain n3`, and fix it\. If the member has ever run, first mount/,
+      /^before any edit on n3, stop .*; find the cause with `quorate explain n3`, and fix it\. If the member has ever run, first mount/,
     );
   });
 }

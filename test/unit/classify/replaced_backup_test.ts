@@ -13,12 +13,15 @@ const memory: Memory = {
   replacement: { oldId: "old", atMs: REPLACED_MS },
 };
 
-function lossOfRestore(newestBackupOf: string, newestBackupMs: number): string {
+function lossOfRestore(clusterId: string, takenMs: number): string {
   const hosts = [
     { name: "n4", addresses: ["10.0.0.4"], state: "silent", isVoter: true, isRecorded: true } as const,
   ];
   const reverted = { ...three, unlistedCluster: { clusterId: "new", hosts, otherConfig: undefined } };
-  const seen = { ...cluster(three, ""), newestBackupOf, newestBackupMs };
+  const seen = {
+    ...cluster(three, ""),
+    storedBackups: { found: [{ name: "b", clusterId, takenMs }], isComplete: true },
+  };
   const { ways } = assess(input(reverted, seen, { memory }));
   return ways.find(({ source }) => source === "snapshot")?.loses ?? assert.fail();
 }

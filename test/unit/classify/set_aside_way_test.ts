@@ -19,7 +19,8 @@ function waysWith(n3: Partial<NodeFacts>, newestBackupMs?: number, n1 = empty): 
     nodes,
     members: { n1: sick, n2: sick, n3: sick },
   });
-  const seen = { ...lost, ...newestBackupMs !== undefined && { newestBackupMs } };
+  const found = newestBackupMs === undefined ? [] : [{ name: "b", takenMs: newestBackupMs }];
+  const seen = { ...lost, storedBackups: { found, isComplete: true } };
   return assess({ ...input(three, seen), wallMs: SET_ASIDE_MS + 2 * HOUR_MS, mayWait: false }).ways;
 }
 const isSetAside = ({ source }: Way): boolean => source === "setAside";
@@ -27,7 +28,10 @@ const pathsIn = (way: Way | undefined): string | undefined => way?.text.split("c
 
 Deno.test("assess() first advises data that was set aside after the newest backup", () => {
   const [first] = waysWith({ aside: [aside] }, SET_ASIDE_MS - HOUR_MS);
-  assert.match(first?.text ?? "", /last changed 2 h 0 min ago.*backup is older: it was taken 3 h 0 min ago/);
+  assert.match(
+    first?.text ?? "",
+    /last changed 2 h 0 min ago.*backup was taken 3 h 0 min ago.*compares the two/,
+  );
   assert.equal(pathsIn(first), `from ${aside.path} to ${place.dataPath}`);
 });
 

@@ -37,6 +37,21 @@ Deno.test("replaceLimit holds a replacement back for a day", () => {
   assert.equal(desired(decide(n3Dead, { ...due("n3"), replaced: [NOW - 87_000_000] })), "n1 n2 n4");
 });
 
+Deno.test("a new host key needs an operator, although a spare is ready", () => {
+  const refusalFor = (code: "hostKeyChanged" | "authRefused") => {
+    const n3 = { ...unreachable, trouble: { code, detail: "the error", unblock: "cure the login" } };
+    const seen = cluster(t, "n1 n2 n3", { members: { n3: sick }, nodes: { n3 } });
+    const { input: asked, explained } = withSpares(input(t, seen, { mayWait: false }));
+    const verdict = explained(classify(asked));
+    return verdict.kind === "refused" ? verdict.refusals[0]! : assert.fail(verdict.kind);
+  };
+  const { actionable, unblock, evidence } = refusalFor("hostKeyChanged");
+  assert.notEqual(actionable, false);
+  assert.match(unblock, /cure the login/);
+  assert.match(evidence, /the error.*other members say that it does not answer.*n4/);
+  assert.equal(refusalFor("authRefused").actionable, false);
+});
+
 Deno.test("a failback to a host that is still down does not advise to shrink the cluster", () => {
   const { input: asked, explained } = withSpares(input(t, n3Replaced, { request: { do: "failback" } }));
   const verdict = explained(classify(asked));

@@ -174,7 +174,7 @@ Deno.test("after a restart that has not helped, a rebuild is advised, or made if
 });
 
 // https://issues.apache.org/jira/browse/ZOOKEEPER-2561, under a unit with Restart=always.
-Deno.test("a member in a crash loop is rebuilt if its last exit proves damage, and otherwise the error is quoted", () => {
+Deno.test("a member in a crash loop has its data tested, whatever its last error is", () => {
   const loop = (cause: string, { ageMs = 500, code = 0 } = {}): Finding => {
     const out =
       `ERROR x - Unexpected exception, exiting abnormally\nCaused by: java.io.IOException: ${cause}\n`;
@@ -186,9 +186,11 @@ Deno.test("a member in a crash loop is rebuilt if its last exit proves damage, a
     return found(running(activity, {}, { unit: { ...factsIn(running()).unit, restarts: 3 } }), 0);
   };
   assert.equal(changeOf(loop("CRC check failed"))?.case, "rebuild");
-  const denied = said(loop("Permission denied"));
-  assert.match(denied, /keeps crashing, .* 3 times; its last error: Permission denied\n.*quorate rebuild/);
-  assert.doesNotMatch(denied, /Quorate restarts/);
+  const test = changeOf(loop("Permission denied"));
+  assert.equal(
+    test?.case === "rebuild" && test.why,
+    "it exits at each start; its last error: Permission denied",
+  );
   assert.equal(loop("CRC check failed", { ageMs: MINUTE }).kind, "wait", "this process has got further");
   assert.equal(loop("CRC check failed", { code: 1 }).kind, "wait", "the restarts were long ago");
 });

@@ -9,7 +9,6 @@ import type { BlockedPath } from "../../../src/model/network.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { allObjections, eachOf, type Objection, type Refusal } from "../../../src/model/refusal.ts";
 import { unfit } from "../../../src/rules/node_fit.ts";
-import { withSnapshotCaveats } from "../../../src/playbook/survey/newer_snapshot.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import {
   cluster,
@@ -24,7 +23,6 @@ import {
   sick,
   target,
   unreachable,
-  view,
 } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";
@@ -211,23 +209,6 @@ Deno.test("if all data is gone, a service without a restore is not advised to re
   }
 });
 
-Deno.test("a snapshot with a higher revision is named, but may be of a former cluster, so the disk stays first", () => {
-  const nodes = { n1: stopped("n1"), n2: wiped("n2"), n3: wiped("n3") };
-  const surveyed = { n1: { ...log(7n), revision: 50n } };
-  const first = (revision: bigint, of = clusterId) =>
-    lost(nodes, { surveyed, snapshot: { name: "b", revision, clusterId: of } })[0];
-  assert.equal(first(900_000n)?.rung, "recover");
-  assert.match(first(51n)?.loses ?? "", /possibly the later writes in snapshot b/);
-  for (const way of [first(50n), first(51n, "0ther")]) {
-    assert.doesNotMatch(way?.loses ?? "snapshot", /snapshot/);
-  }
-  const seen = cluster(target(THREE), "", { nodes, state: "lost" });
-  const caveat = (revision: bigint) =>
-    withSnapshotCaveats(seen, surveyed, { name: "b", revision }).n1?.caveat;
-  assert.match(caveat(51n) ?? "", /^snapshot b may be newer than this disk.*`quorate restore kv`/);
-  assert.equal(caveat(50n), undefined);
-});
-
 Deno.test("a wiped member whose host cannot start the service may be replaced", () => {
   const t = target(THREE);
   const refusal = cannotStart("n3", "its unit is wrong", "correct it");
@@ -259,21 +240,4 @@ Deno.test("the advice is to find a snapshot only if no backup is known", () => {
   };
   assert.match(instructionWith(undefined) ?? "", /^find a snapshot/);
   assert.equal(instructionWith(1), undefined);
-});
-
-Deno.test("a restore is only a last resort beside an intact disk that is as new as the snapshot", () => {
-  const isOffered = (copies: Copies, n1: Partial<NodeFacts> = {}): boolean => {
-    const ways = lost({ n1: { ...stopped("n1"), ...n1 }, n2: wiped("n2"), n3: wiped("n3") }, copies);
-    return !(ways.find(({ rung }) => rung === "restore") ?? assert.fail()).isLastResort;
-  };
-  const surveyed = { n1: { ...log(7n), revision: 50n } };
-  const snapshot = { name: "b", revision: 50n, clusterId };
-  assert.ok(!isOffered({ surveyed, snapshot }));
-  assert.ok(!isOffered({ surveyed }));
-  assert.ok(isOffered({ surveyed, snapshot: { ...snapshot, revision: 51n } }));
-  assert.ok(isOffered({ surveyed, snapshot: { ...snapshot, clusterId: "0ther" } }));
-  assert.ok(isOffered({ surveyed: { n1: log(7n) }, snapshot }), "the disk's revision is unknown");
-  assert.ok(isOffered({}), "the member may have stopped long before the backup");
-  const leaderless = view("a1", { linearizable: "no", local: "no", leaderless: "yes" });
-  assert.ok(!isOffered({}, { process: "yes", fenced: "no", view: leaderless }));
 });

@@ -29,3 +29,12 @@ Deno.test("an empty value of a flag is kept as a value", () => {
   assert.deepEqual(normalise(["plan", "--config=", "-o="]), ["plan", "--config", "", "-o", ""]);
   assert.deepEqual(normalise(["plan", "--", "--config="]), ["plan", "--", "--config="]);
 });
+
+Deno.test("a flag's value may have several lines", () => {
+  assert.deepEqual(normalise(["maintain", "n1", "--reason=a=b\nc"]), [
+    "maintain",
+    "n1",
+    "--reason",
+    "a=b\nc",
+  ]);
+});

@@ -26,16 +26,10 @@ Deno.test("the original's default is no later snapshot of its copy, even if its 
   }
 });
 
-Deno.test("a copy has no default if its original was backed up after the copy was made", () => {
-  for (
-    const stored of [{ others: [local("kv", 4)], copies: [] }, {
-      others: [],
-      copies: [remote("original", 4)],
-    }]
-  ) {
-    const found = defaultSnapshots("kv", { own: ofCopy, ...stored }, copy);
-    assert.match(String(found), /--snapshot backup-20270104.*own data, add --snapshot backup-20270105/);
-  }
+Deno.test("a copy has no default if its original's backup may be later, however recent its own snapshots are", () => {
+  const stored = { own: ofCopy, others: [local("kv", 2)], copies: [] };
+  const found = defaultSnapshots("kv", stored, { ...copy, ofOriginal: nameOn(2) });
+  assert.match(String(found), /--snapshot backup-20270102.*own data, add --snapshot backup-20270105/);
 });
 
 Deno.test("a copy that has outlived its original uses its own snapshots", () => {

@@ -1,7 +1,7 @@
 /** Clients and shared backup targets get only the cluster that Quorate accepts. */
 import assert from "node:assert/strict";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { chooseSource } from "../../../src/features/backup/choose_follower.ts";
 import type { Backups } from "../../../src/features/backup/records.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";

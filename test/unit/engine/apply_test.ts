@@ -1,6 +1,6 @@
 /** Tests the apply loop on an in-memory fleet: which commands run, and how a run ends. */
 import assert from "node:assert/strict";
-import type { Checks } from "../../../src/engine/facts/node_checks.ts";
+import type { Checks } from "../../../src/engine/view/node_checks.ts";
 import {
   management,
   must,

@@ -8,6 +8,7 @@ import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { sectionsOf } from "../../../src/report/first_screen.ts";
 import { target } from "../core_samples.ts";
 import { ends, World } from "./world.ts";
+import { assessVerdict } from "../../../src/classify/assess.ts";
 
 /** n4 and n5 are to join, and no host can resolve the addresses of the `unresolvable` ones. */
 function worldWith(...unresolvable: readonly string[]): World {
@@ -31,12 +32,13 @@ function summaryOf({ events }: World): RunSummary {
 
 Deno.test("the read-only check refuses each change that fails an inspection of apply", async () => {
   const world = worldWith("n4", "n5");
-  const { assessment } = await checkReadOnly(world.run);
+  const { input, verdict } = await checkReadOnly(world.run);
+  const assessment = assessVerdict(input, verdict);
   await ends(world, "refused", 0);
   const { refusals, assessed } = summaryOf(world);
-  assert.deepEqual(assessment?.verdict, { kind: "refused", refusals });
-  assert.deepEqual(assessment?.problems, assessed?.assessment.problems);
-  assert.deepEqual(assessment?.ways, assessed?.assessment.ways);
+  assert.deepEqual(assessment.verdict, { kind: "refused", refusals });
+  assert.deepEqual(assessment.problems, assessed?.assessment.problems);
+  assert.deepEqual(assessment.ways, assessed?.assessment.ways);
 });
 
 Deno.test("after a failed inspection, the read-only check names the change that apply makes instead", async () => {

@@ -1,7 +1,7 @@
 /** An election is reported as a lost quorum only after the service's timeout. */
 import assert from "node:assert/strict";
 import { afterElection } from "../../../src/engine/election.ts";
-import type { View } from "../../../src/engine/facts/view.ts";
+import type { View } from "../../../src/engine/view/view.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { cluster, down, input, target } from "../core_samples.ts";
 

@@ -1,7 +1,7 @@
 /** Tests when cached facts become stale. */
 import assert from "node:assert/strict";
 import { type Effect, effect, type NodeFacts, removes, setsAside, starts } from "../../../mod.ts";
-import { type AppliedEffect, FactCache, stillSilent } from "../../../src/engine/facts/fact_cache.ts";
+import { type AppliedEffect, FactCache, stillSilent } from "../../../src/engine/view/fact_cache.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { cluster, host, idOf, recorded, sick, target, view } from "../core_samples.ts";
 

@@ -3,7 +3,7 @@
  * ssh_config.
  */
 import assert from "node:assert/strict";
-import { unresolvableAddress } from "../../../src/engine/facts/dns_check.ts";
+import { unresolvableAddress } from "../../../src/engine/probes/dns_check.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import type { Observation, Target } from "../../../src/model/observation.ts";

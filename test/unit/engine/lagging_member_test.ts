@@ -1,6 +1,6 @@
 /** Without a write probe, a voter counts only if it reaches the leader's index. */
 import assert from "node:assert/strict";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { target } from "../core_samples.ts";
 import { hosts, World } from "./world.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { listedEndpoints } from "../../../plugins/kafka-kraft/advertised.ts";
 import { listedAddresses } from "../../../plugins/zookeeper/address.ts";
-import { atListedAddresses } from "../../../src/engine/facts/network_paths.ts";
+import { atListedAddresses } from "../../../src/engine/probes/network_paths.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { cluster, target } from "../core_samples.ts";
 

@@ -1,7 +1,7 @@
 /** A comparison never pauses all members of a large database at once, and never claims more than it has compared. */
 import assert from "node:assert/strict";
-import { compareData } from "../../../src/engine/facts/data_and_network_checks.ts";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { compareData } from "../../../src/engine/probes/data_and_network_checks.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import type { Fingerprint } from "../../../src/model/node.ts";
 import { world } from "./world.ts";
 

@@ -20,6 +20,7 @@ import { memoryOf } from "../../../src/state/memory_format.ts";
 import { cluster, clusterId, empty, host, input, sick, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World } from "./world.ts";
+import { assessVerdict } from "../../../src/classify/assess.ts";
 
 type Values = Record<string, string>;
 
@@ -135,7 +136,8 @@ class Hosts extends World {
   }
 
   async assessment() {
-    return (await checkReadOnly(this.run)).assessment ?? assert.fail("there is no assessment");
+    const { input, verdict } = await checkReadOnly(this.run);
+    return assessVerdict(input, verdict);
   }
 
   async warnings() {

@@ -2,7 +2,7 @@
  * A silent node delays one check. Later checks do not wait for it while the first request is still pending.
  */
 import assert from "node:assert/strict";
-import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
+import { nodeChecks } from "../../../src/engine/view/node_checks.ts";
 import type { Fleet, Reply } from "../../../src/model/fleet.ts";
 import { host } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

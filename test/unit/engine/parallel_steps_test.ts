@@ -1,7 +1,7 @@
 /** Tests parallel steps, and members that come back at the worst moment. */
 import assert from "node:assert/strict";
 import { effect, fetch, inLane, node, nothing, removes, run, sh, type Step, step } from "../../../mod.ts";
-import { FactCache } from "../../../src/engine/facts/fact_cache.ts";
+import { FactCache } from "../../../src/engine/view/fact_cache.ts";
 import { lanesOf, stagesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";

@@ -1,7 +1,7 @@
 /** The evidence against a silent member is renewed in the background, and is never older than a decision allows. */
 import assert from "node:assert/strict";
-import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
-import { withPeerRenewal } from "../../../src/engine/facts/peer_renewal.ts";
+import { nodeChecks } from "../../../src/engine/view/node_checks.ts";
+import { withPeerRenewal } from "../../../src/engine/view/peer_renewal.ts";
 import type { Fleet, Reply } from "../../../src/model/fleet.ts";
 import type { Tri } from "../../../src/model/tri.ts";
 import { host, recorded } from "../core_samples.ts";

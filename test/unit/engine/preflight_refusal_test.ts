@@ -44,7 +44,7 @@ Deno.test("S12: a dead member stays while its successor fails the preflight, and
   assert.deepEqual(refusals(w), [{
     rule: "S12",
     evidence: "its key cannot be read",
-    unblock: "make it readable",
+    unblock: "for n4, make it readable",
     reason: { kind: "unsupported", what: "start", node: "n4" },
     preconditions: [{ kind: "serviceWorks", node: "n4" }],
   }]);

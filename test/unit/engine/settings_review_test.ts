@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { RunMemory } from "../../../src/engine/run_memory.ts";
 import { awaitSettings } from "../../../src/engine/settings_review.ts";
+import { etcdEffective } from "../../../plugins/etcd/settings/inspection.ts";
+import { unplannedDifferences } from "../../../src/rules/reports/changed_settings.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { memberOn, stepContext } from "../../../src/model/observation.ts";
 import { cluster, empty, host, sick } from "../core_samples.ts";
@@ -31,4 +33,19 @@ Deno.test("a member on a wiped disk is compared with its former process", async 
 
 Deno.test("a member on a new host is not compared with the process of the former host", async () => {
   assert.equal(await comparedWith({ ...empty, latch: "none" }), undefined);
+});
+
+Deno.test("a planned setting is no surprise under the other name that the member reports", async () => {
+  const { run, target } = world("n1 n2 n3");
+  const stored = new RunMemory(run.outside.store, undefined);
+  const seen = cluster(target, "n1 n2 n3");
+  const settings = { ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME: "1h" };
+  const member = memberOn(seen, "n3") ?? assert.fail();
+  const change = { case: "repairConfig", member, node: host("n3"), settings, latchOnly: false } as const;
+  const service = { ...fakeService, effective: etcdEffective };
+  const asking = { ...run, service, outside: { ...run.outside, ask: () => Promise.resolve({}) } };
+  const steps = fakeService.steps(change, stepContext(target, seen));
+  await awaitSettings({ run: asking, stored, emit: () => {}, request: undefined }, change, steps, seen);
+  const after = { ...FORMER, values: { ...FORMER.values, ETCD_CORRUPT_CHECK_TIME: "1h" } };
+  assert.deepEqual(unplannedDifferences(FORMER, after, stored.now.settings?.n3?.awaited?.shown ?? []), []);
 });

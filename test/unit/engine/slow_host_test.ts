@@ -1,7 +1,7 @@
 /** What happens before a silent host has timed out. */
 import assert from "node:assert/strict";
 import { firstAnswer } from "../../../src/cli/first_answers.ts";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { memberOn } from "../../../src/model/observation.ts";
 import type { Tri } from "../../../src/model/tri.ts";
 import { ink } from "../../../src/report/lines.ts";

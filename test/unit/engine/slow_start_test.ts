@@ -1,7 +1,7 @@
 /** Tests starts that are still in progress, for which `quorate_start` exits with 75. */
 import assert from "node:assert/strict";
 import { effect, healthy, sh } from "../../../mod.ts";
-import { viewOf } from "../../../src/engine/facts/view.ts";
+import { viewOf } from "../../../src/engine/view/view.ts";
 import { untilStarted } from "../../../src/engine/steps/slow_start.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { StableReadings } from "../../../src/engine/facts/stable_reading.ts";
+import { StableReadings } from "../../../src/engine/view/stable_reading.ts";
 import type { DataFacts } from "../../../src/model/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 

@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import { etcdSettings } from "../../../plugins/etcd/settings/table.ts";
+import { assess } from "../../../src/classify/assess.ts";
+import { cluster, input, target } from "../core_samples.ts";
+import { fakeService } from "../fake_service.ts";
 import { forbidsOf } from "../../../plugins/etcd/forbids.ts";
 import { etcdNotices } from "../../../plugins/etcd/check/warnings.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
@@ -144,4 +148,22 @@ Deno.test("a flag that keeps the peers on http is reported if the config asks fo
       n.text.startsWith("peers connect without TLS")
     );
   assert.deepEqual([{ ...options, tls }, options].map(isReported), [true, false]);
+});
+
+Deno.test("a flag that overrides the config is reported once, with its cure", () => {
+  const [name, value] = ["ETCD_QUOTA_BACKEND_BYTES", "8"];
+  const notices = etcdNotices(runs("3.6.17"), "3.6.17", { "--quota-backend-bytes": "4" }, {
+    ...options,
+    env: { [name]: value },
+  });
+  const config = target("n1");
+  const seen = cluster(config, "n1", {
+    nodes: { n1: { notices, running: { [name]: { value: "4", source: "a flag" } } } },
+  });
+  const judge = { ...fakeService, settingsTable: etcdSettings, configured: () => ({ [name]: value }) };
+  const [warning, ...others] = assess(input(config, seen, { judge })).warnings.filter(({ about }) =>
+    about === name
+  );
+  assert.deepEqual([warning?.code, others], ["notInEffect", []]);
+  assert.match(warning?.evidence ?? "", /remove the flag/);
 });

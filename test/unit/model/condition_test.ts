@@ -27,7 +27,7 @@ for (const [moment, found] of Object.entries(momentsOfCrashLoop)) {
     const lost: Observation = { ...held, state: "lost" };
     assert.deepEqual([voterFaults(held), voterFaults(lost)], [{ n3: "down" }, { n3: "down" }]);
     const outage = { rule: "S19", evidence: "the quorum is lost", unblock: "start the members" } as const;
-    const recorded = clusterState(lost, outage, 3, undefined).members.find(({ name }) => name === "n3");
+    const recorded = clusterState(lost, outage, [], undefined).members.find(({ name }) => name === "n3");
     assert.equal(recorded?.health, "unhealthy");
     assert.match(recorded?.evidence ?? "", /it is not running|it keeps crashing: no space left/);
   });

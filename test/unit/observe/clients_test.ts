@@ -192,3 +192,23 @@ Deno.test("S31 calls a refusal proven only if the client's list was read", () =>
   assert.equal(certaintyWith({ app: ["running", "n1 n2 n3"] }), "proven");
   assert.equal(certaintyWith({ from: [REMOTE] }), "probable");
 });
+
+Deno.test("a warning about an assumed list ends, sooner if the client has found a newer member", () => {
+  for (const [on, stillMs, goneMs] of [["n1", 3_600_000, 86_400_000], ["n4", 60_000, 600_000]] as const) {
+    const manager = new Manager();
+    manager.check({ from: [REMOTE] });
+    manager.check({ from: [REMOTE] });
+    const moved = { members: "n1 n4 n5", from: [REMOTE], on };
+    assert.match(manager.check(moved).warnings, /assumed/);
+    assert.match(manager.check({ ...moved, afterMs: stillMs }).warnings, /assumed/);
+    assert.equal(manager.check({ ...moved, afterMs: goneMs }).warnings, "");
+  }
+});
+
+Deno.test("a warning about a list that was read stays", () => {
+  const manager = new Manager();
+  const app = ["running", "n1 n2 n3"] as const;
+  manager.check({ app });
+  manager.check({ members: "n1 n4 n5", app });
+  assert.match(manager.check({ members: "n1 n4 n5", app, afterMs: 2 * 86_400_000 }).warnings, /read from/);
+});

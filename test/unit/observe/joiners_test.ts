@@ -39,12 +39,25 @@ const others = { n2: serves("a2"), n3: serves("a3") };
 const silent = { n2: unreachable, n3: unreachable };
 
 /** Observes as a run does: different leaders count once they have lasted. */
-function seeing(nodes: Readonly<Record<string, Partial<NodeFacts>>>, order = t.nodes) {
+function seeing(
+  nodes: Readonly<Record<string, Partial<NodeFacts>>>,
+  order = t.nodes,
+  startedEmpty: string[] = [],
+) {
   const all = cluster(t, "", { nodes }).nodes;
   const facts = Object.fromEntries(order.flatMap(({ name }) => all[name] ? [[name, all[name]]] : []));
-  const once = observe(reader, order, { facts, peers: {}, at: 0 });
-  return observe(reader, order, { facts, peers: {}, at: 0, lastingLeaders: rivalLeaders(once) });
+  const once = observe(reader, order, { facts, peers: {}, at: 0, startedEmpty });
+  return observe(reader, order, {
+    facts,
+    peers: {},
+    at: 0,
+    startedEmpty,
+    lastingLeaders: rivalLeaders(once),
+  });
 }
+
+/** Observes as the run does that has found n1 empty, and has started it. */
+const afterStart = (nodes: Parameters<typeof seeing>[0]) => seeing(nodes, t.nodes, ["n1"]);
 
 Deno.test("a joiner is healthy if an earlier voter has it in its quorum", () => {
   assert.equal(memberOn(seeing({ n1: { ...serves("a1"), join }, ...others }), "n1")?.health, "healthy");
@@ -73,27 +86,27 @@ Deno.test("if only a leader can prove the quorum, a joiner that leads is confirm
 
 Deno.test("a joiner whose quorum lacks all earlier voters is an impostor, also while they are silent", () => {
   for (const rest of [others, silent]) {
-    const seen = seeing({ n1: { ...alone("12"), join }, ...rest });
+    const seen = afterStart({ n1: { ...alone("12"), join }, ...rest });
     assert.deepEqual([seen.nodes["n1"]?.impostor, seen.conflicts], ["joiner", []]);
   }
-  assert.equal(seeing({ n1: { ...alone("900"), join }, ...others }).nodes["n1"]?.impostor, "joiner");
+  assert.equal(afterStart({ n1: { ...alone("900"), join }, ...others }).nodes["n1"]?.impostor, "joiner");
 });
 
 Deno.test("silent voters, a list without a quorum, and a missing record prove nothing", () => {
   const probing = serves("a1", { members: [a1], linearizable: "no", local: "no" });
   for (const n1 of [{ ...serves("a1"), join }, { ...probing, join }, alone("12")]) {
-    assert.equal(seeing({ n1, ...silent }).nodes["n1"]?.impostor, undefined);
+    assert.equal(afterStart({ n1, ...silent }).nodes["n1"]?.impostor, undefined);
   }
 });
 
 Deno.test("a joiner with the cluster's history is neither stopped nor trusted if no earlier voter serves", () => {
-  const seen = seeing({ n1: { ...alone("900"), join }, ...silent });
+  const seen = afterStart({ n1: { ...alone("900"), join }, ...silent });
   assert.deepEqual([seen.nodes["n1"]?.impostor, seen.state], [undefined, "unknown"]);
   assert.deepEqual(seen.conflicts.map(({ reason }) => reason?.kind), ["joinerServedAlone"]);
 });
 
 Deno.test("a joiner whose position cannot be compared is not stopped if no earlier voter serves", () => {
-  const seen = seeing({ n1: { ...alone("900"), join: { ...join, committed: {} } }, ...silent });
+  const seen = afterStart({ n1: { ...alone("900"), join: { ...join, committed: {} } }, ...silent });
   assert.deepEqual([seen.nodes["n1"]?.impostor, seen.state], [undefined, "unknown"]);
 });
 
@@ -103,7 +116,7 @@ Deno.test("a member with an outdated record is healthy among the voters that hav
     serves(id, { members, leaderId: "b2", committed: { "Paxos version": "900" } });
   // The second record was left on the host by a join of another cluster.
   for (const record of [join, { ...join, clusterId: "earlier" }]) {
-    const seen = seeing({ n1: { ...later("a1"), join: record }, n2: later("b2"), n3: later("b3") });
+    const seen = afterStart({ n1: { ...later("a1"), join: record }, n2: later("b2"), n3: later("b3") });
     assert.deepEqual([seen.nodes["n1"]?.impostor, seen.conflicts, seen.quorum.healthy], [undefined, [], 3]);
   }
 });
@@ -111,19 +124,58 @@ Deno.test("a member with an outdated record is healthy among the voters that hav
 Deno.test("a joiner that serves with another host is an impostor while an earlier voter serves", () => {
   const members = [a1, recorded("b3", "n3")];
   const n1 = { ...serves("a1", { members, leaderId: "a1" }), join };
-  const seen = seeing({ n1, n2: serves("a2"), n3: serves("b3", { members, leaderId: "a1" }) });
+  const seen = afterStart({ n1, n2: serves("a2"), n3: serves("b3", { members, leaderId: "a1" }) });
   assert.equal(seen.nodes["n1"]?.impostor, "joiner");
 });
 
 Deno.test("a record of a cluster that no node of the config knows stops no member", () => {
   const n1 = { ...alone("12"), join: { ...join, clusterId: "earlier" } };
-  const seen = seeing({ n1, n2: empty, n3: empty });
+  const seen = afterStart({ n1, n2: empty, n3: empty });
   assert.equal(seen.nodes["n1"]?.impostor, undefined);
   assert.deepEqual(seen.conflicts.map(({ reason }) => reason?.kind), ["joinerServedAlone"]);
   const latched = { ...empty, ...latch({ clusterId: "earlier", memberId: "a2" }) };
   for (const n2 of [unreachable, latched]) {
-    assert.equal(seeing({ n1, n2, n3: empty }).nodes["n1"]?.impostor, "joiner");
+    assert.equal(afterStart({ n1, n2, n3: empty }).nodes["n1"]?.impostor, "joiner");
   }
+});
+
+const activity = { run: "812@500", workBytes: 0 };
+const noted = { ...join, processes: [activity.run] };
+
+Deno.test("a later run stops the process that was started empty, if the witnesses hold a quorum", () => {
+  const n1 = { ...alone("12"), activity, join: noted };
+  assert.equal(seeing({ n1, ...others }).nodes["n1"]?.impostor, "joiner");
+  const seen = seeing({ n1, ...silent });
+  assert.equal(seen.nodes["n1"]?.impostor, undefined);
+  assert.deepEqual(seen.conflicts.map(({ reason }) => reason?.kind), ["joinerServedAlone"]);
+});
+
+Deno.test("a later run stops no joiner that may have restored or newer data, and gives both choices", () => {
+  const identity = { clusterId: "restored", memberId: "r1" };
+  const restored = {
+    ...serves("r1", { members: [recorded("r1", "n1")], leaderId: "r1", identity }),
+    data: { state: "present", identity, place },
+  } as const;
+  const restarted = { ...activity, run: "990@7000" };
+  for (
+    const n1 of [
+      { ...restored, activity: restarted, join: noted },
+      { ...alone("12"), activity: restarted, join: noted },
+      { ...alone("12"), activity, join },
+      { ...alone("900"), activity, join: noted },
+    ]
+  ) {
+    for (const rest of [others, silent]) {
+      const { nodes, conflicts } = seeing({ n1, ...rest });
+      assert.equal(nodes["n1"]?.impostor, undefined);
+      assert.match(conflicts[0]?.unblock ?? "", /on n1, .*witnesses on n1\. If .*move-data-aside.* on n1$/);
+    }
+  }
+});
+
+Deno.test("a later run finishes a stop that the mark records", () => {
+  const n1 = { ...alone("900"), join: { ...join, servedAlone: true } } as const;
+  assert.equal(seeing({ n1, ...silent }).nodes["n1"]?.impostor, "joiner");
 });
 
 Deno.test("a node with another role is no impostor once an operator has moved its own cluster's data", () => {
@@ -177,7 +229,7 @@ Deno.test("in a split with equal evidence, neither side is taken for the cluster
 });
 
 Deno.test("the mark of a join reads as it was written, and a torn one as none", () => {
-  const record = { ...join, servedAlone: true } as const;
+  const record = { ...noted, servedAlone: true } as const;
   const text = ["quorate=1", ...joinLines(record), ""].join("\n");
   assert.deepEqual(readJoinRecord(text), { join: record });
   assert.deepEqual(readJoinRecord(text.slice(0, text.indexOf("a3"))), {});

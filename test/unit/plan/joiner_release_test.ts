@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
-import { joinNeeds } from "../../../src/engine/facts/join_needs.ts";
+import { joinNeeds } from "../../../src/engine/probes/join_needs.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { cluster } from "../core_samples.ts";
 

@@ -1,4 +1,4 @@
-/** Exports that custom plugins of earlier releases call, and no built-in plugin does. */
+/** Exports that only custom plugins call. */
 import assert from "node:assert/strict";
 import * as q from "quorate";
 import metad from "../../../examples/metad/metad.ts";

@@ -13,7 +13,7 @@ import { planService } from "../../../src/plan/plan.ts";
 import { evaluate } from "../../../src/playbook/dsl/evaluate.ts";
 import { majorityWorks, quorumWithout } from "../../../src/playbook/dsl/probe.ts";
 import { consequencesOf } from "../../../src/playbook/short/consequences.ts";
-import { discoveryOf } from "../../../src/released/adoption.ts";
+import { discoveryOf } from "../../../src/playbook/checks/remarks.ts";
 import { cluster, clusterId, empty, host, idOf, input } from "../core_samples.ts";
 
 const minimal: RaftService = {
@@ -243,9 +243,10 @@ Deno.test("host and leaderHost have brackets around an IPv6 address", () => {
     logEndTimeout: 1,
     copyTimeout: 1,
   };
-  const plan = planService(plugin.bind({ name: "service", nodes, options }), target, {
+  const shrinking = { ...target, policy: { ...target.policy, minMembers: 2 } };
+  const plan = planService(plugin.bind({ name: "service", nodes, options }), shrinking, {
     ...state,
-    verdict: classify(state),
+    verdict: classify({ ...state, target: shrinking }),
   });
   assert.equal(
     stepIn(plan, "remove")?.command?.replaceAll(/['\\]/g, ""),
@@ -288,7 +289,7 @@ Deno.test("peerSettings are written on each member that stays, before its latch"
   );
   assert.deepEqual(
     peerWrites(checked({ desired: "n1 n2 n4", spec: listingPeers }).plan),
-    writes("n1:7000,n2:7000,n4:7000", "n1", "n2", "n4"),
+    writes("n1:7000,n2:7000,n4:7000", "n4", "n1", "n2"),
   );
   assert.deepEqual(peerWrites(checked(removal).plan), []);
 });

@@ -13,7 +13,7 @@ const filesIn = (folder: string): string[] =>
   [...Deno.readDirSync(`${root}${folder}`)].flatMap(({ name, isDirectory }) =>
     isDirectory ? filesIn(`${folder}/${name}`) : [`${folder}/${name}`]
   );
-const textOf = (...folders: string[]) =>
+export const textOf = (...folders: string[]) =>
   folders.flatMap(filesIn).map((path) => Deno.readTextFileSync(`${root}${path}`)).join("\n");
 
 export const matches = (text: string, pattern: RegExp) =>

@@ -1,5 +1,5 @@
 /**
- * The earlier releases, the oldest first. Each one has its examples and a journal in this folder.
+ * The earlier releases, the oldest first. Each one has a journal in this folder.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
  * What users of a release build on, as text: commands and flags, exit codes, keys of the config, fields of JSON, exports,
- * step ids, shell functions and files on nodes.
+ * metrics, step ids, the shell functions of the manual, and files on nodes.
  * `deno run -A test/unit/released/surface.ts` prints it.
  *
  * @module
@@ -12,10 +12,11 @@ import { configFormat } from "../../../src/manager/registry.ts";
 import { configJsonSchema } from "../../../src/config/json_schema.ts";
 import { exitCodeOf } from "../../../src/model/exit_codes.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
-import { matches, nodeFiles, stepIds } from "./on_nodes.ts";
+import { matches, nodeFiles, stepIds, textOf } from "./on_nodes.ts";
 
 const app = await appFor();
 const root = new URL("../../../", import.meta.url);
+const inManual = new Set(matches(textOf("docs"), /\bquorate_\w+/g));
 
 /** Modules that others import, and those whose types are printed as JSON. */
 const exported = [
@@ -36,22 +37,10 @@ const printed: Readonly<Record<string, readonly string[]>> = {
   "src/alerts/message.ts": ["Message", "MessageKind"],
 };
 
-/** The modules from which the types of a printed module inherit fields. */
+/** The modules from which the types of another module inherit fields. */
 const BASES: Readonly<Record<string, readonly string[]>> = {
   "src/model/refusal.ts": ["src/model/problem.ts"],
 };
-
-/** The records of releases name a module by the path that it had then. Users never see these paths. */
-const RECORDED_AS: Readonly<Record<string, string>> = {
-  "src/authoring/testing/mod.ts": "src/testing/mod.ts",
-  "src/features/status/json_and_exit_code.ts": "src/report/status_json.ts",
-};
-
-/** The recorded names of printed types that were renamed since. Users see only their values. */
-const RECORDED_TYPES: Readonly<Record<string, string>> = { "src/alerts/message.ts MessageKind": "Kind" };
-
-const recordedName = (module: string, name: string): string =>
-  `${RECORDED_AS[module] ?? module} ${RECORDED_TYPES[`${module} ${name}`] ?? name}`;
 
 /** Returns the public interface as a map from each name to its parts, such as `plan: --output=json`. */
 export async function surface(): Promise<ReadonlyMap<string, readonly string[]>> {
@@ -65,7 +54,8 @@ export async function surface(): Promise<ReadonlyMap<string, readonly string[]>>
     ["config", [...found(configJsonSchema(configFormat), "")]],
     ...types.flat(),
     ...stepIds(),
-    ["shell functions", matches(nodeShell, /^(quorate_\w+)\(\)/gm)],
+    ["metrics", matches(textOf("src/alerts"), /^ +(quorate_\w+): \[/gm)],
+    ["shell functions", matches(nodeShell, /^(quorate_\w+)\(\)/gm).filter((name) => inManual.has(name))],
     ["files on nodes", nodeFiles()],
   ]);
 }
@@ -111,7 +101,8 @@ async function typesOf(
   const args = ["doc", "--json", ...modules];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args, cwd: root }).output();
   const { nodes } = JSON.parse(new TextDecoder().decode(stdout));
-  const symbols: readonly Documented[] = modules.flatMap((one) => nodes[new URL(one, root).href].symbols);
+  const symbolsOf = (one: string): readonly Documented[] => nodes[new URL(one, root).href].symbols;
+  const symbols = modules.flatMap(symbolsOf);
   const wordsOf = (name: string | undefined): readonly string[] =>
     (symbols.find((one) => one.name === name)?.declarations ?? []).flatMap((declaration) => {
       const { extends: bases, tsType } = declaration.def ?? {};
@@ -125,8 +116,8 @@ async function typesOf(
     const omitted = [...found(keys, "")].map((word) => word.slice(1));
     return wordsOf(base?.repr).filter((word) => !omitted.includes(word.replace(/[.=].*/, "")));
   };
-  return symbols.filter(({ name }) => names?.includes(name) ?? true)
-    .map(({ name }) => [recordedName(module, name), [...new Set(wordsOf(name))]]);
+  return symbolsOf(module).filter(({ name }) => names?.includes(name) ?? true)
+    .map(({ name }) => [`${module} ${name}`, [...new Set(wordsOf(name))]]);
 }
 
 /** Keys of a type description or schema whose contents are not part of the public interface. */

@@ -218,10 +218,11 @@ Deno.test("a refused apply prints the first screen, and loses no refusal that th
   assert.match(logOf([{ event: "refused", refusals: [other] }, end]), /the lock is gone\n.*try again/);
 });
 
-Deno.test("an apply that also takes a backup says converged once", () => {
+Deno.test("the backup after an apply does not say that the service has converged", () => {
   const backup = runs.converged.map((event) =>
-    "subject" in event ? { ...event, case: "task", subject: "backup" } : event
+    event.event === "runEnded" ? { ...event, isBackup: true as const } : event
   );
+  assert.doesNotMatch(logOf([...runs.refused, ...backup]), /converged/);
   assert.equal(logOf([...runs.converged, ...backup]).match(/converged/g)?.length, 1);
   assert.equal(logOf([...runs.converged, ...runs.converged]).match(/converged/g)?.length, 2);
 });

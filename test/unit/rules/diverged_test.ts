@@ -1,7 +1,7 @@
 /** S27: members whose data differs, and what may still be changed. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { isInDoubt } from "../../../src/engine/facts/data_and_network_checks.ts";
+import { isInDoubt } from "../../../src/engine/probes/data_and_network_checks.ts";
 import type { Fingerprint } from "../../../src/model/node.ts";
 import { divergenceOf } from "../../../src/model/divergence.ts";
 import { observe } from "../../../src/observe/observe.ts";
@@ -158,7 +158,7 @@ Deno.test("a diverged observer is no reason for a recovery, and its advice names
   const refusal = diverged({ ...four, members, divergence });
   assert.match(
     refusal?.unblock ?? "",
-    /^Quorate does not manage observers\. .*move-data-aside` for the data of n4/,
+    /^Quorate does not manage observers\. .*move-data-aside` for \/var\/lib\/data on n4/,
   );
   assert.equal(refusal?.remedies, undefined);
 });

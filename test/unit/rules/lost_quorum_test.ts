@@ -67,7 +67,7 @@ Deno.test("a member that hangs is named first: its data is there, and a restart 
   };
   const look = "find out why the service on n2 does not answer (`quorate explain n2`), and restart it";
   assert.match(lost(unreachable).evidence, /; n2 runs but does not answer$/);
-  assert.ok(lost(unreachable).unblock.startsWith(`bring n2 or n3 back (${look}): `));
+  assert.ok(lost(unreachable).unblock.startsWith(`repair n2 or n3 (${look}; bring n3 back): `));
   assert.equal(lost(says("n3", "no")).unblock, look);
   assert.deepEqual(lost(says("n3", "no")).remedies?.[0], { do: "unit", node: "n2", verb: "restart" });
 });
@@ -103,7 +103,7 @@ Deno.test("the advice for a member that an operator has stopped is to let its un
   });
   assert.match(
     told("n1 n2", nodes),
-    /^bring n1 and n2 back \(.*; unmask the unit on n2 with `systemctl unmask`\): /,
+    /^repair n1 and n2 \(.*; unmask the unit on n2 with `systemctl unmask`\): /,
   );
 });
 

@@ -1,7 +1,7 @@
 /** S28: blocked paths lower the margin, and keep a node from joining. */
 import assert from "node:assert/strict";
-import { pathsBetween, withoutAlternatives } from "../../../src/engine/facts/network_paths.ts";
-import { sharedSubnet } from "../../../src/engine/facts/port_probe.ts";
+import { pathsBetween, withoutAlternatives } from "../../../src/engine/probes/network_paths.ts";
+import { sharedSubnet } from "../../../src/engine/probes/port_probe.ts";
 import { endpointIn } from "../../../src/model/endpoint.ts";
 import type { BlockedPath } from "../../../src/model/network.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
@@ -9,7 +9,7 @@ import { recount } from "../../../src/playbook/projection.ts";
 import { joinBlocked } from "../../../src/rules/s28_network.ts";
 import { crashed } from "../classify/judge.ts";
 import { cluster, idOf, type Over, target } from "../core_samples.ts";
-import { type PathTest, writePathsOf } from "../../../src/engine/facts/write_paths.ts";
+import { type PathTest, writePathsOf } from "../../../src/engine/probes/write_paths.ts";
 
 /**
  * Parses blocked paths: "n2>n3" means that n2 cannot reach the port of n3. Paths of the leader n1 still work

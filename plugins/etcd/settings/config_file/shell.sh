@@ -23,21 +23,27 @@ etcd_config_edited() {
 	etcd_config_name=$1 etcd_config_edits=${etcd_config_edits-} LC_ALL=C awk "$etcd_parser$etcd_editor"
 }
 
-# FILE EDIT…: makes these edits. The file keeps its owner and mode. A missing file is created, and everybody may read it, because
-# Quorate copies no secret.
+# FILE EDIT…: makes these edits. The file keeps its owner and mode, unless it gets a secret. A missing file is created.
 etcd_config_set() (
 	file=$1
 	shift
 	etcd_config_edits=$(printf '%s\n' "$@")
-	if [ -e "$file" ]; then
-		quorate_edit "$file" etcd_config_edited "$file"
+	if [ -s "$file" ]; then
+		quorate_before_secrets "$file" "$@" && quorate_edit "$file" etcd_config_edited "$file"
 		exit
 	fi
 	case $file in *.json) empty='{\n}\n' ;; *) empty='' ;; esac
 	text=$(printf %b "$empty" | etcd_config_edited "$file") || exit
 	umask 022
-	quorate_check_links "$file" && mkdir -p -- "${file%/*}/" && printf '%s\n' "$text" | quorate_write "$file" 644
+	quorate_check_links "$file" && mkdir -p -- "${file%/*}/" && quorate_before_secrets "$file" "$@" &&
+		printf '%s\n' "$text" | quorate_write "$file" 644
 )
+
+# PID: prints the path of the config file with which the process was started, if it has one.
+etcd_config_file_of() {
+	{ quorate_process_words "$1" && quorate_process_variables "$1"; } 2>/dev/null |
+		sed -nE '/^--?config-file$/{n;p;};s/^(--?config-file|ETCD_CONFIG_FILE)=//p' | head -n 1
+}
 
 # UNIT DIR FILE: before an edit of FILE, records the settings with which the running process was started. Otherwise a run that is
 # killed between the edit and the restart would leave a member that seems to have the new settings.

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { askOn } from "../../../engine/facts/node_checks.ts";
+import { askOn } from "../../../engine/view/node_checks.ts";
 import type { ServiceRun } from "../../../engine/outside.ts";
 import type { Rates } from "../../../model/diagnosis.ts";
 import type { HostNode } from "../../../model/node.ts";

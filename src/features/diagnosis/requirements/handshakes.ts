@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { peerPathsOf } from "../../../engine/facts/path_matrix.ts";
-import { askerOf } from "../../../engine/facts/port_probe.ts";
+import { peerPathsOf } from "../../../engine/probes/path_matrix.ts";
+import { askerOf } from "../../../engine/probes/port_probe.ts";
 import type { ServiceRun } from "../../../engine/outside.ts";
 import { advise } from "../../../model/advise.ts";
 import { hostAndPort } from "../../../model/endpoint.ts";

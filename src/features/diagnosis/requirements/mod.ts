@@ -3,20 +3,20 @@
  *
  * @module
  */
-import { measurePaths } from "../../../engine/facts/path_matrix.ts";
+import { measurePaths } from "../../../engine/probes/path_matrix.ts";
 import type { ServiceRun } from "../../../engine/outside.ts";
 import type { Diagnosis, DiagnosisFinding } from "../../../model/diagnosis.ts";
 import { hasMoved, movedText } from "../../../model/member_process.ts";
 import type { Path } from "../../../model/network.ts";
 import { memberOn, type Observation } from "../../../model/observation.ts";
-import type { PathMatrix, TestedPath } from "../../../model/path_matrix.ts";
+import type { PathMatrix, TestedNetwork } from "../../../model/path_matrix.ts";
 import { type FailedTest, nodesOf } from "../../../model/problem.ts";
 import { pathFindings } from "../../../report/path_matrix.ts";
 import { hasLostAddress } from "../lost_address.ts";
 import { handshakeProblems, testHandshakes } from "./handshakes.ts";
 import { pathProblems } from "./paths.ts";
 
-interface Requirements {
+export interface Requirements {
   /** The tested network paths. Omitted if there are fewer than two members, or if the paths were not tested. */
   readonly paths?: PathMatrix | undefined;
   /** The requirements that have failed their tests, each with its advice. */
@@ -25,14 +25,14 @@ interface Requirements {
 
 /**
  * Tests the paths and handshakes between members. A fault counts as a cause only if it is between two running members,
- * of which one does not serve. `known` has connections that were just tested. With `allPaths`, the paths are measured
+ * of which one does not serve. `known` has what was just tested. With `allPaths`, the paths are measured
  * even if there is no such pair.
  */
 export async function testRequirements(
   run: ServiceRun,
   seen: Observation,
   { known, allPaths = false }: {
-    readonly known?: readonly TestedPath[] | undefined;
+    readonly known?: TestedNetwork | undefined;
     readonly allPaths?: boolean;
   } = {},
 ): Promise<Requirements> {

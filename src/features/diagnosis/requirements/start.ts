@@ -9,7 +9,7 @@ import { type AdviceStep, advise } from "../../../model/advise.ts";
 import type { StartObstacle } from "../../../model/diagnosis.ts";
 import { type Fact, MISSING } from "../fact.ts";
 import { type Gathered, sectionsOf } from "../gather.ts";
-import { barredFile, missingFile } from "../named_files.ts";
+import { barredFiles, missingFile } from "../named_files.ts";
 import { isNamedByError } from "../relevance.ts";
 
 interface Failure {
@@ -62,7 +62,7 @@ const takenPort: Test = ({ facts, errors }) => {
   const withoutArguments = port.shown?.replace(/(`\S+) .*`/, "$1`");
   return proven(
     `${port.name} is ${withoutArguments}`,
-    advise({ free: `port ${port.name.slice("port ".length)}` }),
+    advise({ unless: "that process is a member", free: `port ${port.name.slice("port ".length)}` }),
   );
 };
 
@@ -84,14 +84,14 @@ const addressesIn = (text: string): readonly string[] => text.match(/\b\d+(\.\d+
 
 const closedFile: Test = ({ host, errors }) => {
   // To the service, the files in a closed data directory may just seem missing.
-  const file = barredFile(host, [...errors, host.dataDir]);
-  // The mode does not show an ACL.
-  return file &&
-    {
-      certainty: "probable",
-      evidence: file.text,
-      fix: advise({ give: ["the service", `access to ${file.path}`] }),
-    };
+  const files = barredFiles(host, [...errors, host.dataDir, host.logDir ?? ""]);
+  if (files.length === 0) return undefined;
+  return {
+    // The mode does not show an ACL.
+    certainty: "probable",
+    evidence: files.map(({ text }) => text).join(", and "),
+    fix: advise({ give: ["the service", `access to ${files.map(({ path }) => path).join(" and ")}`] }),
+  };
 };
 
 /** systemd's errors about these directives do not name the path. */

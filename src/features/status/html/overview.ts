@@ -8,7 +8,7 @@ import { availabilityLine } from "../../../report/first_screen.ts";
 import { count } from "../../../report/format.ts";
 import { escaped, lineHtml, spanHtml } from "../../../report/html.ts";
 import type { History, Period } from "../../history/types.ts";
-import { isUneventful, nameOf, type StatusResult, urgencySpan } from "../many_services.ts";
+import { isUneventful, serviceNameOf, type StatusResult, urgencySpan } from "../many_services.ts";
 import { STRIP_LEGEND, stripHtml } from "./chart.ts";
 import { gridHtml } from "./table.ts";
 import { DAY_MS, faultsIn } from "./timeline.ts";
@@ -18,7 +18,7 @@ export interface Listed {
   readonly history: History | undefined;
 }
 
-export const anchorOf = (result: StatusResult): string => `service-${nameOf(result)}`;
+export const anchorOf = (result: StatusResult): string => `service-${serviceNameOf(result)}`;
 const lastDay = (nowMs: number): Period => ({ fromMs: nowMs - DAY_MS, toMs: nowMs });
 const incidentsOf = ({ history }: Listed, nowMs: number): number =>
   history === undefined ? 0 : faultsIn(history, lastDay(nowMs)).length;
@@ -33,7 +33,7 @@ export function overviewHtml(services: readonly Listed[], nowMs: number): string
     const { result, history } = one;
     const incidents = incidentsOf(one, nowMs);
     return [
-      `<a href="#${escaped(anchorOf(result))}">${escaped(nameOf(result))}</a>`,
+      `<a href="#${escaped(anchorOf(result))}">${escaped(serviceNameOf(result))}</a>`,
       spanHtml(urgencySpan(result)),
       "failed" in result ? "could not be checked" : lineHtml(availabilityLine(result)),
       stripHtml(history, lastDay(nowMs)),

@@ -9,7 +9,7 @@ import { escaped, factsHtml, spanHtml, withCode } from "../../../report/html.ts"
 import { isGoodNews, warningText } from "../../../report/warning_text.ts";
 import { auditSection } from "../../audit/report_html.ts";
 import type { History } from "../../history/types.ts";
-import { nameOf, type StatusResult } from "../many_services.ts";
+import { serviceNameOf, type StatusResult } from "../many_services.ts";
 import { statusParts } from "../text.ts";
 import { diagnosisHtml, pathFaultsHtml, pathsHtml } from "./evidence.ts";
 import { tableHtml } from "./table.ts";
@@ -23,7 +23,7 @@ export function serviceHtml(
   history: History | undefined,
   audits: readonly Audit[],
 ): string {
-  const name = nameOf(result);
+  const name = serviceNameOf(result);
   if ("failed" in result) {
     return `<h2>${escaped(name)}</h2>\n${problemHtml(`could not be checked: ${result.failed}`)}${
       historyHtml(history) + timelineHtml(history)

@@ -5,7 +5,6 @@ import type { Joiner } from "../../../model/joiner_settings.ts";
 import type { Settings } from "../../../model/settings.ts";
 import type { SettingsTable } from "../../../model/settings_table.ts";
 import type { Asks } from "../asks.ts";
-import type { SettingsTest } from "../node_tests.ts";
 
 /** Keeps the settings of members in line with the config. */
 export interface ConfigurationCapability {
@@ -49,8 +48,6 @@ export interface ConfigurationCapability {
   readonly settingsFile?: SettingsFile;
   /** Ports on which only a leader listens. The comparison of a member's sockets before and after a change ignores them. */
   leaderPorts?(node: HostNode): readonly number[];
-  /** @deprecated Use an entry of `nodeTests` with `when: "settings"`. */
-  readonly settingsTest?: SettingsTest;
   /** The `settings` of a healthy member on the invented hosts of `FakeFleet`, if `forbids` or `derived` need any. */
   sampleSettings?(members: readonly RecordedMember[]): Readonly<Record<string, string>>;
   /** The same for `details`. */
@@ -71,6 +68,8 @@ export interface EffectiveSettingsReader {
   /** Lines of `ask`, which may use `$pid`. `askSettings` keeps secrets on the node. */
   ask(node: HostNode): string;
   read(asks: Asks): Settings | undefined;
+  /** The name that `read` gives to a setting, if it can differ from the name that a plan shows. */
+  nameOf?(key: string): string;
 }
 
 /** A change of a plan that starts the process on a node. */

@@ -6,7 +6,6 @@ import type { Position } from "../../../model/position.ts";
 import type { Tri } from "../../../model/tri.ts";
 import type { Command } from "../../dsl/command.ts";
 import type { Asked, Asks } from "../asks.ts";
-import type { DamageTests } from "../node_tests.ts";
 
 /** Checks that go beyond the health of one member: the network, the data, and the cause of a failed start. */
 export interface InspectionCapability {
@@ -48,20 +47,10 @@ export interface InspectionCapability {
    * on each voter.
    */
   logSearch?(recorded: Position, current: Position): LogSearch | undefined;
-  /** @deprecated Use an entry of `nodeTests` with `when: "restart"`. */
-  startCheck?(
-    node: HostNode,
-    seen: Observation,
-    settings: Readonly<Record<string, string>>,
-  ): Command | undefined;
-  /** @deprecated Use an entry of `nodeTests` with `when: "stop"`. */
-  stopCheck?(node: HostNode, seen: Observation): Command | undefined;
   /** Decides from the output of a `judged` command, whatever its exit code. `question` is the one that the command was made with. */
   judge?(question: object, output: Asked): Judgement;
   /** Finds the fatal line in the end of the journal of a failed start. If omitted, the last line is quoted, and proves nothing. */
   fatalLine?(log: string): FatalLine | undefined;
-  /** @deprecated Use an entry of `nodeTests` with `when: "rebuild"`. */
-  damageTests?(node: HostNode, seen: Observation, error: string): DamageTests | undefined;
 }
 
 /**

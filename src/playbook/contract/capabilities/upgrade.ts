@@ -1,7 +1,8 @@
-import type { VersionChange } from "../../../model/change.ts";
-import type { NodeFacts } from "../../../model/node.ts";
+import type { Change, VersionChange } from "../../../model/change.ts";
+import type { HostNode, NodeFacts } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { Refusal } from "../../../model/refusal.ts";
+import type { Step } from "../../dsl/step.ts";
 
 /** Moves members to the `version:` of the config. */
 export interface UpgradeCapability {
@@ -16,6 +17,13 @@ export interface UpgradeCapability {
    * this version cannot be reached. `mayGoBack`: downgrades are allowed. If omitted, the service cannot be upgraded.
    */
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
+  /** Lets a repair give a member the version that it had, while an upgrade is paused. If omitted, it gets the installed one. */
+  readonly joinerVersion?: {
+    /** The steps that install a version on a node without a running member. None if that is not possible. */
+    install(node: HostNode, version: string, seen: Observation): readonly Step[];
+    /** Whether members with the `others` versions would reject one that joins with `version`. Default: they would not. */
+    isRejected?(version: string, others: readonly string[], join: Change): boolean;
+  };
 }
 
 /** One upgrade of one member, on the way to the version of the config. */

@@ -4,7 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { testsFor } from "../../../../src/playbook/contract/node_tests.ts";
-import { baseId, type HostNode, type Service } from "../../../../mod.ts";
+import { baseId } from "../../../../src/playbook/dsl/step.ts";
+import type { HostNode, Service } from "../../../../mod.ts";
 import { bind, configFormat, plugins } from "../../../../src/manager/registry.ts";
 import { own, rehearsed } from "../../../../src/authoring/extensions.ts";
 import { validate } from "../../../../src/cli/commands/validate.ts";
@@ -131,7 +132,7 @@ const throwing = (hooks: string) =>
 Deno.test("every hook of a plugin is guarded, and a service that is bound again has forgotten the exception", async () => {
   const hooks =
     "placeOn: fail, sampleSettings: fail, cannotRestore: fail, survey: { ask: fail, read: fail }, " +
-    "supervisor: { shell: '', programs: [], read: fail },";
+    "supervisor: { shell: '', capabilities: {}, programs: [], read: fail },";
   using author = new Author({ "q.yaml": configOf(undefined, "./mine.ts"), "mine.ts": throwing(hooks) });
   const { config } = await loadConfig(
     { path: "q.yaml", env: {}, cwd: author.dir },
@@ -222,21 +223,30 @@ Deno.test("every step of the built-in playbook can be amended: each is in some s
 });
 
 Deno.test("a test on a node that throws refuses every change, and is named as its author wrote it", async () => {
-  const written = {
-    stopCheck: "stopCheck: fail,",
-    "nodeTests[0]": "nodeTests: [{ when: 'stop', on: fail }],",
-  };
-  for (const [name, fields] of Object.entries(written)) {
-    using author = new Author({ "q.yaml": configOf(undefined, "./mine.ts"), "mine.ts": throwing(fields) });
-    const { config } = await loadConfig(
-      { path: "q.yaml", env: {}, cwd: author.dir },
-      configFormat,
-      () => Promise.resolve(own),
-    );
-    assert.ok(config?.services[0]);
-    const { service } = bind(config, config.services[0]);
-    const [node, seen] = [host("n1"), sampleCluster(target("n1 n2 n3"), [])];
-    assert.deepEqual(testsFor(service, "stop", node, seen), []);
-    assert.ok(service.forbids({ case: "add", node }, seen)?.evidence.includes(`${name} threw: no`), name);
-  }
+  const fields = "nodeTests: [{ when: 'stop', on: fail }],";
+  using author = new Author({ "q.yaml": configOf(undefined, "./mine.ts"), "mine.ts": throwing(fields) });
+  const { config } = await loadConfig(
+    { path: "q.yaml", env: {}, cwd: author.dir },
+    configFormat,
+    () => Promise.resolve(own),
+  );
+  assert.ok(config?.services[0]);
+  const { service } = bind(config, config.services[0]);
+  const [node, seen] = [host("n1"), sampleCluster(target("n1 n2 n3"), [])];
+  assert.deepEqual(testsFor(service, "stop", node, seen), []);
+  assert.ok(service.forbids({ case: "add", node }, seen)?.evidence.includes("nodeTests[0] threw: no"));
+});
+
+Deno.test("a plugin with a test outside nodeTests does not load", async () => {
+  using author = new Author({
+    "q.yaml": configOf(undefined, "./mine.ts"),
+    "mine.ts": throwing("stopCheck: fail,"),
+  });
+  const { config } = await loadConfig(
+    { path: "q.yaml", env: {}, cwd: author.dir },
+    configFormat,
+    () => Promise.resolve(own),
+  );
+  assert.ok(config);
+  assert.match(rehearsed(config)[0]?.message ?? "", /stopCheck, which belongs in nodeTests/);
 });

@@ -12,7 +12,7 @@ import type { Member, Observation } from "../../../../src/model/observation.ts";
 import type { Readiness } from "../../../../src/model/readiness.ts";
 import type { ServicePlan } from "../../../../src/model/plan.ts";
 import type { Surveyed } from "../../../../src/playbook/contract/plugin.ts";
-import { discoveryOf, stopOn } from "../../../../src/released/adoption.ts";
+import { discoveryOf, stopOn } from "../../../../src/playbook/checks/remarks.ts";
 import { assessUnmanaged } from "../../../../src/classify/before_adoption.ts";
 import { unmanagedScreen } from "../../../../src/features/adopt/report.ts";
 import { ink } from "../../../../src/report/lines.ts";
@@ -365,7 +365,9 @@ Deno.test("without a quorum the config has every listed member, also one that is
     assert.match(textOf(end), /# UNCONFIRMED: .*\n.* are untested\.\n {4}members: \[n1, n2, n3\]/);
     assert.match(textOf(end), /\n {4}existing: true /);
   }
-  assert.doesNotMatch(textOf((await adopting({ hosts: three }, "n1")).end), /UNCONFIRMED|existing/);
+  const withQuorum = textOf((await adopting({ hosts: three }, "n1")).end);
+  assert.doesNotMatch(withQuorum, /UNCONFIRMED/);
+  assert.match(withQuorum, /\n {4}existing: true /);
 });
 
 // https://github.com/canonical/microceph/issues/570

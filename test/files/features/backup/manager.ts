@@ -15,9 +15,9 @@ import { scheduleOf } from "../../../../src/features/backup/schedule.ts";
 
 export const HOUR = 3_600_000;
 export const DAY = 24 * HOUR;
-type Fault = "none" | "fails" | "rots";
+type Fault = "none" | "fails" | "stops" | "rots";
 
-export function manager(policy: Partial<BackupPolicy> = {}) {
+export function manager(policy: Partial<BackupPolicy> = {}, more: Partial<Backups> = {}) {
   const dir = Deno.makeTempDirSync();
   const share = `${dir}/share`;
   Deno.mkdirSync(share);
@@ -25,12 +25,13 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
   const unused = (): never => assert.fail("the cluster is simulated");
   const backups: Backups = {
     service: "metadata",
-    policy: { keep: 1, everyMs: DAY, copyTo: [{ url: share }], ...policy },
+    policy: { keep: 1, everyMs: DAY, copyTo: [{ url: share }], allowsUnencrypted: true, ...policy },
     folder: `${dir}/snapshots`,
     recordFile: `${dir}/record.json`,
     lockFile: `${dir}/lock`,
     ssh: {},
     readSnapshot: unused,
+    ...more,
   };
   const world = {
     nowMs: Date.UTC(2027, 0, 1),
@@ -47,6 +48,7 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
       emit: (happening) => void (happening.event === "warned" && warnings.push(happening.text)),
       take() {
         if (fault === "fails") return Promise.resolve({ outcome: "failed", why: "the disk is full" });
+        if (fault === "stops") return Promise.resolve({ outcome: "unfinished", why: "the time is up" });
         const name = backupName(isManual, world.nowMs);
         const sha256 = createHash("sha256").update(name).digest("hex");
         const about = {
@@ -55,6 +57,7 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
           clusterId: world.clusterId,
           node: "n2",
           ...world.contents,
+          ...backups.isDefault && !isManual && { isDefault: true },
         };
         const manifest: Manifest = { format: 1, name, ...about, verified: true, bytes: name.length, sha256 };
         Deno.writeTextFileSync(snapshotPath(backups, name), fault === "rots" ? name.toUpperCase() : name);

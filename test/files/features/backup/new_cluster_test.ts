@@ -1,6 +1,6 @@
 /** Backups survive a cluster that was rebuilt or emptied. */
 import assert from "node:assert/strict";
-import { backupsForbid } from "../../../../src/engine/facts/backups_check.ts";
+import { backupsForbid } from "../../../../src/engine/probes/backups_check.ts";
 import { applyService } from "../../../../src/engine/apply.ts";
 import { checkReadOnly } from "../../../../src/engine/read_only_check.ts";
 import { bootstrapDespiteBackups } from "../../../../src/rules/s01_backups.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../../hosts/process.ts";
 import { parseConfig } from "../../../../src/config/read.ts";
-import { nodeChecks } from "../../../../src/engine/facts/node_checks.ts";
+import { nodeChecks } from "../../../../src/engine/view/node_checks.ts";
 import { clock, compose, type Composed } from "../../../../src/manager/compose.ts";
 import { Manager } from "../../../../src/manager/manager.ts";
 import type { Work } from "../../../../src/features/job.ts";

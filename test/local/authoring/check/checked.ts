@@ -1,5 +1,5 @@
 /** Runs what `quorate check` runs, without the compiler, which takes seconds for each file. */
-import { type Checked, checkWithoutHosts } from "../../../../src/authoring/check/without_hosts.ts";
+import { type CheckedFile, checkWithoutHosts } from "../../../../src/authoring/check/without_hosts.ts";
 import { own, rehearsed } from "../../../../src/authoring/extensions.ts";
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../../src/config/read.ts";
@@ -14,7 +14,7 @@ import { configOf } from "../../../files/authoring/load/author.ts";
 export async function checked(
   path: string,
   builtIn = "etcd",
-): Promise<Pick<Checked, "problems"> & { readonly isLoaded: boolean }> {
+): Promise<Pick<CheckedFile, "problems"> & { readonly isLoaded: boolean }> {
   await plugins.find(({ name }) => name === builtIn)?.load?.();
   const file = await own.either(path);
   if ("severity" in file) return { problems: [file], isLoaded: false };

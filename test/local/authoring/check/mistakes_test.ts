@@ -2,16 +2,8 @@
 import assert from "node:assert/strict";
 import { playbook } from "../../../../src/cli/commands/playbook.ts";
 import { Author } from "../../../files/authoring/load/author.ts";
-import { RELEASES } from "../../../unit/released/releases.ts";
+import { releasedExamples } from "../../released/examples.ts";
 import { checked } from "./checked.ts";
-
-function releasedPlugin(commit = "168404fd"): Author {
-  const author = new Author({});
-  const archive = new URL(`../../../unit/released/examples-${commit}.tar.gz`, import.meta.url).pathname;
-  const args = ["-c", 'tar -xzf "$0" --no-same-owner --strip-components=1 metad && chmod -R go-w .', archive];
-  assert.ok(new Deno.Command("sh", { args, cwd: author.dir }).outputSync().success);
-  return author;
-}
 
 function edited(text: string, from: string | RegExp, to: string): string {
   const result = text.replace(from, to);
@@ -27,12 +19,10 @@ const textOf = ({ problems }: Awaited<ReturnType<typeof checked>>): string =>
     }`
   ).join("\n");
 
-for (const commit of RELEASES) {
-  Deno.test(`check accepts the example plugin of ${commit}`, async () => {
-    using author = releasedPlugin(commit);
-    assert.equal(textOf(await checked(`${author.dir}/metad.ts`)), "");
-  });
-}
+Deno.test("check accepts the released example plugin", async () => {
+  using author = releasedExamples();
+  assert.equal(textOf(await checked(`${author.dir}/metad/metad.ts`)), "");
+});
 
 type Edit = readonly [from: string | RegExp, to: string, expected: RegExp];
 
@@ -65,9 +55,9 @@ const inPlugin: Readonly<Record<string, readonly [file: string, ...Edit]>> = {
 
 for (const [name, [file, from, to, expected]] of Object.entries(inPlugin)) {
   Deno.test(`check gives the expected result for a plugin with ${name}`, async () => {
-    using author = releasedPlugin();
-    author.write(file, edited(Deno.readTextFileSync(`${author.dir}/${file}`), from, to));
-    const result = await checked(`${author.dir}/metad.ts`);
+    using author = releasedExamples();
+    author.write(`metad/${file}`, edited(Deno.readTextFileSync(`${author.dir}/metad/${file}`), from, to));
+    const result = await checked(`${author.dir}/metad/metad.ts`);
     assert.match(textOf(result), expected);
     assert.ok(result.isLoaded, "other commands still load the plugin");
   });
@@ -98,8 +88,7 @@ const inCopy: Readonly<Record<string, readonly [plugin: string, ...Edit]>> = {
   "an interpolated object": ["etcd", ...withPhase(calling("curl ${`/lb/${f.node}`}"), /^error: the step own contains \[object Object\]/)],
   "an interpolated promise": ["etcd", ...withPhase(calling("curl ${`/lb/${Promise.resolve(1)}`}"), /^error: the step own contains \[object Promise\]/)],
   "the word undefined, which is no mistake": ["etcd", ...withPhase(calling("grep -c 'is undefined' ${f.node.name}"), /^$/)],
-  "a function that was removed": ["kafka-kraft", /^ {2}prune: \[/m, `$&${calling("kafka_check_replicas")}, `, /^error: the step own calls kafka_check_replicas, which Quorate 0.4.0 has removed.*$/],
-  "former names, which are no mistake": ["zookeeper", /^ {2}prune: \[/m, `$&${calling("zk_trial_files; zk_trial; zk_await_expiry")}, `, /^$/],
+  "a function that the plugin does not have": ["kafka-kraft", /^ {2}prune: \[/m, `$&${calling("kafka_check_replicas")}, `, /^\w+: the step own calls kafka_check_replicas, /],
 };
 
 for (const [name, [plugin, from, to, expected]] of Object.entries(inCopy)) {
@@ -127,14 +116,14 @@ for (const [name, [from, to, expected]] of Object.entries(inShortForm)) {
   });
 }
 
-const DRAIN = '({ name }) => [onBalancer("lb-drain", drain(name';
+const DRAIN = '({ name }) => [local("lb-drain", drain(name';
 
 Deno.test("a hook with an interpolated undefined fails check, but still loads for a repair", async () => {
   const example = Deno.readTextFileSync(new URL("../../../../examples/haproxy.ts", import.meta.url));
   using author = new Author({
     "good.ts": example,
-    "typo.ts": edited(example, DRAIN, '(f) => [onBalancer("lb-drain", drain(`${f.nam}`'),
-    "hostless.ts": edited(example, DRAIN, '(f) => [onBalancer("lb-drain", drain(f.node.name'),
+    "typo.ts": edited(example, DRAIN, '(f) => [local("lb-drain", drain(`${f.nam}`'),
+    "hostless.ts": edited(example, DRAIN, '(f) => [local("lb-drain", drain(f.node.name'),
   });
   assert.equal(textOf(await checked(`${author.dir}/good.ts`)), "");
   const typo = await checked(`${author.dir}/typo.ts`);
@@ -142,4 +131,17 @@ Deno.test("a hook with an interpolated undefined fails check, but still loads fo
   assert.match(textOf(typo), /^error: the step lb-drain contains `etcd\/undefined`/);
   const hostless = await checked(`${author.dir}/hostless.ts`);
   assert.match(hostless.problems[0]?.hint ?? "", /beforeStop of a member without a node/);
+});
+
+Deno.test("a misspelt option of a step fails check, but still loads for a repair", async () => {
+  const example = Deno.readTextFileSync(new URL("../../../../examples/haproxy.ts", import.meta.url));
+  using author = new Author({
+    "typo.ts": edited(example, "timeoutMs: 10_000", "timeout: 10_000"),
+  });
+  const typo = await checked(`${author.dir}/typo.ts`);
+  assert.ok(typo.isLoaded);
+  assert.match(
+    textOf(typo),
+    /^error: the step \S+ has the unknown option timeout \(timeoutMs\) @ .*timeout: 10_000/,
+  );
 });

@@ -89,7 +89,7 @@ furtherTest(
   async () => {
     const example = await author.says((cli, flags) => check(cli, flags, "example.ts"));
     assert.equal(example.code, 0, example.err);
-    assert.match(example.out, /^ {2}\+ log on this host {2}\$ logger -t quorate 'n4 has joined'$/m);
+    assert.match(example.out, /^ {2}\+ log:n4 on this host {2}\$ logger -t quorate 'n4 has joined'$/m);
     const none = await author.says((cli, flags) => check(cli, flags, "playbok.ts"));
     assert.equal(none.code, 78);
     assert.match(
@@ -167,11 +167,12 @@ Deno.test("an author's folder: tsc and deno check take a good playbook and find 
   });
   assert.equal((await runBundle(author.dir, "types")).code, 0);
   const library = `${author.dir}/.quorate`;
-  const declared = readdirSync(library, { recursive: true, encoding: "utf8" }).filter((name) =>
-    name.endsWith(".d.ts")
-  )
+  const files = readdirSync(library, { recursive: true, encoding: "utf8" }).filter((name) =>
+    name.includes(".")
+  );
+  assert.ok(files.length <= 20 && files.every((name) => /\.[jt]s$/.test(name)), files.join());
+  const declared = files.filter((name) => name.endsWith(".d.ts"))
     .map((name) => [name, Deno.readTextFileSync(`${library}/${name}`)] as const);
-  assert.ok(declared.length > 20);
   assert.deepEqual(
     declared.filter(([, text]) => /^(?:import|export).* from "(?!\.|quorate)|valibot/m.test(text)).map((
       [name],

@@ -373,7 +373,7 @@ export default extend(etcdPlaybook, {
   assert.deepEqual(await author.says(validate, "q.yaml"), {
     code: 0,
     out: "q.yaml is valid: 4 nodes, 1 service\n  metadata: etcd on n1, n2, n3, by playbook.ts\n" +
-      "    off  spares, backups, defrag, reboots\n  alerts: off\n",
+      "    backups  daily, on this machine\n    off      spares, defrag, reboots\n  alerts: off\n",
     err: "",
   });
 });

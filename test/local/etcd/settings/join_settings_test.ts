@@ -40,6 +40,7 @@ async function joins(unit: Unit, ...words: readonly string[]) {
   host.onSystemctl({ "--version": `exec echo systemd ${unit.systemd ?? 252}` });
   // The unit's command must be a binary, not a wrapper script.
   Deno.copyFileSync("/bin/true", host.path("bin/etcd"));
+  Deno.chmodSync(host.write("bin/etcd-copy", "etcd Version: %s"), 0o755);
   const file = host.write("etc/etcd.conf", unit.config ?? "");
   const env = unit.env === undefined ? host.path("etc/env") : host.write("etc/env", unit.env);
   const filled = (text: string) => text.replaceAll("ETCD", host.path("bin/etcd")).replaceAll("FILE", file);
@@ -103,6 +104,11 @@ Deno.test("a join overrides flags for one start, also behind a shell, and sets n
         "ETCD_QUOTA_BACKEND_BYTES=1\n",
     );
   }
+});
+
+Deno.test("a join wraps the unit's binary, whatever its name, and not the etcd on the PATH", async () => {
+  const { drop } = await joins({ command: "/usr/bin/env ETCD-copy --initial-cluster-state=new" });
+  assert.match(drop ?? "", /^BindReadOnlyPaths=\S+:\/bin\/etcd-copy /m);
 });
 
 Deno.test("a join overrides the unit's own variables for one start", async () => {

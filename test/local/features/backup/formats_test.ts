@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { Decrypter, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
+import { generateIdentity, identityToRecipient } from "age-encryption";
 import { sh } from "../../../hosts/process.ts";
 import { provide } from "../../../hosts/setup.ts";
 import type { Chunks } from "../../../../src/features/backup/chunks.ts";
@@ -35,18 +35,37 @@ function* inPieces(bytes: Uint8Array, size: number): Generator<Uint8Array> {
   }
 }
 
-Deno.test("the age library and Quorate decrypt each other's files, at every boundary of a chunk", async () => {
-  const decrypter = new Decrypter();
-  const encrypter = new Encrypter();
-  decrypter.addIdentity(identity);
-  encrypter.addRecipient(recipient);
+Deno.test("an encrypted file opens, at every boundary of a chunk", async () => {
   for (const size of [0, 1, CHUNK - 1, CHUNK, CHUNK + 1, 2 * CHUNK, 3 * CHUNK + 5]) {
     const plain = randomBytes(size);
-    const ours = await joined(encrypted(inPieces(plain, 999), [recipient]));
-    assert.ok(plain.equals(await decrypter.decrypt(new Uint8Array(ours))), `${size} bytes`);
-    const theirs = await encrypter.encrypt(plain);
-    assert.ok(plain.equals(await joined(decrypted(inPieces(theirs, 57), identity))), `${size} bytes`);
+    const sealed = await joined(encrypted(inPieces(plain, 999), [recipient]));
+    assert.ok(plain.equals(await joined(decrypted(inPieces(sealed, 57), identity))), `${size} bytes`);
   }
+});
+
+Deno.test("a copy that an earlier release has encrypted still opens", async () => {
+  const folder = new URL("../../../unit/released/", import.meta.url);
+  const key = Deno.readTextFileSync(new URL("copy.identity", folder));
+  const plain = await joined(decrypted([Deno.readFileSync(new URL("copy.age", folder))], key));
+  assert.ok(Buffer.alloc(CHUNK + 1, 7).equals(plain));
+});
+
+Deno.test("an error of the storage is not blamed on the copy, and a failure closes the source", async () => {
+  const file = await joined(encrypted([randomBytes(3 * CHUNK)], [recipient]));
+  let closed = 0;
+  function* failingAfter(length: number) {
+    try {
+      yield* inPieces(file.subarray(0, length), 999);
+      throw new Error("the share is gone");
+    } finally {
+      closed++;
+    }
+  }
+  for (const length of [9, 2 * CHUNK]) {
+    await assert.rejects(joined(decrypted(failingAfter(length), identity)), /the share is gone/);
+  }
+  await assert.rejects(joined(decrypted(failingAfter(CHUNK), await generateIdentity())), /no key/);
+  assert.equal(closed, 3);
 });
 
 Deno.test("an encrypted file that was altered, cut at a chunk, extended or reordered is rejected", async () => {
@@ -63,14 +82,25 @@ Deno.test("an encrypted file that was altered, cut at a chunk, extended or reord
       [header, chunk(1), chunk(0), chunk(2)],
     ]
   ) await assert.rejects(joined(decrypted(pieces, identity)), /truncated or altered/);
-  await assert.rejects(joined(decrypted([randomBytes(99)], identity)), /header of an age file/);
+  await assert.rejects(joined(decrypted([randomBytes(99)], identity)), /header is missing or damaged/);
+});
+
+Deno.test("a file of zeros is rejected before it is read to its end", async () => {
+  const zeros = Array.from({ length: 100 }, () => new Uint8Array(CHUNK));
+  let read = 0;
+  const counted = zeros.values().map((chunk) => (read++, chunk));
+  await assert.rejects(joined(decrypted(counted, identity)), /header is missing or damaged/);
+  assert.equal(read, 1);
 });
 
 Deno.test("a damaged header is not blamed on the key", async () => {
   const file = Buffer.from(await joined(encrypted([randomBytes(9)], [recipient])));
   for (const at of [file.indexOf("\n--- ") + 9, "age-".length]) {
     const damaged = Uint8Array.from(file).with(at, file[at] === 65 ? 66 : 65);
-    await assert.rejects(joined(decrypted([damaged], identity)), /its encryption header is damaged/);
+    await assert.rejects(
+      joined(decrypted([damaged], identity)),
+      /its encryption header is missing or damaged/,
+    );
   }
 });
 

@@ -4,7 +4,7 @@ import { current } from "./current.ts";
 
 export * from "../../../../src/alerts/delivery.ts";
 
-export const deliver: typeof real.deliver = (_channel, _receivers, message) => {
+export const deliver: typeof real.deliver = (_receiver, message) => {
   current().onAlert(message);
   return Promise.resolve(undefined);
 };

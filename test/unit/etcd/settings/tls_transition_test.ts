@@ -6,9 +6,11 @@ import { type EtcdOptions, peerUrl } from "../../../../plugins/etcd/options.ts";
 import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
 import { ownSettings } from "../../../../plugins/etcd/settings/desired_settings.ts";
 import {
+  beforeDecision,
   besideSelfSigned,
   inTransition,
   preflightTls,
+  undecidedPlainClients,
 } from "../../../../plugins/etcd/settings/tls_transition.ts";
 import { renderCommand } from "../../../../src/playbook/dsl/render.ts";
 import { cluster, target } from "../../core_samples.ts";
@@ -93,4 +95,25 @@ Deno.test("without a quorum, a former member keeps the scheme that it listens on
   c.restart(wanted, 0, 1, 2, 0);
   const lost = inTransition(wanted, { ...c.seen(), state: "lost", members: [] });
   assert.deepEqual(t.nodes.map((n) => peerUrl(n, lost).split(":")[0]), ["https", "http", "http", "https"]);
+});
+
+Deno.test("TLS is turned on only once plainClients is stated, and other settings do not wait for that", () => {
+  const c = running(plain);
+  const seen = c.seen();
+  const about = {
+    case: "repairConfig",
+    node: t.desired[0]!,
+    member: seen.members[0]!,
+    latchOnly: false,
+  } as const;
+  const refusalOf = (options: EtcdOptions) => {
+    const drift = beforeDecision(options, about.member, seen, (to) => c.drift(to, 0));
+    return undecidedPlainClients(options, { ...about, ...drift }, seen);
+  };
+  assert.match(refusalOf(wanted)?.unblock ?? "", /plainClients: false.*plainClients: true/);
+  assert.equal(refusalOf({ ...wanted, env: { ETCD_SNAPSHOT_COUNT: "5" } }), undefined);
+  for (const decided of [{ plainClients: true }, { plainClients: false }, { only: "peers" as const }]) {
+    assert.equal(refusalOf({ ...plain, tls: { ...tls, ...decided } }), undefined);
+  }
+  assert.equal(undecidedPlainClients(wanted, { case: "add", node: t.nodes[3]! }, seen), undefined);
 });

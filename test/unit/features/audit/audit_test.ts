@@ -1,7 +1,6 @@
 /** The rows of the audit, from sample observations. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
-import { auditOf } from "../../../../src/features/audit/audit.ts";
 import type { HostTests } from "../../../../src/features/audit/host_tests.ts";
 import type { Management } from "../../../../src/features/audit/situation.ts";
 import type { Outside } from "../../../../src/engine/outside.ts";
@@ -15,6 +14,7 @@ import { auditPage, auditSection } from "../../../../src/features/audit/report_h
 import { auditText } from "../../../../src/features/audit/report.ts";
 import { widthOf } from "../../../../src/report/lines.ts";
 import { bound } from "../../../../src/authoring/testing/subject.ts";
+import { steadyAudit } from "./steady_audit.ts";
 
 const HOST: HostTests = {
   unit: "etcd.service",
@@ -58,7 +58,7 @@ function audit(
   );
   // The audit rows use only the clock and `token`.
   const outside = { clock, token: () => "" } as Outside;
-  return auditOf({
+  return steadyAudit({
     run: {
       service: { ...service, forbids: () => undefined, drift: () => ({ settings: {} }) },
       target: {
@@ -72,7 +72,7 @@ function audit(
     readiness: { checkedMs: 0, results },
     hosts: host === "silent" ? {} : Object.fromEntries(members.map((name) => [name, { ...HOST, ...host }])),
     management: management === "none" ? undefined : { ...MANAGED, ...management },
-  }, { kind: "steady" });
+  });
 }
 
 const outcomes = (variant: Variant, ...events: readonly AuditEvent[]): string =>

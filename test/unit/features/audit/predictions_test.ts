@@ -4,7 +4,6 @@ import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { bound } from "../../../../src/authoring/testing/subject.ts";
 import type { Outside } from "../../../../src/engine/outside.ts";
 import { inputOf } from "../../../../src/engine/read_only_check.ts";
-import { auditOf } from "../../../../src/features/audit/audit.ts";
 import { auditText } from "../../../../src/features/audit/report.ts";
 import { pathAdvice, quorumOver } from "../../../../src/model/network.ts";
 import { ink } from "../../../../src/report/lines.ts";
@@ -23,6 +22,7 @@ import { clock } from "../../../../src/manager/compose.ts";
 import type { Observation } from "../../../../src/model/observation.ts";
 import { sampleCluster } from "../../../../src/plan/sample.ts";
 import { rules } from "../../../../src/rules/rules.ts";
+import { steadyAudit } from "./steady_audit.ts";
 
 const { service, target } = bound({ plugin: etcd });
 const healthy = sampleCluster(target, target.desired);
@@ -144,13 +144,13 @@ Deno.test("an audit says once how to open a blocked path between voters", () => 
   const path = { address: "10.0.0.3", port: 2380, use: "peer", why: "timed out" } as const;
   const blocked = [{ ...path, from: "n2", to: "n3" }, { ...path, from: "n3", to: "n2" }];
   const seen = { ...healthy, blocked, quorum: quorumOver(healthy.members, blocked) };
-  const text = ink(auditText([auditOf(situationOf(seen), { kind: "steady" })], false), false);
+  const text = ink(auditText([steadyAudit(situationOf(seen))], false), false);
   const parts = text.replace(/\s+/g, " ").toLowerCase().split(pathAdvice(blocked).toLowerCase());
   assert.equal(parts.length, 2, text);
 });
 
 Deno.test("beside a problem, only -v shows the predictions, even if all members are healthy", () => {
-  const audit = auditOf(situationOf(healthy), { kind: "steady" });
+  const audit = steadyAudit(situationOf(healthy));
   const problems = [{ certainty: "proven", evidence: "the cluster is unstable" }] as const;
   const textOf = (verbose: boolean): string =>
     ink(auditText([{ ...audit, assessment: { ...audit.assessment, problems } }], verbose), false);

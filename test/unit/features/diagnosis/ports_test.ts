@@ -1,6 +1,6 @@
 /** Tests how refused peer ports and the members' listening sockets lead to a cause and its advice. */
 import assert from "node:assert/strict";
-import { withRequiredPorts } from "../../../../src/engine/facts/closed_ports.ts";
+import { withRequiredPorts } from "../../../../src/engine/probes/closed_ports.ts";
 import type { ServiceRun } from "../../../../src/engine/outside.ts";
 import { pathProblems } from "../../../../src/features/diagnosis/requirements/paths.ts";
 import type { Observation } from "../../../../src/model/observation.ts";

@@ -54,7 +54,10 @@ Deno.test("a missing user, a taken port and a closed directory each give their o
   const system = "@@ host\naccount kv=missing";
   assert.equal(await next("systemd[1]: Main process exited", { system }), "restore the user kv");
   const holders = "@@ ports\nsocket:[5] 2380\n@@ open\n9 socket:[5]\n@@ processes\n9|S|0|/other.service|nc";
-  assert.equal(await next("kv[7]: ERROR address already in use", { holders }), "free port 2380");
+  assert.equal(
+    await next("kv[7]: ERROR address already in use", { holders }),
+    "unless that process is a member, free port 2380",
+  );
   const files = "@@ named\n/srv/kv|root:root|700|directory|0|1|1";
   assert.equal(
     await next("kv[7]: ERROR the id file is missing", { files }),

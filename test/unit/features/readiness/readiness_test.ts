@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
-import { lackingFor } from "../../../../src/engine/facts/join_needs.ts";
+import { lackingFor } from "../../../../src/engine/probes/join_needs.ts";
 import type { Outside } from "../../../../src/engine/outside.ts";
 import type { Reply } from "../../../../src/model/fleet.ts";
 import type { Observation, Policy } from "../../../../src/model/observation.ts";
@@ -45,7 +45,7 @@ function runOf(
     fleet: {
       // The fake fleet answers only the first test of a batch, as if the shell had exited there. So each
       // other test is sent again.
-      run: (node, text) => Promise.resolve(answer(node, /^quorate_checking=.*\n(.*)/m.exec(text)?.[1] ?? "")),
+      run: (node, text) => Promise.resolve(answer(node, /^service=.* node=.*\n(.*)/m.exec(text)?.[1] ?? "")),
       lock: never,
       fetch: never,
       close: never,

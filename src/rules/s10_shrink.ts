@@ -1,0 +1,69 @@
+/**
+ * S10: a config that has lost lines of `members:` is still valid. So no healthy voter is removed for a list of fewer than
+ * three members, unless an operator has permitted that. The argument is in docs/design/operation.md.
+ *
+ * @module
+ */
+import { advise } from "../model/advise.ts";
+import { approvedBy } from "../model/allowed_work.ts";
+import type { Change } from "../model/change.ts";
+import { type Member, memberText, type Observation, voters } from "../model/observation.ts";
+import { MIN_MEMBERS } from "../model/quorum.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { isApproved } from "./approved_work.ts";
+import type { RuleInput } from "./rule.ts";
+import { isDead } from "./s05_health.ts";
+
+export function shrinksBelowMinimum(input: RuleInput, change: Change): Refusal | undefined {
+  const { target, seen, request } = input;
+  const listed = target.desired.length;
+  if (change.case !== "remove" || listed >= (target.policy.minMembers ?? MIN_MEMBERS)) return undefined;
+  // An operator who asks for a `failback` has not decided on the size of the cluster.
+  if (isApproved(input, change) && !approvedBy(request).includes("remove")) return undefined;
+  const unlisted = voters(seen).filter(({ node }) => !target.desired.some(({ name }) => name === node));
+  const healthy = unlisted.filter((member) => !isDead(member));
+  if (!healthy.some(({ id }) => id === change.member.id)) return undefined;
+
+  const formerSize = Math.max(...healthy.map((member) => sizeWhenListed(seen, member)));
+  // A replacement adds the new voter first. Its removal only returns the cluster to its former size.
+  if (listed >= formerSize || voters(seen).length > formerSize) return undefined;
+  if (endsChainOfReplacements(input, change.member)) return undefined;
+
+  const names = healthy.map(memberText).join(", ");
+  const approval = ["apply", target.service, "--allow", "remove"];
+  return {
+    rule: "S10",
+    evidence:
+      `\`members:\` lists only ${listed} of ${voters(seen).length} voters, so the config may be truncated. ` +
+      `Without ${names}, ${target.service} would tolerate no failure`,
+    unblock: advise(
+      { if: "lines are missing", addMember: names },
+      { to: "shrink the cluster", run: approval },
+      "or",
+      { set: `\`policy.minMembers: ${listed}\`` },
+    ),
+    reason: { kind: "tooFewMembers", listed },
+    // The approval is no remedy, because a screen would offer it for a damaged file too.
+    preconditions: [{ kind: "configured", key: "members" }],
+  };
+}
+
+/** The number of voters before the config dropped this member. A join does not update the latch of such a member. */
+const sizeWhenListed = (seen: Observation, member: Member): number =>
+  latchedVoters(seen, member).length || voters(seen).length;
+
+function latchedVoters(seen: Observation, { node = "" }: Member): readonly string[] {
+  const latch = seen.nodes[node]?.latch;
+  return typeof latch === "object" && latch.clusterId === seen.clusterId ? latch.voters : [];
+}
+
+/**
+ * Whether the member has joined in a replacement that was never finished, and has now been replaced itself. Its latch counts
+ * its predecessor too, so only the manager knows the former size.
+ */
+function endsChainOfReplacements({ target: { desired }, seen, memory }: RuleInput, member: Member): boolean {
+  const hasSuccessor = desired.some(({ name }) => !latchedVoters(seen, member).includes(name));
+  return hasSuccessor && memory.usualVoters === desired.length && voters(seen).length === desired.length + 1;
+}
+
+export const isAboutShrinking = ({ reason }: Refusal): boolean => reason?.kind === "tooFewMembers";

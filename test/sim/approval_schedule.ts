@@ -1,0 +1,253 @@
+/**
+ * One seed of a cluster whose planned changes wait for a generated window, or for the id of a plan. Members fail meanwhile,
+ * and runs are killed. `deno run -A test/sim/approval_schedule.ts SERVICE FIRST LAST` plays a range.
+ *
+ * The checks read only the simulated hosts, so they do not depend on what Quorate counts as planned work.
+ */
+import { approvalOf } from "../../src/engine/plan_approval.ts";
+import { checkReadOnly } from "../../src/engine/read_only_check.ts";
+import type { HostNode } from "../../src/model/node.ts";
+import type { Policy, Target } from "../../src/model/observation.ts";
+import { nextOpeningMs } from "../../src/model/time_window.ts";
+import { switchOff, wipe } from "../../src/sim/faults/random_faults.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
+import { Random } from "../../src/sim/random.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
+import { World } from "../../src/sim/world.ts";
+import { applyIn, finished, newRun, switchOn } from "./runs.ts";
+import { playRange } from "./seeds.ts";
+
+const OPEN_MS = 120_000;
+const OUTDATED_ID = "0123456789ab";
+const MOST_RUNS = 12;
+
+export const NO_REPAIR_WAITS = "neither a window nor an approval holds back a repair";
+export const PLANNED_WORK_WAITS = "planned work begins only in the window, or with its id";
+
+interface RunEnd {
+  readonly outcome: string;
+  readonly isWaiting: boolean;
+}
+
+class Schedule {
+  readonly world: World;
+  readonly counts = { repairs: 0, pauses: 0, approvals: 0, continued: 0, replays: 0 };
+  readonly #random: Random;
+  readonly #timer = new SimulatedManager("manager");
+  readonly #window: string;
+  #desired: readonly HostNode[];
+  #version: string | undefined;
+  #upgrades = 0;
+
+  constructor(readonly subject: SimulatedService, seed: number) {
+    const random = this.#random = new Random(seed);
+    const { model, service, target } = subject;
+    this.world = new World(random.fork(), target.nodes, model, model.versions[0] ?? "", service.dataDir);
+    this.#desired = target.nodes.slice(0, random.pick([3, 3, 5]));
+    const hour = String(random.int(0, 23)).padStart(2, "0");
+    const days = random.pick(["", "Sat,Sun ", "Mon-Fri ", "Wed "]);
+    this.#window = `${days}${hour}:30-${hour}:32${random.pick(["", " Europe/Berlin", " Asia/Kolkata"])}`;
+  }
+
+  async play(): Promise<void> {
+    const { world } = this;
+    world.cluster.form(this.#desired);
+    await world.settle(3_000);
+    if (!await this.#converge({})) return;
+    const original = this.#desired;
+    this.#edit();
+    const wasReplaced = await this.#failWhileHeldBack();
+    if (world.violation !== undefined) return;
+    if (this.#random.percent(50)) return await this.#useWindows();
+    const id = await this.#approve();
+    if (id !== undefined && !wasReplaced && this.#version === undefined) await this.#replay(id, original);
+  }
+
+  #edit(): void {
+    const { target: { nodes }, model: { wanted = [], versions: [running = ""] } } = this.subject;
+    const kind = this.#random.pick(["size", "member", "version"]);
+    const next = wanted.find((version) => !running.startsWith(version));
+    const [free] = this.#freeNodes();
+    if (kind === "version" && next !== undefined) this.#version = next;
+    else if (kind === "member" && free !== undefined) this.#desired = [...this.#desired.slice(1), free];
+    else this.#desired = nodes.slice(0, this.#desired.length === 3 ? 5 : 3);
+    this.world.tell("config", `members: ${this.#desired.map(({ name }) => name)}, version: ${this.#version}`);
+  }
+
+  /** Lets a member fail while the edit is held back. Returns whether another host has replaced that member. */
+  async #failWhileHeldBack(): Promise<boolean> {
+    const { world } = this;
+    const random = this.#random;
+    const before = this.#servingVoters();
+    const victim = random.pick(this.#desired.filter(({ name }) => before.includes(name)));
+    const host = world.host(victim?.name ?? "");
+    const [free] = this.#freeNodes();
+    const isReplaced = free !== undefined && random.percent(50);
+    if (isReplaced) {
+      switchOff(world, host);
+      this.#desired = [...this.#desired.filter((node) => node !== victim), free];
+    } else if (random.percent(30) || !wipe(world, host)) world.end(host, "success");
+    world.lastFault = world.time.now;
+    world.tell(host.name, isReplaced ? `dies, and the config lists ${free.name} instead` : "fails");
+
+    this.#setClock(OPEN_MS);
+    const gates = [{ window: this.#window }, { planId: OUTDATED_ID }, {
+      window: this.#window,
+      planId: OUTDATED_ID,
+    }];
+    const gate = random.pick(gates) ?? {};
+    const isRepaired = (): boolean => this.#servingVoters().length >= before.length;
+    for (let runs = 0; runs < MOST_RUNS && (runs < 5 || !isRepaired()); runs++) {
+      await this.#run(this.#timer, gate, runs < 3);
+    }
+
+    const lost = before.filter((name) => name !== host.name && !this.#voters().includes(name));
+    if (lost.length > 0 || this.#voters().length > before.length || this.#upgrades > 0) {
+      world.violate(PLANNED_WORK_WAITS, `voters: ${this.#voters()}, upgrades: ${this.#upgrades}`);
+    }
+    if (isRepaired()) this.counts.repairs++;
+    else {
+      // A safety rule may forbid the repair. Then it must also be impossible without the window and the id.
+      await this.#converge({});
+      if (isRepaired()) {
+        world.violate(NO_REPAIR_WAITS, `${host.name} is repaired only without ${JSON.stringify(gate)}`);
+      }
+    }
+    if (isReplaced) switchOn(world, host.name);
+    return isReplaced;
+  }
+
+  /** Starts each run shortly before the window closes, so that a rolling change needs several windows. */
+  async #useWindows(): Promise<void> {
+    const gate = { window: this.#window };
+    for (let windows = 0; windows < 2 * MOST_RUNS && this.world.violation === undefined; windows++) {
+      this.#setClock(windows < 3 ? OPEN_MS - this.#random.int(3_000, 20_000) : 0);
+      await this.#run(this.#timer, gate, windows < 3);
+      this.#setClock(OPEN_MS);
+      await this.#converge(gate);
+      const { isWaiting } = await this.#run(this.#timer, gate);
+      if (!isWaiting) return;
+      this.counts.pauses++;
+      const voters = this.#voters();
+      if (voters.length % 2 === 0 || this.#servingVoters().length < voters.length) {
+        this.world.violate(
+          "a change pauses only on a healthy cluster of its usual size",
+          `voters: ${voters}`,
+        );
+      }
+    }
+    this.world.violate("the work runs in its window", this.#window);
+  }
+
+  /** Plans in one state directory, and applies in others. Returns the id if its plan has finished. */
+  async #approve(): Promise<string | undefined> {
+    const { world } = this;
+    await this.#converge({ window: this.#window });
+    const planId = await this.#idOfPlan();
+    if (planId === undefined) return undefined;
+    const gate = { window: this.#window, allow: ["restart", "rejoin"], planId } as const;
+    for (let runs = 0; runs < MOST_RUNS && world.violation === undefined; runs++) {
+      const { outcome, isWaiting } = await this.#run(this.#newManager(), gate, runs < 3);
+      if (outcome === "killed") this.counts.continued++;
+      if (outcome !== "steady" || isWaiting) continue;
+      this.counts.approvals++;
+      return planId;
+    }
+    if (await this.#converge({})) world.violate("an id approves its whole plan", planId);
+    return undefined;
+  }
+
+  /** Reverts the edit, and makes it again. */
+  async #replay(planId: string, original: readonly HostNode[]): Promise<void> {
+    const edited = this.#desired;
+    this.#desired = original;
+    if (!await this.#converge({})) return;
+    this.#desired = edited;
+    const before = this.#voters().join();
+    const { outcome } = await this.#run(this.#newManager(), { planId });
+    this.counts.replays++;
+    if (outcome !== "refused" || this.#voters().join() !== before || await this.#idOfPlan() === planId) {
+      this.world.violate("a finished id approves nothing", `${outcome}, voters: ${this.#voters()}`);
+    }
+  }
+
+  async #idOfPlan(): Promise<string | undefined> {
+    const { service } = this.subject;
+    const target = this.#target({ window: this.#window });
+    const outside = newRun(this.world, this.#newManager(), this.#random.fork(), target).outside();
+    const checked = await finished(this.world, checkReadOnly({ service, target, outside }));
+    return checked && approvalOf(service, { ...checked, target })?.id;
+  }
+
+  async #converge(policy: Partial<Policy>): Promise<boolean> {
+    for (let runs = 0; runs < MOST_RUNS && this.world.violation === undefined; runs++) {
+      if ((await this.#run(this.#timer, policy)).outcome === "steady") return true;
+    }
+    return false;
+  }
+
+  async #run(manager: SimulatedManager, policy: Partial<Policy>, mayDie = false): Promise<RunEnd> {
+    const { world } = this;
+    const target = this.#target(policy);
+    const run = newRun(world, manager, this.#random.fork(), target);
+    if (mayDie && this.#random.percent(70)) run.diesAt = this.#random.int(1, 200);
+    let isWaiting = false;
+    const applied = applyIn(run, { service: this.subject.service, target }, (happening) => {
+      if (happening.event === "changeStarted" && happening.case === "upgrade") this.#upgrades++;
+      if (happening.event === "runEnded") isWaiting = happening.waiting !== undefined;
+    });
+    const outcome = await finished(world, applied) ?? "failed";
+    world.write();
+    await world.settle(this.#random.int(30_000, 60_000));
+    return { outcome, isWaiting };
+  }
+
+  #target(policy: Partial<Policy>): Target {
+    const { target } = this.subject;
+    const version = this.#version;
+    return {
+      ...target,
+      desired: this.#desired,
+      ...version !== undefined && { version },
+      policy: { ...target.policy, ...policy },
+      configDigest: [...this.#desired.map(({ name }) => name), version].join("_").replaceAll(".", "_"),
+    };
+  }
+
+  /** Sets the timer's clock to this long after the next opening of the window. */
+  #setClock(afterMs: number): void {
+    const { now } = this.world.time;
+    const openingMs = nextOpeningMs(this.#window, this.#timer.clockMs + now + OPEN_MS);
+    this.#timer.clockMs = openingMs + afterMs - now;
+  }
+
+  #newManager(): SimulatedManager {
+    return Object.assign(new SimulatedManager("another"), { clockMs: this.#timer.clockMs });
+  }
+
+  #freeNodes(): readonly HostNode[] {
+    return this.subject.target.nodes.filter((node) =>
+      !this.#desired.includes(node) && !this.#voters().includes(node.name)
+    );
+  }
+
+  #voters(): readonly string[] {
+    const { world } = this;
+    const voters = world.record()?.filter(({ role }) => role === "voter") ?? [];
+    return voters.flatMap((member) => world.nodeOf(member)?.name ?? []).sort();
+  }
+
+  #servingVoters(): readonly string[] {
+    return this.#voters().filter((name) => this.world.host(name).peer?.ready === true);
+  }
+}
+
+export async function playApprovals(subject: SimulatedService, seed: number) {
+  const schedule = new Schedule(subject, seed);
+  await schedule.play();
+  return { violation: schedule.world.violation, trace: schedule.world.trace, ...schedule.counts };
+}
+
+if (import.meta.main) {
+  await playRange(playApprovals, "repairs", "pauses", "approvals", "continued", "replays");
+}

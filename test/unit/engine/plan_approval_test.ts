@@ -1,0 +1,163 @@
+/** What the id of a plan covers, and what it permits. */
+import assert from "node:assert/strict";
+import { etcd } from "../../../plugins/etcd/mod.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
+import { classify } from "../../../src/classify/classify.ts";
+import type { Judge } from "../../../src/classify/input.ts";
+import { approvalOf, matchedPlan } from "../../../src/engine/plan_approval.ts";
+import type { ApprovedPlan } from "../../../src/model/approval_record.ts";
+import type { Policy, Target } from "../../../src/model/observation.ts";
+import { approvalLines, readApproval } from "../../../src/node/approval_mark.ts";
+import type { Drift } from "../../../src/playbook/contract/capabilities/configuration.ts";
+import type { ServiceTask } from "../../../src/playbook/dsl/task.ts";
+import { crashed, hosts, text, three } from "../classify/judge.ts";
+import { cluster, host, input, type Over, target, unreachable } from "../core_samples.ts";
+
+const five = "n1 n2 n3 n4 n5";
+const { service: real, target: { nodes } } = bound({ plugin: etcd, spares: ["n4", "n5", "n6"] });
+const service = { ...real, drift: () => ({ settings: {} }), forbids: () => undefined, tasks: [] };
+
+function stateOf(desired: string, recorded: string, facts: Over = {}, policy: Partial<Policy> = {}) {
+  const wanted: Target = {
+    ...target(desired, hosts, policy),
+    nodes,
+    desired: nodes.filter(({ name }) => desired.includes(name)),
+    configDigest: desired.replaceAll(" ", ""),
+  };
+  return input(wanted, cluster(wanted, recorded, facts));
+}
+const idOf = (...args: Parameters<typeof stateOf>): string =>
+  approvalOf(service, stateOf(...args))?.id ?? assert.fail();
+const recordOf = (desired: string, recorded: string): ApprovedPlan =>
+  matchedPlan(service, stateOf(desired, recorded, {}, { planId: idOf(desired, recorded) })) ?? assert.fail();
+const holding = (approvedPlan: ApprovedPlan, holders = five): Over => ({
+  nodes: Object.fromEntries(holders.split(" ").map((node) => [node, { approvedPlan }])),
+});
+const next = (...args: Parameters<typeof stateOf>): string => text(classify(stateOf(...args)));
+
+Deno.test("the id depends on the changes and the cluster, but not on the leader or on what holds them back", () => {
+  const id = idOf("n3 n4 n5", three);
+  assert.equal(idOf("n3 n4 n5", three, { members: { n1: { leader: false }, n2: { leader: true } } }), id);
+  assert.equal(idOf("n3 n4 n5", three, {}, { allow: [], window: "02:00-03:00" }), id);
+  assert.notEqual(idOf("n3 n4 n5", "n1 n3 n4"), id);
+  const state = stateOf("n3 n4 n5", three);
+  assert.notEqual(approvalOf(service, { ...state, seen: { ...state.seen, clusterId: "other" } })?.id, id);
+  assert.notEqual(approvalOf(service, { ...state, target: { ...state.target, configDigest: "a" } })?.id, id);
+});
+
+Deno.test("a service that is in sync or paused has no id", () => {
+  assert.equal(approvalOf(service, stateOf(three, three)), undefined);
+  assert.equal(approvalOf(service, stateOf(five, three, {}, { paused: true })), undefined);
+});
+
+Deno.test("a plan is recorded before its first change, and then passes policy.allow and the window", () => {
+  const plan = recordOf(five, three);
+  const policy = { planId: plan.id, allow: [], window: "02:00-03:00" };
+  const state = stateOf(five, three, {}, policy);
+  assert.equal(
+    text(classify({ ...state, seen: { ...state.seen, matchedPlan: plan } })),
+    "task record-approval on n1",
+  );
+  assert.equal(next(five, three, holding(plan), policy), "add n4");
+  assert.equal(next(five, "n1 n2 n3 n4", holding(plan), policy), "add n5");
+  assert.equal(idOf(five, "n1 n2 n3 n4", holding(plan)), plan.id);
+  assert.equal(next(five, five, holding(plan), policy), "task finish-approval on n1");
+});
+
+Deno.test("an id overrides neither a pause nor a safety rule", () => {
+  const plan = recordOf("n1 n2", three);
+  assert.equal(next("n1 n2", three, holding(plan), { planId: plan.id }), "remove n3");
+  assert.equal(next("n1 n2", three, holding(plan), { planId: plan.id, paused: true }), "refused S23");
+  const oneDown = {
+    members: { n2: { health: "unhealthy" } },
+    nodes: { ...holding(plan).nodes, n2: unreachable },
+  } as const;
+  assert.match(next("n1 n2", three, oneDown, { planId: plan.id }), /^refused .*S[67]/);
+});
+
+Deno.test("one id confirms all removals of a shrink to one member", () => {
+  assert.deepEqual(recordOf("n1", three).work, ["remove n2", "remove n3"]);
+});
+
+Deno.test("an id that does not match makes no planned change, says so, and holds back no repair", () => {
+  const policy = { planId: idOf(five, three) };
+  assert.equal(next("n1 n2 n4", three, {}, policy), "refused S23");
+  assert.equal(next("n1 n2 n4", three, holding(recordOf(five, three)), policy), "refused S23");
+  assert.equal(next(three, three, {}, policy), "refused S23");
+  assert.equal(next("n1 n2 n4", three, crashed("n2"), policy), "repairCrashed n2");
+});
+
+Deno.test("a finished id does not approve the same edit again, and that edit gets a new id", () => {
+  const plan = { ...recordOf(five, three), isFinished: true };
+  assert.equal(next(five, five, holding(plan), { planId: plan.id }), "steady");
+  assert.equal(next(five, three, holding(plan), { planId: plan.id }), "refused S23");
+  assert.notEqual(idOf(five, three, holding(plan)), plan.id);
+});
+
+Deno.test("any run copies the record to a new voter, and a record of another cluster or a former member does not count", () => {
+  const plan = recordOf(five, three);
+  assert.equal(
+    next(three, three, holding({ ...plan, isFinished: true }, "n1 n2")),
+    "task copy-approval on n3",
+  );
+  assert.equal(
+    next(five, three, holding({ ...plan, clusterId: "other" }), { planId: plan.id }),
+    "refused S23",
+  );
+  assert.equal(next(five, three, holding(plan, "n6"), { planId: plan.id }), "refused S23");
+});
+
+Deno.test("an id matches although only the planner has found a task due", () => {
+  const task: ServiceTask = { name: "rotate", everyMs: 1e9, due: () => "it is due", steps: () => [] };
+  const withTask = { ...service, tasks: [task] };
+  const planId = approvalOf(withTask, stateOf(five, three))?.id ?? assert.fail();
+  const done = Object.fromEntries(five.split(" ").map((node) => [`task:rotate on ${node}`, 1_000_000]));
+  const state = { ...stateOf(five, three, {}, { planId }), memory: { attempts: {}, done } };
+  assert.notEqual(approvalOf(withTask, state)?.id, planId);
+  assert.deepEqual(matchedPlan(withTask, state)?.work, ["join n4", "join n5", "task rotate"]);
+});
+
+Deno.test("the mark keeps a plan, and a damaged mark counts as missing", () => {
+  const plan = { ...recordOf(five, three), clusterId: "adopted 3", work: ["remove a,b (100%)", "join n4"] };
+  const mark = `quorate=1\n${approvalLines(plan).join("\n")}\n`;
+  assert.deepEqual(readApproval(mark), { approvedPlan: plan });
+  for (const damaged of ["", mark.slice(0, -3), mark.replace("%20", "%zz")]) {
+    assert.deepEqual(readApproval(damaged), {});
+  }
+});
+
+const withOpenPlan = (work: readonly string[], policy: Partial<Policy> = {}) =>
+  stateOf(three, three, holding({ ...recordOf(five, three), configDigest: "n1n2n3", work }), policy);
+
+Deno.test("a plan is finished when its canary is upgraded", () => {
+  const state = withOpenPlan(["upgrade to 2"], { upgrade: { pause: "after-first" } });
+  const pending = state.seen.members.slice(1)
+    .map((member) => ({ member, node: host(member.node ?? ""), from: "1", to: "2" }));
+  const judge = { ...state.judge, upgrades: () => pending };
+  const verdict = classify({ ...state, judge, target: { ...state.target, version: "2" } });
+  assert.equal(text(verdict), "task finish-approval on n1");
+});
+
+Deno.test("a refused task keeps a plan open only if the plan lists a task", () => {
+  const refusal = {
+    rule: "playbook",
+    evidence: "full",
+    unblock: "wait",
+    reason: { kind: "paused" },
+  } as const;
+  const tasks = [{ name: "rotate", everyMs: 1, due: () => refusal, steps: () => [] }];
+  assert.equal(text(classify({ ...withOpenPlan(["remove n4"]), tasks })), "task finish-approval on n1");
+  assert.equal(text(classify({ ...withOpenPlan(["task rotate"]), tasks })), "refused playbook");
+});
+
+Deno.test("a run without the id does not finish a plan whose settings only the id orders", () => {
+  const state = withOpenPlan(["configure n2"]);
+  const seen = { ...state.seen, configured: { n2: { quota: { value: "3", state: "found" } } } } as const;
+  const judge: Judge = {
+    ...state.judge,
+    drift: (_facts, { name }, _member, { configured }): Drift =>
+      configured?.[name]?.quota?.state === "ordered" ? { settings: { quota: "3" } } : { settings: {} },
+  };
+  assert.equal(text(classify({ ...state, seen, judge })), "steady");
+  assert.equal(text(classify({ ...state, seen })), "task finish-approval on n1");
+});

@@ -28,7 +28,7 @@ const { values: { tag, out, untested } } = parseArgs({
 const { version } = about;
 
 function refuse(problem: string): never {
-  console.error(`${problem} See "Release" in ARCHITECTURE.md.`);
+  console.error(`${problem} See "Release" in CONTRIBUTING.md.`);
   Deno.exit(1);
 }
 

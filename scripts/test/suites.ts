@@ -1,5 +1,5 @@
 /**
- * Which jobs belong to the default run, the release gate and the search; see docs/proof.md.
+ * Which jobs belong to the default run, the release gate and the search; see docs/testing.md.
  *
  * @module
  */

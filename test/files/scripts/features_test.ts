@@ -1,4 +1,4 @@
-/** The table of features in docs/proof.md is complete, and each of its tests is in the release gate. */
+/** The table of features in docs/testing.md is complete, and each of its tests is in the release gate. */
 import assert from "node:assert/strict";
 import { releaseStages } from "../../../scripts/test/jobs.ts";
 import { keyOf } from "../../../src/authoring/conformance/scenarios.ts";
@@ -10,7 +10,7 @@ const textOf = (path: string): string => Deno.readTextFileSync(new URL(`../../..
 const quotedIn = (text: string): readonly string[] =>
   [...text.matchAll(/`([^`]+)`/g)].map(([, word = ""]) => word);
 
-const [section = ""] = /^## Features in the gate\n[^]*?^## /m.exec(textOf("docs/proof.md")) ?? [];
+const [section = ""] = /^## Features in the gate\n[^]*?^## /m.exec(textOf("docs/testing.md")) ?? [];
 const rows = section.split("\n").filter((line) => line.startsWith("|")).slice(2).map((line) => {
   const [, feature = "", commands = "", cases = "", tests = ""] = line.split("|").map((cell) => cell.trim());
   return { feature, commands: quotedIn(commands), cases: quotedIn(cases), tests: quotedIn(tests) };

@@ -85,8 +85,8 @@ Deno.test("test jobs are selected by group, folder or file, and the longest star
   assert.ok(jobsOf(["crash/zoo"], true).length > 1);
 });
 
-Deno.test("each long task exists and has a row in docs/proof.md, and each simulator model has its seeds", () => {
-  const page = Deno.readTextFileSync(new URL("docs/proof.md", root));
+Deno.test("each long task exists and has a row in docs/testing.md, and each simulator model has its seeds", () => {
+  const page = Deno.readTextFileSync(new URL("docs/testing.md", root));
   for (const { name, group, args } of longTasks) {
     const file = args.find((arg) => arg.endsWith(".ts"));
     assert.ok(file ? existsSync(new URL(file, root)) : Object.hasOwn(config.tasks, args[1] ?? ""), name);
@@ -100,8 +100,8 @@ Deno.test("a changed page voids only the jobs of the gate that read it", () => {
   const gate = releaseStages().flat();
   const voided = (path: string) => gate.filter((job) => dependsOn(job, path));
   const onHosts = (path: string) => filesOf(voided(path).filter(({ level }) => level === "hosts"));
-  assert.deepEqual(onHosts("docs/comparison.md"), []);
-  assert.ok(filesOf(voided("docs/comparison.md")).includes("test/local/docs_test.ts"));
+  assert.deepEqual(onHosts("docs/performance.md"), []);
+  assert.ok(filesOf(voided("docs/performance.md")).includes("test/local/docs_test.ts"));
   assert.ok(onHosts("docs/install.md").includes("test/lab/older_version_test.ts"), "through an import");
   for (const path of ["src/main.ts", ...EMBEDDED_PAGES]) assert.deepEqual(voided(path), gate);
 });

@@ -16,7 +16,7 @@ Deno.test("the version is a plain release number only in a release", () => {
 
 // A release cannot contain its own commit hash, so the first change after the release adds the hash.
 Deno.test("the tests of earlier releases include the last one", () => {
-  assert.equal(LAST_RELEASE.version, older[0], "see the section Release of ARCHITECTURE.md");
+  assert.equal(LAST_RELEASE.version, older[0], "see the section Release of CONTRIBUTING.md");
   assert.ok(
     existsSync(new URL(`../../unit/released/journal-${LAST_RELEASE.commit}.jsonl.gz`, import.meta.url)),
   );

@@ -4,8 +4,8 @@
  * in the same run, alternating with Quorate, so that load affects both equally. Even so, read the load
  * average beside the numbers.
  *
- * - `--against DIR` names the source of another version. `steady`, `reports`, `operations`, `diagnosis`, `recover` and
- *   `check-cost` measure both versions. `release` uses it instead of the last release, and `timeline`
+ * - `--against DIR` names the source of another version. `repair`, `steady`, `reports`, `operations`, `diagnosis`,
+ *   `recover` and `check-cost` measure both versions. `release` uses it instead of the last release, and `timeline`
  *   measures only that version.
  * - `--service`, `--size` and `--kind` select the rows of `repair`. Each takes a comma-separated list.
  *   `--timelines` prints where the time of each repair goes.
@@ -56,8 +56,8 @@ const benches: Readonly<Record<string, Bench>> = {
   "memory-200": async ({ rounds }) => await (await import("./bench/memory.ts")).memory(rounds),
   "plan-1000": async ({ rounds }) => await (await import("./bench/plan.ts")).plan(rounds),
   "operations": async (options) => await (await import("./bench/operations.ts")).operations(options),
-  "repair": async ({ rounds, selection, hasTimelines }) =>
-    await (await import("./bench/repair/mod.ts")).repair(selection, { hasTimelines }, rounds),
+  "repair": async ({ rounds, selection, against, hasTimelines }) =>
+    await (await import("./bench/repair/mod.ts")).repair(selection, { against, hasTimelines }, rounds),
   "links": async ({ rounds }) => await (await import("./bench/links/mod.ts")).links(rounds),
   "scale": async ({ rounds, hosts, kinds }) =>
     await (await import("./bench/scale.ts")).scale(rounds, hosts, kinds),

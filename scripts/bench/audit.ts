@@ -3,10 +3,9 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
 import { TheirEtcd } from "../../test/lab/adopt_etcd.ts";
 import { type Cost, cost } from "./client.ts";
-import { apply, configure, shippedOf } from "./manager.ts";
+import { apply, configure, shipped } from "./manager.ts";
 import type { Row } from "./rows.ts";
 
 export async function audit(rounds = 7): Promise<readonly Row[]> {
@@ -14,7 +13,7 @@ export async function audit(rounds = 7): Promise<readonly Row[]> {
   const { lab } = site;
   const config = await configure(lab, { etcd: ["n1", "n2", "n3"] });
   await apply(lab, config, "state");
-  const program = await shippedOf(fileURLToPath(new URL("../..", import.meta.url)), `${lab.dir}/quorate`);
+  const program = await shipped();
   const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
   const run = (code: number, ...args: readonly string[]): Promise<Cost> =>
     cost(lab, ["sh", "-c", `"$@"; [ $? = ${code} ]`, "sh", ...program, ...args], {

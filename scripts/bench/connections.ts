@@ -35,7 +35,7 @@ const CONNECTOR = `for (1 .. $ARGV[1]) {
 export async function connections(rounds = 5): Promise<readonly Row[]> {
   await using site = await Site.up("bench-clients", { hosts: 4, etcd: "3.5" });
   const config = await site.formed(THREE);
-  const status = [...await shipped(site.lab), "status", "-c", config, "--state", site.state, "-o", "json"];
+  const status = [...await shipped(), "status", "-c", config, "--state", site.state, "-o", "json"];
   /** The first round fills caches. */
   const measure = async (expectedClient?: string): Promise<readonly number[]> => {
     const times: number[] = [];

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Lab, labUp } from "../../test/hosts/mod.ts";
 import { placeOf } from "../../test/hosts/place.ts";
 import { cost, cpuOf } from "./client.ts";
-import { applyBy, configure, shipped, shippedOf, steadyRun } from "./manager.ts";
+import { applyBy, configure, shipped, steadyRun } from "./manager.ts";
 import type { Row } from "./rows.ts";
 
 const HOSTS = ["n1", "n2", "n3"];
@@ -30,10 +30,8 @@ export async function diagnosis(rounds = 15, against?: string): Promise<readonly
     };
     return { program, state, ...costs };
   };
-  const ours = treeOf(await shipped(lab), "state");
-  const older = against === undefined
-    ? undefined
-    : treeOf(await shippedOf(against, `${lab.dir}/older`), "state-older");
+  const ours = treeOf(await shipped(), "state");
+  const older = against === undefined ? undefined : treeOf(await shipped(against), "state-older");
   const trees = older === undefined ? [ours] : [older, ours];
   // The first runs create the cluster, record its healthy state, and fill caches.
   for (const { program, state } of [...trees, ...trees]) await applyBy(program, lab, config, state);

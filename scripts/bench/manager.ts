@@ -52,9 +52,19 @@ export async function shippedOf(tree: string, folder: string): Promise<readonly 
   return [Deno.execPath(), "run", "-A", ...sealed, `${lazy}/main.js`];
 }
 
-/** Builds the bundle of this tree in the lab's folder. */
-export const shipped = (lab: Lab): Promise<readonly string[]> =>
-  shippedOf(file("../.."), `${lab.dir}/quorate`);
+const programs = new Map<string, Promise<readonly string[]>>();
+
+/** Like `shippedOf`, but builds each tree only once for all labs of this process. The default is this tree. */
+export function shipped(tree: string = file("../..")): Promise<readonly string[]> {
+  let program = programs.get(tree);
+  if (program === undefined) {
+    const folder = Deno.makeTempDirSync({ prefix: "quorate-bench-" });
+    globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
+    program = shippedOf(tree, folder);
+    programs.set(tree, program);
+  }
+  return program;
+}
 
 /** Downloads the imports of another tree. Throws with Deno's output if that fails. */
 export async function warmTree(tree: string): Promise<void> {

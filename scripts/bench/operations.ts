@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { type Lab, labUp } from "../../test/hosts/mod.ts";
 import { type Operation, walk, type Walker } from "./chain.ts";
 import { type Cost, cost } from "./client.ts";
-import { applyBy, configure, shippedOf } from "./manager.ts";
+import { applyBy, configure, shipped } from "./manager.ts";
 import { median, type Row, within } from "./rows.ts";
 import { timelineOfRun } from "./timeline.ts";
 
@@ -39,7 +39,7 @@ export async function operations({ rounds = 3, against }: OperationsOptions = {}
   for (const name of names) {
     const lab = labs.use(await labUp({ name: `bench-${name}`, hosts: 5 }));
     const tree = new Map<string, string | undefined>([["ours", HERE], ["older", against]]).get(name);
-    const program = tree === undefined ? undefined : await shippedOf(tree, `${lab.dir}/program`);
+    const program = tree === undefined ? undefined : await shipped(tree);
     const carry = async (operation: Operation): Promise<void> => {
       const ran = await carryOut(lab, operation, name, state, program);
       if (!warm) return;

@@ -7,7 +7,7 @@
 import { DATA } from "../../test/lab/kit.ts";
 import { cost } from "./client.ts";
 import { Cluster } from "./cluster.ts";
-import { shipped, shippedOf } from "./manager.ts";
+import { shipped } from "./manager.ts";
 import { restoreScript, sshFlags } from "./restore_script.ts";
 import type { Row } from "./rows.ts";
 
@@ -26,8 +26,8 @@ export async function recover(rounds = 3, megabytes = 600, against?: string): Pr
   await cluster.fill(megabytes);
   // `deadAfter` is short, because Quorate deliberately waits that long, while the guide leaves that wait to its operator.
   const config = await cluster.config({ deadAfter: "0s" });
-  const program = await shipped(site.lab);
-  const older = against === undefined ? undefined : await shippedOf(against, `${site.lab.dir}/older`);
+  const program = await shipped();
+  const older = against === undefined ? undefined : await shipped(against);
   const flags = ["-c", config, "--state", site.state];
   const script = `ssh ${ssh} n1 'systemctl stop etcd; mv ${DATA} /root/old'
     scp ${ssh} n1:/root/old/member/snap/db ${file}

@@ -6,7 +6,7 @@
  */
 import { labUp } from "../../test/hosts/mod.ts";
 import { cost, cpuOf } from "./client.ts";
-import { apply, configure, quorate, shipped, shippedOf } from "./manager.ts";
+import { apply, configure, quorate, shipped } from "./manager.ts";
 import type { Row } from "./rows.ts";
 import { placeOf } from "../../test/hosts/place.ts";
 
@@ -31,8 +31,8 @@ export async function reports(rounds = 15, against?: string): Promise<readonly R
   const config = await configure(lab, { etcd: HOSTS });
   await apply(lab, config, "state-0");
   const programs = [
-    Deno.env.has("QUORATE") ? quorate() : await shipped(lab),
-    ...against === undefined ? [] : [await shippedOf(against, `${dir}/older`)],
+    Deno.env.has("QUORATE") ? quorate() : await shipped(),
+    ...against === undefined ? [] : [await shipped(against)],
   ];
   const ssh =
     `ssh -F /dev/null -i ${dir}/id_ed25519 -o UserKnownHostsFile=${dir}/known_hosts -o BatchMode=yes`;

@@ -31,7 +31,7 @@ export class Services implements AsyncDisposable {
       (_, i) => [`s${i}`, [1, 2, 3].map((n) => `n${3 * i + n}`)] as const,
     );
     const config = await configure(lab, Object.fromEntries(all), { connectTimeout: "1m" });
-    const program = await shipped(lab);
+    const program = await shipped();
     for (let first = 0; first < count; first += BATCH) {
       const batch = all.slice(first, first + BATCH);
       const hosts = batch.flatMap(([, members]) => members);

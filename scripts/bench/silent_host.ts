@@ -17,7 +17,7 @@ export async function silentHost(rounds = 5): Promise<readonly Row[]> {
   const { lab } = site;
   const config = await configure(lab, { etcd: ["n1", "n2", "n3"] }, { connectTimeout: undefined });
   await apply(lab, config, "state");
-  const program = await shipped(lab);
+  const program = await shipped();
   const env = { HOME: lab.dir, DENO_DIR: Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno` };
   const commands = {
     "status": ["status", "-c", config, "--state", `${lab.dir}/state`],

@@ -5,12 +5,11 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
 import { type Lab, labUp } from "../../test/hosts/mod.ts";
 import { provide } from "../../test/hosts/setup.ts";
 import { type Cost, cost } from "./client.ts";
 import { mustAnswer, writeChecks } from "./checks.ts";
-import { apply, configure, deno, shippedOf, steadyRun } from "./manager.ts";
+import { apply, configure, deno, shipped, steadyRun } from "./manager.ts";
 import type { Row } from "./rows.ts";
 
 const SERVICES = 16;
@@ -42,8 +41,8 @@ export async function steady(rounds = 5, against?: string): Promise<readonly Row
 
   const hosts = await writeChecks(lab, config);
   const viaSsh = await configure(lab, services, { client: "openssh", ...patient });
-  const program = await shippedOf(fileURLToPath(new URL("../..", import.meta.url)), `${lab.dir}/quorate`);
-  const older = against === undefined ? undefined : await shippedOf(against, `${lab.dir}/older`);
+  const program = await shipped();
+  const older = against === undefined ? undefined : await shipped(against);
   const ours = {
     "quorate": () => steadyRun(lab, config, "state", program),
     // Each config has its own state directory, because the first run after a change of the config does more work.

@@ -34,8 +34,8 @@ export async function large(selection: LargeSelection): Promise<readonly Row[]> 
 
 async function measure(name: LargeService, sizes: readonly number[], dir: string): Promise<readonly Row[]> {
   const subject = await largeSubjects[name](dir);
-  await using site = subject.site;
-  const outages = new Outages(name, subject, await shipped(site.lab), dir);
+  await using _site = subject.site;
+  const outages = new Outages(name, subject, await shipped(), dir);
   const rows: Row[] = [];
   let smallest: Results | undefined;
   for (const size of sizes) {

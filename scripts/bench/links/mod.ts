@@ -36,7 +36,7 @@ export async function links(rounds = 3): Promise<readonly Row[]> {
   await using cluster = await Cluster.up("bench-links");
   const { site } = cluster;
   const { lab } = site;
-  const program = await shipped(lab);
+  const program = await shipped();
   const link = await SlowLink.insert(lab);
   let config = site.config(cluster.members);
   const apply = (): Promise<Cost> =>

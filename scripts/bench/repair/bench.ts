@@ -11,7 +11,8 @@ import type { Event } from "../../../src/model/event.ts";
 import type { Writer } from "../../../test/drivers/writer.ts";
 import { THREE } from "../../../test/lab/managed.ts";
 import { FAULTS, inject, type Kind } from "../faults.ts";
-import { shipped, shippedOf } from "../manager.ts";
+import { shipped } from "../manager.ts";
+import { seconds } from "../rows.ts";
 import { readSpans, timeline, traced } from "../timeline.ts";
 import { Watch } from "../watch.ts";
 import type { ServiceName } from "./selection.ts";
@@ -28,7 +29,7 @@ const guard = (from: string, to: string): string =>
 
 type Script = "documented" | "fastest";
 /** `previous` is the `watch` of another version. */
-type Repairer = "watch" | "previous" | Script;
+export type Repairer = "watch" | "previous" | Script;
 
 export interface BenchOptions {
   /** The source of another version, whose `watch` also takes turns. */
@@ -42,6 +43,8 @@ export interface Sample {
   readonly ms: number;
   readonly stallMs: number;
 }
+
+export type Samples = Readonly<Record<Repairer, readonly Sample[]>>;
 
 /** `heir` is the host that serves after the repair. */
 interface Fault {
@@ -68,18 +71,16 @@ export class Bench {
   ) {}
 
   static async up(name: ServiceName, labName: string, options: BenchOptions): Promise<Bench> {
+    const previous = options.against === undefined ? undefined : await shipped(options.against);
     const subject = await subjects[name](labName);
     const { lab } = subject.site;
     const spansFile = options.hasTimelines ? `${lab.dir}/spans.json` : undefined;
-    const watch = spansFile === undefined ? await shipped(lab) : traced(spansFile);
-    const previous = options.against === undefined
-      ? undefined
-      : await shippedOf(options.against, `${lab.dir}/previous`);
+    const watch = spansFile === undefined ? await shipped() : traced(spansFile);
     return new Bench(name, subject, { watch, previous }, spansFile);
   }
 
   /** The samples of each repairer. Throws if an acknowledged write is lost. */
-  async row(megabytes: number, kind: Kind, rounds: number): Promise<Record<Repairer, readonly Sample[]>> {
+  async row(megabytes: number, kind: Kind, rounds: number): Promise<Samples> {
     await this.subject.fill?.(this.members, this.#megabytes, megabytes);
     this.#megabytes = megabytes;
     const client = await this.subject.write(this.members);
@@ -105,11 +106,12 @@ export class Bench {
     for (let round = 0; round < rounds; round++) {
       for (const by of repairers) {
         const role = round % 3 === 2 ? "leader" : "follower";
+        const began = Date.now();
         const sample = await this.#measure(kind, role, by, client);
         samples.push(sample);
         console.log(
           `${this.name}, ${this.#megabytes} MB, ${FAULTS[kind]} (${role}), ${by}: ${sample.ms} ms ` +
-            `(load ${Deno.loadavg()[0]?.toFixed(1)})`,
+            `(${seconds(Date.now() - began)} with preparation, load ${Deno.loadavg()[0]?.toFixed(1)})`,
         );
       }
       // The order changes at another interval than the victim's role, so that no repairer is always first when the leader is
@@ -188,10 +190,10 @@ export class Bench {
       "-o",
       `UserKnownHostsFile=${lab.dir}/known_hosts`,
     ];
-    for (const host of [heir, ...others]) {
+    await Promise.all([heir, ...others].map((host) => {
       cleanUp.use(lab.spawn([...ssh, "-o", "BatchMode=yes", "-MN", "-S", `${sockets}/${host}`, host]));
-      await until(`ssh has logged in to ${host}`, () => exists(`${sockets}/${host}`));
-    }
+      return until(`ssh has logged in to ${host}`, () => exists(`${sockets}/${host}`));
+    }));
     if (kind === "wiped") {
       await lab.must(victim, guard("conf", "off"));
       cleanUp.defer(async () => void await lab.must(victim, guard("off", "conf")));

@@ -4,6 +4,17 @@
  * `format` runs on a temporary directory. That tests Java, Kafka and the properties before any member changes (S12). Later the
  * result is moved into the data directory, which takes no JVM. No unit or script ever gets a `format` command.
  *
+ * A host's own settings could spoil a join (Kafka 3.9 and 4.3: `KafkaRaftClient`, `KafkaConfig`). Quorate writes the
+ * node id, the voters and the bootstrap servers, and formats the disk before a `format` in the unit can make it a
+ * voter. It refuses the join if an `--override`, a directory or a listener contradicts those properties. It does not
+ * see these:
+ *
+ * - A script that writes the properties again at each start, until the joiner runs.
+ * - A variable in a static voter's `--override` of the list.
+ * - The list of a running static follower whose file has been corrected since its start.
+ * - A unit that another unit starts at boot although it is disabled.
+ * - `early.start.listeners` without the controller's listener.
+ *
  * @module
  */
 import * as q from "quorate";

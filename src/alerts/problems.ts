@@ -2,6 +2,8 @@
  * Lists the problems of a run. Each has a fingerprint, so it is reported once, regardless of its wording and of other
  * problems.
  *
+ * The fingerprint ignores numbers, so a growing count is no new problem.
+ *
  * @module
  */
 import { lasting } from "../report/format.ts";

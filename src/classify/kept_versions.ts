@@ -1,6 +1,10 @@
 /**
  * While an upgrade is paused, a repair gives each member the version that it had. A reinstalled host or a spare may have
- * another one, which would end the canary, or add a second one. docs/design/operation.md has the argument.
+ * another one, which would end the canary, or add a second one.
+ *
+ * The installation is a change of its own. It touches only a node without a running member, so it cannot cost a vote,
+ * and the rules judge the join afterwards with the version that is then installed. It is tried once, because a voter
+ * with the wrong version is better than a missing one.
  *
  * @module
  */

@@ -1,6 +1,14 @@
 /**
  * Decides whether a new cluster is the successor of the old one, or only a copy of it. The argument is in docs/design/copies.md.
  *
+ * A node is a voter's own host if SSH reaches it at the recorded endpoint, or if it has the voter's address and nothing
+ * shows another machine. A host in a separate network may have the same address, so the address alone counts only if
+ * the manager has no record. Beside clones, `--gone` has to name an address, because the advice for any lost quorum
+ * already has `--gone NAME`.
+ *
+ * A restore may replace the cluster on the nodes with another cluster's data, as when staging is refreshed. The result
+ * is the successor of the first and a copy of the second, so it gets a copy's name.
+ *
  * @module
  */
 import { originEntry } from "../model/copy_origin.ts";

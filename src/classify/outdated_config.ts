@@ -1,6 +1,11 @@
 /**
  * Recognizes a config from before a member was replaced, as on an earlier image of the management node. It changes only
- * advice. The argument is in docs/design/rollbacks.md.
+ * advice.
+ *
+ * Each refusal is then right, but following its advice would remove the healthy successor. Two facts together show the
+ * cause: a healthy voter that this manager has never listed, and a listed host that the latches record as removed. A
+ * deliberate edit can look the same. But listing the present voters changes no member, so that advice is harmless if it
+ * is wrong.
  *
  * @module
  */

@@ -1,6 +1,14 @@
 /**
  * S3: decides from the roster (the latches' record of each voter's machine and disks) what happened to a member whose
- * host has neither its data nor a mark. The argument is in docs/design/machines.md.
+ * host has neither its data nor a mark. The argument is in docs/design/membership.md.
+ *
+ * An operator decides if a recorded mount is missing, whatever fstab says, or if its disk is attached elsewhere. If
+ * rosters differ, each must permit the repair. A missing or damaged roster permits nothing.
+ *
+ * A reinstalled host has the package's disabled unit, but a disabled unit may also be an operator's hold on a host that
+ * Quorate has never written to. So it counts as the package's only if the machine id differs from the roster's, or if
+ * the host has lost marks that it had. A latch lists another voter as `served` only after a check has found a mark on
+ * that voter's host.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
  * S17: decides whether a config that no longer has a member's host asks for a replacement. The argument is in
- * docs/design/machines.md.
+ * docs/design/membership.md.
  *
  * @module
  */

@@ -1,6 +1,7 @@
 /**
  * Completes the flags of `recover` and `restore`: it asks whether the old cluster's silent hosts are gone for good, or
- * whether the new cluster is a test. Only the operator can know that, so there is no default (docs/design/rollbacks.md).
+ * whether the new cluster is a test. Only the operator can know that, so there is no default (docs/design/copies.md).
+ * The answer adds no permission: it is the same as `--gone` with each address, and the same tests follow.
  *
  * @module
  */

@@ -2,6 +2,9 @@
  * Recognizes a config file that is an earlier one with its end cut off. The earlier file is known only by its outline,
  * which has none of its values or comments, because any of them may be a secret.
  *
+ * A cut within a line is recognized by the missing newline, so it is missed in the last line of a file that never had
+ * one.
+ *
  * @module
  */
 import { crc32 } from "node:zlib";

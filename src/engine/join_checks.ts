@@ -1,6 +1,20 @@
 /**
- * Runs the checks of an urgent join in parallel with its steps. Each check ends before the first step that it protects.
- * docs/design/engine.md explains why that is safe for each check.
+ * Runs the checks of an urgent join in parallel with its steps. Each check ends before the first step that it protects:
+ *
+ * - The step order, addresses, needs and settings are checked before all else. Otherwise a node that is not ready would
+ *   make the voters hash their data in each run.
+ * - The preflight (S12) ends before the first change, so that no member is removed for a node that cannot start.
+ * - So do the hashes (S27), because the learner copies the leader's data.
+ * - So do the tests of routes and packets (S28), because the copy needs those paths, and the removal counts them.
+ * - Rejected connections to the new node (S28) show only at an open port. That test ends before the promotion, because
+ *   a learner is part of no quorum.
+ *
+ * If the hashes cannot be compared in time, the join continues with a warning, because the cluster would otherwise stay
+ * one voter short. So does the promotion, if the learner's ports cannot be tested.
+ *
+ * A learner that fails the last test stays, and holds up other joins. So this order applies only to a wiped member, or
+ * to a join after a recovery, for which no other node waits. The learner must open all its ports, and Quorate must
+ * promote it. Otherwise all checks come first, with test ports.
  *
  * @module
  */

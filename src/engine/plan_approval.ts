@@ -1,6 +1,10 @@
 /**
  * The plan that an id approves: everything that `apply` would do if the policy held nothing back. Pure.
  *
+ * The id is a hash of the cluster's id, the voters, the digest of the config, a serial number, and the set of work,
+ * such as `join n4`. The rules of the policy are left out because they read the clock and the state directory, and a
+ * set does not depend on the leader. The id is no secret: a user who can run `apply` can also pass `--allow all`.
+ *
  * @module
  */
 import { createHash } from "node:crypto";

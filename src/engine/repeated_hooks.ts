@@ -1,6 +1,16 @@
 /**
  * Repeats `afterStart`, `afterJoin` and `afterLeave` if their own change could not finish them: after a maintenance, a
- * rebuild, a failure, or a run that was interrupted. The argument is in docs/design/extensions.md.
+ * rebuild, a failure, or a run that was interrupted.
+ *
+ * These hooks describe a state: that a member serves, or that it has left. Each repetition checks that state again
+ * under the node locks, because another manager may be about to stop the member. `afterChange` describes an event,
+ * which no check can confirm, so only an operator repeats it. The record is written before the hook is due, because
+ * SIGKILL leaves no time for it afterwards.
+ *
+ * `afterJoin` and `afterLeave` resume at their unfinished steps, so that a load balancer that is down causes no second
+ * chat message. A hook that interrupts a member, or has had an undeclared effect, is left to an operator, because the
+ * rules that limit changes would not limit a repetition. So is a recorded failure that does not say which steps have
+ * succeeded.
  *
  * @module
  */

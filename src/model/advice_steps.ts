@@ -1,6 +1,7 @@
 /**
- * The steps that advice may have, by the five kinds of docs/design/outages.md. Each step writes its own verb, and takes
- * only the names of things. Work that deletes, resets, moves or overwrites data has no verb: it is a `procedure` of the manual.
+ * The steps that advice may have, by the five kinds of docs/design/advice.md. Each step writes its own verb, and takes
+ * only the names of things. Work that deletes, resets, moves or overwrites data has no verb: it is a `procedure` of the
+ * manual.
  *
  * @module
  */

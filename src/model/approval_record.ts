@@ -1,6 +1,14 @@
 /**
  * The record of a plan that an operator has approved with `apply --plan`. Each voter's node has a copy, so any
- * management node can continue the plan. docs/design/approval.md has the argument.
+ * management node can continue the plan.
+ *
+ * `apply --plan` computes the id again. If it matches, a step writes this record under the node locks (S20), and only
+ * the record permits changes. A later run with the same id and digest permits the recorded work, and no other planned
+ * change. The record is finished when none of its work is left, or when the upgrade has reached its pause. The next id
+ * has the next serial number, so a finished id cannot match again.
+ *
+ * Only the voters' records with the cluster's id count, so a copied disk or a former member approves nothing. A copy of
+ * the whole cluster has other hosts in its digest.
  *
  * @module
  */

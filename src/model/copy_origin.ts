@@ -1,5 +1,7 @@
 /**
- * What the latches of a copy record about its data and its original (docs/design/copies.md).
+ * What the latches of a copy record about its data and its original, as `copy-data:NAME:SERIAL:TIME:STATE:ID`. TIME is
+ * from the name of the snapshot, because a file's modification time proves nothing. STATE says whether the original was
+ * silent, and ID is its id. A successor inherits the entry, and new foreign data adds one with a higher serial number.
  *
  * @module
  */

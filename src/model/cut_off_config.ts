@@ -1,6 +1,7 @@
 /**
  * A config that is the last accepted one with its end cut off. It is unconfirmed until an operator says that it is
- * complete (docs/design/operation.md).
+ * complete. A YAML file without its end is often valid. The limits of the accepted policy stay in force meanwhile, but
+ * no lost permission does. A false match costs one confirmation.
  *
  * @module
  */

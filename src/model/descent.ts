@@ -2,6 +2,10 @@
  * Decides which data is newer. Between two clusters, only descent counts: a replaced cluster may have the most recent
  * files. The argument is in docs/design/rollbacks.md.
  *
+ * A replaced cluster need not be an ancestor: it may be a rehearsal whose hosts the real restore has taken. The loss of
+ * its data counts from its replacement. The manager stores that time only for the last cluster that it has replaced, so
+ * for any other the loss is unknown.
+ *
  * @module
  */
 import { formerClusters, type Memory, type Observation, replacedClusters } from "./observation.ts";

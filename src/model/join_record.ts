@@ -1,5 +1,6 @@
 /**
- * The record of a join, which Quorate writes on an empty node before the member's first start (docs/design/joins.md).
+ * The record of a join, which Quorate writes on an empty node before the member's first start
+ * (docs/design/membership.md).
  *
  * @module
  */

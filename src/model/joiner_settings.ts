@@ -1,5 +1,13 @@
 /**
- * Decides which values a joiner needs on the `equal` rows of its service's table; see docs/design/settings.md.
+ * Decides which values a joiner needs on the `equal` rows of its service's table; see docs/design/membership.md.
+ *
+ * The config overrides the peers' common value only while a peer's key is `ordered` (src/rules/settings_to_apply.ts),
+ * while Quorate is about to apply it to a peer, or if it gives the joiner another value than the peers. If the peers
+ * disagree, it also decides with a value that one of them has. A manager without that record follows the peers, which
+ * is always safe.
+ *
+ * Only `equal` rows are copied from a process, and never a secret. If no peer's settings can be read, the joiner gets
+ * the config's values.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
  * The roster: what each latch records about the machines of all voters. It outlives the loss of any one host
- * (docs/design/machines.md).
+ * (docs/design/membership.md).
  *
  * @module
  */

@@ -33,7 +33,7 @@ export const withoutSecrets = (given: GivenSettings): GivenSettings =>
 export const storedValue = (key: string, value: string): string =>
   isSecret(key, value) && !value.startsWith(HIDDEN_VALUE) ? withChecksum(value) : value;
 
-/** What a manager remembers of one key of the config; see "What the config orders" in docs/design/settings.md. */
+/** What a manager remembers of one key of the config; see src/rules/settings_to_apply.ts. */
 export interface ConfiguredSetting {
   readonly value: string;
   readonly state: "found" | "ordered" | "inEffect";

@@ -1,5 +1,7 @@
 /**
- * The table in which a plugin accounts for every setting of its service; see docs/design/settings.md.
+ * The table in which a plugin accounts for every setting of its service. A long test compares each built-in table with
+ * the names in each supported release. A setting without a row blocks nothing, because Quorate cannot name a harm;
+ * `init` and `audit` report it.
  *
  * @module
  */

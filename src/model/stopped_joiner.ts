@@ -1,5 +1,6 @@
 /**
- * Describes a joiner that has served a cluster of its own, and where the data of that cluster is (docs/design/joins.md).
+ * Describes a joiner that has served a cluster of its own, and where the data of that cluster is
+ * (docs/design/membership.md).
  *
  * @module
  */

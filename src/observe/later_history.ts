@@ -2,6 +2,11 @@
  * Finds the disks and latches that show a later history than the serving cluster has (S32). The argument is in
  * docs/design/rollbacks.md. Pure.
  *
+ * A disk counts only if it is intact, and has the ids of its latch. Without a latch, it must be that of a listed
+ * member. The disk of an etcd or ZooKeeper that lists no other member does not count, because it may have run alone.
+ * Neither does a possible copy, which may have served in a copy of the cluster. While S27 reports diverged data, no
+ * disk counts, because the counters of a member with wrong data may be too high.
+ *
  * @module
  */
 import { hasAcceptedHistory, knownMemberIds, latchedAcceptance } from "../model/latch_history.ts";

@@ -2,6 +2,9 @@
  * Inserts the hooks `beforeStop`, `afterStart` and `afterChange`. Their places follow from the declared effects, so they also
  * surround the steps of custom playbooks and tasks.
  *
+ * Their steps do not count as the operator's own for S18 and S28, because a chat message must not make a repair wait
+ * for its snapshot.
+ *
  * @module
  */
 import { memberOrNone, requestedTask } from "../classify/requests.ts";

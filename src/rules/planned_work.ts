@@ -1,7 +1,15 @@
 /**
  * Separates planned work on healthy members, which may wait, from repairs and urgent tasks, which may not. The case of a
- * change does not decide that: an `add` may be the second half of a dead member's replacement. docs/design/approval.md
- * has the argument.
+ * change does not decide that: an `add` may be the second half of a dead member's replacement. The number of voters
+ * does:
+ *
+ * - The memory has the usual number: the last one that equalled the number of desired members. A join below it is a
+ *   repair, and a removal from one above it finishes a replacement.
+ * - Without that memory, an even number counts as unfinished work. So a new state directory may begin a change of a
+ *   cluster of two or four voters early, but does not leave a repair unfinished.
+ *
+ * Windows and approvals (S23) are evaluated after the safety rules, and between changes. So they can only hold a safe
+ * change back, and leave no member stopped.
  *
  * @module
  */

@@ -1,6 +1,7 @@
 /**
  * S3: a joiner is no witness for itself. A host's own settings can make an empty member elect itself, with the ids of the real
- * cluster. It then passes every health check, and clients that reach it get empty data. docs/design/joins.md has the argument.
+ * cluster. It then passes every health check, and clients that reach it get empty data. docs/design/membership.md has
+ * the argument.
  *
  * Source: Ceph 16.2 with `mon_initial_members`, which removes all other monitors from the map of a new store.
  *

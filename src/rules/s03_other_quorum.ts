@@ -3,6 +3,9 @@
  * have elected itself, and then looks like a healthy cluster of one. Its member list no longer leads to the real cluster,
  * but its settings still do.
  *
+ * A quorum counts as a second one only if it has the same id, and its leader is not in the member list. Silence proves
+ * nothing, because such settings are often outdated. A repair is never blocked, even if it writes the first latches.
+ *
  * @module
  */
 import { advise } from "../model/advise.ts";

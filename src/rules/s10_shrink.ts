@@ -1,6 +1,12 @@
 /**
  * S10: a config that has lost lines of `members:` is still valid. So no healthy voter is removed for a list of fewer than
- * three members, unless an operator has permitted that. The argument is in docs/design/operation.md.
+ * three members, unless an operator has permitted that. This needs no stored record, so it also holds in CI. The
+ * permission names a size or a list, so it does not cover a further lost line.
+ *
+ * A replacement adds a voter first, and then looks like a shrink. The latch of the leaving member shows the difference:
+ * no join updates it, so it has the size from before the edit. If the joiner of an unfinished replacement is replaced
+ * too, its latch counts its predecessor. The size that the manager remembers then decides, but only if that latch lacks
+ * a listed member.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
  * S12: a node gets a vote only if it equals its peers on the `equal` rows of the service's table. As the leader, it would apply its
- * own values to everybody's data. docs/design/settings.md has the argument.
+ * own values to everybody's data. docs/design/membership.md has the argument.
  *
  * @module
  */

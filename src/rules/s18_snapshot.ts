@@ -10,6 +10,9 @@
  *   snapshots of earlier repairs out of the retention.
  * - The joins after a recovery take one snapshot, at the end. The data that the new cluster started from still exists.
  *
+ * A custom step directly before the snapshot, or anywhere after it, may rely on the snapshot, and turns these
+ * exceptions off.
+ *
  * @module
  */
 import type { Change } from "../model/change.ts";

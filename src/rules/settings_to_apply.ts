@@ -1,5 +1,16 @@
 /**
- * Which keys of the config Quorate applies to an existing member; see "What the config orders" in docs/design/settings.md.
+ * Which keys of the config Quorate applies to an existing member.
+ *
+ * `init` copies shared settings into the config. If an operator later changes them on the members, the config is
+ * outdated, and must not win. If the operator edits the config, it must. The two cases look the same, so the manager
+ * records a state of each key for each desired node:
+ *
+ * - `found`: the config had this value when the manager first saw it, and it has not been in effect.
+ * - `ordered`: the key was edited since, or `--allow settings` has made Quorate apply it.
+ * - `inEffect`: the member was seen to run with this value.
+ *
+ * A plugin can hold back the keys that are only `found` (`isOrdered`). It then restarts no member for them, and reverts
+ * no edit that is older than the record.
  *
  * @module
  */

@@ -1,6 +1,9 @@
 /**
  * Kills the processes that must not outlive the manager: each ProxyCommand, and the masters of the system's `ssh`.
  *
+ * One small shell kills them when its input closes, which happens even after SIGKILL. Otherwise a proxy could keep a
+ * connection, and with it a node's lock.
+ *
  * @module
  */
 

@@ -1,4 +1,4 @@
-/** The settings that decide the first start of a Ceph monitor; docs/design/ceph.md lists them. */
+/** The settings that decide the first start of a Ceph monitor; see docs/design/services.md. */
 import assert from "node:assert/strict";
 import { ceph, dataOf, quorumOf } from "../hosts/ceph/witness.ts";
 import { until } from "../hosts/mod.ts";

@@ -1,4 +1,4 @@
-/** Unfinished joins, and the settings that decide etcd's first start. docs/design/etcd.md has their table. */
+/** Unfinished joins, and the settings that decide etcd's first start. plugins/etcd/settings/first_start.ts lists them. */
 import assert from "node:assert/strict";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";

@@ -1,4 +1,4 @@
-/** The settings that decide the trust between etcd's peers. docs/design/etcd.md has their table. */
+/** The settings that decide the trust between etcd's peers. */
 import assert from "node:assert/strict";
 import { sh } from "../hosts/process.ts";
 import { type EtcdVersion, installTls } from "../hosts/mod.ts";

@@ -1,4 +1,4 @@
-/** A run is killed before a join is confirmed, and the operator goes on. docs/design/joins.md has the rules. */
+/** A run is killed before a join is confirmed, and the operator goes on. docs/design/membership.md has the rules. */
 import assert from "node:assert/strict";
 import { until } from "../hosts/mod.ts";
 import { DATA, Site } from "./kit.ts";

@@ -1,4 +1,4 @@
-/** Joins and repairs of a dynamic quorum, on hosts with their own files and units. docs/design/kafka.md lists the settings. */
+/** Joins and repairs of a dynamic quorum, on hosts with their own files and units. */
 import assert from "node:assert/strict";
 import { until } from "../hosts/mod.ts";
 import { SAMPLES } from "../unit/kafka-kraft/samples.ts";

@@ -1,6 +1,6 @@
 /**
  * Predicts the options with which a monitor would join, and gives it those of its peers. Quorate does not own ceph.conf, so it
- * writes them as flags into a drop-in of the unit (docs/design/ceph.md).
+ * writes them as flags into a drop-in of the unit (docs/design/services.md).
  *
  * @module
  */

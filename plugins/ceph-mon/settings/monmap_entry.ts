@@ -1,6 +1,10 @@
 /**
  * Carries a monitor's entry of the monmap over to its successor on the same node. `mon remove` drops the entry, so the mark
- * `entry` on that node keeps it until the successor has joined (docs/design/ceph.md).
+ * `entry` on that node keeps it until the successor has joined. The join restores the entry before it deletes the mark,
+ * so the next run finishes what a killed run has left.
+ *
+ * A new monitor can be disallowed as a leader only after it has joined. That is safe if another monitor that may lead
+ * is in the same quorum, which a write proves.
  *
  * @module
  */

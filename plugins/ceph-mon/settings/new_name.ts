@@ -1,6 +1,7 @@
 /**
  * The name that a monitor gets when its machine is reinstalled or replaced, such as `n3_gen2`. It is stored on the node, and takes
- * precedence over `options.ids` (docs/design/machines.md).
+ * precedence over `options.ids` (docs/design/membership.md). The mark `name` is written before the old member is
+ * removed, so an interrupted run cannot use the old name again.
  *
  * @module
  */

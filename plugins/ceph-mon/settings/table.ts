@@ -1,6 +1,6 @@
 /**
- * What each option of `ceph-mon` and each field of the monmap means for Quorate; see docs/design/ceph.md. The names and
- * defaults are those of Ceph 16.2, 18.2 and 20.2. An option has the same row in ceph.conf, in a flag, and in the config database.
+ * What each option of `ceph-mon` and each field of the monmap means for Quorate. The names and defaults are those of
+ * Ceph 16.2, 18.2 and 20.2. An option has the same row in ceph.conf, in a flag, and in the config database.
  *
  * @module
  */

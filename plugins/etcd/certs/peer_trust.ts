@@ -5,6 +5,11 @@
  * Since 3.5, a member may connect with a separate certificate (`--peer-client-cert-file`). Its peer certificate then needs
  * no clientAuth (`GetClientCertificate` in client/pkg/transport/listener.go).
  *
+ * A joiner's own restrictions show only when it runs, so a voter connects to the learner before the promotion
+ * (`check-trust`). One voter stands for all, and the tests need `openssl`. They connect from the node's address and
+ * with OpenSSL's own ciphers, so they do not cover `SetMemberLocalAddr` or `cipher-suites`. A static pod is tested only
+ * before its start. With `peer-auto-tls`, members verify no certificate, and nothing is tested.
+ *
  * @module
  */
 import {

@@ -2,6 +2,17 @@
  * The files that Quorate writes for etcd on a node: the settings of a first start, and a unit if the node has
  * only the binary.
  *
+ * These settings of a host decide what etcd 3.4 to 3.7 does on an empty disk (etcdmain/etcd.go, embed/config.go,
+ * etcdserver/bootstrap.go):
+ *
+ * - With `initial-cluster-state: new` it creates a cluster, and with `existing` and the old `initial-cluster` it takes
+ *   the old id. `name` and `initial-advertise-peer-urls` select its entry in that list. Quorate overrides all four for
+ *   the first start.
+ * - `initial-cluster-token` goes only into the ids of a new cluster, so it is left alone.
+ * - `force-new-cluster` has no effect then, but removes all other members at the next start (force_new_cluster.ts).
+ * - With a `discovery` setting beside a member list it exits, and with `proxy` it starts as a proxy. Quorate refuses
+ *   such a join.
+ *
  * @module
  */
 import { type Arg, type Command, type HostNode, sh, text, unitCommand, unitFilePath } from "quorate";

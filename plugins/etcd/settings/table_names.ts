@@ -2,6 +2,9 @@
  * Converts between etcd's variables and the names of its table. One setting may have had another variable in an earlier version,
  * and one variable holds all feature gates. The table has one name for each setting, so members of different versions compare.
  *
+ * Only the values that were given are compared, so a default that changes between versions is no disagreement. The
+ * exception is `pre-vote` (pre_vote.ts).
+ *
  * @module
  */
 import { minorOf, type Settings, type Version } from "quorate";

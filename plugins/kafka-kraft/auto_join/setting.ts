@@ -1,6 +1,7 @@
 /**
  * Finds out whether a controller has `controller.quorum.auto.join.enable`. With it, an observer adds itself to the voters within
- * two seconds (KAFKA-19850), and first removes any voter that has its node id. docs/design/kafka.md has the safety argument.
+ * two seconds (KAFKA-19850), and first removes any voter that has its node id. docs/design/services.md has the safety
+ * argument.
  *
  * @module
  */

@@ -1,6 +1,10 @@
 /**
  * Decides from the partitions whether a broker may stop, or may join with the partitions that it still has.
  *
+ * Every broker is asked for `min.insync.replicas`, because their defaults may differ, and the highest counts. Kafka
+ * omits the topics that a client may not see, without an error. So a partition that has a folder on the node, but is
+ * not in the answer, is hidden by an ACL.
+ *
  * @module
  */
 import type { Minimum, Partition } from "../wire/partitions.ts";

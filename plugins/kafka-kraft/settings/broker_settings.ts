@@ -2,6 +2,9 @@
  * Decides the settings that a broker shares with its controller (`alsoOfBroker`). Dedicated controllers usually leave them at their
  * defaults, so their values say nothing about how a broker should treat its topics and clients.
  *
+ * A stricter `min.insync.replicas` or `allow.everyone.if.no.acl.found` in a broker's file is never overwritten: a new
+ * node is refused, and a repaired one keeps the value.
+ *
  * @module
  */
 import type { GivenSettings, NodeFacts, Settings } from "quorate";

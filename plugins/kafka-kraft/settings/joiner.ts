@@ -1,5 +1,5 @@
 /**
- * Gives a joining controller the settings with which its peers would lead (docs/design/settings.md).
+ * Gives a joining controller the settings with which its peers would lead (docs/design/membership.md).
  *
  * @module
  */

@@ -7,6 +7,9 @@
  * - Since 3.9.6, FIPS mode uses Java's own verification (`SSLContextAndOptions`). That needs the listed host for an outgoing
  *   connection, and the IP address for an incoming one.
  *
+ * A server opens the connection to the leader itself. So a join proves the outgoing direction, but not the incoming
+ * one, which an election needs. Quorate does not test reverse DNS in advance.
+ *
  * @module
  */
 import { below, type NodeFacts, parseVersion, type Settings } from "quorate";

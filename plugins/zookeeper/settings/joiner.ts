@@ -1,5 +1,15 @@
 /**
- * Predicts the settings of a joining server, and finds those that make it like its peers; see docs/design/zookeeper.md.
+ * Predicts the settings of a joining server, and finds those that make it like its peers.
+ *
+ * The values go into zoo.cfg before the first start, because a static server can vote from then on. zoo.cfg overrides
+ * every flag, so no unit has to be edited. Only `jute.maxbuffer` and `znode.container.maxNeverUsedIntervalMs` must be
+ * flags: they go into a unit that Quorate writes, and are searched in any other unit. That search runs no script. If a
+ * value has a computed variable, only the started process is compared, which in a static ensemble is after its first
+ * vote.
+ *
+ * Peers that disagree refuse a join only if no value is safe. For timeouts, `jute.maxbuffer` and `forceSync`, the
+ * joiner gets the most tolerant or durable of their values. It gets `extendedTypesEnabled` if any server has it,
+ * because a leader without it deletes the znodes with a TTL.
  *
  * @module
  */

@@ -17,7 +17,7 @@ import type { ReplacedMembers } from "../outdated_config.ts";
 
 /**
  * All that `Next` and `Other` may say: five kinds of advice, or else where the rest of the log is. An action that fits
- * none of them is not advice (docs/design/outages.md). No action takes a sentence of advice: it has facts, or a finding
+ * none of them is not advice (docs/design/advice.md). No action takes a sentence of advice: it has facts, or a finding
  * whose type demands its cure.
  */
 export type Actions = Commands & Cures & Returns & Processes & Decisions & Fallbacks & OfRefusals;

@@ -2,6 +2,9 @@
  * Fits any advice to the state of the hosts that it concerns. Rules, plugins and tests on a node write their advice
  * without that state. Applying a function twice changes nothing.
  *
+ * An edit of a member that is empty or keeps restarting begins with the stop of its unit, because the fault may be all
+ * that keeps an empty member from founding a cluster. Such a member does not serve, so the stop costs no vote.
+ *
  * @module
  */
 import { type AdviceText, asAdvice } from "../../model/advice_text.ts";

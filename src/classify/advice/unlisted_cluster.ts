@@ -1,6 +1,7 @@
 /**
  * The repair options if the config has none of the present cluster's hosts: after the loss of a site, or after the config
- * was reverted (docs/design/rollbacks.md).
+ * was reverted. If a recorded host serves, the only advice is to list those hosts. Otherwise they still come first,
+ * because they have every write. A new cluster is advised only if they are gone for good.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Follows each key of the config through the runs: whether it was edited, and whether it has been in effect. See "What the config
- * orders" in docs/design/settings.md.
+ * Follows each key of the config through the runs: whether it was edited, and whether it has been in effect.
+ * src/rules/settings_to_apply.ts explains why.
  *
  * @module
  */

@@ -1,6 +1,10 @@
 /**
  * Tests the TCP paths between nodes, from the nodes themselves (S28).
  *
+ * A path is blocked only if two attempts fail. A refused connection counts only if a process listens on the port. Only
+ * a run that holds the locks starts temporary listeners on a new node, and only on free ports. So `apply` can find a
+ * fault that `plan` and `status` miss.
+ *
  * @module
  */
 import { BlockList, isIP } from "node:net";

@@ -1,5 +1,10 @@
 /**
- * Decides whether a state directory gets the default backups (docs/design/safety.md).
+ * Decides whether a state directory gets the default backups.
+ *
+ * A backup that nobody has asked for must do no harm. It starts no test instance, which could take the member's memory,
+ * and its data does not leave the management node. Both disks keep a reserve, because a full disk blocks repairs. It
+ * deletes only earlier default backups of the same history. A state directory that no earlier run has used may be
+ * thrown away with the data in it, so it gets a backup only from the run that writes the cluster's first latches.
  *
  * @module
  */

@@ -1,6 +1,9 @@
 /**
  * Whether a difference can be named as the cause of a member's fault.
  *
+ * Hosts differ in many harmless ways. So a difference is named only if it is an evident fault, such as a full disk, or
+ * if an error refers to it. A value that a healthy peer has started with is never the cause.
+ *
  * @module
  */
 import { type Fact, MISSING } from "./fact.ts";

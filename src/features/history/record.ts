@@ -1,5 +1,7 @@
 /**
- * The stored format of the history; docs/design/operation.md describes it. A reader skips unknown kinds and fields.
+ * The stored format of the history. `history/SERVICE.jsonl` has one `HistoryRecord` in each line, and
+ * `history/last/SERVICE.json` has the `LastCheck`. Times are ISO 8601 in UTC. A reader skips damaged lines, and unknown
+ * kinds and fields. No safety rule reads these files, so an operator may delete them.
  *
  * @module
  */

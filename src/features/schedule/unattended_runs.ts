@@ -5,6 +5,9 @@
  * other's rhythm. A run holds a shared lock on its record, and sets the file's time when it ends. Only reports read the
  * records, so they are written in place, and not flushed.
  *
+ * If such runs stop, no incident begins, because the operator may have removed the scheduler. The heartbeat covers
+ * that.
+ *
  * @module
  */
 import { createHash } from "node:crypto";

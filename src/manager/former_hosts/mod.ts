@@ -1,6 +1,6 @@
 /**
- * Lets a manager replace a member whose host was deleted from the config (docs/design/machines.md), and fence the hosts
- * that an operator has given up (docs/design/copies.md).
+ * Lets a manager replace a member whose host was deleted from the config (docs/design/membership.md), and fence the
+ * hosts that an operator has given up (docs/design/copies.md).
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Checks the hosts of the recorded cluster if the config has none of them, read-only (docs/design/rollbacks.md).
+ * Checks the hosts of the recorded cluster if the config has none of them, read-only.
  *
  * @module
  */

@@ -1,6 +1,12 @@
 /**
- * Finds the original of a copy in the manager's records, and decides whether the copy is a failover
- * (docs/design/copies.md).
+ * Finds the original of a copy in the manager's records, and decides whether the copy is a failover.
+ *
+ * It is one only if the original was silent when the copy was made, the config file that last managed the original now
+ * describes the copy, and that file confirms it. A rehearsal has its own file, or was made while the original served,
+ * so it cannot silence production's alerts.
+ *
+ * After a failover, no run checks the original any more. So the copy's run ends the original's incidents, and reports a
+ * quorum on its hosts. It fences nothing: nobody has given those hosts up, and the clients may use either side.
  *
  * @module
  */

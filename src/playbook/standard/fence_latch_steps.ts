@@ -228,7 +228,7 @@ export const nodesToLatch = (
 
 /**
  * The other nodes whose latches are written again after the first latch of `node`, if that is the last one missing. They
- * then record that all hosts have marks, which is the evidence of a later reinstallation (docs/design/machines.md).
+ * then record that all hosts have marks, which is the evidence of a later reinstallation (src/classify/reinstalled.ts).
  */
 export function peersToRelatch(
   node: HostNode,

@@ -1,6 +1,9 @@
 /**
  * The phases that every service has, made from the operations of its plugin. A table (`table.ts`) puts them in order.
  *
+ * Each built-in plugin has its own table, although most rows are alike, so that an operator can find and copy the order
+ * in one file.
+ *
  * @module
  */
 import { advise } from "../../model/advise.ts";

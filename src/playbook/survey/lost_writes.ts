@@ -24,7 +24,7 @@ export const intactVoters = (
 
 /**
  * Whether the chosen disk has every acknowledged write, provided that the intact disks load completely. The argument is
- * in docs/design/outages.md. `unloaded`: the disks that the service has failed to load.
+ * in docs/design/rollbacks.md. `unloaded`: the disks that the service has failed to load.
  */
 export function hasEveryWrite(source: FromDisk, unloaded: readonly string[] = []): boolean {
   const { voters, later, diverged, damagedAhead } = source;

@@ -2,6 +2,8 @@
  * Starts the shell for a node's next check in advance, while a lock shows that a change is under way. To start a command takes
  * two round trips, a login shell and `sudo`, and a change checks its nodes about ten times in a row.
  *
+ * That shell may have exited, so it gets only scripts that may be sent twice.
+ *
  * @module
  */
 import type { Channel } from "../client.ts";

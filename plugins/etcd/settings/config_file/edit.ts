@@ -1,6 +1,10 @@
 /**
  * The commands that write settings into etcd's config file. Only the changed values go to the node, and the file stays there.
  *
+ * The test start reads an edited copy, so the file changes only after that test. Before an edit, Quorate records in
+ * /run/quorate-etcd what the process has read. A run that is killed before the restart therefore leaves a visible
+ * difference.
+ *
  * @module
  */
 import { type Command, type NodeFacts, parseVersion, type Settings, sh } from "quorate";

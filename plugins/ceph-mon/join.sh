@@ -135,7 +135,7 @@ ceph_rejoin() (
 	id=$1 other=$2 addresses=$3
 	dir=/var/lib/ceph/mon/ceph-$id
 	quorate_is_first_call || exit 0
-	# Release 0.7.0 may have created this store.
+	# A store from an earlier run may lack the override.
 	ceph_override_initial_members "$id" || exit
 
 	known_monitors=''

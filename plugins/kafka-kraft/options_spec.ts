@@ -18,7 +18,7 @@ const RESERVED_KEYS = [
 ];
 /**
  * Keys of secrets that the config format rejects. This pattern does no masking (src/model/secret.ts does). It must not grow, because a
- * config that a release has accepted has to keep loading.
+ * valid config has to keep loading.
  */
 const SECRET_KEYS = ".*(password|secret|jaas\\.config|\\.key)";
 

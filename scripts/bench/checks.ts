@@ -34,7 +34,7 @@ export async function writeChecks(lab: Lab, path: string, plugin: Plugin = etcd)
 
 /** Like `writeChecks`, but with the source of another version. The files go to `<dir>/checks/<host>`. */
 export async function writeChecksOf(tree: string, dir: string, path: string): Promise<void> {
-  // Releases up to 0.7.0 have the benchmarks at the top level.
+  // The other checkout may have its benchmarks at the top level.
   const folder = existsSync(`${tree}/bench`) ? "bench" : "scripts/bench";
   const { stderr, success } = await new Deno.Command(Deno.execPath(), {
     args: [

@@ -77,7 +77,7 @@ export const gateFiles: readonly string[] = [
   "lab/clients/kafka",
   "lab/clients/patroni",
   "lab/clients/zookeeper",
-  // Real-world faults that an earlier release handled in a harmful way.
+  // Real-world faults in which a wrong reaction does harm.
   "lab/advice",
   "lab/empty_disk",
   "lab/etcd_field",

@@ -38,8 +38,7 @@ export interface AlertIncident {
   /** Only for a service's own incident: when a run last checked the service, to the nearest hour. */
   readonly checked?: string;
   /**
-   * Only for a service's own incident: true if the first release wrote it, which computed the keys from the text of its
-   * messages.
+   * Only for a service's own incident: true if its stored keys were computed from the text of its messages.
    */
   readonly hasTextKeys?: boolean;
 }

@@ -18,7 +18,7 @@ export interface SentRecord {
   readonly begun: Readonly<Partial<Record<AlertChannel, string>>>;
   /** Alerts that the last run could not deliver. */
   readonly unsent: readonly Unsent[];
-  /** The absolute path of the config whose run has last decided the incidents. Earlier releases leave it out. */
+  /** The absolute path of the config whose run has last decided the incidents. A stored record may lack it. */
   readonly config?: string | undefined;
 }
 

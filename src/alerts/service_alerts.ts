@@ -233,9 +233,9 @@ const withoutFutureTimes = (incident: AlertIncident, time: string): AlertInciden
 });
 
 /**
- * Converts an incident that the first release has stored. The current problems count as already sent, so that an
- * upgrade repeats no alert, except that of a lost quorum. The fingerprint stays, because receivers identify the
- * incident by it.
+ * Converts a stored incident whose keys are from the text of its messages. The current problems count as already sent,
+ * so that an upgrade repeats no alert, except that of a lost quorum. The fingerprint stays, because receivers identify
+ * the incident by it.
  */
 function withDataKeys(
   { hasTextKeys, ...open }: AlertIncident,

@@ -1,6 +1,6 @@
 /**
- * Finds start guards that an earlier release put on a unit that is not the service's. Removing them needs no quorum,
- * because they cause harm precisely when the service has lost its data.
+ * Finds start guards on a unit that is not the service's. Removing them needs no quorum, because they cause harm
+ * precisely when the service has lost its data.
  *
  * @module
  */

@@ -190,7 +190,7 @@ export type Case = keyof Changes;
  * trait.
  */
 interface CaseTraits {
-  /** Every playbook must implement this case. The optional cases were added after the first release. */
+  /** Every playbook must implement this case. */
   readonly required: boolean;
   /** The change affects running members, so the cluster must stay healthy for a while afterwards (S7). */
   readonly disturbs: boolean;

@@ -31,7 +31,7 @@ export function originEntry(former: readonly string[], name: string, origin: Cop
   return ["copy-data", name, serial, dataMs, wasSilent ? "silent" : "other", originalId].join(":");
 }
 
-/** Undefined if the latches record nothing, as for clones, and for a copy that release 0.7.0 has made. */
+/** Undefined if the latches record nothing, as for clones, and for a copy without `copy-data`. */
 export function latchedOrigin(former: Iterable<string>, name: string): CopyOrigin | undefined {
   const newest = entriesOf(former, name).at(-1);
   if (newest === undefined) return undefined;

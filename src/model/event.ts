@@ -50,7 +50,7 @@ export type Happening =
     readonly event: "runStarted";
     readonly config: string;
     readonly version: string;
-    /** The user of the process, such as `alice@mgmt`, and its command line without secrets. Left out by earlier releases. */
+    /** The user of the process, such as `alice@mgmt`, and its command line without secrets. A stored event may lack them. */
     readonly user?: string;
     readonly command?: string;
     /** How the service's config differs from the config of the previous run. Omitted if it is unchanged. */
@@ -62,7 +62,7 @@ export type Happening =
     readonly state: string;
     readonly quorum: Quorum;
     readonly ms: number;
-    /** By node: whether Quorate could make a change there. Left out by earlier releases. */
+    /** By node: whether Quorate could make a change there. A stored event may lack it. */
     readonly manageable?: Readonly<Record<string, boolean>>;
     /** By member: whether it is healthy. A member whose health is unknown is left out. */
     readonly health?: Readonly<Record<string, boolean>>;
@@ -152,7 +152,7 @@ export type Happening =
     readonly isBackup?: true;
     /** The planned work that waits for its time, as a clause. */
     readonly waiting?: string;
-    /** Omitted if there were none, and by earlier releases. */
+    /** Omitted if there were none. A stored event may lack it in any case. */
     readonly sideEffects?: readonly SideEffect[];
     /**
      * The diagnoses of the members that are still unhealthy after the run, and of the node of a failed step. Omitted if

@@ -12,7 +12,7 @@ export interface FailedHook extends HookCall {
   readonly why: string;
   /** The wall-clock time of the failure. */
   readonly atMs: number;
-  /** Set for an `afterJoin` or `afterLeave` that later runs repeat. Releases up to 0.7.0 leave it out. */
+  /** Set for an `afterJoin` or `afterLeave` that later runs repeat. An entry without it is left to an operator. */
   readonly repeat?: Repeat | undefined;
 }
 

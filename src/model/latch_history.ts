@@ -46,8 +46,8 @@ function runsWithMarks({ id, node = "", health }: Member, { nodes }: Observation
 }
 
 /**
- * The ids of the voters whose hosts had marks, according to the latches. Release 0.8.0 also listed a voter whose host it
- * had never reached, and which is therefore not in the roster.
+ * The ids of the voters whose hosts had marks, according to the latches. An entry counts only if the roster has that
+ * member, because a stored list may also name a voter whose host was never reached.
  */
 export const servedMemberIds = (seen: Observation): readonly string[] =>
   servingLatches(seen).flatMap(({ history, roster }) =>

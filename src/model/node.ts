@@ -77,7 +77,10 @@ export type MountedDisk = Omit<DataPlace, "log"> & { readonly mount: string };
 export interface Machine {
   /** Undefined if the host has no usable id. */
   readonly id: string | undefined;
-  /** Set if the firmware has only a placeholder for its UUID. Records of release 0.6.0 have this value, or none, in place of `id`. */
+  /**
+   * Set if the firmware has only a placeholder for its UUID. Stored records may have this value, or none, in place of
+   * `id`.
+   */
   readonly placeholderId?: string;
   /** The location of the data directory, followed by that of the log if it has a separate directory. */
   readonly disks: readonly MountedDisk[];
@@ -114,8 +117,8 @@ export interface Latch extends Identity, DataPlace {
    */
   readonly former?: readonly string[];
   /**
-   * The latch must be written again: it is from version 0.1.0, which recorded no `mount`, or the log has moved, or an
-   * interrupted fence has left the member running.
+   * The latch must be written again: it has no `mount`, or the log has moved, or an interrupted fence has left the
+   * member running.
    */
   readonly outdated?: true;
 }
@@ -257,7 +260,7 @@ export interface NodeFacts {
   readonly unit: UnitFacts;
   /** Set if `unit` belongs to something other than this service: the evidence, as a clause. */
   readonly foreignUnit?: string;
-  /** Units that do not belong to this service, but on which an earlier release has installed its start guard. */
+  /** Units that do not belong to this service, but which have its start guard. */
   readonly strayGuards?: readonly string[];
   /**
    * The member serves, but not from the data directory that its latch records. `used` is the directory that it uses,

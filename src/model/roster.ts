@@ -75,8 +75,9 @@ export function isSameMachine(seen: Observation, entry: RosterEntry, facts: Node
 }
 
 /**
- * Whether release 0.6.0 may have recorded this machine as `recordedId`, because its firmware has only a placeholder for a UUID.
- * Other machines have the same placeholder, so this shows neither that it is the recorded machine, nor that it is another.
+ * Whether a stored record may have this machine as `recordedId`, because its firmware has only a placeholder for a
+ * UUID. Other machines have the same placeholder, so this shows neither that it is the recorded machine, nor that it is
+ * another.
  */
 export const hasPlaceholder = (machine: Machine | undefined, recordedId: string | undefined): boolean =>
   machine?.placeholderId !== undefined && (recordedId === undefined || recordedId === machine.placeholderId);

@@ -1,6 +1,6 @@
 /**
- * Reports a unit that an earlier release of Quorate has written, if it hides a unit that a package or an installer has
- * added since. Quorate does not delete it: an operator may have edited it, and the other unit may start another binary.
+ * Reports a unit of Quorate in /etc/systemd/system, if it hides a unit that a package or an installer has added since.
+ * Quorate does not delete it: an operator may have edited it, and the other unit may start another binary.
  *
  * @module
  */

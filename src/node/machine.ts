@@ -73,8 +73,8 @@ export function machineIdIn(answer: string): string | undefined {
 }
 
 /**
- * The id that release 0.6.0 recorded for a machine whose firmware has only a placeholder UUID. Other machines may have
- * the same id.
+ * The id that a stored record may have for a machine whose firmware has only a placeholder UUID. Other machines may
+ * have the same id.
  */
 export function placeholderIdIn(answer: string): string | undefined {
   const digits = digitsOf(answer, "firmware");

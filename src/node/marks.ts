@@ -12,7 +12,7 @@
  *
  * If the log has its own directory, its place follows: `log.mount` `log.fsUuid` `log.dataPath` `log.fsId`.
  *
- * Marks of 0.1.0 have no `mount` and no `fsUuid`, and 0.1.0 reads marks that have them.
+ * A mark without `mount` and `fsUuid` is complete too.
  *
  * @module
  */

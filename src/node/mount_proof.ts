@@ -12,8 +12,8 @@
  *
  * `stat -f -c %i` identifies only some file systems. ext4 and btrfs derive it from the UUID (btrfs also from the
  * subvolume). XFS and others give the device number (`xfs_fs_statfs`), which another disk may have after a reboot, so
- * the UUID decides for those. A container may not see the device, and marks of release 0.1.0 have no UUID. Then one of
- * these must be true:
+ * the UUID decides for those. A container may not see the device, and a mark may have no UUID. Then one of these must
+ * be true:
  *
  * - The mark is on the same mount. Its path is fixed, so this file system was mounted here when the mark was written.
  * - The device number is the same, and the node has not rebooted since.

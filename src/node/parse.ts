@@ -323,8 +323,8 @@ function fencedOf(asks: Asks, fence: Fenced, reading: UnitReading, service: Serv
 }
 
 /**
- * Whether the mark `fenced` is about this unit. It has the unit's real name, but release 0.1.0 wrote the alias from the
- * config.
+ * Whether the mark `fenced` is about this unit. Quorate writes the unit's real name, but a stored mark may have the
+ * alias from the config.
  */
 const isFenceOfUnit = (fence: Fenced, { id }: UnitReading, service: Service): boolean =>
   typeof fence !== "string" && [service.unit, id].includes(fence.unit);

@@ -21,7 +21,7 @@ export function withOwnClusters(
   );
 }
 
-/** An earlier release does not delete the record when it makes the node the first member of another cluster. */
+/** The record of a join may remain on a node that has since become the first member of another cluster. */
 function withoutVoidRecord(facts: NodeFacts): NodeFacts {
   const { join, ...others } = facts;
   const isOfOtherCluster = typeof facts.latch === "object" && facts.latch.clusterId !== join?.clusterId;

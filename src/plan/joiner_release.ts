@@ -24,7 +24,7 @@ export function releaseNeeds(service: Service, node: HostNode, seen: Observation
     .map((member) => member.version ?? seen.nodes[member.node ?? ""]?.installed);
   const [oldest] = versionsIn(running).toSorted(compareVersions);
   if (installed === undefined || oldest === undefined || minorOf(installed) >= minorOf(oldest)) return [];
-  // A plugin without this function leaves versions to its `forbids`, as plugins of 0.4.0 do.
+  // A plugin without this function leaves versions to its `forbids`.
   const admitted = service.admitsOlder?.(installed, seen) ?? "yes";
   if (admitted === "yes") return [];
   const versions = `it has version ${versionText(installed)}, and the members have ${versionText(oldest)}`;

@@ -1,7 +1,13 @@
 /**
  * S30: planned work waits while a service is unstable. The count of votes assumes that the other voters keep working during a
- * stop. After many elections or exits, one good check does not show that. Repairs and joins add votes, so they do not wait.
- * Neither does the departure of the one member whose exits explain the instability, because it relies only on the others.
+ * stop. After many elections or exits, one good check does not show that. Repairs and joins do not wait, because they
+ * restore or add a vote. Neither does the departure of the one member whose exits explain the instability, because it
+ * relies only on the others.
+ *
+ * So this rule does not prevent every stop of a working voter. In a static ZooKeeper ensemble, a join or the
+ * replacement of a dead server restarts the other voters, which need the new list. Those restarts do not wait either;
+ * the plugin counts the quorum before each (S6). A restart for settings that a join needs first does wait, unless it
+ * belongs to a repair (`repairs`) or may pause the service (`mayStop`).
  *
  * @module
  */

@@ -105,5 +105,5 @@ function isSettingsRecord(value: unknown): boolean {
     Array.isArray(effective["advertised"]) &&
     isRecord(awaited) && Array.isArray(awaited["shown"]);
 }
-/** Whether a value is a valid downtime record. Some versions also wrote the list `longGaps`, which is no longer used. */
+/** Whether a value is a valid downtime record. It may have a list `longGaps`, which nothing reads. */
 const isDowntime = (value: unknown): boolean => isNumbersExcept("longGaps", value);

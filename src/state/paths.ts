@@ -1,5 +1,6 @@
 /**
- * Lists everything in the state directory `dir`. Earlier releases use the same paths, so none of them may change.
+ * Lists everything in the state directory `dir`. Existing state directories must keep opening, so none of these paths
+ * may change.
  *
  * Two kinds of file are temporary: `NAME.*.new` while a file is replaced, and `.alert-*` while an alert command runs.
  *

@@ -134,7 +134,7 @@ const hasForeignList = (present: EtcdSettings): boolean =>
 /**
  * Resets the initial cluster state to `new`. With `existing` and a list of the other members, etcd starts on
  * an empty disk under its former id, with its vote (seen on 3.5). With `new`, it asks the others first, and
- * exits. Earlier releases of Quorate wrote `existing` together with such a list.
+ * exits.
  */
 const resetStateToNew = (present: EtcdSettings): Readonly<Record<string, string>> =>
   present[INITIAL_STATE] === "existing" && flagged(present, INITIAL_STATE) === undefined

@@ -192,7 +192,7 @@ etcd_seal_if_unguarded() {
 	etcd_set_keys "$@"
 }
 
-# UNIT: earlier releases wrote this drop-in in place of the start guard. A first start finds an empty disk.
+# UNIT: removes a drop-in that a node may have in place of the start guard, because a first start finds an empty disk.
 etcd_drop_old_seal() {
 	systemd_remove_drop_in "/etc/systemd/system/$1.d/quorate-seal.conf"
 }

@@ -172,7 +172,7 @@ export function repairSettings({ node: host }: Changes["repairCrashed"], context
     ? sh`etcd_set_keys ${options.unit} ${options.envFile} ${settingWords(lost)}`
     : editCommand(file, lost);
   return [
-    // An earlier version of Quorate may have written a variable beside a flag.
+    // The file may have a variable for a setting that is also a flag.
     ...unshadow(host, facts?.settings, options),
     ...clearForceNewCluster(host, seen, options),
     ...given(Object.keys(lost).length > 0, () => [

@@ -1,5 +1,5 @@
 /**
- * The steps for an observer that was started without the settings of observer.ts: by an operator, or by an earlier release.
+ * The steps for an observer that was started without the settings of observer.ts, for example by an operator.
  *
  * @module
  */

@@ -16,7 +16,7 @@ const schema = v.object({
   service: v.string(),
   plugin: v.string(),
   clusterId: v.string(),
-  /** Set if the cluster is a copy, because clones may have their original's id. Earlier releases leave it out. */
+  /** Set if the cluster is a copy, because clones may have their original's id. A stored manifest may lack it even then. */
   copyName: v.optional(v.string()),
   node: v.string(),
   version: v.optional(v.string()),

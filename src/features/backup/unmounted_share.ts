@@ -70,7 +70,7 @@ export async function checkShare(
   }
   if (!isLocal) return found;
   const text = `${root} is on this machine's own disk. If it is a share, mount it. ${markerAdvice}`;
-  // Only warn if the folder already has copies, because earlier releases needed no marker.
+  // Only warn if the folder already has copies, because a folder in use may lack the marker.
   if (await holdsCopies(root)) return { warning: text };
   throw new Error(text);
 }

@@ -51,8 +51,7 @@ const stateSchema = v.object({
 });
 
 /**
- * Masks a stored fact again, because an earlier release stored values that now count as secrets, such as the passwords
- * of JAAS users.
+ * Masks a stored fact again, because a stored record may have unmasked secrets, such as the passwords of JAAS users.
  */
 function maskedAgain(fact: Fact): Fact {
   const name = fact.name.replace(/ of the data$/, "");

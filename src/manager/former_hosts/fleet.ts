@@ -59,8 +59,8 @@ async function identify({ name, service, known, fleet, whyClosed }: FormerHost):
   const lines = answer.split("\n");
   const hasLatch = lines.includes(`clusterId=${known.clusterId}`) &&
     lines.includes(`memberId=${known.memberId}`);
-  // Also accept the firmware's placeholder id. A record of release 0.6.0 may have it, and cannot be updated once the
-  // host has left the config.
+  // Also accept the firmware's placeholder id. A stored record may have it, and cannot be updated once the host has
+  // left the config.
   const hasMachineId = [machineIdIn(answer), placeholderIdIn(answer)].includes(known.machine);
   if (hasLatch && hasMachineId) return undefined;
   return unreachable(`the machine at ${known.host} is not proven to be that of member ${known.memberId}`);

@@ -33,8 +33,8 @@ export async function ownershipState(run: Run, { seen }: Pick<Sources, "seen">):
 }
 
 /**
- * Reports the hosts of a replaced cluster that no operator has decided about, because release 0.6.0 or another manager
- * made that recovery.
+ * Reports the hosts of a replaced cluster that no operator has decided about, because another manager made that
+ * recovery, or the record does not say which hosts were given up.
  */
 function pendingFences(run: Run, seen: Sources["seen"]): readonly ProtectionProblem[] {
   const replaced = formerClusters(seen.nodes);

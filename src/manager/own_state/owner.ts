@@ -23,7 +23,7 @@ const hostSchema = v.object({
   peerUrls: v.array(v.string()),
 });
 const ownerSchema = v.object({
-  /** The absolute path of the config. Records of release 0.6.0 have none. */
+  /** The absolute path of the config. An owner that is derived from the record of the hosts has none. */
   config: v.exactOptional(v.string()),
   /** The cluster's id. It is missing only before the cluster has served, when the record is not stored yet. */
   clusterId: v.exactOptional(v.string()),
@@ -171,8 +171,7 @@ export function updatedOwner(
 }
 
 /**
- * Derives the owner of a state directory of release 0.6.0. That release wrote no owner, but its record of the hosts has
- * most of the same facts.
+ * Derives the owner of a state directory that has no owner file. Its record of the hosts has most of the same facts.
  */
 function ownerByHostsRecord(dir: string, { config, service }: Chosen): StateOwner | undefined {
   const known = hostsRecord(dir, service.name).read().value ?? [];

@@ -49,7 +49,7 @@ systemd_root_prefix() (
 )
 
 # calibrate|upgrade FILE UNIT DIR PATTERN [DIR PATTERN]: writes the script that finds and judges the directories of each start.
-# With `upgrade`, it replaces the script of an earlier release.
+# With `upgrade`, it replaces an outdated script.
 # Reads: quorate_launch_command, quorate_launch_directories (from src/playbook/contract/launch.ts).
 systemd_write_guard_script() (
 	umask 022

@@ -1,6 +1,6 @@
-# Finds a unit of an earlier release that hides another; see src/node/hidden_unit.ts.
+# Finds a unit of Quorate that hides another; see src/node/hidden_unit.ts.
 
-# FILE: part of the node check. Earlier releases wrote their unit into /etc. Answers `hidden-unit` with FILE and the unit that it hides.
+# FILE: part of the node check, for a unit of Quorate in /etc. Answers `hidden-unit` with FILE and the unit that it hides.
 systemd_check_hidden() {
 	for systemd_file in /usr/local/lib/systemd/system /usr/lib/systemd/system /lib/systemd/system; do
 		[ -f "$systemd_file/${1##*/}" ] || continue

@@ -110,7 +110,7 @@ sv_fenced() {
 sv_unfence() (
 	unit=$1
 	quorate_name "$unit"
-	# Release 0.1.0 put the fence of an alias under the alias's name.
+	# An existing fence may be under the name of an alias.
 	for name in "$unit" "$quorate_name"; do
 		drop_in=/etc/systemd/system/$name.d/quorate-fence.conf
 		[ -e "$drop_in" ] || continue

@@ -121,7 +121,7 @@ export function jsonValue(variable: string, text: string): string {
   const quoted = JSON.stringify(text);
   if (type === "boolean") return String(booleanOf(text) ?? quoted);
   if (type === "integer") return String(integerOf(text) ?? quoted);
-  // `init` of earlier releases has copied the nanoseconds into the config.
+  // The config may also have a duration as a plain number of nanoseconds.
   if (type === "duration") return String(nanoseconds(text) ?? integerOf(text) ?? quoted);
   if (type === "list") return `[${text.split(",").map((item) => JSON.stringify(item.trim())).join(", ")}]`;
   // The key may be one of a later release.

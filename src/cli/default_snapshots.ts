@@ -1,6 +1,9 @@
 /**
  * Decides whose snapshots `restore` uses by default, if several clusters have the service's name.
  *
+ * The backups of the other recorded clusters are left out. Without such a record, there is no default if the backups of
+ * two cluster ids overlap in time.
+ *
  * @module
  */
 import { basename } from "node:path";

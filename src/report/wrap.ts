@@ -1,6 +1,8 @@
 /**
  * Text for a terminal of 80 columns.
  *
+ * The package `wrap-ansi` 10 is not used, because it breaks a line inside a command that the reader should paste.
+ *
  * @module
  */
 

@@ -12,6 +12,9 @@
  *
  * The test comes before the snapshot, because each run repeats the test for as long as it fails.
  *
+ * The test start differs from the real one only in the settings that make it a cluster of one, with fast elections and
+ * its log on standard error. If etcd's error names one of these, the test proves nothing, and the join continues.
+ *
  * @module
  */
 import {

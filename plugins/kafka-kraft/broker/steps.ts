@@ -4,6 +4,9 @@
  * A combined node gains and loses its vote like any controller, so the same rules protect the quorum. Without a vote it is an observer,
  * as every broker is, and needs no fence. After the loss of its metadata log it gets a new directory id, and cannot cast its former vote.
  *
+ * On a reinstalled host the node keeps its broker id, which it needs to get its replicas back. Kafka assigns each
+ * replica to a directory id (KIP-858), which the old disk lacks.
+ *
  * @module
  */
 import * as q from "quorate";

@@ -2,6 +2,8 @@
  * Recognizes the sample file of a package or an archive, while it has never been used. Its data directory and its
  * addresses describe no member, so a join may replace them. `quorate_write` keeps a copy of the file.
  *
+ * An unused sample points to no data that a join could hide.
+ *
  * @module
  */
 import type { Asks } from "../contract/plugin.ts";

@@ -1,6 +1,8 @@
 /**
  * IP addresses as text, as the kernel lists them, and as bits.
  *
+ * The package `ipaddr.js` 2.5 is not used: it takes `::1.2.3.4` for `1.2.3.4`, and the name `1234` for an address.
+ *
  * @module
  */
 

@@ -3,6 +3,8 @@
  * `Match` lines other than `all` are not evaluated. If such a block has a relevant keyword, `needsSsh` returns true, and the
  * caller runs `ssh -G` instead.
  *
+ * The package `ssh-config` 5.3 is not used: it ignores `Include`, keeps single quotes, and cuts a path at `#`.
+ *
  * @module
  */
 import { matchesPattern } from "../builtin/known_hosts.ts";

@@ -1,5 +1,5 @@
 # etcd and ZooKeeper on the same three nodes. Quorate manages each service separately, but checks every host under
-# nodes: for both. If the two services have different hosts, put two configs into a folder (docs/fleets.md).
+# nodes: for both. If the two services have different hosts, put two configs into a folder (docs/unattended.md).
 version: 1
 
 ssh: { user: root }

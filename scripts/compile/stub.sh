@@ -1,7 +1,7 @@
 #!/bin/sh
 # Quorate @version@ for Linux on @machine@. This file consists of this script, Quorate's code, and the Deno runtime as
-# npm publishes it. The first start unpacks it into a folder that you own, and later starts run the unpacked copy. See
-# docs/reference/install.md.
+# npm publishes it. The first start unpacks it into a folder that you own, and later starts run the unpacked copy. A
+# folder that is full, read-only, noexec or writable by another user is skipped.
 set -u
 
 key=@key@ pieces=@pieces@

@@ -1,8 +1,9 @@
 /**
- * Writes docs/commands.md from the same texts and parsers as `--help` and the man page.
+ * Writes docs/commands.md from the same texts and parsers as `--help` and the man page, and from the metrics' help texts.
  *
  * @module
  */
+import { metricFamilies } from "../../src/alerts/metrics.ts";
 import { groups } from "../../src/cli/help/groups.ts";
 import { type HelpRow, usageLines } from "../../src/cli/help/layout.ts";
 import { allCommands, exits, files, variables } from "../../src/cli/help/manual_sections.ts";
@@ -66,11 +67,14 @@ export async function commandsPage(): Promise<string> {
       ...names.flatMap(section),
     ]),
     "## Exit codes",
-    "[`status --check`](on-call.md#check-the-status-from-a-script), [`audit`](audit.md) and [`drill`](readiness.md#drills) have their own rules.",
+    "[`status --check`](on-call.md#check-the-status-from-a-script), [`audit`](on-call.md#check-the-status-from-a-script), [`init`](adopt.md#if-init-writes-no-config) and [`drill`](backups.md#drills) have their own rules.",
     table("code", exits),
     "## Environment",
     table("variable", variables),
     "## Files",
     table("path", files),
+    "## Metrics",
+    "[Alerts and metrics](alerts.md#collect-metrics) shows how to collect them.",
+    table("metric", Object.entries(metricFamilies).map(([name, [, help]]) => [name, help])),
   ].join("\n\n");
 }

@@ -12,7 +12,7 @@ import { matchesConfig, type RunSummary } from "./run_summary.ts";
 import { preconditionsOf } from "../model/refusal.ts";
 
 /** The metric families, each with its type and its help text, in the order of the file. */
-const families = {
+export const metricFamilies = {
   quorate_build_info: ["gauge", "The version that wrote this file."],
   quorate_config_broken: [
     "gauge",
@@ -68,7 +68,7 @@ const families = {
   quorate_protection_broken: ["gauge", "For each configured protection: 1 while it does not work."],
   quorate_spares_ready: ["gauge", "Spares that could replace a member now."],
 } as const;
-type Family = keyof typeof families;
+type Family = keyof typeof metricFamilies;
 
 const KINDS = [...caseNames.filter((name) => name !== "quorumLost"), CERTIFICATES];
 
@@ -279,7 +279,7 @@ const escaped = (text: string): string =>
  */
 export function metricsText(samples: Samples, version: string, file: string): string {
   const all = [[keyOf("quorate_build_info", { version, file: escaped(file) }), 1] as const, ...samples];
-  return Object.entries(families).flatMap(([family, [type, help]]) => {
+  return Object.entries(metricFamilies).flatMap(([family, [type, help]]) => {
     const own = all.filter(([key]) => key.startsWith(`${family}{`));
     return own.length === 0 ? [] : [
       `# HELP ${family} ${help}`,

@@ -44,7 +44,7 @@ const changesEtcdTo = (version: string, kind: "upgrade" | "downgrade") =>
   });
 
 /**
- * The spare boots from a copy of the follower's disk, with its own name, address, machine id and SSH key. As docs/machines.md
+ * The spare boots from a copy of the follower's disk, with its own name, address, machine id and SSH key. As docs/changes.md
  * says, the operator stops its member before it is connected.
  */
 const clonesFollower = withSite(Site, async (site, scene) => {

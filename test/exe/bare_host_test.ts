@@ -87,7 +87,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
   await copy(lab, "/root/.ssh/known_hosts", await Deno.readFile(`${lab.dir}/known_hosts`), "600");
   await lab.must(MGMT, "mkdir -p /etc/cron.d /etc/quorate");
 
-  const page = ["docs/install.md", "docs/new-cluster.md", "docs/remove.md"].flatMap((path) =>
+  const page = ["docs/install.md", "docs/adopt.md"].flatMap((path) =>
     shellOf(Deno.readTextFileSync(root + path).replaceAll("linux-x86_64", `linux-${here().name}`))
   );
   /** Runs a shell block of these pages, and returns its output. */
@@ -107,7 +107,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
   });
 
   await test.step("the config is written, looked at and applied", async () => {
-    await type("Write the config", 0);
+    await type("Create a new cluster", 0);
     await lab.must(MGMT, "mv /root/quorate.yaml /etc/quorate/");
     const config = {
       version: 1,
@@ -126,7 +126,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     };
     await copy(lab, "/etc/quorate/quorate.yaml", text(stringify(config)), "644");
     await copy(lab, "/etc/quorate/playbook.ts", text(PLAYBOOK), "644");
-    const said = await type("Write the config", 1);
+    const said = await type("Create a new cluster", 1);
     assert.match(
       said,
       /is valid: 3 nodes, 1 service\n[\s\S]* 1 change pending\n[\s\S]*n3 +\S+ +(?:voter|leader) +healthy/,

@@ -1,5 +1,5 @@
 /**
- * Tests the timers that `quorate schedule` installs, by running the commands of docs/schedulers.md with a
+ * Tests the timers that `quorate schedule` installs, by running the commands of docs/unattended.md with a
  * config path that needs quoting. The systemd timer and cron must each repair killed members unattended. Each
  * incident must be alerted once when it begins and once when it ends, and the removal must leave no files.
  */
@@ -28,11 +28,11 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
   const told: Message[] = [];
   await using _hook = await webhook(lab, told);
   await prepare(lab, exe);
-  const page = shellOf(await Deno.readTextFile(`${root}docs/schedulers.md`));
+  const page = shellOf(await Deno.readTextFile(`${root}docs/unattended.md`));
   /** Runs a shell block of the page, with `more` appended to its first line. Returns the output. */
   const type = (heading: string, more = ""): Promise<string> => {
     const snippet = page.find((one) => one.heading === heading);
-    assert.ok(snippet !== undefined, `docs/schedulers.md has no snippet under ${heading}`);
+    assert.ok(snippet !== undefined, `docs/unattended.md has no snippet under ${heading}`);
     return lab.must(MGMT, `cd /root; set -eu\n${snippet.text.replace("\n", `${more}\n`)}`, {
       timeoutMs: 120_000,
     });

@@ -59,11 +59,9 @@ export const starts = (site: Managed): Promise<readonly string[]> =>
     ),
   );
 
-/** The first block of commands under a heading of docs/install.md or docs/remove.md. */
+/** The first block of commands under a heading of docs/install.md. */
 export function manualCommands(heading: "Upgrade" | "Delete the start guards"): string {
-  const blocks = ["docs/install.md", "docs/remove.md"].flatMap((path) =>
-    shellOf(Deno.readTextFileSync(root + path))
-  );
+  const blocks = shellOf(Deno.readTextFileSync(`${root}docs/install.md`));
   return blocks.find((block) => block.heading === heading)?.text ??
     assert.fail(`the manual has no commands under ${heading}`);
 }

@@ -1,10 +1,10 @@
-/** Follows docs/restore-by-hand.md as an operator would, after the disks of a majority are lost. */
+/** Follows "Restore etcd without Quorate" in docs/recovery.md as an operator would, after the disks of a majority are lost. */
 import assert from "node:assert/strict";
 import { shellOf } from "../docs.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
-const page = await Deno.readTextFile(new URL("../../docs/restore-by-hand.md", import.meta.url));
+const page = await Deno.readTextFile(new URL("../../docs/recovery.md", import.meta.url));
 const typed = (heading: string): string => {
   const found = shellOf(page).find((s) => s.heading === heading);
   assert.ok(found, `a block under ${heading}`);

@@ -1,5 +1,6 @@
-/** Checks that the generated pages in docs/ are up to date. */
+/** Checks that the generated pages in docs/ are up to date, and that links, citations and examples are valid. */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { pages } from "../../scripts/docs.ts";
 import { cases } from "../../src/cli/help/explain_cases.ts";
 import { keyText, procedureText, ruleText, termText, topics } from "../../src/cli/help/explain_topics.ts";
@@ -78,40 +79,65 @@ Deno.test("the manual's example of a refusal matches a real refusal", () => {
   assert.ok(read("docs/refusals.md").includes(`\`\`\`text\n${golden.trimEnd()}\n\`\`\``));
 });
 
+const anchorOf = (heading: string): string =>
+  heading.toLowerCase().replace(/[^a-z0-9 _-]/g, "").replaceAll(" ", "-");
+
 /** Returns the link anchors of the headings in a Markdown text. */
 const anchors = (text: string): readonly string[] =>
-  [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) =>
-    heading.toLowerCase().replace(/[^a-z0-9 _-]/g, "").replaceAll(" ", "-")
+  [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) => anchorOf(heading));
+
+/** The paths of all files below a folder, from the repository's root. */
+const filesIn = (folder: string): readonly string[] =>
+  [...Deno.readDirSync(new URL(folder, root))].flatMap(({ name, isDirectory }) =>
+    isDirectory ? filesIn(`${folder}/${name}`) : [`${folder}/${name}`]
   );
 
+const isPage = (path: string): boolean => path.endsWith(".md");
+
+/** Whether the file exists, and has a heading with this anchor if one is given. */
+function hasTarget(file: URL, anchor?: string): boolean {
+  if (!existsSync(file)) return false;
+  return anchor === undefined || anchors(Deno.readTextFileSync(file)).includes(anchor);
+}
+
 Deno.test("all links between pages have a target", () => {
-  const pages = [...Deno.readDirSync(new URL("docs", root))].filter((e) => e.name.endsWith(".md"));
-  for (
-    const page of [
-      "README.md",
-      "ARCHITECTURE.md",
-      "SECURITY.md",
-      "examples/metad/README.md",
-      ...pages.map((e) => `docs/${e.name}`),
-      ...["docs/design", "docs/reference"].flatMap((folder) =>
-        [...Deno.readDirSync(new URL(folder, root))].map((e) => `${folder}/${e.name}`)
-      ),
-    ]
-  ) {
-    for (const [, link = "", anchor] of read(page).matchAll(/\]\(([^)#:]*)(?:#([^)]*))?\)/g)) {
-      const to = new URL(link === "" ? page : link, link === "" ? root : new URL(page, root));
-      assert.ok(Deno.statSync(to).isFile, `${page}: ${link}`);
-      if (anchor === undefined) continue;
-      assert.ok(anchors(Deno.readTextFileSync(to)).includes(anchor), `${page}: ${link}#${anchor}`);
-    }
-  }
+  const topLevel = [...Deno.readDirSync(root)].map(({ name }) => name);
+  const broken = [...topLevel, ...filesIn("docs"), ...filesIn("examples")].filter(isPage).flatMap((page) => {
+    const base = new URL(page, root);
+    return [...read(page).matchAll(/\]\(([^)#:]*)(?:#([^)]*))?\)/g)]
+      .filter(([, link = "", anchor]) => !hasTarget(new URL(link, base), anchor))
+      .map(([link]) => `${page}: ${link}`);
+  });
+  assert.deepEqual(broken, []);
+});
+
+/** Matches the path of a page, with the quoted heading that may precede it, as in `"Restore" in docs/recovery.md`. */
+const CITATION = /(?:"([A-Z][^"\n]*)" (?:in|of) )?\b(docs\/[\w/-]+\.md)/g;
+
+// test/files/advice_sources_test.ts checks the sections that advice names with `manual:`.
+Deno.test("every page and heading that a message, a comment or a test cites exists", () => {
+  const sources = ["src", "plugins", "scripts", "examples", "test"].flatMap(filesIn)
+    .filter((path) => /\.(ts|sh|awk|py|yaml)$/.test(path));
+  const citations = sources.flatMap((source) => {
+    const unwrapped = read(source).replaceAll(/\n\s*(?:\*|\/\/|#) /g, " ");
+    return [...unwrapped.matchAll(CITATION)].map(([text, heading, page = ""]) => ({
+      source,
+      text,
+      heading,
+      page,
+    }));
+  });
+  assert.ok(citations.some(({ heading }) => heading !== undefined));
+  const broken = citations.filter(({ heading, page }) =>
+    !hasTarget(new URL(page, root), heading === undefined ? undefined : anchorOf(heading))
+  );
+  assert.deepEqual(broken.map(({ source, text }) => `${source}: ${text}`), []);
 });
 
 Deno.test("the index lists every page", () => {
   const index = read("docs/README.md");
-  const unlisted = ["", "design/", "reference/"].flatMap((folder) =>
-    [...Deno.readDirSync(new URL(`docs/${folder}`, root))].map(({ name }) => folder + name)
-  ).filter((page) => page.endsWith(".md") && page !== "README.md" && !index.includes(`](${page})`));
+  const unlisted = filesIn("docs").filter(isPage).map((path) => path.slice("docs/".length))
+    .filter((page) => page !== "README.md" && !index.includes(`](${page})`));
   assert.deepEqual(unlisted, [], "add these pages to docs/README.md");
 });
 

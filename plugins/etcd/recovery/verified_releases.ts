@@ -31,7 +31,7 @@ export function unverifiedRecovery(change: Change, seen: Observation): Refusal |
       "or",
       {
         to: "start from a disk by hand",
-        manual: ["restore-by-hand.md", "Restore etcd without Quorate"],
+        manual: ["recovery.md", "Restore etcd without Quorate"],
         which: "loses the writes that are only in the log",
       },
     ),

@@ -26,6 +26,6 @@ export function reachedLimit(errors: readonly LoggedError[]): StartObstacle | un
   return limit === undefined ? undefined : {
     certainty: "proven",
     evidence: `the service has reached its limit of ${limit}`,
-    fix: advise({ raise: `the limit of ${limit}` }, ":", { manual: ["diagnosis.md", "Raise a limit"] }),
+    fix: advise({ raise: `the limit of ${limit}` }, ":", { manual: ["on-call.md", "Raise a limit"] }),
   };
 }

@@ -73,7 +73,7 @@ function notInEffect(input: RuleInput, table: SettingsTable, node: HostNode): re
           { to: "use the config's value", run: ["apply", seen.service, "--allow", "settings"] },
           { to: "keep the member's value", correct: "the config" },
         )
-        : advise({ correct: "the config" }, "or", { manual: ["settings.md", "If a setting has no effect"] }),
+        : advise({ correct: "the config" }, "or", { manual: ["changes.md", "If a setting has no effect"] }),
     };
   });
 }

@@ -1,6 +1,6 @@
 /**
  * The histories that lead to the two clusters. Afterwards both clusters serve, unless the schedule's own
- * beginning was drawn. Clones that Quorate cannot distinguish from their originals (docs/copies.md) are never
+ * beginning was drawn. Clones that Quorate cannot distinguish from their originals (docs/failover.md) are never
  * drawn.
  *
  * @module

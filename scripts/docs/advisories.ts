@@ -57,7 +57,7 @@ export const advisoriesPage = (): string =>
     "`quorate status` reports the most serious known fault of the running version. If a fault makes membership changes unsafe, Quorate " +
     "refuses such changes until the service is upgraded. The other faults appear only in `status`, and send no alert.",
     ...partOf(etcdFaults),
-    "[Upgrades](reference/etcd.md#upgrades) have further rules.",
+    "[Upgrades](etcd.md#upgrades) have further rules.",
     ...partOf(zookeeperFaults),
     "A distribution may have fixed a fault in its package without changing the version.",
   ].join("\n\n");

@@ -13,7 +13,7 @@ export function casesPage(): string {
     "# The cases",
     "<!-- Made by `deno task docs` from src/cli/help/explain_cases.ts and the built-in playbooks. -->",
     "Each change belongs to one case. Quorate makes repairs first, then removes dead members, and then adds new ones. " +
-    "The lists show each [playbook's](reference/playbooks.md#edit-a-built-in-playbook) phases; those in brackets run in parallel. " +
+    "The lists show each [playbook's](playbooks.md#edit-a-built-in-playbook) phases; those in brackets run in parallel. " +
     "`quorate explain CASE` prints the steps for your config, with their ids, nodes, guards and commands.",
     ...Object.entries(cases).flatMap(([name, { when, does }]) => [
       `## ${name}`,

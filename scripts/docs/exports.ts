@@ -4,6 +4,7 @@
  * @module
  */
 import { code, row } from "./markdown.ts";
+import { shellFunctionsSection } from "./shell_functions.ts";
 
 /** The exports that most authors need, by purpose. */
 const FIRST: readonly (readonly [purpose: string, names: readonly string[]])[] = [
@@ -20,6 +21,7 @@ const FIRST: readonly (readonly [purpose: string, names: readonly string[]])[] =
     "management",
     "nothing",
   ]],
+  ["make a [probe](playbooks.md#make-a-probe)", ["answers", "not", "all", "any"]],
 ];
 
 const read = (path: string): string => Deno.readTextFileSync(new URL(`../../${path}`, import.meta.url));
@@ -48,7 +50,8 @@ export function exportsPage(): string {
     [row("to", "import"), row("-", "-"), ...FIRST.map(([to, names]) => row(to, names.map(code).join(", ")))]
       .join("\n"),
     "## Advanced",
-    "These are supported too, and serve [the full contract](plugin-contract.md).",
+    "These are supported too, and serve [the full contract](plugins.md#the-full-contract).",
     ...supported,
+    ...shellFunctionsSection(),
   ].join("\n\n");
 }

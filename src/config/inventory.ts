@@ -48,7 +48,8 @@ export const provisionSchema = v.pipe(
         "a shell command, or a list of a program and its arguments",
       ),
       v.description(
-        "A shell command, or a program and its arguments. It runs in the config file's folder, and gets the node in variables such as QUORATE_NODE.",
+        "A shell command, or a program and its arguments. It runs in the config file's folder, with the variables QUORATE_SERVICE, QUORATE_NODE, " +
+          "QUORATE_HOST, QUORATE_ADDRESS, QUORATE_ID, QUORATE_HOSTNAME (its name in the inventory), QUORATE_REPLACES (the former node, if any) and QUORATE_INVENTORY.",
       ),
     ),
     timeout: v.exactOptional(duration("The time limit of the command.", 1_000), "30m"),

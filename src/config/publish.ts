@@ -22,7 +22,7 @@ export const publishSchema = v.pipe(
       file: setting(path, "A file on the management node. Quorate replaces the file atomically."),
       command: setting(
         commandWords,
-        "A program and its arguments. The program runs after the file is written, and gets the client addresses on its standard input.",
+        "A program and its arguments. The program runs after the file is written, and gets the client addresses on its standard input. It may take 30 s.",
       ),
     }, "a map with format and at least one of file and command"),
     "a list of maps; each needs format, and at least one of file and command",

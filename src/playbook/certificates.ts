@@ -32,13 +32,14 @@ export const issueOption = {
     ca: {
       kind: "string",
       doc:
-        "A folder on the management node that contains ca.crt and ca.key. The path is relative to the config file.",
+        "A folder on the management node that contains ca.crt and ca.key, or Kubespray's ca.pem and ca-key.pem. The path is relative to the config file.",
       example: "pki",
     },
     command: {
       kind: "list",
       doc:
-        "A command on the management node that reads a certificate signing request and prints the certificate chain as PEM.",
+        "A command on the management node that reads a certificate signing request and prints the certificate chain as PEM. " +
+        "It runs in the config file's folder for at most 30 s, with QUORATE_LIFETIME (such as 31536000s) and QUORATE_USAGE (server or client).",
     },
     caFile: {
       kind: "string",

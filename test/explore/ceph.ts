@@ -65,7 +65,7 @@ class Monitors extends CephDriver implements Cluster {
     const { lab } = this;
     const hosts = lab.hosts.map(({ name }) => name);
     await startMonitors(lab, THREE, { conf: [COMPARE_CLOCKS, ...SECURITY[this.setUp.security ?? ""] ?? []] });
-    // Copy ceph.conf to the other hosts, as docs/ceph.md requires for a new node.
+    // Copy ceph.conf to the other hosts, as docs/ceph-mon.md advises for a new node.
     const conf = await lab.must("n1", "cat /etc/ceph/ceph.conf");
     for (const host of hosts.slice(THREE.length)) {
       await lab.must(host, "cat >/etc/ceph/ceph.conf", { stdin: `${conf}\n` });

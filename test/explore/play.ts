@@ -97,7 +97,7 @@ export async function playControl(stage: Stage): Promise<void> {
 const isLost = (stage: Stage) => (host: string): boolean =>
   stage.faults.some((f) => f.needsReplacement && f.hosts.includes(host));
 
-/** A host is lost, and the last run has named the limit of ZooKeeper in containers that `init` reports (docs/containers.md). */
+/** A host is lost, and the last run has named the limit of ZooKeeper in containers that `init` reports (docs/zookeeper.md). */
 function needsManualReplacement(stage: Stage): boolean {
   const events = stage.manager.events();
   const last = events.findLast((e) => e.event === "runEnded")?.run;

@@ -52,7 +52,7 @@ export class Monitors extends Managed {
 
 /**
  * For tests that add a monitor at the address of a removed one. The other monitors may reject it until it has tried to connect
- * as often as its predecessor did (docs/ceph-mon.md), so these monitors retry every 50 ms instead of every 15 s.
+ * as often as its predecessor did (Ceph issue 71344), so these monitors retry every 50 ms instead of every 15 s.
  * They also reconnect sooner after any other fault, so the default run and the gate use Ceph's own settings.
  */
 export class RetryingMonitors extends Monitors {

@@ -1,6 +1,10 @@
 /**
  * Finds out why a monitor keeps searching for the other monitors.
  *
+ * One cause is not detected. If a running monitor was removed, the others keep its session, and reject a new process at
+ * that address until they restart, or until it has tried as often as its predecessor
+ * (https://tracker.ceph.com/issues/71344, seen on 18.2).
+ *
  * @module
  */
 import { type AdviceText, advise, type Asks, outputOf, type Problem } from "quorate";

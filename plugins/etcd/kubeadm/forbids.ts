@@ -220,7 +220,7 @@ export function cannotStart(node: HostNode, seen: Observation, options: EtcdOpti
   // Only a member that the others can do without may leave, and join again.
   const otherwise: AdviceStep = seen.state === "held"
     ? { removeMember: "it" }
-    : { write: ["its new address", "the manifest and its certificates (docs/kubeadm.md)"] };
+    : { write: ["its new address", "the manifest and its certificates (docs/etcd.md)"] };
   return stale === undefined ? undefined : unsupported(
     "address",
     name,

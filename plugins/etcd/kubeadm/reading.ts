@@ -108,7 +108,7 @@ function noticesOf({ manifest, strays, hasKubelet }: PodDetails, options: EtcdOp
   }
   if (manifest && !isSealed(manifest)) {
     texts.push(
-      `${options.manifest} would let etcd start on an empty disk, without its data (see docs/kubeadm.md)`,
+      `${options.manifest} would let etcd start on an empty disk, without its data (see docs/etcd.md)`,
     );
   }
   if (Object.keys(options.env).length > 0) {

@@ -2,6 +2,9 @@
  * The checks that only `quorate check` runs. The loader leaves them out: they take time, and a file with such a mistake may still
  * repair a member.
  *
+ * Shell text in a variable or after `sh -c` is not checked. A binary that is mistaken for a misspelt function passes if
+ * it is called by its path, or as `command NAME`. Types are checked only if Quorate runs from source.
+ *
  * @module
  */
 import { dirname } from "node:path";

@@ -1,6 +1,10 @@
 /**
  * Finds the members that run with expired certificates, and builds the step that restarts them.
  *
+ * If the voters with valid certificates can hold the quorum, members restart one at a time. An expired leader comes
+ * first, because a restarted follower could not reconnect to it. Otherwise all expired members restart at once, which
+ * needs a reachable majority with valid files on disk.
+ *
  * @module
  */
 import {

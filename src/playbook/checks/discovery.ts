@@ -143,7 +143,7 @@ export function findProcess(
       `${called} runs in a container that was not created by a systemd unit. The container runtime may start the container at any time, so ` +
         "Quorate cannot keep it stopped (S16, S17)",
       advise(
-        { to: `run ${called} from a systemd unit`, manual: ["containers.md", "Give a container a unit"] },
+        { to: `run ${called} from a systemd unit`, manual: ["installers.md", "Give a container a unit"] },
         { workOn: oneAtATime() },
         "then",
         { again: true },

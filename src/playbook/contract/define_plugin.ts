@@ -77,11 +77,27 @@ export interface Plugin {
 
 /** The optional capabilities, by the name under which a description groups their fields. */
 export interface Capabilities {
+  /**
+   * It must have `caughtUp`, or `joinsAs: "voter"` if the service has neither `register` nor `promote`. Without
+   * `askPeers` and `readPeers`, a member on an unreachable host never counts as dead. If the member list names no
+   * learners, let a joining node report itself as `learner`.
+   */
   readonly membership?: Partial<MembershipCapability>;
+  /**
+   * If omitted, no setting is managed. With a `settingsTable`, `read` reports `running`, `joiner` predicts the next
+   * start, and your steps write what `settingsLikePeers` returns.
+   */
   readonly configuration?: Partial<ConfigurationCapability>;
+  /** If omitted, the network and the data are not inspected. */
   readonly inspection?: InspectionCapability;
+  /** If omitted, the service cannot be upgraded. */
   readonly upgrade?: UpgradeCapability;
+  /**
+   * If omitted, `recover` and `restore` refuse. If their change has `behind`, your steps must end expired leases or
+   * sessions.
+   */
   readonly recovery?: Partial<RecoveryCapability>;
+  /** If omitted, `plan -o sh` fills in current values, and leaves checks to the operator. */
   readonly runbook?: Partial<Pick<RunbookCapability, "probeShell">> & {
     /** If undefined, the runbook shows the current value, or a word that the operator has to replace. */
     readonly lateShell?: (...args: Parameters<Service["lateShell"]>) => string | undefined;
@@ -141,6 +157,28 @@ interface PluginDefinition<S extends OptionsSpec, B> {
 /**
  * Makes a plugin. `describe` gets the options as its own spec types them; the playbook's cases get what `describe` gives
  * as `facts`.
+ *
+ * A plugin does no I/O: it consists of shell text and pure functions. If a function throws, Quorate refuses changes to
+ * that service, and tries again in the next run. examples/metad is a complete example of the four parts:
+ *
+ * 1. `options` become the parser and the JSON Schema. `exclusive` keeps two services on a node from sharing a unit, path
+ *    or port.
+ * 2. A shell function identifies a data directory, also while the service is stopped; see `ServiceLayout.diskId`. If
+ *    other files may remain after a wipe, set `dataPattern`.
+ * 3. `describe` returns a `ServiceCore`. Its `check` returns lines of `ask NAME SECONDS COMMAND`, in which `$dir` is the
+ *    data directory, and `$pid` the service's process. Its `read` gets each output by name, and returns a `NodeReading`.
+ *    Quorate trusts a member list only with `linearizable`, and `recover` needs `leaderless`. If an answer cannot be
+ *    parsed, return `"unknown"`, never a default.
+ * 4. `standardPlaybook` makes the playbook from `Operations`, `layout` and `context`. Give `registerStep` an `undo`, or
+ *    a failed join leaves the learner in the list. For other orders, write a table with `defineTable`, from
+ *    `standardPhases`, `upgradePhases` and `recoveryPhases`.
+ *
+ * `Capabilities` has the optional parts. `adopt` enables `--from` (see `adoptWith`), and `backup` with `readSnapshot`
+ * enables backups. `nodeTests` lists readiness checks and preflights; without a `rebuild` test, only an operator can
+ * rebuild a member.
+ *
+ * A refusal of `forbids` says only what is wrong and what corrects it. Give it `remedies` or `preconditions`, so that
+ * programs can follow it, and an `effect` if its advice needs a restart or a stop.
  *
  * @example
  * ```ts

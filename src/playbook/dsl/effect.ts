@@ -126,6 +126,9 @@ export const nothing: Effect = { does: "nothing" };
 /**
  * A preflight: the node tests whether the service can start there, and changes nothing. An old result is renewed before the
  * members change. Set `once` for a test that is too costly for that.
+ *
+ * To refuse the change until the next run, the step fails, and ends its standard error with three lines:
+ * `quorate-refuses`, the problem, and the fix. The shell function `quorate_refuse` does that.
  */
 export const preflightOn = (node: HostNode, options: { readonly once?: true } = {}): Effect => ({
   does: "nothing",
@@ -184,6 +187,10 @@ export const restarts = (node: HostNode, how: Election = {}): Effect => ({
   ...how,
 });
 export const pauses = (node: HostNode): Effect => ({ does: "pauses", node: node.name });
+/**
+ * The command reboots the host. It is sent once, and is complete when the host has a new boot id and the service runs.
+ * Meanwhile a marker file on the node prevents a second reboot, and the stop of any other member.
+ */
 export const reboots = (node: HostNode): Effect => ({ does: "reboots", node: node.name });
 export const movesLeaderFrom = (member: { readonly id: string }): Effect => ({
   does: "movesLeaderFrom",

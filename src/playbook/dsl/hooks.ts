@@ -20,7 +20,25 @@ import type {
 import type { Cases, Facts } from "./playbook.ts";
 import type { Step } from "./step.ts";
 
-/** Each hook returns steps for one node. A step id without a colon gets `:NODE` appended. */
+/**
+ * Each hook returns steps for one node. A step id without a colon gets `:NODE` appended.
+ *
+ * The planned interruptions are restarts, upgrades, changes of settings, tasks such as a defragmentation, maintenance,
+ * reboots, and the rebuild of a serving member. The repair of a member that is down, or has expired certificates, runs
+ * neither `beforeStop` nor `afterStart`. A removal runs only `beforeStop`. `afterChange` does not run after a backup,
+ * and runs twice for a reboot. A copy of a cluster runs no hook until it is confirmed.
+ *
+ * If a hook fails after its change, the change counts as done. The next run repeats `afterJoin` and `afterLeave`, and
+ * the pause then grows from 10 s to 10 minutes. No run repeats them under `policy.paused` or `policy.readOnly`, or if
+ * one of their steps declares that it changes more than files.
+ *
+ * Quorate records a hook before it is due, so later runs also finish it after SIGKILL. That record is in the state
+ * directory, so only the management node that began the change repeats the hook. A killed run can lose `afterChange`.
+ * Without `beforeJoin`, it can also lose `afterJoin` for the first members of a new or recovered cluster.
+ *
+ * While a healthy member awaits its `afterStart`, Quorate skips the optional steps of another healthy member's
+ * `beforeStop`, and refuses the change if that hook has other steps.
+ */
 export interface Hooks<O> {
   /** Before the first step of each planned change, but of no repair. Its steps can only refuse, as `notNow` does. */
   readonly beforeChange?: (facts: ChangeFacts<O>) => readonly Step[];

@@ -11,6 +11,9 @@ import { must, type Step, step } from "./step.ts";
  * A step for the hook `beforeChange`: the change waits while `condition` holds, and each run asks again. `why` is shown
  * as the reason.
  *
+ * Quorate asks before the first step, and in a rolling change before each member. A wait sends no alert, and `apply`
+ * exits with 5. `status` and `plan` ask too, so the probe must change nothing. No approval overrides it.
+ *
  * @example
  * ```ts
  * import { answers, management, notNow, sh } from "quorate";

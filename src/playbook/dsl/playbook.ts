@@ -119,6 +119,23 @@ export interface Amendment<K extends Entry, O, Id extends string, New extends st
 /**
  * Changes single steps of single cases. An id that the case does not have is a compile error, also in a second
  * `extend` over the result of the first.
+ *
+ * Each case takes the keys `before`, `after` and `replace`, with the step ids that `quorate explain CASE` shows. A node
+ * also joins outside `add`, so prefer the hook `beforeJoin` for what every join needs.
+ *
+ * These cases belong to commands, whose `--dry-run -v` shows the steps:
+ *
+ * - `restartMember` has the step `restart`. It also runs for renewed certificates.
+ * - `stopMember` has the step `stop`, for `maintain` and `reboot`.
+ * - `rebootHost` has `reboot`, and `runOnHost` has `command`. They hold no lock, so your steps need the effect
+ *   `nothing`. A step after `reboot` does not wait for the host. If services share a host, the steps before those two
+ *   run for each service, and the rest only for the service whose name sorts last.
+ * - `forget` has the step `forget`, on each node with an identity record.
+ * - `certificates` has `mark-rotation`, `sign-server`, `sign-peer`, `sign-client`, `install`, and `restart` for members
+ *   with expired files. They also run without a quorum. `f.nodes` has the nodes, and `f.node` is the first.
+ * - `backup` has `snapshot`, `follower`, `verify`, `fetch-snapshot`, `read-contents` and `clean-up`; an unverified
+ *   backup omits `follower` and `verify`. `f.node` is the follower, and your steps need the effect `nothing`. If a step
+ *   fails, the backup is discarded, and only `clean-up` runs.
  */
 export function extend<
   const C extends Cases<never>,

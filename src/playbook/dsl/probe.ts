@@ -97,6 +97,16 @@ export const settled = (
   well: readonly ({ readonly name: string } | Subject)[],
   before: readonly { readonly id: string }[] = [],
 ): Probe => ({ ask: "settled", well: well.map(subject), before: before.map((member) => member.id) });
+/**
+ * Makes a probe from a command that changes nothing. Exit code 0 is yes, 1 is no, and any other result is unknown.
+ *
+ * @example
+ * ```ts
+ * import { answers, management, not, sh } from "quorate";
+ *
+ * not(answers(sh`test -e /run/drained`, management));
+ * ```
+ */
 export const answers = (command: Command, on: Where): Probe => ({ ask: "command", command, on });
 export const not = (probe: Probe): Probe => ({ ask: "not", probe });
 export const all = (...probes: readonly Probe[]): Probe => ({ ask: "all", probes });

@@ -17,6 +17,13 @@ const declared = new Map<string, SecretSource>();
  * is in the config's folder. If the variable `env` is not set, as under a scheduler, it is read from `secrets.env` in that folder.
  * Throws TypeError unless the source is one file or one variable.
  *
+ * A file may hold 64 KiB of text, without its trailing white space. In `secrets.env`, quote a value that contains `#` or
+ * has a comment after it. Give these files mode 600. If the secret is missing or empty, the step fails before its
+ * command begins.
+ *
+ * The value is sent on standard input, also to a node. Output shows `(secret)` in its place, unless the command has
+ * encoded it. The executable cannot read your variables through `process.env`.
+ *
  * @example
  * ```ts
  * import { secret, sh } from "quorate";

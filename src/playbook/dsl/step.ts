@@ -68,7 +68,11 @@ export const must = (
   unblock: AdviceText,
   options: { readonly actionable?: false } = {},
 ): Asking => ({ do: "must", hold, why, unblock, ...options });
-/** Refuses the change, with an existing refusal or with the parts of a new one. */
+/**
+ * Refuses the change, with an existing refusal or with the parts of a new one.
+ *
+ * The refusal sends an alert, unless it has `actionable: false`.
+ */
 export function refuse(refusal: Refusal): Asking;
 export function refuse(rule: RuleName, why: string, unblock: AdviceText): Asking;
 export function refuse(first: Refusal | RuleName, why = "", unblock = SEE_STATUS): Asking {

@@ -18,7 +18,19 @@ const FIELDS: Readonly<Record<keyof Task<never>, true>> = {
   requestedMs: true,
 };
 
-/** A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong. */
+/**
+ * A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong.
+ *
+ * A task runs on one healthy member at a time, the leader last. Quorate reports a `check` that prints an error, or exits
+ * with a code above 1.
+ *
+ * A task that interrupts a member declares that with the effect `restarts`, `pauses` or `reboots`. It needs at least
+ * three voters, all healthy, and no other pending change. Quorate transfers leadership first if it can, and waits for
+ * the member afterwards.
+ *
+ * A task that only writes files, or has the effect `nothing`, also runs while another change is refused. It is retried
+ * indefinitely, with pauses of up to 10 minutes.
+ */
 export function withTasks<const C extends Cases<never>>(
   base: C,
   ...more: readonly Task<C extends Cases<infer O> ? O : never>[]

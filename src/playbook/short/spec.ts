@@ -22,6 +22,7 @@ export interface BaseOptions {
 /** A node as its peers know it. */
 export interface Endpoint {
   readonly name: string;
+  /** The node's `address` in the config, or else its `host`, so it may be a name. */
   readonly address: string;
   /** `address` for a URL: an IPv6 address has brackets. */
   readonly host: string;
@@ -66,7 +67,12 @@ export interface OnVoter<O> {
   readonly member: Endpoint & { readonly id: string; readonly attributes?: Attributes };
 }
 
-/** How a member starts for the first time. The parts apply in this order. */
+/**
+ * How a member starts for the first time. The parts apply in this order.
+ *
+ * Files are written as root, and a new one is readable by all. If a command adds a running node as a voter, put it into
+ * `afterStart`. Like the commands that change members, `beforeStart` and `afterStart` should return within 25 seconds.
+ */
 export interface FirstStart {
   /** Variables to set in `envFile`. Its other lines stay. */
   readonly env?: Readonly<Record<string, string>>;
@@ -78,7 +84,12 @@ export interface FirstStart {
   readonly afterStart?: Command;
 }
 
-/** The status that a running member reports. Omit any field that its answer does not contain. */
+/**
+ * The status that a running member reports. Omit any field that its answer does not contain.
+ *
+ * Ids consist of letters, digits and `_.:@+=-`. `term` and `index` are needed for `promote`, and to notice a member that
+ * stays behind.
+ */
 export interface RaftStatus {
   readonly clusterId?: string | undefined;
   readonly memberId: string | undefined;
@@ -99,9 +110,14 @@ export interface ListedMember {
   readonly url: string | undefined;
   /** It is joining, and is going to get a vote. */
   readonly isLearner?: boolean | undefined;
-  /** It is never going to vote. Quorate reports it as an observer, and does not manage it. */
+  /**
+   * It is never going to vote. Quorate reports it as an observer, and does not manage it. Do not list it under
+   * `members:`; a recovery needs it under `nodes:`, to fence it.
+   */
   readonly isNonVoter?: boolean | undefined;
-  /** `join` gets them back when this member is repaired. */
+  /**
+   * `join` gets them back when this member is repaired. Another node does not inherit them, and a recovery drops them.
+   */
   readonly attributes?: Attributes | undefined;
   /** False for a member that was registered, and has never started. */
   readonly hasStarted?: boolean | undefined;
@@ -112,7 +128,17 @@ export interface ListedMember {
 /** A command that reads a member's data, or a function that makes it from the options. */
 type DataCommand<O> = Command | { make(on: { readonly options: O }): Command }["make"];
 
-/** The data of a member. The commands run confined in its directory, also while the service runs. */
+/**
+ * The data of a member. The commands run confined in its directory, also while the service runs.
+ *
+ * They have a private network, cannot signal the member, and get no `secret()`. What they leave running is killed.
+ * `clusterId` and `memberId` see the data read-only. `logEnd` and `backupOffline` get a writable copy in /var/tmp, and a
+ * private /tmp and /run. Without room for the copy, or before systemd 240, they see the data read-only too. Where
+ * `unshare` cannot create namespaces, as without root, all run unconfined.
+ *
+ * The first `apply` records an id without a command in `.member.quorate-ids`, or with `sharesDir` in `.FILE.quorate-ids`.
+ * Until then, the data of a stopped member is unknown. If you replace data by hand, delete that file too.
+ */
 export interface RaftData<O = BaseOptions> {
   /** The default of `options.dataDir`. */
   readonly dir: string;
@@ -148,19 +174,33 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   /** A node as the member list shows it. An IPv6 `host` has brackets. Default: `HOST:PORT`. */
   url?(host: string, port: number): string;
   readonly data: RaftData<O>;
-  /** Further options. */
+  /**
+   * Further options, beside `unit`, `dataDir` and `port`. They are the same for all members. For example, `{ httpPort: {
+   * kind: "integer", doc: "The client port.", default: 4001 } }` gives each command `options.httpPort`.
+   */
   readonly options?: S;
-  /** The defaults of the options `statusTimeout`, `logEndTimeout` and `copyTimeout`, such as "10s". */
+  /**
+   * The defaults of the options `statusTimeout`, `logEndTimeout` and `copyTimeout`, such as "10s".
+   *
+   * - `status` (3s) limits `status`, `quorumRead`, `writeProbe` and the commands for ids, which may each print 256 KiB.
+   * - `logEnd` (2m) limits that command, and again the copy before it.
+   * - `copy` (1h) limits `backupOffline`, its copy, `restore` and `restoreServer`.
+   */
   readonly timeouts?: { readonly status?: string; readonly logEnd?: string; readonly copy?: string };
   /** Binaries that each node needs. */
   readonly programs?: readonly string[];
   /** The unit's environment file, for `env`. */
   readonly envFile?: string;
-  /** The service reports no cluster id, so Quorate assigns one. */
+  /** The service reports no cluster id, so Quorate assigns one. An adopted cluster is called `unnamed`. */
   readonly hasClusterId?: false;
   /** The id of a node's member, if its settings choose it. If omitted, the service generates a new id at each join. */
   idOf?(node: Endpoint): string;
-  /** Every member of a new cluster runs `create`. If omitted, the first one does, and the others `join` it. */
+  /**
+   * Every member of a new cluster runs `create`. If omitted, the first one does, and the others `join` it.
+   *
+   * They run it in any order, so its `afterStart` must not wait for a quorum. Once the cluster has formed, the settings
+   * of `join` replace those of `create`, without a restart.
+   */
   readonly createsTogether?: true;
 
   /** Asks the member on this node. It must also answer without a quorum. */
@@ -188,30 +228,53 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   /**
    * The settings of a member that list its peers. Quorate writes them on every member after each change of the member list,
    * without a restart. If omitted, a member keeps the settings of its `join`.
+   *
+   * An unreachable member gets them when it is back, but its unit may have started on the old list by then.
    */
   peerSettings?(on: OnNewNode<O>): Pick<FirstStart, "env" | "files">;
   remove(on: OnVoter<O>): Command;
-  /** Makes the healthy member on this node remove itself. `remove` is then used only for other members. */
+  /**
+   * Makes the healthy member on this node remove itself. `remove` is then used only for other members.
+   *
+   * Add it if the service would add a running member again, as one with gossip does. Such a service also adds a replaced
+   * host that returns. The next `apply` removes that member, but the scenario `replaceDead` of `check --on` fails.
+   */
   leave?(on: OnNode<O>): Command;
-  /** Adds `member` as a learner, before its first start. */
+  /** Adds `member` as a learner, before its first start. Omit it if `join` makes a learner. */
   register?(on: OnVoter<O>): Command;
-  /** Gives a learner its vote. */
+  /**
+   * Gives a learner its vote. Omit it if the service does that itself. With it, and without `createsTogether`, a new
+   * cluster begins with one member, and the others are added one by one.
+   */
   promote?(on: OnVoter<O>): Command;
   /** Makes `member` the leader. It runs on the present leader, if SSH reaches that. */
   transfer?(on: OnVoter<O>): Command;
 
-  /** Writes a backup of the running member to `file`. */
+  /**
+   * Writes a backup of the running member to `file`. It must also succeed right before or after a member change. It has
+   * at most an hour, and at least 10 minutes before a member change.
+   */
   backup?(on: OnNode<O> & { readonly file: string }): Command;
   /**
    * Like `backup`, but from a writable copy of a member's files. It runs confined, like `data.logEnd`. `recover` needs
    * it.
    */
   backupOffline?(on: OnNode<O> & { readonly file: string }): Command;
-  /** Turns the backup `file` into the data of a new cluster of one. The command must write only to its working directory. */
+  /**
+   * Turns the backup `file` into the data of a new cluster of one. The command must write only to its working directory.
+   *
+   * It also runs beside a live member to test each backup, which does not compare the data. Both new ids must be known
+   * before the service starts: the member's from `data.memberId` or `idOf`, and the cluster's from `data.clusterId`,
+   * `hasClusterId` or `restoredClusterId`.
+   */
   restore?(on: OnNode<O> & { readonly file: string }): Command | Omit<FirstStart, "afterStart">;
   /**
    * For a service that restores only into a running cluster: runs a new cluster of one in the foreground, on its working directory.
    * Quorate repeats the command of `restore` until it succeeds, and stops this server. Both run in a private network.
+   *
+   * They cannot see the real data directory, /run or /tmp. `restore` must not use a Unix socket elsewhere, which could
+   * reach the live member. The host needs `ip`, `nsenter` and systemd 240. For Consul, this is `consul agent -server
+   * -bootstrap -data-dir .` with the node's name and address, and `restore` is `consul snapshot restore`.
    */
   restoreServer?(on: OnNode<O>): Command;
   /** Prints the id of the new cluster, right after `restore` and in the same place. For a service without `data.clusterId`. */

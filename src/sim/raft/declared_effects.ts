@@ -2,6 +2,10 @@
  * Fits a plugin's service to the default model. The simulator cannot run the plugin's commands, so it replaces each with one
  * that does what the step declares. Steps keep their order, guards, retries and late values.
  *
+ * Only commands that consist of `quorate_*` functions really run, and probes that run a command pass. The model supplies
+ * the facts, so it does not call the plugin's `check`, `read`, `claims`, `caughtUp`, `drift` or `forbids`. Steps that
+ * need `settings` or `details` get them from `sampleSettings` or `sampleDetails`.
+ *
  * @module
  */
 import type { Case } from "../../model/change.ts";

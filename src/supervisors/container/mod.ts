@@ -2,6 +2,9 @@
  * systemd as the supervisor of a service that runs in a container: the unit's command is `podman run`, `docker run` or `ctr run`.
  * The options of such a service name paths of the host, except for binaries, which are paths in the image.
  *
+ * The host needs neither the service's tools nor Java: they run from an unpacked copy of the image. So they must be
+ * statically linked, or compatible with the host's C library. The image's version is not checked.
+ *
  * @module
  */
 import { type AdviceText, asAdvice } from "../../model/advice_text.ts";

@@ -15,7 +15,7 @@ emptyFolder.test("the page about ZooKeeper: its configs are valid without a warn
   const [services = "", ...options] = [...page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)].map(([, text = ""]) =>
     text
   );
-  assert.equal(options.length, 7);
+  assert.equal(options.length, 3);
   for (const text of ["", ...options]) {
     await write("quorate.yaml", NODES + services + text.replaceAll(/^(?=.)/gm, "    "));
     assert.deepEqual(await run("validate", "-q"), VALID, text);

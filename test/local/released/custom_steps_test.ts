@@ -45,7 +45,7 @@ for (const [name, change, isOnPath] of folders) {
 }
 
 Deno.test("a plugin has every shell function that the manual lists", () => {
-  const manual = Deno.readTextFileSync(new URL("../../../docs/plugin-checks.md", import.meta.url));
+  const manual = Deno.readTextFileSync(new URL("../../../docs/exports.md", import.meta.url));
   const listed = manual.match(/(?<=`)quorate_[a-z]\w+/g) ?? [];
   const names = functionNames("");
   assert.ok(listed.length > 15);

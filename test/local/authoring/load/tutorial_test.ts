@@ -43,7 +43,7 @@ const exampleOf = (path: string): string => Deno.readTextFileSync(`${root}exampl
 const pageOf = (name: string): string => Deno.readTextFileSync(`${root}docs/${name}`);
 
 Deno.test("all files, commands and outputs of the playbook tutorial work as shown", async () => {
-  const blocks = ["playbooks.md", "reference/playbooks.md"].flatMap((name) => blocksOf(pageOf(name)));
+  const blocks = blocksOf(pageOf("playbooks.md"));
   assert.ok(blocks.length > 12);
   await follow(blocks);
 });
@@ -63,15 +63,6 @@ Deno.test("the plugin guide builds the whole example, and its commands work with
   assert.equal(quotedIn("plugins.md").join(""), bare(text.slice(text.indexOf("import"))));
   assert.ok(blocks.length > 1);
   await follow([{ kind: "file", name: "ovsdb.ts", text }, ...blocks]);
-});
-
-Deno.test("the page on the contract quotes its example", () => {
-  const example = bare(
-    ["metad", "options", "playbook"].map((name) => exampleOf(`metad/${name}.ts`)).join(""),
-  );
-  const quoted = quotedIn("plugin-contract.md");
-  assert.ok(quoted.length > 2);
-  assert.deepEqual(quoted.filter((text) => !example.includes(text)), []);
 });
 
 async function follow(blocks: readonly Block[]): Promise<void> {

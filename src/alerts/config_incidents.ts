@@ -1,6 +1,9 @@
 /**
  * Decides the alerts about the files of a config that do not load, look cut off, or have lost their receivers. Each file has one incident. It does no I/O.
  *
+ * If a file's receivers cannot be read, the alert goes to those of the last run that loaded the file. So a new file
+ * that is not valid YAML sends no alert. Receivers that a config has lost altogether get one last alert.
+ *
  * @module
  */
 import type { ReadableParts } from "../config/readable_parts.ts";

@@ -6,6 +6,10 @@
  * and the rules judge the join afterwards with the version that is then installed. It is tried once, because a voter
  * with the wrong version is better than a missing one.
  *
+ * The exceptions are a version that the cluster would reject, one without a source in the config or whose
+ * installation has failed, and a later Ceph release on the host, which its OSDs may already need. The versions are
+ * recorded in the state directory; without that record, a reinstalled host keeps what it has.
+ *
  * @module
  */
 import type { Change } from "../model/change.ts";

@@ -2,6 +2,10 @@
  * S17: decides whether a config that no longer has a member's host asks for a replacement. The argument is in
  * docs/design/membership.md.
  *
+ * The edit is refused as a possible mistake if a line was only deleted (a truncated file), if the new host has been a
+ * member before (an old file), if this management node has never applied the old line, or with an explicit
+ * `policy.removeUnfenced: false`.
+ *
  * @module
  */
 import type { HostNode, RosterEntry } from "../model/node.ts";

@@ -2,6 +2,11 @@
  * Keeps the limits of the last accepted config in force while a config that looks cut off is unconfirmed. Permissions
  * are never carried over.
  *
+ * The limits include `paused`, `allow`, `readOnly`, `restartAfter`, the retention of backups, the accepted
+ * `members:`, and options that were `false`. An incomplete `provision`, `publish`, `defrag`, `drill` or `reboot` is
+ * not used. A new state directory has no accepted config, so it protects only against a list of fewer than three
+ * members.
+ *
  * @module
  */
 import { resolve } from "node:path";

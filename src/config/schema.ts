@@ -122,7 +122,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
       ),
       replaceLimit: setting(
         integer(1, 1_000),
-        "With `spares:`: the maximum number of members that spares replace in 24 hours.",
+        "With `spares:`: the maximum number of members that spares replace in 24 hours. Each management node keeps its own count, which may include failed replacements and failbacks.",
         2,
       ),
       minMembers: setting(

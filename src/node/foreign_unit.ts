@@ -1,6 +1,10 @@
 /**
  * Reads from a node check whether the unit is the service's (src/supervisors/systemd/ownership.sh).
  *
+ * A unit whose main process is the member is accepted, unless it is transient, because a stop would delete it. Any
+ * other unit must name the service, or have only shells between itself and the member. It must be no one-shot job or
+ * general boot script, and must run no other service; a unit that is named after the service may have sidecars.
+ *
  * @module
  */
 import type { NodeFacts } from "../model/node.ts";

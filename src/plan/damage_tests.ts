@@ -3,6 +3,9 @@
  * does, and then the member returns as soon as that fault ends. So a copy of the data must fail outside the unit's limits,
  * and the unit must start on empty data. These tests precede the steps of any playbook, and no policy turns them off.
  *
+ * A member that exits at each start gets these tests once, whatever its log says; `apply --retry` repeats them. A
+ * test that cannot run proves nothing. For a static pod, a container or an init script, only the binary is started.
+ *
  * @module
  */
 import { advise } from "../model/advise.ts";

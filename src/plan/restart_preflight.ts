@@ -3,6 +3,11 @@
  * the declared effects, so they also protect custom playbooks and tasks. A working member that is rebuilt must also be able to join
  * again: the preflight of that join comes only after its data is set aside.
  *
+ * A test start runs the real unit with the node's settings, an empty data directory and no network, without
+ * `ExecStartPre` and `ExecStartPost`. It is left out in containers, under init scripts, and with too little free
+ * memory; Quorate then warns and continues. `maintain` skips the preflight for an unhealthy member, so that an
+ * operator can work on its host.
+ *
  * @module
  */
 import type { Change } from "../model/change.ts";

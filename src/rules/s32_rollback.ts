@@ -2,6 +2,10 @@
  * S32: history does not go backwards. After a rollback, any copy of the data may be the last one with the lost writes. So every
  * copy stays until an operator has decided.
  *
+ * Meanwhile, no reachable member that has data is rebuilt, removed or replaced. Backups, starts and repairs of empty
+ * members continue. No rollback is noticed if the position is unknown: if etcd's user may not read the key `quorate`,
+ * if Ceph's write-ahead log is compressed, recycled or outside the store, or if a plugin's view has no `committed`.
+ *
  * @module
  */
 import type { AdviceText } from "../model/advice_text.ts";

@@ -3,6 +3,10 @@
  * certificates, security keys, other sources of host keys, and more algorithms. Where possible, files and the agent decide before any
  * connection.
  *
+ * A host needs the system's `ssh` for user certificates, security keys, Kerberos, a `@cert-authority` line,
+ * `KnownHostsCommand`, `RevokedHostKeys`, `VerifyHostKeyDNS`, `CanonicalizeHostname`, `PKCS11Provider`,
+ * `ProxyUseFdpass`, or algorithms that the built-in client lacks.
+ *
  * @module
  */
 import { isIP } from "node:net";

@@ -112,7 +112,7 @@ Deno.test("all links between pages have a target", () => {
 });
 
 /** Matches the path of a page, with the quoted heading that may precede it, as in `"Restore" in docs/recovery.md`. */
-const CITATION = /(?:"([A-Z][^"\n]*)" (?:in|of) )?\b(docs\/[\w/-]+\.md)/g;
+const CITATION = /(?:"([A-Z][^"\n]*)" (?:in|of) )?(?<!\w|[\w}]\/)(docs\/[\w/-]+\.md)/g;
 
 // test/files/advice_sources_test.ts checks the sections that advice names with `manual:`.
 Deno.test("every page and heading that a message, a comment or a test cites exists", () => {

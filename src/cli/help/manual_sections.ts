@@ -63,5 +63,8 @@ export const files: readonly HelpRow[] = [
     "Root's state directory, with the journal, locks and snapshots. On a node, this folder stores the identity of the member.",
   ],
   ["~/.local/state/quorate", "The state directory of non-root users."],
-  ["/var/cache/quorate, ~/.cache/quorate", "The unpacked executable."],
+  [
+    "/var/cache/quorate, ~/.cache/quorate",
+    "The unpacked executable. If these cannot be used, it is in /var/tmp/quorate-UID or /tmp/quorate-UID.",
+  ],
 ];

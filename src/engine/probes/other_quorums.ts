@@ -2,6 +2,10 @@
  * Asks the hosts that the members' settings name, but the member list does not (S3). Each query goes from a member's
  * node to the service's port, so Quorate logs in to no host outside the config.
  *
+ * The settings are Ceph's `mon_host`, etcd's `initial-cluster`, and Kafka's `controller.quorum.bootstrap.servers`. A
+ * host that is silent or rejects the member's credentials does not count. etcd's password is sent only over verified
+ * TLS.
+ *
  * @module
  */
 import { endpointIn } from "../../model/endpoint.ts";

@@ -1,6 +1,10 @@
 /**
  * The shape of `audit -o json`, in which the advice of a finding is called `fix`.
  *
+ * The outcomes are `handled` (printed as "automatic"), `alertOnly`, `unprotected`, `dangerous`, `unknown` and
+ * `notApplicable`. An `outage` has its `problems`, `diagnoses`, `copies` and `ways`, of which the first is the
+ * safest.
+ *
  * @module
  */
 import type { Audit, AuditFinding } from "../../model/audit.ts";

@@ -1,6 +1,9 @@
 /**
  * Finds out what the management node does for a service: from its config, the state of its protections, and its last drill.
  *
+ * Quorate cannot see whether anybody would notice a dead management node. So that event is unknown with a heartbeat,
+ * metrics or `lock:`, and otherwise unprotected.
+ *
  * @module
  */
 import { receiversOf } from "../../config/receivers.ts";

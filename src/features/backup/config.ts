@@ -97,7 +97,7 @@ const backupSchema = v.union([
           v.union([targetText(TARGET, `${FOLDER}|${SSH}|${S3}`), bucketSchema], TARGET),
           "a list of directories, ssh:// URLs or s3:// URLs",
         ),
-        "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. An S3 destination can also be written as a map with the keys url, endpoint, region, pathStyle, ca and credentialsFile.",
+        "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. An S3 destination can also be written as a map with the keys url, endpoint, region, pathStyle, ca and credentialsFile. Its region defaults to $AWS_REGION or us-east-1, pathStyle is true with an endpoint or a dot in the bucket's name, and ca is a PEM file with an additional CA.",
       ),
       encryptTo: optional(v.pipe(
         v.union(

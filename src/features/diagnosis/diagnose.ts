@@ -1,6 +1,10 @@
 /**
  * Diagnoses members, and records the state of healthy ones. Both only read the hosts.
  *
+ * No safety rule depends on a diagnosis. It reads only the files that the unit, the process, a config file or an
+ * error names, those in `/etc/NAME` if the unit's name begins with NAME, and the `.sh` files that a start script
+ * names in its own directory. The healthy state is recorded daily, and five minutes after a restart.
+ *
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";

@@ -2,6 +2,9 @@
  * Compares a host with its peers and with its own last healthy state. It has no knowledge of particular faults or
  * services.
  *
+ * A fact that also differs between the healthy peers is left out, unless it has changed on this host. If no peer is
+ * healthy, the other members serve as peers, and are marked `also unhealthy`.
+ *
  * @module
  */
 import { type IndexedHost, indexHost, neutralKey, sideOf, type Sides } from "./counterparts.ts";

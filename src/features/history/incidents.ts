@@ -1,6 +1,9 @@
 /**
  * Collects incidents while the history is replayed.
  *
+ * An incident ends when all voters are healthy, the fault tolerance is back, and the service is stable. A stop by
+ * Quorate becomes an incident only if the change fails, another member fails, or the quorum is lost.
+ *
  * @module
  */
 import { healthText, isFaulty, timeText } from "./entries.ts";

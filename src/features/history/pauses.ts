@@ -1,6 +1,9 @@
 /**
  * Decides whether the time between two checks is an ordinary pause, or a time in which Quorate did not check.
  *
+ * For cron or a timer, a check is expected within 1.5 times the usual pause between runs, and at least every 90
+ * minutes.
+ *
  * @module
  */
 import type { LastCheck } from "./record.ts";

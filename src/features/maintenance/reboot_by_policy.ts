@@ -2,6 +2,9 @@
  * Reboots hosts without an operator. All hosts are asked once in each window. A host that cannot be asked or rebooted
  * is tried again with back-off, and does not block the others.
  *
+ * A reboot begins only while all services are healthy and match the config, and never in a run that leaves out some
+ * of them.
+ *
  * @module
  */
 import { advise } from "../../model/advise.ts";

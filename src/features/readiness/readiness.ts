@@ -2,6 +2,10 @@
  * Finds out, while a cluster is healthy, whether its backups, repairs, spares, `recover` and `restore` would work. It changes
  * nothing, takes no lock, and needs no state directory.
  *
+ * For every service, it tests the safety rules, writable folders, free space, and a private network to verify
+ * backups. For a spare, it tests the unit, ports, certificates and network. Each plugin adds its tools, credentials
+ * and foreign files. A check that gets no answer sends no alert, nor does a set-up that `recover` does not support.
+ *
  * @module
  */
 import { missingFor } from "../../playbook/contract/missing_functions.ts";

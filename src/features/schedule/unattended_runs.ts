@@ -8,6 +8,9 @@
  * If such runs stop, no incident begins, because the operator may have removed the scheduler. The heartbeat covers
  * that.
  *
+ * A scheduler is recognized after three runs without a terminal, at even intervals and over at least 90 s. It is no
+ * longer reported once two runs in a row are missing.
+ *
  * @module
  */
 import { createHash } from "node:crypto";

@@ -1,6 +1,10 @@
 /**
  * Counts what has happened since the stored check, and returns what to store for the next one. Pure.
  *
+ * A crash counts as one exit, and at most one election. With static pods, each new process counts as an exit. Planned
+ * changes, an operator's restart or reboot, and failed starts of a member that is down do not count. In etcd 3.4 and
+ * Kafka 3, a member that is cut off keeps raising its term, which counts as one election.
+ *
  * @module
  */
 import { type Observation, voters } from "../../model/observation.ts";

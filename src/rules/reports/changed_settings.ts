@@ -2,6 +2,9 @@
  * Compares a member's settings after a change with its settings before, and reports the differences that the plan did
  * not show.
  *
+ * It compares the listening TCP sockets and the settings, but no secrets. Without a former process, it compares only
+ * the sockets, with those of the other members. `status` shows a difference for a day, and the exit code stays 0.
+ *
  * @module
  */
 import type { Notice } from "../../model/node.ts";

@@ -5,6 +5,10 @@
  * /run/quorate-etcd what the process has read. A run that is killed before the restart therefore leaves a visible
  * difference.
  *
+ * The file keeps its comments, owner and mode. Quorate does not change a setting for which the file has no key, an
+ * existing member's URLs and TLS settings, a section that is shared through a YAML anchor, or a file in `/run` or in
+ * a container.
+ *
  * @module
  */
 import { type Command, type NodeFacts, parseVersion, type Settings, sh } from "quorate";

@@ -1,6 +1,9 @@
 /**
  * Measures all running members over the same interval. It only reads the hosts.
  *
+ * So it misses the slow disk of an idle member, a fault that pauses during the interval, and the connections of a
+ * container with its own network.
+ *
  * @module
  */
 import { askOn } from "../../../engine/view/node_checks.ts";

@@ -2,6 +2,8 @@
  * Tests whether the running members accept each other's certificates and logins. Each one connects from its own host,
  * so no private key leaves a host.
  *
+ * The test needs `openssl` and PEM files, or `python3` for Kafka. ZooKeeper's JKS and PKCS #12 stores are not tested.
+ *
  * @module
  */
 import { peerPathsOf } from "../../../engine/probes/path_matrix.ts";

@@ -1,5 +1,6 @@
 # Installs packages on a node while the service keeps running. Package scripts often restart a service, which could cost the
-# quorum. So a drop-in makes systemd refuse that during the installation.
+# quorum. So a drop-in makes systemd refuse that during the installation. `policy-rc.d` would block only Debian's
+# scripts, and for every service. Masking would keep a crashed member from starting.
 #
 # The installation is a job: a unit of its own with two generated scripts, so that a lost connection does not interrupt it.
 

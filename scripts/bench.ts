@@ -8,9 +8,11 @@
  *   `recover` and `check-cost` measure both versions. `release` uses it instead of the last release, and `timeline`
  *   measures only that version.
  * - `--service`, `--size` and `--kind` select the rows of `repair`. Each takes a comma-separated list.
- *   `--timelines` prints where the time of each repair goes.
+ *   `--timelines` prints where the time of each repair goes, and that of `recover`.
  * - `--size` also sets the megabytes for `backup` and `recover`. `--hosts` and `--kind` set the size and the
  *   faults for `scale`.
+ * - `--part` selects parts of `commands`: any of `config,journal,hosts,database`. `--hosts` and `--size` set its large
+ *   inputs, and `QUORATE` names another executable.
  * - `large` takes `--service`, and a list for `--size`: megabytes of etcd, or znodes. It needs 60 GB in the
  *   temporary directory.
  *
@@ -28,6 +30,7 @@ import { warm } from "./warm.ts";
 interface Options {
   readonly rounds?: number | undefined;
   readonly against?: string | undefined;
+  readonly parts?: string | undefined;
   readonly hosts?: number | undefined;
   readonly megabytes?: number | undefined;
   readonly kinds?: readonly Kind[] | undefined;
@@ -41,9 +44,9 @@ type Bench = (options: Options) => Promise<readonly Row[]>;
 const benches: Readonly<Record<string, Bench>> = {
   "release": async ({ rounds, against }) =>
     await (await import("./bench/release.ts")).release(rounds, against),
+  "commands": async (options) => await (await import("./bench/commands/mod.ts")).commands(options),
   "steady": async ({ rounds, against }) => await (await import("./bench/steady.ts")).steady(rounds, against),
   "single": async ({ rounds }) => await (await import("./bench/single.ts")).single(rounds),
-  "audit": async ({ rounds }) => await (await import("./bench/audit.ts")).audit(rounds),
   "reports": async ({ rounds, against }) =>
     await (await import("./bench/reports.ts")).reports(rounds, against),
   "silent-host": async ({ rounds }) => await (await import("./bench/silent_host.ts")).silentHost(rounds),
@@ -53,7 +56,6 @@ const benches: Readonly<Record<string, Bench>> = {
     await (await import("./bench/kafka_check_cost.ts")).kafkaCheckCost(rounds),
   "diagnosis": async ({ rounds, against }) =>
     await (await import("./bench/diagnosis.ts")).diagnosis(rounds, against),
-  "memory-200": async ({ rounds }) => await (await import("./bench/memory.ts")).memory(rounds),
   "plan-1000": async ({ rounds }) => await (await import("./bench/plan.ts")).plan(rounds),
   "operations": async (options) => await (await import("./bench/operations.ts")).operations(options),
   "repair": async ({ rounds, selection, against, hasTimelines }) =>
@@ -64,18 +66,17 @@ const benches: Readonly<Record<string, Bench>> = {
   "download": async ({ rounds }) => await (await import("./bench/download.ts")).download(rounds),
   "backup": async ({ rounds, megabytes }) =>
     await (await import("./bench/backup.ts")).backup(rounds, megabytes),
-  "recover": async ({ rounds, megabytes, against }) =>
-    await (await import("./bench/recover.ts")).recover(rounds, megabytes, against),
+  "recover": async ({ rounds, megabytes, against, hasTimelines }) =>
+    await (await import("./bench/recover.ts")).recover(rounds, megabytes, { against, hasTimelines }),
   "large": async ({ largeSelection }) => await (await import("./bench/large/mod.ts")).large(largeSelection),
   "connections": async ({ rounds }) => await (await import("./bench/connections.ts")).connections(rounds),
-  "history": async ({ rounds }) => await (await import("./bench/history.ts")).history(rounds),
   "idle": async ({ rounds }) => await (await import("./bench/idle.ts")).idle(rounds),
   "timeline": async ({ against }) => await (await import("./bench/timeline.ts")).timelines(against),
 };
 
 function refuse(problem: string): never {
   console.error(`${problem}
-deno task bench [NAME…] [--rounds N] [--against DIR] [--service LIST] [--size LIST] [--kind LIST] [--hosts N] [--timelines]
+deno task bench [NAME…] [--rounds N] [--against DIR] [--service LIST] [--size LIST] [--kind LIST] [--part LIST] [--hosts N] [--timelines]
 NAME is one of: ${Object.keys(benches).join(", ")}`);
   Deno.exit(64);
 }
@@ -100,15 +101,16 @@ const { values, positionals } = parseArgs({
     size: text,
     kind: text,
     hosts: text,
+    part: text,
     timelines: { type: "boolean" },
   },
 });
 const unknown = positionals.find((name) => benches[name] === undefined);
 if (unknown !== undefined) refuse(`there is no benchmark "${unknown}"`);
 const rounds = countOf("--rounds", values.rounds, 1);
-const hosts = countOf("--hosts", values.hosts, 6, 243);
+const hosts = countOf("--hosts", values.hosts, 6, 450);
 const isSelected = (name: string): boolean => positionals.length === 0 || positionals.includes(name);
-const megabytes = isSelected("backup") || isSelected("recover")
+const megabytes = ["backup", "recover", "commands"].some(isSelected)
   ? countOf("--size", values.size, 1)
   : undefined;
 const selection = selectionOf(isSelected("repair") ? values : {});
@@ -129,6 +131,7 @@ for (const [name, bench] of Object.entries(benches)) {
   const rows = await bench({
     rounds,
     against,
+    parts: values.part,
     hosts,
     megabytes,
     kinds,

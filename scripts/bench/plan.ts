@@ -1,23 +1,18 @@
 /**
- * Measures planning without hosts: 1,000 services of five members with one change each. It also measures reading a config
- * with that many services.
+ * Measures planning without hosts: 1,000 services of five members with one change each.
  *
  * @module
  */
 import { cpuUsage } from "node:process";
 import * as v from "valibot";
-import { stringify } from "yaml";
 import { etcd } from "../../plugins/etcd/mod.ts";
 import { classify } from "../../src/classify/classify.ts";
-import { loadConfig } from "../../src/config/find_file.ts";
 import { optionsSchema } from "../../src/config/options.ts";
-import { targetsOf } from "../../src/config/targets.ts";
 import type { HostNode } from "../../src/model/node.ts";
 import { type Observation, type Target, voters } from "../../src/model/observation.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { sampleCase, sampleCluster, samplePolicy } from "../../src/plan/sample.ts";
 import type { Row } from "./rows.ts";
-import { configFormat } from "../../src/manager/registry.ts";
 
 const SERVICES = 1_000;
 const MEMBERS = 5;
@@ -35,30 +30,16 @@ const changes:
   ];
 
 export async function plan(rounds = 5): Promise<readonly Row[]> {
-  const file = await Deno.makeTempFile({ suffix: ".yaml" });
-  await Deno.writeTextFile(file, config());
   const planning: Timed[] = [];
-  const reading: Timed[] = [];
   for (let round = 0; round < rounds; round++) {
     const all = samples();
     planning.push(await timed(() => planAll(all)));
-    reading.push(await timed(() => read(file)));
   }
-  await Deno.remove(file);
   const what = `${SERVICES} services × ${MEMBERS}`;
   return [
     { what: `plan ${what}: wall`, unit: "ms", ours: planning.map((t) => t.ms), budget: { most: 1_000 } },
     { what: `plan ${what}: CPU`, unit: "ms", ours: planning.map((t) => t.cpuMs) },
-    { what: `read a config of ${what}: wall`, unit: "ms", ours: reading.map((t) => t.ms) },
-    { what: `read a config of ${what}: CPU`, unit: "ms", ours: reading.map((t) => t.cpuMs) },
   ];
-}
-
-async function read(path: string): Promise<void> {
-  const { config } = await loadConfig({ env: {}, cwd: "/", path }, { ...configFormat, plugins: [etcd] });
-  if (config === undefined || targetsOf(config).length !== SERVICES) {
-    throw new Error(`${path} was not read`);
-  }
 }
 
 interface Sample {
@@ -118,18 +99,4 @@ async function timed(work: () => void | Promise<void>): Promise<Timed> {
   await work();
   const { user, system } = cpuUsage(before);
   return { ms: performance.now() - began, cpuMs: (user + system) / 1000 };
-}
-
-function config(): string {
-  const each = <T>(count: number, make: (index: number) => T) =>
-    Array.from({ length: count }, (_, i) => make(i));
-  return stringify({
-    version: 1,
-    nodes: Object.fromEntries(
-      each(SERVICES, (i) => each(MEMBERS, (j) => [`s${i}-n${j + 1}`, { host: address(i, j) }])).flat(),
-    ),
-    services: Object.fromEntries(
-      each(SERVICES, (i) => [`s${i}`, { plugin: "etcd", members: each(MEMBERS, (j) => `s${i}-n${j + 1}`) }]),
-    ),
-  });
 }

@@ -8,8 +8,10 @@ import { DATA } from "../../test/lab/kit.ts";
 import { cost } from "./client.ts";
 import { Cluster } from "./cluster.ts";
 import { shipped } from "./manager.ts";
+import type { BenchOptions } from "./repair/bench.ts";
 import { restoreScript, sshFlags } from "./restore_script.ts";
 import type { Row } from "./rows.ts";
+import { readSpans, timelineOfRun, traced } from "./timeline.ts";
 
 /** The times from the start until a client has read from the first member, and from all. */
 interface Recovery {
@@ -17,8 +19,11 @@ interface Recovery {
   readonly allMs: number;
 }
 
-/** `against` is the source tree of another version of Quorate, which is measured in each round too. */
-export async function recover(rounds = 3, megabytes = 600, against?: string): Promise<readonly Row[]> {
+export async function recover(
+  rounds = 3,
+  megabytes = 600,
+  { against, hasTimelines }: BenchOptions = {},
+): Promise<readonly Row[]> {
   await using cluster = await Cluster.up("bench-recover");
   const { site, dir, members } = cluster;
   const ssh = sshFlags(cluster);
@@ -26,7 +31,8 @@ export async function recover(rounds = 3, megabytes = 600, against?: string): Pr
   await cluster.fill(megabytes);
   // `deadAfter` is short, because Quorate deliberately waits that long, while the guide leaves that wait to its operator.
   const config = await cluster.config({ deadAfter: "0s" });
-  const program = await shipped();
+  const spansFile = `${dir}/spans.json`;
+  const program = hasTimelines ? traced(spansFile) : await shipped();
   const older = against === undefined ? undefined : await shipped(against);
   const flags = ["-c", config, "--state", site.state];
   const script = `ssh ${ssh} n1 'systemctl stop etcd; mv ${DATA} /root/old'
@@ -35,7 +41,7 @@ export async function recover(rounds = 3, megabytes = 600, against?: string): Pr
   const afterLoss = async (argv: readonly string[]): Promise<Recovery> => {
     await site.lab.each(["n2", "n3"], `systemctl stop etcd; rm -rf ${DATA} ${DATA}.quorate-*`);
     const [ran, served] = await Promise.all([cost(site.lab, argv), cluster.allServe()]);
-    console.log(ran.stderr.split("\n").filter((line) => line.includes("done in")).join("\n"));
+    if (hasTimelines && argv.includes(spansFile)) console.log(timelineOfRun(ran, await readSpans(spansFile)));
     await site.mustBe(...members);
     return { firstMs: Math.min(...served) - ran.startedAt, allMs: Math.max(...served) - ran.startedAt };
   };
@@ -44,7 +50,7 @@ export async function recover(rounds = 3, megabytes = 600, against?: string): Pr
     await site.lab.each(members, `rm -rf /var/lib/quorate /root/old ${DATA}.quorate-*`);
     await site.lab.mustExec(["rm", "-rf", site.state]);
     await cost(site.lab, [...version, "apply", ...flags]);
-    return await afterLoss([...version, "recover", "metadata", ...flags, "-v", "--yes-lose-writes"]);
+    return await afterLoss([...version, "recover", "metadata", ...flags, "-o", "json", "--yes-lose-writes"]);
   };
   const ours: Recovery[] = [];
   const documented: Recovery[] = [];

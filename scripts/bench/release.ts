@@ -30,7 +30,7 @@ export async function release(rounds = 3, against?: string): Promise<readonly Ro
   await warmTree(tree);
   const steady = await diagnosis(undefined, tree);
   const repairs = await repairTable(rounds, tree);
-  const recovery = await recover(Math.min(rounds, RECOVERY_ROUNDS), MEGABYTES, tree);
+  const recovery = await recover(Math.min(rounds, RECOVERY_ROUNDS), MEGABYTES, { against: tree });
   console.log(`\n${repairs}`);
   return [...steady, ...recovery];
 }

@@ -15,7 +15,7 @@ import { type Claim, cleanUp, onExit, own, sweep } from "./cleanup.ts";
 import { Faults } from "./faults.ts";
 import { Host, type HostOptions, laterOf } from "./host.ts";
 import { buildLater } from "./later.ts";
-import { netUp, plug } from "./net.ts";
+import { addressOf, joinSubnets, netUp, plug } from "./net.ts";
 import { checkName, CLIENTS, MGMT, type Place, placeOf } from "./place.ts";
 import {
   attached,
@@ -89,8 +89,6 @@ export interface LabHost {
  * expire.
  */
 const AT_ONCE = 12;
-const FIRST_ADDRESS = 11;
-const LAST_ADDRESS = 254;
 
 const live = new Set<Lab>();
 let watching = false;
@@ -232,10 +230,9 @@ export class Lab extends Faults implements AsyncDisposable {
   }
 
   async #add(names: readonly string[], options: HostOptions): Promise<readonly Host[]> {
-    const first = FIRST_ADDRESS + this.all.size;
-    if (first + names.length - 1 > LAST_ADDRESS) throw new RangeError("A lab has room for 244 hosts");
+    const first = this.all.size;
     const hosts = names.map((name, i) =>
-      new Host(this.place, name, `${this.place.subnet}.${first + i}`, options, this.#system.folder)
+      new Host(this.place, name, addressOf(this.place, first + i), options, this.#system.folder)
     );
     for (const host of hosts) {
       checkName("host", host.name);
@@ -259,6 +256,7 @@ export class Lab extends Faults implements AsyncDisposable {
       await Promise.all([plug(this.place, host.name, host.address), host.makeDisk()]);
       await host.boot();
     });
+    await joinSubnets(this.place, [...this.all.keys()]);
     return hosts;
   }
 

@@ -13,6 +13,25 @@ import { sh } from "./process.ts";
 
 const NOBODY = "02:00:00:00:de:ad";
 
+const FIRST_ADDRESS = 11;
+const HOSTS_PER_SUBNET = 244;
+
+/** The address of the host with this index. Throws if the lab is full. */
+export function addressOf({ subnet, secondSubnet }: Place, index: number): string {
+  if (index >= 2 * HOSTS_PER_SUBNET) throw new RangeError(`A lab has room for ${2 * HOSTS_PER_SUBNET} hosts`);
+  return `${index < HOSTS_PER_SUBNET ? subnet : secondSubnet}.${FIRST_ADDRESS + index % HOSTS_PER_SUBNET}`;
+}
+
+/** If these hosts need both subnets, gives them and the management side a route to each. Both are on one bridge. */
+export async function joinSubnets(place: Place, hosts: readonly string[]): Promise<void> {
+  if (hosts.length <= HOSTS_PER_SUBNET) return;
+  await sh(
+    `first=$1 second=$2; shift 2
+    for ns; do printf 'route replace %s.0/24 dev eth0\\n' $first $second | ip -n $ns -batch -; done`,
+    [place.subnet, place.secondSubnet, ...[MGMT, ...hosts].map(place.netns)],
+  );
+}
+
 const PLUG = `
   plug() { # bridge namespace, namespace, port, address
     ip netns add $2

@@ -28,6 +28,8 @@ export interface Place {
    * addresses.
    */
   readonly subnet: string;
+  /** The same for the hosts that do not fit into the first subnet. */
+  readonly secondSubnet: string;
   /** The namespace with the bridge. */
   readonly bridge: string;
   netns(host: string): string;
@@ -48,6 +50,7 @@ export function placeOf(name: string): Place {
     kept: `${root}/kept`,
     cgroup: `${cgroupRoot()}/quorate-lab/${name}`,
     subnet: `10.90.${byte}`,
+    secondSubnet: `10.91.${byte}`,
     bridge: `ql.${name}..br`,
     netns: (host) => `ql.${name}.${host}`,
     disk: (host) => `${root}/hosts/${host}`,

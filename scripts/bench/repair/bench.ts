@@ -32,9 +32,9 @@ type Script = "documented" | "fastest";
 export type Repairer = "watch" | "previous" | Script;
 
 export interface BenchOptions {
-  /** The source of another version, whose `watch` also takes turns. */
+  /** The source of another version, which also takes turns. */
   readonly against?: string | undefined;
-  /** Runs the source, and prints where the time of each repair by `watch` goes. */
+  /** Runs the source, and prints where the time of each of its repairs goes. */
   readonly hasTimelines?: boolean | undefined;
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { configFormat } from "../../src/manager/registry.ts";
-import { MAX_MIB } from "../../src/config/size_limit.ts";
+import { MAX_MIB, MAX_TOKENS } from "../../src/config/size_limit.ts";
 import { candidates } from "../../src/config/find_file.ts";
 import { type Part, reference } from "../../src/config/reference.ts";
 import { MAX_PROBLEMS } from "../../src/config/source_positions.ts";
@@ -29,7 +29,9 @@ export function configPage(): string {
     "A duration is a whole number with a unit: `500ms`, `5s`, `10m`, `1h`, `7d`. A name consists of letters, digits, `.`, " +
     "`_` and `-`, and starts with a letter or digit. A version may start with `v`. Unknown keys are errors, except top-level " +
     "keys that start with `x-`, for YAML anchors.",
-    `A file may have up to ${MAX_MIB} MiB, about 20,000 services. Quorate reports its first ${MAX_PROBLEMS} errors, and as many warnings.`,
+    `A file may have up to ${MAX_MIB} MiB and ${
+      MAX_TOKENS.toLocaleString("en")
+    } YAML tokens, which is about 7,000 services. A folder may have any number of files. Quorate reports its first ${MAX_PROBLEMS} errors, and as many warnings.`,
 
     "## The file",
     file,

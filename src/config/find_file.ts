@@ -7,7 +7,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import type { ConfigFormat } from "./format.ts";
 import { messageOf } from "../state/state_error.ts";
 import type { ConfigProblem, OwnFiles } from "./config.ts";
-import { readLimited, TooLarge } from "./size_limit.ts";
+import { readLimited, TOO_LARGE_HINT, TooLarge } from "./size_limit.ts";
 import { type ConfigReading, type LoadedFiles, namedFiles, parseConfig } from "./read.ts";
 
 export interface ConfigSearch {
@@ -95,9 +95,7 @@ export async function loadFile(
 }
 
 function readHint(error: unknown, named: Candidate["named"]): string | undefined {
-  if (error instanceof TooLarge) {
-    return "check that this is the right file; for a larger fleet, split the config into several files in one folder";
-  }
+  if (error instanceof TooLarge) return TOO_LARGE_HINT;
   if (named === "folder") {
     return "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere";
   }

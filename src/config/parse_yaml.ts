@@ -9,12 +9,14 @@
 import {
   type Alias,
   type CollectionTag,
+  CST,
   type Document,
   isAlias,
   isMap,
   isNode,
   isScalar,
   isSeq,
+  Lexer,
   type Node,
   type Pair,
   parseDocument,
@@ -23,6 +25,22 @@ import {
 
 /** `!!omap` is read as the list that it is written as: the package's own tag takes quadratic time. */
 const OMAP: CollectionTag = { tag: "tag:yaml.org,2002:omap", collection: "seq", default: false };
+
+/** The lexer inserts these between the tokens of the text. */
+const MARKERS: readonly string[] = [CST.DOCUMENT, CST.FLOW_END, CST.SCALAR];
+
+/**
+ * Whether the text has more than this number of tokens. A token is a key, a value, a comment, a punctuation mark, a line break,
+ * or a run of spaces. Unlike the parser, the lexer keeps none of them in memory.
+ */
+export function exceedsTokens(text: string, most: number): boolean {
+  if (text.length <= most) return false;
+  let count = 0;
+  for (const token of new Lexer().lex(text)) {
+    if (!MARKERS.includes(token) && ++count > most) return true;
+  }
+  return false;
+}
 
 /** Parses without looking for duplicate keys. Throws if the nesting exhausts the stack. */
 export function parseYaml(text: string): Document.Parsed {

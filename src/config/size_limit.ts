@@ -5,8 +5,12 @@
  */
 import { Buffer } from "node:buffer";
 
-/** The largest config. A fleet of 3,000 services on 9,000 nodes takes 0.5 MB, and the parser up to 600 bytes of memory for each byte. */
+/** The largest config. A fleet of 3,000 services on 9,000 nodes takes 0.5 MB. */
 export const MAX_MIB = 4;
+/** The most YAML tokens in a config. That fleet has 200,000. The parser needs up to 600 bytes of memory for each token. */
+export const MAX_TOKENS = 500_000;
+export const TOO_LARGE_HINT =
+  "check that this is the right file; for a larger fleet, split the config into several files in one folder";
 const MAX_BYTES = MAX_MIB * 1024 * 1024;
 const PIECE = 64 * 1024;
 

@@ -5,10 +5,10 @@
  */
 import { type Document, isMap, isScalar, isSeq, type Node } from "yaml";
 import type { ConfigProblem, Said } from "./config.ts";
-import { withLineFeeds } from "./size_limit.ts";
+import { MAX_TOKENS, TOO_LARGE_HINT, withLineFeeds } from "./size_limit.ts";
 import { pastedHint } from "./pasted_characters.ts";
 import { firstMistake } from "./syntax_errors.ts";
-import { parseYaml, Tree, Unreadable } from "./parse_yaml.ts";
+import { exceedsTokens, parseYaml, Tree, Unreadable } from "./parse_yaml.ts";
 
 /** A path of keys and list indices, from the top of the document. */
 export type Place = readonly (string | number)[];
@@ -77,6 +77,9 @@ export function readSource(
   };
   const fail = (range: Range, said: Said) => ({ problems: [mark("error", range, said)] });
 
+  if (exceedsTokens(text, MAX_TOKENS)) {
+    return { problems: [{ severity: "error", path, line: 0, column: 0, ...TOO_LONG }] };
+  }
   let doc: Document.Parsed;
   try {
     doc = parseYaml(text);
@@ -165,6 +168,11 @@ const BAD_MERGE: Said = {
 const TOO_MANY: Said = {
   message: "the aliases of this file are circular or expand too far",
   expected: "fewer aliases of aliases",
+};
+const TOO_LONG: Said = {
+  message:
+    `the file has more than the limit of ${MAX_TOKENS} YAML tokens (words, punctuation, spaces and line breaks)`,
+  hint: TOO_LARGE_HINT,
 };
 const TOO_DEEP: Said = { message: "the file cannot be read: it is nested too deeply" };
 const noAnchor = (name: string): Said => ({

@@ -33,7 +33,7 @@ const CONFIGS = [
   { title: "3 hosts", text: () => fleet(1), code: EXIT.ok },
   { title: "300 hosts", text: () => fleet(100), code: EXIT.ok },
   { title: "9,000 hosts", text: () => fleet(3_000), code: EXIT.ok },
-  { title: "900,000 aliased values", text: () => fleet(300, variables(3_000)), code: EXIT.ok },
+  { title: "750,000 aliased values", text: () => fleet(250, variables(3_000)), code: EXIT.ok },
   { title: "a list of 4 MB", text: () => `${fleet(1)}x-list: [${"a,".repeat(2e6)}]\n`, code: EXIT.config },
 ];
 

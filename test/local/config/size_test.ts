@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MAX_MIB } from "../../../src/config/size_limit.ts";
+import { MAX_MIB, MAX_TOKENS } from "../../../src/config/size_limit.ts";
 import { loadConfigs } from "../../../src/config/folder.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { long } from "../../lab/scope.ts";
@@ -66,3 +66,18 @@ Deno.test("a large map that many services merge is refused before it is copied f
   );
   assert.match(problems.map((p) => p.message).join(), /^the aliases of this file .* expand too far/);
 });
+
+const manyTokens = {
+  "list items": `x-a: [${"a,".repeat(MAX_TOKENS / 2)}]`,
+  "blank lines": "\n".repeat(MAX_TOKENS),
+};
+
+for (const [name, text] of Object.entries(manyTokens)) {
+  Deno.test(`parseConfig() refuses a file whose ${name} exceed the limit of tokens`, () => {
+    const { problems } = parseConfig(unreachable + text, "q.yaml", configFormat);
+    assert.match(
+      problems.map((p) => p.message).join(),
+      /^the file has more than the limit of 500000 YAML tokens/,
+    );
+  });
+}

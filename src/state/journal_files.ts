@@ -77,20 +77,38 @@ export interface JournalPiece extends Damaged {
   readonly lines: readonly string[];
 }
 
-/** Yields the whole journal in pieces, the newest piece first. A file that a rotation has removed meanwhile is skipped. */
-export async function* piecesBackwards(dir: string): AsyncGenerator<JournalPiece> {
+/** Reads one piece. It returns the same lines each time, also after a rotation. */
+export type PieceReader = () => Promise<JournalPiece>;
+
+/**
+ * Yields the whole journal in pieces, the newest piece first. A file that a rotation has removed meanwhile is skipped. The
+ * files stay open until `openFiles` is disposed.
+ */
+export async function* piecesBackwards(dir: string, openFiles: DisposableStack): AsyncGenerator<PieceReader> {
   for (const path of await filesIn(dir)) {
     try {
-      using file = await Deno.open(path);
-      for (const { start, end, line } of (await piecesIn(file)).ranges.toReversed()) {
-        const bytes = new Uint8Array(end - start);
-        await file.seek(start, Deno.SeekMode.Start);
-        const length = await file.read(bytes) ?? 0;
-        yield { path, line, lines: new TextDecoder().decode(bytes.subarray(0, length)).split("\n") };
+      const file = openFiles.use(await Deno.open(path));
+      for (const range of (await piecesIn(file)).ranges.toReversed()) {
+        yield () => readPiece(path, file, range);
       }
     } catch (error) {
       if (!(error instanceof Deno.errors.NotFound)) throw unreadable(path, error);
     }
+  }
+}
+
+async function readPiece(
+  path: string,
+  file: Deno.FsFile,
+  { start, end, line }: LineRange,
+): Promise<JournalPiece> {
+  try {
+    const bytes = new Uint8Array(end - start);
+    await file.seek(start, Deno.SeekMode.Start);
+    const length = await file.read(bytes) ?? 0;
+    return { path, line, lines: new TextDecoder().decode(bytes.subarray(0, length)).split("\n") };
+  } catch (error) {
+    throw unreadable(path, error);
   }
 }
 

@@ -10,6 +10,7 @@ import {
   eventOf,
   type JournalPiece,
   matchesFilter,
+  type PieceReader,
   piecesBackwards,
 } from "./journal_files.ts";
 
@@ -36,6 +37,14 @@ interface JournalFilter extends EventFilter {
   readonly gist?: Gist;
 }
 
+export interface JournalPart {
+  readonly runs: readonly JournalRun[];
+  readonly damaged: readonly Damaged[];
+}
+
+const reachesInto = (sinceMs: number | undefined, events: readonly Event[]): boolean =>
+  sinceMs === undefined || Date.parse(events.at(-1)?.time ?? "") >= sinceMs;
+
 /**
  * Reads the newest runs, and returns them oldest first. Damaged lines are skipped, and listed in `damaged`. Throws a
  * StateError if the files cannot be read.
@@ -43,18 +52,18 @@ interface JournalFilter extends EventFilter {
 export async function readJournal(
   dir: string,
   filter: JournalFilter,
-): Promise<{ readonly runs: readonly JournalRun[]; readonly damaged: readonly Damaged[] }> {
+): Promise<JournalPart> {
   const { sinceMs, gist } = filter;
-  const isRecent = ({ events }: Pick<JournalRun, "events">): boolean =>
-    sinceMs === undefined || Date.parse(events.at(-1)?.time ?? "") >= sinceMs;
+  const isRecent = ({ events }: Pick<JournalRun, "events">): boolean => reachesInto(sinceMs, events);
   // A run whose start has not been read yet may still get events, so it is merged only at the end. An earlier run than
   // `sinceMs` must not be counted.
   const gistIfWhole: Gist = (events) =>
     events[0]?.event === "runStarted" && isRecent({ events }) ? gist?.(events) : undefined;
   let runs: readonly JournalRun[] = [];
   let damaged: readonly Damaged[] = [];
-  for await (const piece of piecesBackwards(dir)) {
-    const older = runsIn(piece, filter);
+  using openFiles = new DisposableStack();
+  for await (const read of piecesBackwards(dir, openFiles)) {
+    const older = runsIn(await read(), filter);
     damaged = [...older.damaged, ...damaged];
     runs = mergeRepeats(joined(older.runs, runs), gistIfWhole);
     // It needs one run more than the limit, because the oldest may be incomplete.
@@ -64,12 +73,46 @@ export async function readJournal(
   return { runs: mergeRepeats(runs.filter(isRecent), gist).slice(-filter.runs), damaged };
 }
 
+/**
+ * Yields all runs since a time in parts, the oldest first, so that memory does not grow with their number. A first pass goes back
+ * to the start of the period, and notes which runs continue in a later piece. The second pass holds back only those runs, and the
+ * ones that began after them.
+ */
+export async function* runsSince(
+  dir: string,
+  filter: EventFilter,
+  sinceMs: number,
+): AsyncGenerator<JournalPart> {
+  using openFiles = new DisposableStack();
+  const pieces: { readonly read: PieceReader; readonly continuing: ReadonlySet<string> }[] = [];
+  const withoutStart = new Set<string>();
+  for await (const read of piecesBackwards(dir, openFiles)) {
+    const continuing = new Set(withoutStart);
+    pieces.unshift({ read, continuing });
+    const { runs } = runsIn(await read(), filter);
+    if (runs.some((run) => !continuing.has(keyOf(run)) && !reachesInto(sinceMs, run.events))) break;
+    for (const run of runs) {
+      if (run.events[0]?.event === "runStarted") withoutStart.delete(keyOf(run));
+      else withoutStart.add(keyOf(run));
+    }
+  }
+  let heldBack: readonly JournalRun[] = [];
+  for (const { read, continuing } of pieces) {
+    const { runs, damaged } = runsIn(await read(), filter);
+    const all = joined(heldBack, runs);
+    const firstOpen = all.findIndex((run) => continuing.has(keyOf(run)));
+    const whole = firstOpen < 0 ? all : all.slice(0, firstOpen);
+    heldBack = all.slice(whole.length);
+    yield { runs: whole.filter(({ events }) => reachesInto(sinceMs, events)), damaged };
+  }
+}
+
 const keyOf = ({ run, service }: Pick<JournalRun, "run" | "service">): string => `${run} ${service}`;
 
 function runsIn(
   { path, line, lines }: JournalPiece,
   filter: EventFilter,
-): { readonly runs: readonly JournalRun[]; readonly damaged: readonly Damaged[] } {
+): JournalPart {
   const runs = new Map<string, JournalRun & { readonly events: Event[] }>();
   const damaged: Damaged[] = [];
   for (const [index, text] of lines.entries()) {

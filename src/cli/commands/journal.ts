@@ -5,7 +5,7 @@
  */
 import type { Damaged } from "../../state/journal_files.ts";
 import { followJournal } from "../../state/journal_follower.ts";
-import { type JournalRun, readJournal } from "../../state/journal_reader.ts";
+import { type JournalRun, readJournal, runsSince } from "../../state/journal_reader.ts";
 import { durationHint, millis } from "../../model/duration.ts";
 import type { Event } from "../../model/event.ts";
 import { ndjson } from "../../report/json.ts";
@@ -76,32 +76,42 @@ async function journal(cli: Cli, flags: JournalFlags, subject?: string): Promise
   const isRun = filter.run !== undefined;
   const isOverview = flags.output === "text" && !isRun && !isVerbose(flags);
   const most = flags.number ?? (flags.since === undefined ? 10 : ALL);
-  const { runs, damaged } = await readJournal(dir, {
-    ...filter,
-    runs: isRun ? ALL : most,
-    ...flags.since !== undefined && { sinceMs: flags.since },
-    ...(isOverview ? { gist: gistOfRun } : {}),
-  });
-  const text = (run: JournalRun): readonly Line[] => journalText(run.events, isRun || isVerbose(flags));
   if (flags.follow && flags.since === undefined) return await follow(cli, flags, dir, filter);
+  // The list aligns its columns, so it needs all its runs at once.
+  const parts = flags.since !== undefined && most === ALL && !isOverview
+    ? runsSince(dir, filter, flags.since)
+    : [
+      await readJournal(dir, {
+        ...filter,
+        runs: isRun ? ALL : most,
+        ...flags.since !== undefined && { sinceMs: flags.since },
+        ...isOverview && { gist: gistOfRun },
+      }),
+    ];
   const width = widthOf(cli);
   const incidentLines = isOverview
     ? historyText(await readableHistories(cli, flags, dir, filter.service), most, width)
     : [];
-  if (flags.output === "json") {
-    runs.forEach((run) => run.events.forEach((event) => cli.out.write(ndjson(event))));
-  } else {
-    const heading: readonly Line[] = [blank, [["bold", "Runs"], " (`quorate journal RUN` shows the steps)"]];
-    print(
-      cli,
-      flags,
-      incidentLines.length > 0 && runs.length > 0 ? [...incidentLines, ...heading] : incidentLines,
-    );
-    print(cli, flags, isOverview ? journalList(runs, width) : runs.flatMap(text));
+  const printRuns = (runs: readonly JournalRun[]): void => {
+    if (flags.output === "json") {
+      return cli.out.write(runs.flatMap(({ events }) => events.map(ndjson)).join(""));
+    }
+    if (!isOverview) {
+      return print(cli, flags, runs.flatMap(({ events }) => journalText(events, isRun || isVerbose(flags))));
+    }
+    const heading = incidentLines.length > 0 && runs.length > 0 ? RUNS_HEADING : [];
+    print(cli, flags, [...incidentLines, ...heading, ...journalList(runs, width)]);
+  };
+  let hasRuns = false;
+  let damaged: readonly Damaged[] = [];
+  for await (const part of parts) {
+    printRuns(part.runs);
+    hasRuns ||= part.runs.length > 0;
+    damaged = damaged.concat(part.damaged);
   }
   if (flags.follow) return await follow(cli, flags, dir, filter);
   if (flags.quiet) return EXIT.ok;
-  if (runs.length === 0 && incidentLines.length === 0) {
+  if (!hasRuns && incidentLines.length === 0) {
     say(cli, flags, [[`quorate: the journal in ${dir} ${nothingFoundText(subject, flags.since)}`]]);
   }
   damaged.slice(0, MOST_DAMAGED_SHOWN).forEach((line) => say(cli, flags, [damageWarning(line)]));
@@ -112,6 +122,8 @@ async function journal(cli: Cli, flags: JournalFlags, subject?: string): Promise
   }
   return EXIT.ok;
 }
+
+const RUNS_HEADING: readonly Line[] = [blank, [["bold", "Runs"], " (`quorate journal RUN` shows the steps)"]];
 
 function nothingFoundText(subject: string | undefined, sinceMs: number | undefined): string {
   if (sinceMs === undefined) {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { fileJournal, recorder } from "../../../src/state/journal.ts";
 import { followJournal } from "../../../src/state/journal_follower.ts";
-import { readJournal } from "../../../src/state/journal_reader.ts";
+import { readJournal, runsSince } from "../../../src/state/journal_reader.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { gistOfRun, journalList } from "../../../src/report/journal_text.ts";
 import type { Event, Happening } from "../../../src/model/event.ts";
@@ -254,4 +254,25 @@ Deno.test("following the journal reports a damaged line, and waits for an incomp
       () => {},
     ]);
     assert.deepEqual(seen, [`${file(dir)}:1`, "r1"]);
+  }));
+
+Deno.test("runsSince() yields whole runs in parts, although runs overlap and the journal is rotated meanwhile", () =>
+  inDir(async (dir) => {
+    const on = (day: number, some: readonly Event[]): readonly Event[] =>
+      some.map((event) => ({ ...event, time: new Date(Date.UTC(2026, 0, day)).toISOString() }));
+    const refusals = (day: number) =>
+      Array.from({ length: 2_000 }, (_, i) => on(day, run(`r${day}-${i}`, "a", runs.refused)));
+    const [old, during, after] = [refusals(1), refusals(2), refusals(3)];
+    const killed = on(2, run("killed", "c", runs.converged.slice(0, 5)));
+    const slow = on(2, run("slow", "b", runs.converged));
+    const written = [...old, killed, slow.slice(0, 3), ...during, slow.slice(3), ...after].flat();
+    await Deno.writeTextFile(file(dir), written.map((event) => `${JSON.stringify(event)}\n`).join(""));
+
+    const parts: (readonly Event[])[][] = [];
+    for await (const part of runsSince(dir, {}, Date.UTC(2026, 0, 2))) {
+      if (parts.length === 0) await Deno.rename(file(dir), `${file(dir)}.1`);
+      parts.push(part.runs.map((one) => one.events));
+    }
+    assert.deepEqual(parts.flat(), [killed, slow, ...during, ...after]);
+    assert.ok(parts.filter((part) => part.length > 0).length > 1, "the killed run holds nothing back");
   }));

@@ -2,6 +2,9 @@
  * S27 without a quorum: members whose disks hold different histories are not started together. They would elect a leader and keep
  * different data, or discard one history. Only a contradiction counts, so a disk that gives no evidence never prevents a start.
  *
+ * So a ZooKeeper server that has run standalone is missed if it is unreachable or behind its peers, or if its log is no
+ * longer a sparse file, as after a copy. The data is then compared only once the servers serve.
+ *
  * @module
  */
 import { advise } from "../model/advise.ts";

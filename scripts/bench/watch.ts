@@ -60,7 +60,7 @@ export class Watch implements AsyncDisposable {
 
   /** Waits until `watch` has begun to wait for the exit of the member on this host. */
   awaitsExit(host: string): Promise<void> {
-    return this.lab.awaits(host, "pgrep -x tail");
+    return this.lab.awaits(host, "pgrep -f '[t]ail --pid|[q]uorate-await-exit'");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -44,7 +44,7 @@ async function underWatch(site: Managed) {
   const ends = (outcome: string, after = "") =>
     watch.says(new RegExp(`${after}[^]*"outcome":"${outcome}"`), LIMIT_MS);
   await ends("steady");
-  await site.lab.awaits("n2", "grep -qsx tail /proc/[0-9]*/comm");
+  await site.lab.awaits("n2", "grep -qsxE 'tail|perl' /proc/[0-9]*/comm");
   await site.lab.must("n2", `systemctl stop ${site.unitOn("n2")}`);
   // While the other members elect a leader, no quorum is seen, and the case is `restart`.
   await ends("converged", '"changeDone","case":"(repairCrashed|restart)"');

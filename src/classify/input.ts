@@ -55,6 +55,12 @@ export const lacks = (judge: Partial<Judge & Pick<Service, Part | "lacks">>, par
   (part === "survey" && (judge.lacks?.recover.length ?? 0) > 0);
 type Part = "survey" | "cannotRestore";
 
+/** A period in which the manager did not run, in milliseconds since 1970. */
+export interface Freeze {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
 export interface Input {
   readonly target: Target;
   readonly seen: Observation;
@@ -65,6 +71,8 @@ export interface Input {
    * tries.
    */
   readonly wallMs: number;
+  /** They do not count as the downtime of a member. */
+  readonly freezes?: readonly Freeze[] | undefined;
   /** A fresh one-time token for a bootstrap. */
   readonly token: string;
   readonly removals: Removals;

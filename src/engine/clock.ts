@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Freeze } from "../classify/input.ts";
 
 export interface Clock {
   /** The monotonic clock, in milliseconds. */
@@ -11,4 +12,6 @@ export interface Clock {
   wall(): number;
   /** Resolves early when `signal` aborts. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
+  /** The periods since the first call in which this process did not run. The simulator omits it. */
+  freezes?(): readonly Freeze[];
 }

@@ -86,7 +86,9 @@ export class Observer {
   inputFor(seen: Observation): Input {
     const { configured, stored, window, unable, request, grace, startedWithoutQuorum } = this.state;
     const input = inputOf(configured, seen, stored.now, !grace.isOver, window.removals);
-    return { ...input, judge: unable.judge(input.judge), startedWithoutQuorum, request };
+    const isCounting = Object.keys(stored.now.down ?? {}).length > 0;
+    const freezes = isCounting ? configured.outside.clock.freezes?.() : undefined;
+    return { ...input, judge: unable.judge(input.judge), startedWithoutQuorum, request, freezes };
   }
 
   /** Stores the count of elections and exits that was still pending when the run ended. */

@@ -9,8 +9,8 @@ import type { Clock, Outside } from "../engine/outside.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Request } from "../model/request.ts";
-import { askOn, type Checks, nodeChecks } from "../engine/view/node_checks.ts";
-import { withPeerRenewal } from "../engine/view/peer_renewal.ts";
+import { askOn, type Checks, nodeChecks, peerAsker } from "../engine/view/node_checks.ts";
+import { RenewedPeerReports } from "../engine/view/peer_renewal.ts";
 import { fileStore } from "../state/store.ts";
 import type { OnFallback } from "../ssh/pool_and_jump_hosts.ts";
 import { sshFleet } from "../ssh/fleet.ts";
@@ -27,6 +27,7 @@ import { placedAt } from "../playbook/contract/placement.ts";
 import { servicePaths } from "../state/paths.ts";
 import { copiesSize, dataSize } from "./data_size.ts";
 import { fleetWithSecrets, hereWithSecrets } from "./secrets/delivery.ts";
+import { Freezes } from "./freezes.ts";
 import { returnNotes } from "./return_notes.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
@@ -220,15 +221,25 @@ export function compose(
   };
 }
 
-/** Creates node checks that share no cached results with earlier ones. */
+/**
+ * Creates node checks that share no cached facts with earlier ones. Unless they read once, they share the peers' reports,
+ * so that one proof of a dead member serves several passes.
+ */
 export function checksOf(fleet: Fleet, readsOnce = false): Checks {
-  const checks = nodeChecks(fleet, clock);
-  return readsOnce ? checks : withPeerRenewal(checks, clock);
+  return nodeChecks(fleet, clock, readsOnce ? undefined : peerReportsOf(fleet));
 }
+
+const peerReports = new WeakMap<Fleet, RenewedPeerReports>();
+
+export const peerReportsOf = (fleet: Fleet): RenewedPeerReports =>
+  peerReports.getOrInsertComputed(fleet, () => new RenewedPeerReports(peerAsker(fleet), clock));
+
+const freezes = new Freezes(() => Date.now());
 
 export const clock: Clock = {
   now: () => performance.now(),
   wall: () => Date.now(),
+  freezes: () => freezes.list(),
   sleep: (ms, signal) =>
     new Promise((resolve) => {
       const done = (): void => {

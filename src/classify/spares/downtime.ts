@@ -22,8 +22,11 @@ import { isFollowed, isStalled } from "../stalled.ts";
 type Policy = Target["policy"];
 type Downtime = NonNullable<Memory["down"]>[string];
 
-/** A check that follows the previous one within this time is not recorded. */
-const RESOLUTION_MS = 1_000;
+/**
+ * A check that follows the previous one within this time is not recorded. It is well below the most that one gap adds,
+ * or a short `replaceAfter` would take twice its time.
+ */
+const resolutionMs = (replaceAfterMs: number): number => Math.min(1_000, replaceAfterMs / 10);
 /**
  * The default interval of the timer, plus some delay. A gap between two checks up to this length never resets the
  * downtime.
@@ -99,8 +102,10 @@ function downtimeOf(input: Input, node: HostNode): Downtime | undefined {
 
   const member = memberOn(seen, node.name);
   const gapMs = wallMs - known.seenMs;
-  if (gapMs >= 0 && gapMs < RESOLUTION_MS && member?.health !== "healthy") return known;
-  if (isDown(input, node)) return advanced(known, wallMs, true, replaceAfterMs);
+  if (gapMs >= 0 && gapMs < resolutionMs(replaceAfterMs) && member?.health !== "healthy") return known;
+  if (isDown(input, node)) {
+    return advanced(known, wallMs, gapMs - frozenMs(input, known.seenMs), replaceAfterMs);
+  }
   // Keep the downtime of a node without a member. Each run tries to add it again, and only the preflight shows that it
   // still cannot join.
   if (member === undefined && mayCount(input, node)) return known;
@@ -109,18 +114,22 @@ function downtimeOf(input: Input, node: HostNode): Downtime | undefined {
   const startsAfterFailure = caseKey("repairCrashed", node.name) in memory.attempts && facts !== undefined &&
     isStarting(facts);
   const isUndecided = seen.state === "held" && (member?.health === "unknown" || startsAfterFailure);
-  return isUndecided ? advanced(known, wallMs, false, replaceAfterMs) : undefined;
+  return isUndecided ? advanced(known, wallMs, 0, replaceAfterMs) : undefined;
 }
 
+/** For how long the manager has been frozen or suspended since `sinceMs`. */
+const frozenMs = ({ freezes = [] }: Input, sinceMs: number): number =>
+  freezes.reduce((sum, { fromMs, toMs }) => sum + Math.max(toMs - Math.max(fromMs, sinceMs), 0), 0);
+
 /**
- * Adds the gap since the last check to a node's downtime. One gap counts for at most half of `replaceAfterMs`, so that
+ * Adds `downMs` of the gap since the last check to a node's downtime. One gap counts for at most half of `replaceAfterMs`, so that
  * a jump of the clock cannot trigger a replacement. A long gap resets the count, because the member may have been back
  * meanwhile. A member that is found down after each of at least three long gaps is replaced anyway.
  */
-function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfterMs: number): Downtime {
+function advanced(known: Downtime, wallMs: number, downMs: number, replaceAfterMs: number): Downtime {
   const { forMs, sinceMs = wallMs, seenMs, pausesMs = 0 } = known;
   const gap = Math.max(wallMs - seenMs, 0);
-  const counted = counts ? gap : 0;
+  const counted = Math.max(downMs, 0);
   if (gap <= longestGapMs(replaceAfterMs)) {
     const added = Math.min(counted, Math.ceil(replaceAfterMs / 2));
     return { forMs: forMs + added, sinceMs, seenMs: wallMs, ...pausesMs > 0 && { pausesMs } };
@@ -164,7 +173,7 @@ export function nextDue({ down = {} }: Memory, policy: Policy): number {
   const longestWaitMs = longestGapMs(replaceAfterMs) / 2;
   const dueTimes = Object.values(down).flatMap(({ forMs, seenMs }) =>
     milestonesMs.filter((milestoneMs) => milestoneMs > forMs).map((milestoneMs) => {
-      const remainingMs = Math.max(milestoneMs - forMs, RESOLUTION_MS);
+      const remainingMs = Math.max(milestoneMs - forMs, resolutionMs(replaceAfterMs));
       return seenMs + Math.min(remainingMs, longestWaitMs);
     })
   );

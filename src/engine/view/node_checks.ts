@@ -7,7 +7,7 @@
 import type { Fleet, Reply } from "../../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
-import { anyTri, type Tri } from "../../model/tri.ts";
+import type { Tri } from "../../model/tri.ts";
 import {
   askScript,
   checkScript,
@@ -22,6 +22,7 @@ import type { Asks, Service, Surveyed } from "../../playbook/contract/plugin.ts"
 import type { Clock } from "../clock.ts";
 import { type PathQuery, type PathResult, testPaths } from "../probes/port_probe.ts";
 import { testWritePaths, type WritePathQuery, type WritePaths } from "../probes/write_paths.ts";
+import { type AskPeer, PeerReports } from "./peer_reports.ts";
 import { type Reading, StableReadings } from "./stable_reading.ts";
 
 /** Reading logs has a short timeout, because a repair may be waiting. */
@@ -100,19 +101,17 @@ interface Silent {
   attempt: Promise<Answer> | undefined;
 }
 
-interface PeerReport {
-  readonly at: number;
-  /** The peers that all failed to reach the member. Undefined if the member was not reported as dead. */
-  readonly deadFor?: readonly string[];
-}
-
 /** The nodes that this process has checked, by fleet. `watch` keeps the same fleet across its passes. */
 const checkedNodes = new WeakMap<Fleet, Set<string>>();
 /** The nodes that need the full check script, because `laterCheckScript` was not enough for them. */
 const fullyCheckedNodes = new WeakMap<Fleet, Set<string>>();
 
 /** The checks of real hosts. The simulator has its own implementation. */
-export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
+export function nodeChecks(
+  fleet: Fleet,
+  clock: Clock,
+  peerReports: PeerReports = new PeerReports(peerAsker(fleet), clock),
+): Checks {
   const batches = new Map<string, { readonly services: Service[]; readonly answer: Promise<Answer> }>();
   const silent = new Map<string, Silent>();
 
@@ -144,8 +143,6 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     return answer;
   };
 
-  /** By service and member: what its peers last reported about it. Queries may overlap, and may go to different peers. */
-  const peerReports = new Map<string, PeerReport>();
   /**
    * Waits for a definite result from a node that failed its last check. If an earlier attempt fails, that failure is
    * the result. If it succeeds, the check is repeated, because the attempt's facts would be old.
@@ -236,38 +233,12 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       // The member serves, so discard any report that it is dead. A query to its peers may have begun before the member
       // restarted.
       if (facts.view?.linearizable === "yes" && facts.view.identity !== undefined) {
-        peerReports.set(reportKey(service, facts.view.identity.memberId), { at: clock.now() });
+        peerReports.cancel(service, facts.view.identity.memberId);
       }
       return facts;
     },
     late: (tookMs, cancel) => clock.sleep(Math.max(LATE_MS, tookMs / 2), cancel),
-    async peers(service, members, from, maxAgeMs) {
-      const key = (member: RecordedMember) => reportKey(service, member.id);
-      const askedAt = clock.now();
-      const names = from.map(({ name }) => name);
-      const isKnownDead = (member: RecordedMember) => {
-        const { at = -Infinity, deadFor } = peerReports.get(key(member)) ?? {};
-        return deadFor !== undefined && askedAt - at < maxAgeMs &&
-          names.every((name) => deadFor.includes(name));
-      };
-      const toAsk = members.filter((member) => !isKnownDead(member));
-      const reports = toAsk.length === 0 ? [] : await Promise.all(from.map(async (node) => {
-        const timeoutMs = PEERS_TIMEOUT_MS + (service.extraCheckMs ?? 0);
-        const asks = await askOn(fleet, service, node, service.askPeers(toAsk, node), timeoutMs);
-        return asks === undefined ? {} : service.readPeers(asks, toAsk);
-      }));
-      return Object.fromEntries(members.map((member) => {
-        if (!toAsk.includes(member)) return [member.id, "no"];
-        const answer = combineAnswers(reports.map((report) => report[member.id] ?? "unknown"));
-        const last = peerReports.get(key(member));
-        // This "no" took seconds to time out. Do not cache it if another query has had a different answer in the
-        // meantime.
-        const isOverruled = last !== undefined && last.deadFor === undefined && last.at > askedAt;
-        if (answer !== "no") peerReports.set(key(member), { at: clock.now() });
-        else if (!isOverruled) peerReports.set(key(member), { at: clock.now(), deadFor: names });
-        return [member.id, answer];
-      }));
-    },
+    peers: (service, members, from, maxAgeMs) => peerReports.answers({ service, members, from }, maxAgeMs),
     async survey(service, node, silent, isConfirmed) {
       const { survey } = service;
       const asks = survey &&
@@ -293,7 +264,12 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
   };
 }
 
-const reportKey = (service: Service, memberId: string): string => `${service.name} ${memberId}`;
+/** Sends the plugin's questions about other members to a node. */
+export const peerAsker = (fleet: Fleet): AskPeer => async (service, members, node) => {
+  const timeoutMs = PEERS_TIMEOUT_MS + (service.extraCheckMs ?? 0);
+  const asks = await askOn(fleet, service, node, service.askPeers(members, node), timeoutMs);
+  return asks === undefined ? {} : service.readPeers(asks, members);
+};
 
 const needsFullCheck = (reply: Reply): boolean => reply.kind === "exited" && reply.code === NEEDS_FULL_CHECK;
 
@@ -305,6 +281,3 @@ export async function askOn(fleet: Fleet, service: Service, node: HostNode, text
   });
   return reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
 }
-
-/** A member is alive if any peer gets an answer from it. It is dead only if all peers get none. */
-const combineAnswers = (answers: readonly Tri[]): Tri => answers.length === 0 ? "unknown" : anyTri(answers);

@@ -1,67 +1,119 @@
 /**
- * Keeps the peers' report that a member is dead up to date. The peers give that report only after a timeout, and it
- * would expire before the next decision of a replacement. So the next query is sent as soon as the last one has ended.
+ * Keeps the peers' report that a member is dead up to date, for a manager that may replace members. The peers give that
+ * report only after a timeout, which is longer than the report stays valid. So their queries overlap, from the first
+ * silence until no decision asks about the member any more, or a peer gets an answer.
  *
- * This only fills the cache of `Checks.peers`. Every decision still gets its answer from there, with its own limit on
- * the age (S5).
+ * This only fills the cache of `PeerReports`. Every decision gets its answer from there, with its own limit on the age
+ * (S5). The queries add nothing to a member's downtime, which is counted only from one check to the next.
  *
  * @module
  */
-import type { Clock } from "../outside.ts";
-import type { Checks } from "./node_checks.ts";
+import { type PeerAnswers, type PeerQuery, PeerReports } from "./peer_reports.ts";
 
-/**
- * Only answers that took at least this long are renewed. A faster answer is cheap to ask for again, and renewing it
- * would be a busy loop.
- */
+/** Only an answer that took at least this long is renewed. A faster answer is cheap to ask for again. */
 const SLOW_MS = 1_000;
+/** The interval between two queries. A critical step accepts a report of 2 s. */
+const INTERVAL_MS = 1_500;
+/** Limits the load on a peer that is slow itself. */
+const MOST_AT_A_TIME = 3;
 /** The renewals end when no decision has needed the answer for this long. */
 const UNUSED_MS = 6_000;
 
 interface Renewal {
   neededAt: number;
-  answeredAt: number;
-  /** The question that is in progress. */
-  pending?: Promise<unknown>;
+  /** The decisions that are waiting for an answer. */
+  waiting: number;
+  /** The queries in progress, the oldest first. They never reject. */
+  readonly pending: Set<Promise<void>>;
+  readonly end: AbortController;
 }
 
-/**
- * Wraps `checks` so that slow answers of `peers` are renewed in the background. It is for a manager that may replace
- * members.
- */
-export function withPeerRenewal(checks: Checks, clock: Pick<Clock, "now">): Checks {
-  const renewals = new Map<string, Renewal>();
+export class RenewedPeerReports extends PeerReports {
+  readonly #renewals = new Map<string, Renewal>();
 
-  const peers: Checks["peers"] = async (service, members, from, maxAgeMs) => {
-    const key = JSON.stringify([service.name, members.map(({ id }) => id), from.map(({ name }) => name)]);
-    const ask = async (ageMs: number) => {
-      const startedAt = clock.now();
-      const answers = await checks.peers(service, members, from, ageMs);
-      const areDead = members.every(({ id }) => answers[id] === "no");
-      return { answers, hasTimedOut: areDead && clock.now() - startedAt >= SLOW_MS };
-    };
-    const renew = async (renewal: Renewal): Promise<void> => {
-      while (clock.now() - renewal.neededAt < UNUSED_MS) {
-        const asked = renewal.pending = ask(0);
-        if (!(await asked).hasTimedOut) return;
-        renewal.answeredAt = clock.now();
-      }
-    };
+  override async answers(query: PeerQuery, maxAgeMs: number): Promise<PeerAnswers> {
+    const known = this.#renewals.get(keyOf(query));
+    if (known !== undefined) return await this.#during(known, this.#join(query, known, maxAgeMs));
+    if (this.areDead(query, maxAgeMs)) return await super.answers(query, maxAgeMs);
+    const first = super.answers(query, maxAgeMs);
+    return await this.#during(this.#begin(query, first), first);
+  }
 
-    const known = renewals.get(key);
-    if (known !== undefined) {
-      known.neededAt = clock.now();
-      // If the cached answer is too old, wait for the running query, which ends sooner than a new one would.
-      if (clock.now() - known.answeredAt >= maxAgeMs) await known.pending;
+  /** Waits for the queries in progress if the report is too old, because they end sooner than a new one would. */
+  async #join(query: PeerQuery, renewal: Renewal, maxAgeMs: number): Promise<PeerAnswers> {
+    for (const pending of [...renewal.pending]) {
+      if (renewal.end.signal.aborted || this.areDead(query, maxAgeMs)) break;
+      await pending;
     }
-    const { answers, hasTimedOut } = await ask(maxAgeMs);
-    if (hasTimedOut && !renewals.has(key)) {
-      const renewal = { neededAt: clock.now(), answeredAt: clock.now() };
-      renewals.set(key, renewal);
-      // Ignore errors here. If the plugin throws, it will throw again when a decision needs the answer.
-      void renew(renewal).catch(() => {}).finally(() => renewals.delete(key));
+    return await super.answers(query, maxAgeMs);
+  }
+
+  /** Counts the renewal as needed until a decision has this answer. */
+  async #during(renewal: Renewal, answer: Promise<PeerAnswers>): Promise<PeerAnswers> {
+    renewal.waiting++;
+    try {
+      return await answer;
+    } finally {
+      renewal.waiting--;
+      renewal.neededAt = this.clock.now();
     }
-    return answers;
-  };
-  return { ...checks, peers };
+  }
+
+  /**
+   * Begins the queries before a decision needs them, because the members' host has fallen silent. No check has shown a
+   * quorum at this moment, and a member that is in an election refuses at once. So only a timeout is kept.
+   */
+  anticipate(query: PeerQuery): void {
+    if (this.#renewals.has(keyOf(query))) return;
+    const askedAt = this.clock.now();
+    const first = super.answers(query, 0).finally(() => {
+      if (this.clock.now() - askedAt >= SLOW_MS) return;
+      for (const { id } of query.members) this.cancel(query.service, id);
+    });
+    this.#begin(query, first);
+  }
+
+  #begin(query: PeerQuery, first: Promise<PeerAnswers>): Renewal {
+    const renewal: Renewal = {
+      neededAt: this.clock.now(),
+      waiting: 0,
+      pending: new Set(),
+      end: new AbortController(),
+    };
+    const key = keyOf(query);
+    this.#renewals.set(key, renewal);
+    renewal.end.signal.addEventListener("abort", () => this.#renewals.delete(key));
+    this.#follow(query, renewal, first, SLOW_MS);
+    void this.#renew(query, renewal);
+    return renewal;
+  }
+
+  async #renew(query: PeerQuery, renewal: Renewal): Promise<void> {
+    const { pending, end } = renewal;
+    while (true) {
+      await this.clock.sleep(INTERVAL_MS, end.signal);
+      if (pending.size >= MOST_AT_A_TIME) await Promise.race(pending);
+      const isUnused = renewal.waiting === 0 && this.clock.now() - renewal.neededAt >= UNUSED_MS;
+      if (end.signal.aborted || isUnused) return end.abort(null);
+      // These may fail quickly: the kernel fails all connections together when it gives up resolving an address.
+      this.#follow(query, renewal, super.answers(query, 0), 0);
+    }
+  }
+
+  /** Ends the renewal unless this query reports all members as dead, and takes at least `leastMs`. */
+  #follow({ members }: PeerQuery, renewal: Renewal, asked: Promise<PeerAnswers>, leastMs: number): void {
+    const askedAt = this.clock.now();
+    const pending = asked.then(
+      (answers) => members.every(({ id }) => answers[id] === "no") && this.clock.now() - askedAt >= leastMs,
+      // If the plugin throws, it will throw again when a decision needs the answer.
+      () => false,
+    ).then((goesOn) => {
+      renewal.pending.delete(pending);
+      if (!goesOn) renewal.end.abort(null);
+    });
+    renewal.pending.add(pending);
+  }
 }
+
+const keyOf = ({ service, members, from }: PeerQuery): string =>
+  JSON.stringify([service.name, members.map(({ id }) => id), from.map(({ name }) => name)]);

@@ -1,6 +1,7 @@
 /** How long a member counts as down. */
 import assert from "node:assert/strict";
 import type { Memory } from "../../../src/model/observation.ts";
+import type { Freeze } from "../../../src/classify/input.ts";
 import { Random } from "../../../src/sim/random.ts";
 import { afterPreparation, isDown, nextDue, withDowntime } from "../../../src/classify/spares/downtime.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
@@ -12,6 +13,7 @@ import { cluster, down, input, sick, target } from "../core_samples.ts";
  */
 class Checks {
   memory: Memory = { attempts: {} };
+  freezes: readonly Freeze[] = [];
   readonly target;
   constructor(replaceAfter = 10) {
     this.target = target("n1 n2 n3", "n1 n2 n3", { replaceAfterMs: replaceAfter * 60_000 });
@@ -19,7 +21,8 @@ class Checks {
   at(minute: number) {
     const t = this.target;
     const seen = cluster(t, "n1 n2 n3", { members: { n3: sick }, nodes: { n3: down } });
-    const next = withDowntime(input(t, seen, { memory: this.memory, wallMs: minute * 60_000 }), t.desired);
+    const { memory, freezes } = this;
+    const next = withDowntime(input(t, seen, { memory, freezes, wallMs: minute * 60_000 }), t.desired);
     this.memory = memoryOf(JSON.stringify(next)) ?? assert.fail("the state file cannot be read");
     return this.memory.down!.n3!.forMs / 60_000;
   }
@@ -76,6 +79,27 @@ Deno.test("watch checks often enough to keep the count going, although each chec
       minute = nextDue(checks.memory, checks.target.policy) / 60_000 + 0.35;
       assert.ok(minute < replaceAfter + 0.5, `replaceAfter ${replaceAfter}m`);
     }
+  }
+});
+
+Deno.test("withDowntime() does not count the time in which the manager was frozen", () => {
+  const checks = new Checks();
+  checks.at(0);
+  checks.freezes = [{ fromMs: 60_000, toMs: 240_000 }];
+  assert.deepEqual([checks.at(5), checks.at(6)], [2, 3]);
+  checks.freezes = [...checks.freezes, { fromMs: 360_000, toMs: 3_600_000 }];
+  assert.equal(checks.at(60), 0, "a long freeze restarts the count");
+});
+
+Deno.test("nextDue() makes a short replaceAfter take its full time, and little more", () => {
+  const checkMs = 100;
+  for (const replaceAfterMs of [1_000, 3_000, 30_000]) {
+    const checks = new Checks(replaceAfterMs / 60_000);
+    let nowMs = 0;
+    while (checks.at(nowMs / 60_000) < replaceAfterMs / 60_000) {
+      nowMs = nextDue(checks.memory, checks.target.policy) + checkMs;
+    }
+    assert.ok(nowMs >= replaceAfterMs && nowMs <= replaceAfterMs + 2 * checkMs + 1, `${nowMs} ms`);
   }
 });
 

@@ -1,112 +1,156 @@
 /** The evidence against a silent member is renewed in the background, and is never older than a decision allows. */
 import assert from "node:assert/strict";
-import { nodeChecks } from "../../../src/engine/view/node_checks.ts";
-import { withPeerRenewal } from "../../../src/engine/view/peer_renewal.ts";
-import type { Fleet, Reply } from "../../../src/model/fleet.ts";
+import type { Freeze } from "../../../src/classify/input.ts";
+import type { Clock } from "../../../src/engine/clock.ts";
+import { RenewedPeerReports } from "../../../src/engine/view/peer_renewal.ts";
 import type { Tri } from "../../../src/model/tri.ts";
+import { Time } from "../../../src/sim/time.ts";
 import { host, recorded } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
-import { exited } from "./world.ts";
 
-const DOCUMENT = JSON.stringify({
-  quorate: 1,
-  begun: "1",
-  ended: "1",
-  missing: [0],
-  services: [{ name: fakeService.name, asks: {} }, 0],
-});
-const settle = () => new Promise((resolve) => setImmediate(resolve));
+const TIMEOUT_MS = 3_000;
+type Behaviour = readonly [answer: Tri, tookMs: number];
 
-/** A fake peer, whose answers the test supplies. */
-function peer() {
-  let now = 0;
-  let answer: Tri = "no";
-  const questions: PromiseWithResolvers<Reply>[] = [];
-  const run = () => {
-    questions.push(Promise.withResolvers());
-    return questions.at(-1)!.promise;
+/** Two peers of the member a3, in virtual time. At first, all their queries time out. */
+class Peers {
+  readonly time = new Time();
+  readonly behaviour: Record<string, Behaviour> = { n1: ["no", TIMEOUT_MS], n2: ["no", TIMEOUT_MS] };
+  readonly freezes: Freeze[] = [];
+  /** How far the wall clock is ahead of the monotonic clock. */
+  suspendedMs = 0;
+  /** When each query to n1 began. */
+  readonly askedAt: number[] = [];
+  readonly clock: Clock = {
+    now: () => this.time.now,
+    wall: () => this.time.now + this.suspendedMs,
+    sleep: (ms) => this.time.sleep(ms),
+    freezes: () => this.freezes,
   };
-  const clock = { now: () => now, wall: () => now, sleep: () => Promise.resolve() };
-  const checks = withPeerRenewal(nodeChecks({ run } as Partial<Fleet> as Fleet, clock), clock);
-  const service = { ...fakeService, askPeers: () => "", readPeers: () => ({ a3: answer }) };
-  return {
-    questions,
-    pass: (ms: number) => now += ms,
-    ask: async (maxAgeMs: number, from = "n1") =>
-      (await checks.peers(service, [recorded("a3", "n3")], [host(from)], maxAgeMs)).a3,
-    async answer(afterMs: number, given: Tri, question = -1) {
-      await settle();
-      now += afterMs;
-      answer = given;
-      questions.at(question)!.resolve(exited(0, `\n${DOCUMENT}\n`));
-      await settle();
-    },
-  };
+  readonly reports = new RenewedPeerReports(async (_service, _members, { name }) => {
+    if (name === "n1") this.askedAt.push(this.time.now);
+    const [a3, tookMs] = this.behaviour[name] ?? ["yes", 10];
+    await this.time.sleep(tookMs);
+    return { a3 };
+  }, this.clock);
+
+  query(from = ["n1", "n2"]) {
+    return { service: fakeService, members: [recorded("a3", "n3")], from: from.map((name) => host(name)) };
+  }
+
+  pass(ms: number): Promise<boolean> {
+    return this.time.pass(() => false, this.time.now + ms);
+  }
+
+  /** The answer that a critical step gets, and how long it waits. */
+  async decide(from?: string[]): Promise<Behaviour> {
+    const began = this.time.now;
+    let answer: Tri | undefined;
+    void this.reports.answers(this.query(from), 2_000).then(({ a3 }) => answer = a3);
+    await this.time.pass(() => answer !== undefined, Infinity);
+    return [answer ?? assert.fail("no answer"), this.time.now - began];
+  }
+
+  becomes(...behaviour: Behaviour): void {
+    this.behaviour["n1"] = this.behaviour["n2"] = behaviour;
+  }
 }
 
-async function afterFirstTimeout() {
-  const one = peer();
-  const first = one.ask(2_000);
-  await one.answer(2_100, "no");
-  assert.equal(await first, "no");
-  return one;
+async function afterFirstTimeout(): Promise<Peers> {
+  const peers = new Peers();
+  assert.deepEqual(await peers.decide(), ["no", TIMEOUT_MS]);
+  return peers;
 }
 
-Deno.test("a decision does not wait for another timeout while the member stays silent", async () => {
-  const { ask, answer, pass, questions } = await afterFirstTimeout();
-  await answer(2_100, "no");
-  pass(1_000);
-  assert.equal(await ask(2_000), "no");
-  assert.equal(questions.length, 3, "only the renewals have asked");
+Deno.test("no later decision waits for a timeout while the member stays silent", async () => {
+  const peers = await afterFirstTimeout();
+  for (let decision = 0; decision < 40; decision++) {
+    await peers.pass(700);
+    assert.deepEqual(await peers.decide(), ["no", 0]);
+  }
 });
 
-Deno.test("an expired answer is not used, and the decision waits for the question in progress", async () => {
-  const { ask, answer, pass, questions } = await afterFirstTimeout();
-  pass(2_000);
-  let result;
-  void ask(2_000).then((one) => result = one);
-  await settle();
-  assert.deepEqual([result, questions.length], [undefined, 2]);
-  await answer(100, "no");
-  assert.equal(result, "no");
+Deno.test("an expired report is not used, and the decision waits for a query in progress", async () => {
+  const peers = new Peers();
+  peers.becomes("no", 9_000);
+  await peers.decide();
+  await peers.pass(5_500);
+  assert.deepEqual(await peers.decide(), ["no", 3_500]);
 });
 
-Deno.test("a member that answers a renewal is no longer dead, however recent the last timeout is", async () => {
-  const { ask, answer } = await afterFirstTimeout();
-  await answer(10, "yes");
-  const next = ask(2_000);
-  await answer(10, "yes");
-  assert.equal(await next, "yes");
+for (const answer of ["yes", "unknown"] as const) {
+  Deno.test(`one peer's "${answer}" cancels the proof at once, and an earlier query does not restore it`, async () => {
+    const peers = await afterFirstTimeout();
+    peers.behaviour["n2"] = [answer, 10];
+    await peers.pass(1_600);
+    for (let checks = 0; checks < 100; checks++) {
+      assert.equal(peers.reports.areDead(peers.query(), Infinity), false);
+      await peers.pass(100);
+    }
+    assert.equal((await peers.decide())[0], answer);
+  });
+}
+
+Deno.test("a decision does not get a timeout that began before the member served", async () => {
+  const peers = new Peers();
+  peers.time.after(2_900, () => {
+    peers.becomes("yes", 10);
+    peers.reports.cancel(fakeService, "a3");
+  });
+  assert.deepEqual(await peers.decide(), ["yes", TIMEOUT_MS + 10]);
 });
 
-Deno.test("the background queries of a silent peer end when no decision needs them", async () => {
-  const { answer, questions } = await afterFirstTimeout();
-  for (let round = 0; round < 10; round++) await answer(2_100, "no");
-  assert.equal(questions.length, 4);
+Deno.test("a report yields no answer for a peer that was not asked", async () => {
+  const peers = await afterFirstTimeout();
+  assert.equal((await peers.decide(["n1", "n4"]))[0], "yes");
 });
 
-Deno.test("a peer query that answers quickly is not repeated in the background", async () => {
-  const { ask, answer, questions } = peer();
-  const first = ask(2_000);
-  await answer(50, "no");
-  assert.deepEqual([await first, questions.length], ["no", 1]);
+Deno.test("a report expires while the manager's machine is suspended", async () => {
+  const peers = await afterFirstTimeout();
+  peers.suspendedMs = 2_000;
+  assert.equal(peers.reports.areDead(peers.query(), 2_000), false);
 });
 
-Deno.test("a background query yields no answer for a peer that it did not ask", async () => {
-  const { ask, answer } = await afterFirstTimeout();
-  await answer(2_100, "no");
-  const next = ask(2_000, "n2");
-  await answer(10, "yes");
-  assert.equal(await next, "yes");
+Deno.test("a timeout that began before the manager was frozen proves nothing", async () => {
+  const peers = await afterFirstTimeout();
+  await peers.pass(100);
+  peers.freezes.push({ fromMs: peers.time.now - 10, toMs: peers.time.now });
+  peers.becomes("yes", 2_000);
+  assert.equal((await peers.decide())[0], "yes");
 });
 
-Deno.test("a background query that times out does not override a newer answer", async () => {
-  const { ask, answer } = await afterFirstTimeout();
-  const meanwhile = ask(0, "n2");
-  await answer(10, "yes");
-  assert.equal(await meanwhile, "yes");
-  await answer(2_100, "no", 1);
-  const next = ask(2_000);
-  await answer(10, "yes");
-  assert.equal(await next, "yes");
+Deno.test("the background queries end when no decision needs them", async () => {
+  const peers = await afterFirstTimeout();
+  await peers.pass(60_000);
+  assert.deepEqual(peers.askedAt, [0, 1_500, 3_000, 4_500, 6_000, 7_500]);
+});
+
+Deno.test("a query that answers quickly is not repeated in the background", async () => {
+  const peers = new Peers();
+  peers.becomes("no", 50);
+  assert.deepEqual(await peers.decide(), ["no", 50]);
+  await peers.pass(60_000);
+  assert.deepEqual(peers.askedAt, [0]);
+});
+
+Deno.test("a slow peer gets at most three queries at a time", async () => {
+  const peers = new Peers();
+  peers.becomes("unknown", 12_000);
+  await peers.decide();
+  assert.deepEqual(peers.askedAt, [0, 1_500, 3_000]);
+});
+
+Deno.test("anticipate() leaves the first decision only the rest of the timeout", async () => {
+  const peers = new Peers();
+  peers.reports.anticipate(peers.query());
+  await peers.pass(1_600);
+  assert.deepEqual(await peers.decide(), ["no", TIMEOUT_MS - 1_600]);
+});
+
+Deno.test("anticipate() does not keep a quick refusal, which an election may have caused", async () => {
+  const peers = new Peers();
+  peers.becomes("no", 50);
+  peers.reports.anticipate(peers.query());
+  await peers.pass(100);
+  peers.becomes("yes", 10);
+  assert.deepEqual(await peers.decide(), ["yes", 10]);
 });

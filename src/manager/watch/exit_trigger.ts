@@ -36,11 +36,12 @@ export class ExitTrigger {
 
   /**
    * `wake` starts a pass for a service. Its `source` is the node's name, followed by the symptom unless that is an
-   * exit. Flapping is counted per source.
+   * exit. Flapping is counted per source. `onLate` gets a node that is late with a sample, but not silent yet.
    */
   constructor(
     runs: readonly Run[],
     readonly wake: (service: string, source: string) => void,
+    onLate: (service: string, node: string) => void,
     readonly stop: AbortSignal,
   ) {
     const placements = runs.flatMap((run) =>
@@ -51,7 +52,13 @@ export class ExitTrigger {
       const node = onNode[0]?.node;
       if (node === undefined) return [];
       const onSymptom = (service: string, symptom: string): void => wake(service, `${node.name} ${symptom}`);
-      const pulse = new PulseTrigger(onNode.map(({ run }) => run), node, onSymptom, stop);
+      const pulse = new PulseTrigger(
+        onNode.map(({ run }) => run),
+        node,
+        onSymptom,
+        (service) => onLate(service, node.name),
+        stop,
+      );
       return onNode.map((place) => ({ ...place, pulse }));
     });
     this.#places = Map.groupBy(places, ({ run }) => run.service.name);

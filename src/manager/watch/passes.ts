@@ -7,6 +7,9 @@
 import { clock } from "../compose.ts";
 import type { Manager } from "../manager.ts";
 import type { Work } from "../../features/job.ts";
+import { ASSESSED } from "../../model/event.ts";
+import type { Observation } from "../../model/observation.ts";
+import { beginProof } from "./early_proof.ts";
 import { ExitTrigger } from "./exit_trigger.ts";
 import { Pace } from "./pace.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
@@ -45,17 +48,29 @@ export async function runPasses(
   const defects: unknown[] = [];
   using presence = new WatchPresence(intervalMs);
   let wakeUp = new AbortController();
-  const trigger = new ExitTrigger(runs, (name, node) => {
-    paces.get(name)?.triggered(clock.now(), node);
+  /** By service: how its last pass has ended, until the next one begins. A pass asks the peers itself. */
+  const lastPasses = new Map<string, { readonly run: ServiceRun; readonly seen: Observation }>();
+  const wake = (name: string, source: string): void => {
+    paces.get(name)?.triggered(clock.now(), source);
     wakeUp.abort();
-  }, stop);
+  };
+  const onLate = (name: string, node: string): void => {
+    const last = lastPasses.get(name);
+    if (last !== undefined) beginProof(last.run, last.seen, node);
+  };
+  const trigger = new ExitTrigger(runs, wake, onLate, stop);
   const pacedWork: Work = async (run, emit) => {
     const { name } = run.service;
     presence.announce(run.stateDir ?? manager.settings.dir, name);
     const beganMs = clock.wall();
     let code = 1;
+    lastPasses.delete(name);
     try {
-      return code = await work(stop)(run, emit);
+      return code = await work(stop)(run, (happening) => {
+        const seen = happening.event === "runEnded" ? happening[ASSESSED]?.seen : undefined;
+        if (seen !== undefined) lastPasses.set(name, { run, seen });
+        emit(happening);
+      });
     } finally {
       const latestMs = code === 0 ? Infinity : await untilReplacement(run, beganMs);
       paces.get(name)?.ended(clock.now(), code === 0, latestMs);

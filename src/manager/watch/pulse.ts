@@ -35,6 +35,25 @@ const QUIET_SHARE = 1 / 3;
  */
 const ALLOWANCE = { times: 3, ms: 600_000 } as const;
 
+/**
+ * A sample is late after `factor` times the slowest recent answer, and at least `leastMs`. That answer loses half its
+ * weight within 70 samples, so a host that is only slow causes few false alarms.
+ */
+const LATE = { leastMs: 250, factor: 2, decay: 0.99 } as const;
+
+/** Learns how long a host takes to answer. */
+export class AnswerTimes {
+  #slowestMs = 0;
+
+  get lateMs(): number {
+    return Math.max(LATE.leastMs, LATE.factor * this.#slowestMs);
+  }
+
+  record(tookMs: number): void {
+    this.#slowestMs = Math.max(tookMs, this.#slowestMs * LATE.decay);
+  }
+}
+
 export class Pulse {
   #pid = "";
   #samples: (readonly number[])[] = [];

@@ -5,13 +5,14 @@
  *
  * @module
  */
-import type { ServiceRun } from "../../engine/outside.ts";
+import type { Clock, ServiceRun } from "../../engine/outside.ts";
+import type { Dialog } from "../../model/fleet.ts";
 import type { HostNode } from "../../model/node.ts";
 import { preambleFor } from "../../node/shell.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import pulseShell from "./pulse.sh" with { type: "text" };
-import { Pulse, type Sign } from "./pulse.ts";
+import { AnswerTimes, Pulse, type Sign } from "./pulse.ts";
 
 /**
  * The sampling interval. A symptom shows within three samples. Sampling faster would cost an idle host more than the
@@ -44,13 +45,16 @@ function pulseScript(services: readonly ServiceRun["service"][], node: HostNode)
 /** Samples the members of these services on one node. */
 export class PulseTrigger {
   readonly #pulses: readonly Pulse[];
+  readonly #answerTimes = new AnswerTimes();
   #isRunning = false;
   #shouldSearch = true;
 
+  /** `onLate` is called before a host counts as silent, and starts no pass. */
   constructor(
     readonly runs: readonly ServiceRun[],
     readonly node: HostNode,
     readonly wake: (service: string, sign: Sign) => void,
+    readonly onLate: (service: string) => void,
     readonly stop: AbortSignal,
   ) {
     this.#pulses = runs.map(() => new Pulse());
@@ -77,17 +81,30 @@ export class PulseTrigger {
         if (sign !== undefined && run !== undefined && !stop.aborted) this.wake(run.service.name, sign);
       });
     while (!stop.aborted) {
-      const answer = dialog.ask(this.#shouldSearch ? "search" : "");
-      const silentMs = this.#shouldSearch ? SILENT_MS.search : SILENT_MS.sample;
-      this.#shouldSearch = false;
-      const overdue = setTimeout(() => report((pulse) => pulse.missed(clock.now())), silentMs);
-      const samples = (await answer)?.split(";");
-      clearTimeout(overdue);
+      const samples = (await this.#sample(dialog, clock, () => report((pulse) => pulse.missed(clock.now()))))
+        ?.split(";");
       // Stop sampling if the connection is lost. The exit trigger reports that.
       if (samples === undefined) break;
       report((pulse, i) => pulse.sampled(clock.now(), samples[i] ?? ""));
       await clock.sleep(SAMPLE_MS, stop);
     }
     dialog.close();
+  }
+
+  /** Asks for one sample, and waits for it however long it takes. */
+  async #sample(dialog: Dialog, clock: Clock, onSilent: () => void): Promise<string | undefined> {
+    const isSearch = this.#shouldSearch;
+    this.#shouldSearch = false;
+    const silentMs = isSearch ? SILENT_MS.search : SILENT_MS.sample;
+    const lateMs = Math.min(isSearch ? SILENT_MS.sample : this.#answerTimes.lateMs, silentMs);
+    const askedAt = clock.now();
+    let overdue = setTimeout(() => {
+      if (!this.stop.aborted) this.runs.forEach(({ service }) => this.onLate(service.name));
+      overdue = setTimeout(onSilent, silentMs - lateMs);
+    }, lateMs);
+    const answer = await dialog.ask(isSearch ? "search" : "");
+    clearTimeout(overdue);
+    if (!isSearch) this.#answerTimes.record(Math.min(clock.now() - askedAt, silentMs));
+    return answer;
   }
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Pulse } from "../../../../src/manager/watch/pulse.ts";
+import { AnswerTimes, Pulse } from "../../../../src/manager/watch/pulse.ts";
 
 /** Feeds samples to a `Pulse`. Each number is how many bytes the member has read in one interval. */
 function member(pulse = new Pulse()) {
@@ -55,4 +55,16 @@ Deno.test("a member that flaps wakes three passes in ten minutes, and other sign
   assert.deepEqual(flaps(150), ["stopped", "stopped", "stopped"]);
   assert.deepEqual([miss(), miss()], ["silent", undefined]);
   assert.deepEqual(flaps(100), ["stopped", "stopped", "stopped"]);
+});
+
+Deno.test("AnswerTimes gives a slow host more time, until it has been fast for minutes", () => {
+  const answers = new AnswerTimes();
+  answers.record(2);
+  assert.equal(answers.lateMs, 250);
+  answers.record(400);
+  assert.equal(answers.lateMs, 800);
+  for (const tookMs of times(40, 2)) answers.record(tookMs);
+  assert.ok(answers.lateMs > 400, "the same delay a minute later is no alarm");
+  for (const tookMs of times(100, 2)) answers.record(tookMs);
+  assert.equal(answers.lateMs, 250);
 });

@@ -23,7 +23,7 @@ type Policy = Target["policy"];
 type Downtime = NonNullable<Memory["down"]>[string];
 
 /**
- * A check that follows the previous one within this time is not recorded. It is well below the most that one gap adds,
+ * A check that follows the previous one within this time is not recorded. It is far below the most that one gap adds,
  * or a short `replaceAfter` would take twice its time.
  */
 const resolutionMs = (replaceAfterMs: number): number => Math.min(1_000, replaceAfterMs / 10);

@@ -230,11 +230,7 @@ export function nodeChecks(
         `${service.name} ${node.name}`,
         () => checkByName(service, node, fullTimeout),
       );
-      // The member serves, so discard any report that it is dead. A query to its peers may have begun before the member
-      // restarted.
-      if (facts.view?.linearizable === "yes" && facts.view.identity !== undefined) {
-        peerReports.cancel(service, facts.view.identity.memberId);
-      }
+      if (facts.view?.linearizable === "yes") peerReports.noteServing(service, facts.view);
       return facts;
     },
     late: (tookMs, cancel) => clock.sleep(Math.max(LATE_MS, tookMs / 2), cancel),

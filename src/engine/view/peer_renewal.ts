@@ -1,13 +1,15 @@
 /**
  * Keeps the peers' report that a member is dead up to date, for a manager that may replace members. The peers give that
  * report only after a timeout, which is longer than the report stays valid. So their queries overlap, from the first
- * silence until no decision asks about the member any more, or a peer gets an answer.
+ * silence until the member is removed, a peer gets an answer, or no decision asks about it any more.
  *
  * This only fills the cache of `PeerReports`. Every decision gets its answer from there, with its own limit on the age
  * (S5). The queries add nothing to a member's downtime, which is counted only from one check to the next.
  *
  * @module
  */
+import type { ServiceView } from "../../model/node.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
 import { type PeerAnswers, type PeerQuery, PeerReports } from "./peer_reports.ts";
 
 /** Only an answer that took at least this long is renewed. A faster answer is cheap to ask for again. */
@@ -20,6 +22,7 @@ const MOST_AT_A_TIME = 3;
 const UNUSED_MS = 6_000;
 
 interface Renewal {
+  readonly query: PeerQuery;
   neededAt: number;
   /** The decisions that are waiting for an answer. */
   waiting: number;
@@ -37,6 +40,17 @@ export class RenewedPeerReports extends PeerReports {
     if (this.areDead(query, maxAgeMs)) return await super.answers(query, maxAgeMs);
     const first = super.answers(query, maxAgeMs);
     return await this.#during(this.#begin(query, first), first);
+  }
+
+  /** Also ends the queries about members that have been removed. */
+  override noteServing(service: Service, view: ServiceView): void {
+    super.noteServing(service, view);
+    const listed = view.members?.map(({ id }) => id);
+    if (listed === undefined) return;
+    for (const { query, end } of this.#renewals.values()) {
+      const isRemoved = query.members.some(({ id }) => !listed.includes(id));
+      if (query.service.name === service.name && isRemoved) end.abort(null);
+    }
   }
 
   /** Waits for the queries in progress if the report is too old, because they end sooner than a new one would. */
@@ -75,6 +89,7 @@ export class RenewedPeerReports extends PeerReports {
 
   #begin(query: PeerQuery, first: Promise<PeerAnswers>): Renewal {
     const renewal: Renewal = {
+      query,
       neededAt: this.clock.now(),
       waiting: 0,
       pending: new Set(),
@@ -83,25 +98,26 @@ export class RenewedPeerReports extends PeerReports {
     const key = keyOf(query);
     this.#renewals.set(key, renewal);
     renewal.end.signal.addEventListener("abort", () => this.#renewals.delete(key));
-    this.#follow(query, renewal, first, SLOW_MS);
-    void this.#renew(query, renewal);
+    this.#follow(renewal, first, SLOW_MS);
+    void this.#renew(renewal);
     return renewal;
   }
 
-  async #renew(query: PeerQuery, renewal: Renewal): Promise<void> {
-    const { pending, end } = renewal;
+  async #renew(renewal: Renewal): Promise<void> {
+    const { query, pending, end } = renewal;
     while (true) {
       await this.clock.sleep(INTERVAL_MS, end.signal);
       if (pending.size >= MOST_AT_A_TIME) await Promise.race(pending);
       const isUnused = renewal.waiting === 0 && this.clock.now() - renewal.neededAt >= UNUSED_MS;
       if (end.signal.aborted || isUnused) return end.abort(null);
       // These may fail quickly: the kernel fails all connections together when it gives up resolving an address.
-      this.#follow(query, renewal, super.answers(query, 0), 0);
+      this.#follow(renewal, super.answers(query, 0), 0);
     }
   }
 
   /** Ends the renewal unless this query reports all members as dead, and takes at least `leastMs`. */
-  #follow({ members }: PeerQuery, renewal: Renewal, asked: Promise<PeerAnswers>, leastMs: number): void {
+  #follow(renewal: Renewal, asked: Promise<PeerAnswers>, leastMs: number): void {
+    const { members } = renewal.query;
     const askedAt = this.clock.now();
     const pending = asked.then(
       (answers) => members.every(({ id }) => answers[id] === "no") && this.clock.now() - askedAt >= leastMs,
@@ -116,4 +132,8 @@ export class RenewedPeerReports extends PeerReports {
 }
 
 const keyOf = ({ service, members, from }: PeerQuery): string =>
-  JSON.stringify([service.name, members.map(({ id }) => id), from.map(({ name }) => name)]);
+  JSON.stringify([
+    service.name,
+    members.map(({ id, peerUrls, clientUrls }) => [id, peerUrls, clientUrls]),
+    from.map(({ name }) => name),
+  ]);

@@ -10,7 +10,7 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember } from "../../model/node.ts";
+import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import { anyTri, type Tri } from "../../model/tri.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../clock.ts";
@@ -54,6 +54,11 @@ export class PeerReports {
     const key = keyOf(service, memberId);
     this.#dead.delete(key);
     this.#cancellations.set(key, (this.#cancellations.get(key) ?? 0) + 1);
+  }
+
+  /** Takes note of a check in which a member has served. A query may have begun before that member restarted. */
+  noteServing(service: Service, { identity }: ServiceView): void {
+    if (identity !== undefined) this.cancel(service, identity.memberId);
   }
 
   /** Whether valid reports say that all these members are dead. */

@@ -7,6 +7,7 @@ import type { Tri } from "../../../src/model/tri.ts";
 import { Time } from "../../../src/sim/time.ts";
 import { host, recorded } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
+import { view } from "../node/host.ts";
 
 const TIMEOUT_MS = 3_000;
 type Behaviour = readonly [answer: Tri, tookMs: number];
@@ -122,6 +123,14 @@ Deno.test("the background queries end when no decision needs them", async () => 
   const peers = await afterFirstTimeout();
   await peers.pass(60_000);
   assert.deepEqual(peers.askedAt, [0, 1_500, 3_000, 4_500, 6_000, 7_500]);
+});
+
+Deno.test("the background queries end when a check shows that the member is removed", async () => {
+  const peers = await afterFirstTimeout();
+  const members = [recorded("a1", "n1"), recorded("a2", "n2")];
+  peers.reports.noteServing(fakeService, view({ members }));
+  await peers.pass(60_000);
+  assert.deepEqual(peers.askedAt, [0, 1_500]);
 });
 
 Deno.test("a query that answers quickly is not repeated in the background", async () => {

@@ -10,7 +10,6 @@ import config from "../deno.json" with { type: "json" };
 import { attached, must } from "../test/hosts/process.ts";
 
 const COMPILER = "npm:typescript@7.1.2";
-const NODE_TYPES = "npm:@types/node@24.19.5";
 const TEXT_IMPORTS = 'declare module "*" with { type: "text" } { const text: string; export default text; }';
 
 /** The executable is also checked alone, because only then must every refusal have advice; see src/cli/strict_refusals.ts. */
@@ -40,7 +39,7 @@ for (const [name, files] of Object.entries(PROGRAMS)) {
 
 /** Writes what Deno knows and the compiler does not: the packages of the lock file, and the runtime's own types. */
 async function provideDeclarations(): Promise<void> {
-  await install(folder, { ...config.imports, "@types/node": NODE_TYPES });
+  await install(folder, config.imports);
   const runtime = (await must([deno, "types"])).replaceAll(/^\/\/\/ <reference .*/gm, "");
   Deno.writeTextFileSync(`${folder}/deno.d.ts`, `${runtime}\n${TEXT_IMPORTS}\n`);
 }

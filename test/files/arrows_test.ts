@@ -34,6 +34,9 @@ const pure = [
   "plugins/zookeeper",
 ];
 
+/** The packages and modules of the runtime that do no I/O, at least in the parts that the pure folders use. */
+const WITHOUT_IO = ["damerau-levenshtein", "node:crypto", "pretty-bytes", "valibot"];
+
 Deno.test("the import scanner finds the imports, and each local import exists", () => {
   assert.ok(imports.length > 200);
   const ours = imports.filter((i) => i.to.startsWith("src/") || i.to.startsWith("plugins/"));
@@ -46,7 +49,7 @@ for (const folder of pure) {
     const foreign = imports.filter((i) =>
       reached.has(i.from) && !files.includes(i.to) && !/\.(sh|py|awk)$/.test(i.to)
     );
-    assert.deepEqual(listed(foreign), [], "no package and nothing of the runtime");
+    assert.deepEqual(listed(foreign.filter((i) => !WITHOUT_IO.includes(i.to))), []);
     // `process.roles` is a setting of Kafka.
     const doing = [...reached].filter((file) =>
       /\b(Deno|process|performance|localStorage)\.(?!roles\b)|\bDate\.now\(|new Date\(\)|Math\.random\(|\b(setTimeout|setInterval)\(/

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { createRequire } from "node:module";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as esbuild from "esbuild";
@@ -52,9 +53,24 @@ async function bundled(): Promise<Readonly<Record<string, string>>> {
     format: "esm",
     platform: "node",
     write: false,
+    plugins: [packages],
   });
   return Object.fromEntries(outputFiles.map(({ path, text }) => [relative(ROOT, path), text]));
 }
+
+/** Finds packages in Deno's cache, so that they are bundled, and an author's tests need no network. */
+const packages: esbuild.Plugin = {
+  name: "packages",
+  setup(build) {
+    build.onResolve({ filter: /^[@a-z][^:]*$/ }, ({ path, importer }) => {
+      if (Object.hasOwn(sources, path)) return undefined;
+      const isDirect = Object.hasOwn(about.imports, path);
+      return {
+        path: isDirect ? fileURLToPath(import.meta.resolve(path)) : createRequire(importer).resolve(path),
+      };
+    });
+  },
+};
 
 /** One `declare module` for each module whose types the entry points need. Authors do not need those of the engine. */
 function declarations(): string {

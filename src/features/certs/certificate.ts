@@ -3,69 +3,28 @@
  *
  * @module
  */
-import { X509Certificate } from "node:crypto";
+import { type Fields, fieldsIn, namesIssuer } from "../../playbook/formats/certificate.ts";
 
-export interface Certificate {
-  readonly pem: string;
-  /** The SHA-256 fingerprint, in lower-case hex. */
-  readonly id: string;
+export interface Certificate extends Fields {
   readonly subject: string;
-  /** The subject alternative names: `DNS:n1`, `IP:10.0.0.1`, `URI:…` or `email:…`. */
-  readonly names: readonly string[];
-  /** The start of the validity period, in milliseconds since 1970. */
-  readonly from: number;
-  readonly until: number;
-  readonly x509: X509Certificate;
 }
 
-/**
- * The size limit of the cache of parsed certificates. Every check reads the same certificates again, and `watch` runs
- * for months.
- */
-const MOST_PARSED = 2_000;
-const parsed = new Map<string, Certificate | undefined>();
+const withSubjects = new WeakMap<Fields, Certificate | undefined>();
 const verified = new WeakMap<Certificate, Map<string, boolean>>();
 
 /** The certificates in a text, in order, without those that cannot be parsed. */
 export const certificatesIn = (text: string): readonly Certificate[] =>
-  (text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? []).flatMap((pem) => {
-    if (parsed.size > MOST_PARSED) parsed.clear();
-    if (!parsed.has(pem)) parsed.set(pem, parse(pem));
-    return parsed.get(pem) ?? [];
+  fieldsIn(text).flatMap((fields) => {
+    if (!withSubjects.has(fields)) withSubjects.set(fields, withSubject(fields));
+    return withSubjects.get(fields) ?? [];
   });
 
-function parse(pem: string): Certificate | undefined {
+function withSubject(fields: Fields): Certificate | undefined {
   try {
-    const x509 = new X509Certificate(pem);
-    return {
-      pem,
-      id: x509.fingerprint256.replaceAll(":", "").toLowerCase(),
-      subject: (x509.subject ?? "").replaceAll("\n", ", "),
-      names: (x509.subjectAltName?.split(", ") ?? []).flatMap((name) => {
-        const [, type, value = ""] = /^(DNS|IP Address|URI|email):(.*)$/.exec(name) ?? [];
-        if (type === undefined) return [];
-        return type === "IP Address" ? nameFor(value) : `${type}:${value}`;
-      }),
-      from: Date.parse(x509.validFrom),
-      until: Date.parse(x509.validTo),
-      x509,
-    };
+    return { ...fields, subject: (fields.x509.subject ?? "").replaceAll("\n", ", ") };
   } catch {
     return undefined;
   }
-}
-
-/** The alternative name for a host name or an address. */
-export const nameFor = (host: string): string =>
-  host.includes(":")
-    ? `IP:${URL.parse(`http://[${host.replace(/%.*/, "")}]`)?.hostname.slice(1, -1) ?? host}`
-    : `${/^[\d.]+$/.test(host) ? "IP" : "DNS"}:${host}`;
-
-/** Whether `names` includes `name`, either literally or through a wildcard. */
-export function covers(names: readonly string[], name: string): boolean {
-  const wildcard = name.replace(/^DNS:[^.]+\./, "DNS:*.");
-  const matches = [name.toLowerCase(), wildcard.toLowerCase()];
-  return names.some((candidate) => matches.includes(candidate.toLowerCase()));
 }
 
 export function isIssuedBy(certificate: Certificate, ca: Certificate): boolean {
@@ -75,9 +34,9 @@ export function isIssuedBy(certificate: Certificate, ca: Certificate): boolean {
   return result;
 }
 
-function verifies(ca: Certificate, { x509 }: Certificate): boolean {
+function verifies(ca: Certificate, certificate: Certificate): boolean {
   try {
-    return ca.x509.ca && x509.checkIssued(ca.x509) && x509.verify(ca.x509.publicKey);
+    return ca.x509.ca && namesIssuer(certificate, ca) && certificate.x509.verify(ca.x509.publicKey);
   } catch {
     return false;
   }

@@ -6,17 +6,8 @@
 import type { HostNode } from "../../model/node.ts";
 import type { Certificates, Issue, Leaf } from "../../playbook/contract/capabilities/certificates.ts";
 import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
-import {
-  type Certificate,
-  covers,
-  distinct,
-  endOf,
-  has,
-  nameFor,
-  pathOf,
-  rootsOf,
-  timeText,
-} from "./certificate.ts";
+import { covers, nameFor } from "../../playbook/formats/certificate.ts";
+import { type Certificate, distinct, endOf, has, pathOf, rootsOf, timeText } from "./certificate.ts";
 import { type Inventory, issuersOf, pathOn, type Rotation } from "./inventory.ts";
 import {
   type Bundle,

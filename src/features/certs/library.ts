@@ -6,7 +6,7 @@
 // The library throws unless this is loaded first.
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
-import { nameFor } from "./certificate.ts";
+import { nameFor } from "../../playbook/formats/certificate.ts";
 import type { CertificateIdentity } from "./authority.ts";
 
 export { x509 };

@@ -6,7 +6,8 @@
  */
 import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts";
 import type { CertificateIdentity } from "./authority.ts";
-import { type Certificate, covers, nameFor, pathOf, rootsOf } from "./certificate.ts";
+import { covers, nameFor } from "../../playbook/formats/certificate.ts";
+import { type Certificate, pathOf, rootsOf } from "./certificate.ts";
 import type { Inventory } from "./inventory.ts";
 import { agreedCas, requiredNames } from "./due_files.ts";
 import type { CertificateSituation } from "./work.ts";

@@ -3,39 +3,12 @@
  *
  * @module
  */
-import { type Fields, fieldsIn } from "../../playbook/formats/certificate_fields.ts";
+import { type Fields, hostsOf } from "../../playbook/formats/certificate.ts";
+import { x509 } from "../certs/library.ts";
+import { certificatesOf, validUntil } from "./certificate_files.ts";
 import { type Fact, isoTime } from "./fact.ts";
 import { statsOf } from "./file_facts.ts";
-import { type Gathered, sectionsOf } from "./gather.ts";
-
-const asPem = (hex: string): string =>
-  `-----BEGIN CERTIFICATE-----${Uint8Array.fromHex(hex).toBase64()}-----END CERTIFICATE-----`;
-
-/**
- * The certificates in each PEM file and Java key store. The list is empty for a store that no password in the settings
- * opens.
- */
-export const certificatesOf = ({ asks }: Gathered): ReadonlyMap<string, readonly Fields[]> =>
-  new Map([...sectionsOf(asks, "certificates")].map(([path, lines]) => [
-    path,
-    fieldsIn(lines.map((line) => /^hex ([\da-f]{2})+$/.test(line) ? asPem(line.slice(4)) : line).join("\n")),
-  ]));
-
-/**
- * When a file's certificates stop being valid. A bundle of CAs is valid as long as one of them is, but a chain needs
- * all its certificates.
- */
-export function validUntil(all: readonly Fields[]): number {
-  const isBundle = all.every(({ subject, issuer }) => subject === issuer);
-  return (isBundle ? Math.max : Math.min)(...all.map(({ until }) => until));
-}
-
-/** The common name in a DER name, which is the attribute 2.5.4.3. */
-function commonName(hex: string): string {
-  const [, size = "0", rest = ""] = /0603550403..(..)(.*)/.exec(hex) ?? [];
-  const digits = rest.slice(0, 2 * parseInt(size, 16));
-  return digits.length % 2 === 0 ? new TextDecoder().decode(Uint8Array.fromHex(digits)) : "";
-}
+import type { Gathered } from "./gather.ts";
 
 type Value = Omit<Fact, "topic" | "name">;
 
@@ -48,10 +21,13 @@ export function certificateFacts(host: Gathered): readonly Fact[] {
     if (leaf === undefined) {
       return [{ ...common, name: path, value: "unreadable with the configured passwords" }];
     }
+    const details = detailsOf(leaf);
     return [
       { ...common, name: path, ...validityOf(leaf.from, validUntil(chain), host.nowMs) },
-      { ...common, name: `issuer of ${path}`, ...issuerOf(leaf) },
-      { ...common, name: `usage of ${path}`, ...usageOf(leaf) },
+      ...details === undefined ? [] : [
+        { ...common, name: `issuer of ${path}`, ...details.issuer },
+        { ...common, name: `usage of ${path}`, ...details.usage },
+      ],
       { ...common, name: `subject of ${path}`, ...subjectOf(leaf, host) },
     ];
   });
@@ -63,12 +39,31 @@ function validityOf(fromMs: number, untilMs: number, nowMs: number): Value {
   return { value: "valid" };
 }
 
-function issuerOf({ issuer, issuerKeyId, keyId }: Fields): Value {
-  const key = issuerKeyId ?? keyId ?? "unknown";
-  return { value: `"${commonName(issuer)}" (key ${key.slice(0, 8)})` };
+/** The runtime's parser shows neither key identifiers nor the extended key usage. Undefined if they are malformed. */
+function detailsOf(leaf: Fields): { readonly issuer: Value; readonly usage: Value } | undefined {
+  try {
+    const certificate = new x509.X509Certificate(Uint8Array.from(leaf.x509.raw));
+    return { issuer: issuerOf(certificate), usage: usageOf(certificate) };
+  } catch {
+    return undefined;
+  }
 }
 
-function usageOf({ lacks }: Fields): Value {
+function issuerOf(certificate: x509.X509Certificate): Value {
+  const [commonName = ""] = certificate.issuerName.getField("CN");
+  const key = certificate.getExtension(x509.AuthorityKeyIdentifierExtension)?.keyId ??
+    certificate.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId ?? "unknown";
+  return { value: `"${commonName}" (key ${key.slice(0, 8)})` };
+}
+
+const ANY_USAGE = "2.5.29.37.0";
+
+function usageOf(certificate: x509.X509Certificate): Value {
+  // Without this extension, all usages are permitted.
+  const usages = certificate.getExtension(x509.ExtendedKeyUsageExtension)?.usages ?? [];
+  const isLimited = usages.length > 0 && !usages.includes(ANY_USAGE);
+  const lacks = (["serverAuth", "clientAuth"] as const)
+    .filter((usage) => isLimited && !usages.includes(x509.ExtendedKeyUsage[usage]));
   if (lacks.length === 0) return { value: "unlimited in TLS" };
   return {
     value: `limited: its extended key usage lacks ${lacks.join(" and ")}`,
@@ -76,7 +71,8 @@ function usageOf({ lacks }: Fields): Value {
   };
 }
 
-function subjectOf({ hosts }: Fields, { node, others }: Gathered): Value {
+function subjectOf(leaf: Fields, { node, others }: Gathered): Value {
+  const hosts = hostsOf(leaf);
   const covers = (address: string): boolean => hosts.includes(address.toLowerCase());
   if (covers(node.address)) return { value: "this host" };
   const belongsToPeer = others?.some(covers);

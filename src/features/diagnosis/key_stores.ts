@@ -39,7 +39,7 @@ async function noticesOn(
   if (unread.length === 0) return [];
 
   const { gather } = await import("./gather.ts");
-  const { certificatesOf, validUntil } = await import("./certificate_facts.ts");
+  const { certificatesOf, validUntil } = await import("./certificate_files.ts");
   const host = await gather(run, node, facts, ["certificates"]);
   if (host === undefined) return [];
   const stores = certificatesOf(host);

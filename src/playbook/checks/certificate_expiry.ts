@@ -5,7 +5,7 @@
  */
 import { type Expiry, EXPIRY_WARNING_MS, type NodeFacts, type Notice } from "../../model/node.ts";
 import type { Certificates, Leaf } from "../contract/capabilities/certificates.ts";
-import { type Fields, fieldsIn, namesIssuer } from "../formats/certificate_fields.ts";
+import { type Fields, fieldsIn, namesIssuer } from "../formats/certificate.ts";
 import { bundlesOf, CERTIFICATES, leavesOf } from "../certificates.ts";
 import type { Asks, Service } from "../contract/plugin.ts";
 import { quote, renderCommand } from "../dsl/render.ts";
@@ -54,9 +54,7 @@ export function withExpiry(own: Checking, certificates: Certificates): Checking 
 function certificateIds(asks: Asks, certificates: Certificates): readonly (readonly [string, string])[] {
   const files = filesIn((asks.expiry ?? asks[`task.${CERTIFICATES}`])?.out ?? "", pathsOf(certificates));
   return leavesOf(certificates).filter(({ use }) => use !== "client").flatMap(({ cert }) =>
-    (files.get(cert) ?? []).slice(0, 1).map(({ subject, from, keyId, hosts }) =>
-      [cert, JSON.stringify([subject, from, keyId, hosts])] as const
-    )
+    (files.get(cert) ?? []).slice(0, 1).map(({ id }) => [cert, id] as const)
   );
 }
 

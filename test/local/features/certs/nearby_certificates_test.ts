@@ -1,7 +1,7 @@
 // https://github.com/kubernetes-retired/etcdadm/issues/379: the clients' certificates expire with the members'.
 import assert from "node:assert/strict";
 import { pemOf } from "../../../../src/features/certs/certificate.ts";
-import { fieldsIn } from "../../../../src/playbook/formats/certificate_fields.ts";
+import { fieldsIn } from "../../../../src/playbook/formats/certificate.ts";
 import { askNearby, nearbyNotices } from "../../../../src/playbook/checks/nearby_certificates.ts";
 import { DAY, NOW, testCa } from "../../../files/features/certs/signers.ts";
 

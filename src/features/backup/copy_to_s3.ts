@@ -16,7 +16,6 @@ import {
   s3Client,
   type S3Query,
   STALL_MS,
-  valuesOf,
 } from "./s3_client.ts";
 
 const IN_FLIGHT = 4;
@@ -33,14 +32,14 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
     async list() {
       const keys: string[] = [];
       for (let page: S3Query | undefined = {}; page !== undefined;) {
-        const { text } = await request({
+        const { answer } = await request({
           method: "GET",
           key: "",
           query: { "list-type": "2", prefix, ...page },
         });
-        if (!text.includes("<ListBucketResult")) throw new Error(`${host} does not answer like an S3 server`);
-        keys.push(...valuesOf("Key", text).map((key) => key.slice(prefix.length)));
-        const [next] = valuesOf("NextContinuationToken", text);
+        if (answer.root !== "ListBucketResult") throw new Error(`${host} does not answer like an S3 server`);
+        keys.push(...answer.Contents.map(({ Key }) => Key.slice(prefix.length)));
+        const next = answer.NextContinuationToken;
         page = next ? { "continuation-token": next } : undefined;
       }
       return keys;
@@ -64,9 +63,8 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
           if (uploadId === undefined && isLast) {
             return void await request({ method: "PUT", key, body: bytes });
           }
-          uploadId ??=
-            valuesOf("UploadId", (await request({ method: "POST", key, query: { uploads: "" } })).text)[0] ??
-              "";
+          uploadId ??= (await request({ method: "POST", key, query: { uploads: "" } }))
+            .answer.UploadId;
           parts.add(put({ partNumber: `${sent.length + parts.count() + 1}`, uploadId }, bytes));
           // Wait for the oldest parts to finish. That also frees the buffer for the next block.
           while (parts.count() >= (isLast ? 1 : concurrency)) sent.push(await parts.oldest());
@@ -104,10 +102,8 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
     },
     remove: async (file) => void await request({ method: "DELETE", key: prefix + file }),
     async abortUploads(isStale) {
-      const { text } = await request({ method: "GET", key: "", query: { uploads: "", prefix } });
-      for (const upload of text.split("<Upload>").slice(1)) {
-        const [key = ""] = valuesOf("Key", upload);
-        const [uploadId = ""] = valuesOf("UploadId", upload);
+      const { answer } = await request({ method: "GET", key: "", query: { uploads: "", prefix } });
+      for (const { Key: key, UploadId: uploadId } of answer.Upload) {
         if (key.startsWith(prefix) && isStale(key.slice(prefix.length))) {
           await request({ method: "DELETE", key, query: { uploadId } });
         }

@@ -4,10 +4,12 @@
  * @module
  */
 import { AwsV4Signer } from "aws4fetch";
+import { backOff } from "exponential-backoff";
 import { createHash } from "node:crypto";
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { Sink } from "./chunks.ts";
 import { credentialsOf, readTargetFile } from "./s3_credentials.ts";
+import { answerIn, type S3Answer } from "./s3_xml.ts";
 import { release, uncopied } from "./transfer_memory.ts";
 
 /** The size of one part of an upload. S3 allows 10,000 parts, so a copy may have up to 48 GiB. */
@@ -41,8 +43,8 @@ interface S3Client {
   readonly host: string;
   /** Sends a request once, without retries. `sink` gets the body of a successful response. */
   send(call: S3Call, sink: Sink): Promise<Headers>;
-  /** Sends a request with retries, and returns the body as text. */
-  request(call: S3Call): Promise<{ readonly headers: Headers; readonly text: string }>;
+  /** Sends a request with retries, and returns the parsed body. */
+  request(call: S3Call): Promise<{ readonly headers: Headers; readonly answer: S3Answer }>;
   /** Reads `length` bytes at `call.from` into the buffer, with retries. */
   readPart(call: S3Call, buffer: S3Body, length: number): Promise<S3Body>;
   close(): void;
@@ -109,25 +111,22 @@ export async function s3Client(target: CopyTarget, stop?: AbortSignal): Promise<
     }
   }
 
-  async function retried<T>({ signal = stop }: S3Call, attempt: () => Promise<T>): Promise<T> {
-    for (let tries = 1;; tries++) {
-      try {
-        return await attempt();
-      } catch (error) {
-        if (error instanceof Rejected || tries === TRIES || signal?.aborted) throw error;
-        await new Promise((resolve) => setTimeout(resolve, 500 * tries));
-      }
-    }
-  }
+  const retried = <T>({ signal = stop }: S3Call, attempt: () => Promise<T>): Promise<T> =>
+    backOff(attempt, {
+      numOfAttempts: TRIES,
+      startingDelay: 500,
+      retry: (error) => !(error instanceof Rejected || signal?.aborted),
+    });
 
   const request = (call: S3Call) =>
     retried(call, async () => {
       const decoder = new TextDecoder();
       let text = "";
       const headers = await send(call, (chunk) => void (text += decoder.decode(chunk, { stream: true })));
+      const answer = answerIn(text);
       // The completion of an upload may fail after the status 200 was sent.
-      if (text.includes("<Error>")) throw new Error(`${host} answered ${valuesOf("Code", text)[0]}`);
-      return { headers, text };
+      if (text.includes("<Error>")) throw new Error(`${host} answered ${answer.Code}`);
+      return { headers, answer };
     });
 
   const readPart = (call: S3Call, buffer: S3Body, length: number): Promise<S3Body> =>
@@ -152,13 +151,12 @@ export async function s3Client(target: CopyTarget, stop?: AbortSignal): Promise<
  */
 async function errorOf(response: Response, host: string, region: string): Promise<Error> {
   const { status, headers } = response;
-  const text = await response.text();
-  const [code = ""] = valuesOf("Code", text);
+  const { Code: code, Region: named } = answerIn(await response.text());
   const why = `${host} answered ${status} ${code}`.trim();
   // Decide whether a retry may help. `RequestTimeout` is temporary, although it comes with the status 400.
   if (status >= 500 || [408, 429].includes(status) || code === "RequestTimeout") return new Error(why);
   const bucketRegion = /^[\w-]+$/.exec(
-    headers.get("x-amz-bucket-region") ?? valuesOf("Region", text)[0] ?? "",
+    headers.get("x-amz-bucket-region") ?? named,
   )?.[0];
   const isWrongRegion = bucketRegion === undefined
     ? ["PermanentRedirect", "AuthorizationHeaderMalformed"].includes(code)
@@ -170,12 +168,3 @@ async function errorOf(response: Response, host: string, region: string): Promis
   const hint = status === 403 ? ": check the credentials, their permissions, and this machine's clock" : "";
   return new Rejected(why + hint, status);
 }
-
-/**
- * The text of each XML element with this tag. A regular expression is enough, because the names and tokens that are
- * read contain no markup.
- */
-export const valuesOf = (tag: string, xml: string): readonly string[] =>
-  [...xml.matchAll(new RegExp(`<${tag}>([^<]*)</${tag}>`, "g"))].map(([, value = ""]) =>
-    value.replaceAll("&amp;", "&")
-  );

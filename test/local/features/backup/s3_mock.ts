@@ -4,6 +4,9 @@ import { Buffer } from "node:buffer";
 export const error = (status: number, code: string, headers: HeadersInit = {}): Response =>
   new Response(`<Error><Code>${code}</Code></Error>`, { status, headers });
 
+export const initiated = (id: number): Response =>
+  new Response(`<InitiateMultipartUploadResult><UploadId>${id}</UploadId></InitiateMultipartUploadResult>`);
+
 type Answer<T> = (request: Request, body: Uint8Array<ArrayBuffer>) => T | Promise<T>;
 
 export function server(answer: Answer<Response>) {
@@ -33,12 +36,14 @@ export function store(fault: Answer<Response | undefined> = () => undefined) {
     const key = pathname.slice("/copies/".length);
     const id = query.get("uploadId");
     if (key === "") {
-      const keys = query.has("uploads") ? [] : [...objects.keys()].map((one) => `<Key>${one}</Key>`);
+      const keys = query.has("uploads")
+        ? []
+        : [...objects.keys()].map((one) => `<Contents><Key>${one}</Key></Contents>`);
       return new Response(`<ListBucketResult>${keys.join("")}</ListBucketResult>`);
     }
     if (query.has("uploads")) {
       uploads.set(`${++lastId}`, []);
-      return new Response(`<UploadId>${lastId}</UploadId>`);
+      return initiated(lastId);
     }
     if (id !== null) {
       const parts = uploads.get(id);

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { bucket } from "../../../../src/features/backup/copy_to_s3.ts";
 import { manager } from "../../../files/features/backup/manager.ts";
-import { error, server } from "./s3_mock.ts";
+import { error, initiated, server } from "./s3_mock.ts";
 
 Deno.test("objects and parts have the Content-MD5 that Object Lock requires", async () => {
   let puts = 0;
   await using s3 = server(({ method, headers }, body) => {
-    if (method !== "PUT") return new Response("<UploadId>1</UploadId>");
+    if (method !== "PUT") return initiated(1);
     puts++;
     const isSummed = headers.get("content-md5") === createHash("md5").update(body).digest("base64");
     return isSummed ? new Response() : error(400, "InvalidRequest");
@@ -35,6 +35,16 @@ Deno.test("spaces and accents in the prefix are encoded once", async () => {
   await using destination = await bucket({ ...s3.target, url: "s3://copies/my café" });
   await destination.remove("file");
   assert.deepEqual(paths, ["/copies/my%20caf%C3%A9/file"]);
+});
+
+Deno.test("listed keys stay text, and their XML references are decoded", async () => {
+  const keys = ["007", " a ", "a&amp;lt;b", "it&apos;s", "it&#39;s"]
+    .map((key) => `<Contents><Key>quorate/${key}</Key></Contents>`).join("\n");
+  await using s3 = server(() =>
+    new Response(`<?xml version="1.0"?>\n<ListBucketResult xmlns="x">\n${keys}</ListBucketResult>\n`)
+  );
+  await using destination = await bucket(s3.target);
+  assert.deepEqual(await destination.list(), ["007", " a ", "a&lt;b", "it's", "it's"]);
 });
 
 Deno.test("an S3 request that fails with RequestTimeout is retried", async () => {

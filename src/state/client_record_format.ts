@@ -1,29 +1,29 @@
 /**
- * Validates the clients in a manager's memory. Like memory_format.ts, it uses no schema library.
+ * The stored form of the clients in a manager's memory.
  *
  * @module
  */
+import * as v from "valibot";
 
-const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>
-  typeof value === "object" ? { ...value } : {};
-const isListOf = (value: unknown, test: (item: unknown) => boolean): boolean =>
-  Array.isArray(value) && value.every(test);
-const isTexts = (value: unknown): boolean => isListOf(value, (item) => typeof item === "string");
+const texts = v.array(v.string());
+const finite = v.pipe(v.number(), v.finite());
+const withHosts = v.object({ hosts: texts });
 
-/** Whether a value is a valid record of clients. Undefined is valid too, because the record is optional. */
-export function isClientRecord(value: unknown): boolean {
-  if (value === undefined) return true;
-  const { clients, voters, formerVoters = [], addresses } = fieldsOf(value);
-  const hasHosts = (voter: unknown): boolean => isTexts(fieldsOf(voter).hosts);
-  return isListOf(clients, isClient) && isListOf(voters, hasHosts) && isListOf(formerVoters, hasHosts) &&
-    addresses instanceof Object && Object.values(addresses).every(isTexts);
-}
+const client = v.object({
+  name: v.string(),
+  node: v.optional(v.string()),
+  unit: v.optional(v.string()),
+  connectedTo: texts,
+  firstSeenMs: finite,
+  sinceMs: finite,
+  mostListed: finite,
+  list: v.object({ hosts: texts, files: v.optional(texts) }),
+  running: v.optional(withHosts),
+});
 
-function isClient(value: unknown): boolean {
-  const { name, node = "", unit = "", connectedTo, firstSeenMs, sinceMs, mostListed, list, running } =
-    fieldsOf(value);
-  const { hosts, files = [] } = fieldsOf(list);
-  if (running !== undefined && !isTexts(fieldsOf(running).hosts)) return false;
-  return [[name, node, unit], connectedTo, hosts, files].every(isTexts) &&
-    [firstSeenMs, sinceMs, mostListed].every(Number.isFinite);
-}
+export const clientRecord: v.GenericSchema = v.object({
+  clients: v.array(client),
+  voters: v.array(withHosts),
+  formerVoters: v.optional(v.array(withHosts)),
+  addresses: v.record(v.string(), texts),
+});

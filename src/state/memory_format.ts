@@ -1,12 +1,13 @@
 /**
- * Validates the record in which a manager keeps its memory of one service. It uses no schema library, because the simulator
- * calls it, and `quorate/testing` must run without packages.
+ * Validates the record in which a manager keeps its memory of one service. The schema only tests a value and never copies
+ * it, so the fields of a newer release survive the next write.
  *
  * @module
  */
+import * as v from "valibot";
 import type { Memory } from "../model/observation.ts";
 import { isCounter } from "../model/position.ts";
-import { isClientRecord } from "./client_record_format.ts";
+import { clientRecord } from "./client_record_format.ts";
 
 /** Parses the stored memory. Undefined if the text is damaged. */
 export function memoryOf(text: string): Memory | undefined {
@@ -19,91 +20,74 @@ export function memoryOf(text: string): Memory | undefined {
   return isMemory(value) ? value : undefined;
 }
 
-export function isMemory(value: unknown): value is Memory {
-  if (!isRecord(value)) return false;
-  const { clusterId = "", former = [], attempts, done = {}, removals = {}, replaced = [] } = value;
-  const { down = {}, stalled = {}, outages = {}, settings = {} } = value;
-  return [
-    typeof clusterId === "string",
-    Array.isArray(former) && former.every((id) => typeof id === "string"),
-    isRecordOf(attempts, isAttempt),
-    isNumbers(done),
-    isNumbers(removals),
-    Number.isInteger(value["usualVoters"] ?? 0),
-    isRecordOf(value["versions"] ?? {}, (version) => typeof version === "string"),
-    isNumbersExcept("member", value["unconfirmedRemoval"] ?? {}),
-    Array.isArray(replaced),
-    isRecordOf(down, isDowntime),
-    isRecordOf(stalled, (stall) => isNumbersExcept("run", stall)),
-    isRecordOf(outages, (outage) => isNumbersExcept("isDown", outage)),
-    isRecordOf(settings, isSettingsRecord),
-    isUndeclared(value["undeclared"]),
-    isWritten(value["written"] ?? {}),
-    isRecordOf(value["configured"] ?? {}, (keys) => isRecordOf(keys, isConfiguredSetting)),
-    isClientRecord(value["clients"]),
-    isCounters(value["counters"]),
-    isPositionRecord(value["committed"]),
-    isReplacement(value["replacement"]),
-  ].every(Boolean);
-}
+export const isMemory = (value: unknown): value is Memory => v.is(memory, value);
 
-const isRecordOf = (value: unknown, isValid: (entry: unknown) => boolean): boolean =>
-  isRecord(value) && Object.values(value).every(isValid);
-const isNumbersExcept = (field: string, value: unknown): boolean =>
-  isRecord(value) && isNumbers({ ...value, [field]: 0 });
-const isAttempt = (value: unknown): boolean =>
-  isRecord(value) && typeof value["count"] === "number" && typeof value["lastMs"] === "number";
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-const isNumbers = (value: unknown): boolean => isRecord(value) && Object.values(value).every(Number.isFinite);
-const isUndeclared = (value: unknown): boolean =>
-  value === undefined ||
-  (isRecord(value) && ["clusterId", "change", "step", "text"].every((key) => typeof value[key] === "string"));
-const isWritten = (value: unknown): boolean =>
-  isRecord(value) &&
-  Object.values(value).every((keys) =>
-    isRecord(keys) && Object.values(keys).every((one) => isRecord(one) && Number.isFinite(one["reverts"]))
-  );
-const isConfiguredSetting = (value: unknown): boolean =>
-  isRecord(value) && typeof value["value"] === "string" && typeof value["state"] === "string";
+const finite = v.pipe(v.number(), v.finite());
+const list = v.array(v.unknown());
+const counter = v.custom(isCounter);
+/** valibot would accept an array as an object. */
+const anyObject = v.custom<Record<string, unknown>>((value) =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+);
+const recordOf = (entry: v.GenericSchema): v.GenericSchema => v.pipe(anyObject, v.record(v.string(), entry));
+const object = (entries: v.ObjectEntries): v.GenericSchema => v.pipe(anyObject, v.looseObject(entries));
+const numbersExcept = (field: string): v.GenericSchema =>
+  v.pipe(anyObject, v.objectWithRest({ [field]: v.optional(v.unknown()) }, finite));
 
-function isReplacement(value: unknown): boolean {
-  if (!isRecord(value)) return value === undefined;
-  const { oldId, atMs, snapshotHosts = [] } = value;
-  return typeof oldId === "string" && Number.isFinite(atMs) && Array.isArray(snapshotHosts);
-}
+const settingsRecord = object({
+  effective: v.optional(object({ sockets: list, advertised: list })),
+  awaited: v.optional(object({ shown: list })),
+});
 
-function isCounters(value: unknown): boolean {
-  if (!isRecord(value)) return value === undefined;
-  const { atMs, settlesMs = 0, term = "0", voters, recent } = value;
-  return isNumbers({ atMs, settlesMs }) && /^-?\d+$/.test(String(term)) &&
-    isRecord(voters) && Object.values(voters).every(isRecord) && Array.isArray(recent) &&
-    recent.every((one) =>
-      isRecord(one) && [one["count"], one["sinceMs"], one["atMs"]].every(Number.isFinite)
-    );
-}
+const counters = object({
+  atMs: finite,
+  settlesMs: v.optional(finite),
+  term: v.optional(v.custom((term) => /^-?\d+$/.test(String(term)))),
+  voters: recordOf(anyObject),
+  recent: v.array(object({ count: finite, sinceMs: finite, atMs: finite })),
+});
 
-function isPositionRecord(value: unknown): boolean {
-  if (!isRecord(value)) return value === undefined;
-  const { clusterId, position, atMs, acceptance, rollback, earlierIds = [], failedSearches = 0 } = value;
-  return typeof clusterId === "string" && isNumbers({ atMs, acceptance, failedSearches }) &&
-    Array.isArray(earlierIds) && isRollback(rollback) &&
-    isRecord(position) && Object.values(position).every(isCounter);
-}
+const rollback = object({
+  counter: v.string(),
+  committed: counter,
+  committedMs: finite,
+  foundMs: finite,
+  holders: v.optional(list),
+  shownBy: v.optional(anyObject),
+});
 
-function isRollback(value: unknown): boolean {
-  if (!isRecord(value)) return value === undefined;
-  const { counter, committed, committedMs, foundMs, holders = [], shownBy = {} } = value;
-  return typeof counter === "string" && isCounter(committed) && isNumbers({ committedMs, foundMs }) &&
-    Array.isArray(holders) && isRecord(shownBy);
-}
+const positionRecord = object({
+  clusterId: v.string(),
+  position: recordOf(counter),
+  atMs: finite,
+  acceptance: finite,
+  rollback: v.optional(rollback),
+  earlierIds: v.optional(list),
+  failedSearches: v.optional(finite),
+});
 
-function isSettingsRecord(value: unknown): boolean {
-  if (!isRecord(value)) return false;
-  const { effective = { sockets: [], advertised: [] }, awaited = { shown: [] } } = value;
-  return isRecord(effective) && Array.isArray(effective["sockets"]) &&
-    Array.isArray(effective["advertised"]) &&
-    isRecord(awaited) && Array.isArray(awaited["shown"]);
-}
-/** Whether a value is a valid downtime record. It may have a list `longGaps`, which nothing reads. */
-const isDowntime = (value: unknown): boolean => isNumbersExcept("longGaps", value);
+const memory = object({
+  clusterId: v.optional(v.string()),
+  former: v.optional(v.array(v.string())),
+  attempts: recordOf(object({ count: v.number(), lastMs: v.number() })),
+  done: v.optional(recordOf(finite)),
+  removals: v.optional(recordOf(finite)),
+  usualVoters: v.nullish(v.pipe(v.number(), v.integer())),
+  versions: v.nullish(recordOf(v.string())),
+  unconfirmedRemoval: v.nullish(numbersExcept("member")),
+  replaced: v.optional(list),
+  // Older formats have the list `longGaps`, which nothing uses.
+  down: v.optional(recordOf(numbersExcept("longGaps"))),
+  stalled: v.optional(recordOf(numbersExcept("run"))),
+  outages: v.optional(recordOf(numbersExcept("isDown"))),
+  settings: v.optional(recordOf(settingsRecord)),
+  undeclared: v.optional(
+    object({ clusterId: v.string(), change: v.string(), step: v.string(), text: v.string() }),
+  ),
+  written: v.nullish(recordOf(recordOf(object({ reverts: finite })))),
+  configured: v.nullish(recordOf(recordOf(object({ value: v.string(), state: v.string() })))),
+  clients: v.optional(clientRecord),
+  counters: v.optional(counters),
+  committed: v.optional(positionRecord),
+  replacement: v.optional(object({ oldId: v.string(), atMs: finite, snapshotHosts: v.optional(list) })),
+});

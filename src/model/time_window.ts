@@ -4,7 +4,7 @@
  * @module
  */
 
-/** The weekdays, in the order of `Date.prototype.getUTCDay`. */
+/** The weekdays, in the order of `dayOfWeek % 7`. */
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const DAY = "(?:[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at|[Ss]un)";
 const RANGE = `${DAY}(?:-${DAY})?`;
@@ -24,25 +24,31 @@ export const WINDOW: RegExp = new RegExp(
 export function inTimeWindow(window: string | undefined, nowMs: number): boolean {
   if (window === undefined) return true;
   const [, days, from = "", to = "", zone] = WINDOW.exec(window) ?? [];
-  const { day, time } = localTime(nowMs, zone);
+  const now = localTime(nowMs, zone);
+  const day = now.dayOfWeek % 7;
+  const time = now.toPlainTime().toString({ smallestUnit: "minute" });
   const opensOn = (one: number): boolean => days === undefined || includesDay(days, one);
   if (from < to) return from <= time && time < to && opensOn(day);
   const yesterday = (day + 6) % 7;
   return (from <= time && opensOn(day)) || (time < to && opensOn(yesterday));
 }
 
-/** Daylight saving time moves an opening by up to an hour. */
-const SHIFTS_MINUTES = [-60, -30, 0, 30, 60];
-
 /** When the window opens next, in milliseconds since 1970. That is `nowMs` while it is open. */
 export function nextOpeningMs(window: string, nowMs: number): number {
   if (inTimeWindow(window, nowMs)) return nowMs;
   const [, , from = "", , zone] = WINDOW.exec(window) ?? [];
-  const todayMinutes = Math.floor(nowMs / 60_000) - minutesIn(localTime(nowMs, zone).time) + minutesIn(from);
-  for (let day = 0;; day++) {
-    const openingMs = SHIFTS_MINUTES.map((shift) => (todayMinutes + day * DAY_MINUTES + shift) * 60_000)
-      .find((ms) => ms > nowMs && inTimeWindow(window, ms));
-    if (openingMs !== undefined) return openingMs;
+  const now = localTime(nowMs, zone);
+  // Daylight saving time may repeat the start, or skip it. The change of the clocks may then open the window.
+  const clockChange = now.getTimeZoneTransition("next");
+  const isOpening = (ms: number): boolean => ms > nowMs && inTimeWindow(window, ms);
+  for (let start = now.toPlainDate().toPlainDateTime(from);; start = start.add({ days: 1 })) {
+    const startsMs = (["earlier", "later"] as const)
+      .map((disambiguation) => start.toZonedDateTime(now.timeZoneId, { disambiguation }).epochMilliseconds);
+    const changeMs = clockChange?.epochMilliseconds ?? Infinity;
+    const openingsMs = [...startsMs, ...changeMs <= Math.max(...startsMs) ? [changeMs] : []].filter(
+      isOpening,
+    );
+    if (openingsMs.length > 0) return Math.min(...openingsMs);
   }
 }
 
@@ -65,13 +71,7 @@ export function zoneOffset(
 ): { readonly zone: string; readonly offset: string } | undefined {
   const zone = WINDOW.exec(window)?.[4];
   if (zone === undefined || zone === "UTC") return undefined;
-  const local = localTime(nowMs, zone);
-  const utc = localTime(nowMs);
-  // How many days the local date is ahead of UTC: -1, 0 or 1, even across the end of the week.
-  const daysAhead = (local.day - utc.day + 8) % 7 - 1;
-  const minutes = daysAhead * DAY_MINUTES + minutesIn(local.time) - minutesIn(utc.time);
-  const digits = Math.floor(Math.abs(minutes) / 60) * 100 + Math.abs(minutes) % 60;
-  return { zone, offset: `${minutes < 0 ? "-" : "+"}${`${digits}`.padStart(4, "0")}` };
+  return { zone, offset: localTime(nowMs, zone).offset.replace(":", "") };
 }
 
 const DAY_MINUTES = 1440;
@@ -97,20 +97,5 @@ const includesDay = (days: string, day: number): boolean =>
     return (day - first + 7) % 7 <= (last - first + 7) % 7;
   });
 
-/** A cache of formatters by time zone. Each formatter holds native memory, so `watch` must not create one in every pass. */
-const formats = new Map<string, Intl.DateTimeFormat>();
-
-function localTime(ms: number, timeZone = "UTC"): { readonly day: number; readonly time: string } {
-  const date = new Date(ms);
-  if (timeZone === "UTC") return { day: date.getUTCDay(), time: date.toISOString().slice(11, 16) };
-  const format = formats.get(timeZone) ?? new Intl.DateTimeFormat("en-US", {
-    timeZone,
-    weekday: "short",
-    hour: "2-digit",
-    minute: "2-digit",
-    hourCycle: "h23",
-  });
-  formats.set(timeZone, format);
-  const parts = new Map(format.formatToParts(date).map(({ type, value }) => [type, value]));
-  return { day: dayOf(parts.get("weekday") ?? ""), time: `${parts.get("hour")}:${parts.get("minute")}` };
-}
+const localTime = (ms: number, zone = "UTC"): Temporal.ZonedDateTime =>
+  Temporal.Instant.fromEpochMilliseconds(Math.floor(ms)).toZonedDateTimeISO(zone);

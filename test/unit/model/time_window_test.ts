@@ -1,5 +1,11 @@
 import assert from "node:assert/strict";
-import { hasKnownZone, inTimeWindow, WINDOW, windowText } from "../../../src/model/time_window.ts";
+import {
+  hasKnownZone,
+  inTimeWindow,
+  nextOpeningMs,
+  WINDOW,
+  windowText,
+} from "../../../src/model/time_window.ts";
 
 const HALF_HOUR_MS = 1_800_000;
 
@@ -10,6 +16,12 @@ function periods(window: string, date: string): readonly string[] {
     .filter((ms) => inTimeWindow(window, ms) !== inTimeWindow(window, ms - 1));
   return edges.flatMap((ms, i) => i % 2 === 0 ? `${text(ms)} to ${text(edges[i + 1] ?? 0).slice(6)}` : []);
 }
+
+Deno.test("a window whose start is skipped by daylight saving time opens when the clocks change", () => {
+  const opening = (window: string): number => nextOpeningMs(window, Date.parse("2027-03-27T00:00Z"));
+  assert.equal(opening("Sun 02:15-04:00 Europe/Berlin"), Date.parse("2027-03-28T01:00Z"));
+  assert.equal(opening("Sun 02:15-02:45 Europe/Berlin"), Date.parse("2027-04-04T00:15Z"));
+});
 
 Deno.test("a window over midnight belongs to the weekday on which it opens", () => {
   // 5 January 2026 is a Monday.

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isUtf8 } from "node:buffer";
 import { resolve } from "node:path";
 import type { SecretSource } from "../playbook/dsl/command.ts";
 import { reasonOf } from "../state/state_error.ts";
@@ -50,9 +51,10 @@ async function readText(path: string): Promise<string> {
   const { isFile, size } = await Deno.stat(path);
   if (!isFile) throw new Error("it is not a regular file");
   if (size > MAX_BYTES) throw new Error("it is larger than 64 KiB");
-  const text = new TextDecoder().decode(await Deno.readFile(path));
-  if (text.includes("\0") || text.includes("\uFFFD")) throw new Error("it is not UTF-8 text");
-  return text;
+  const bytes = await Deno.readFile(path);
+  // UTF-16 without a byte order mark is valid UTF-8, but has NUL bytes.
+  if (!isUtf8(bytes) || bytes.includes(0)) throw new Error("it is not UTF-8 text");
+  return new TextDecoder().decode(bytes);
 }
 
 /**

@@ -65,6 +65,13 @@ Deno.test("secret() takes a variable from the environment, or else from secrets.
   assert.match(error, /TOKEN is not set, and .*secrets.env has no value for it/);
 });
 
+Deno.test("a secret may contain U+FFFD, but no invalid UTF-8", async () => {
+  using dir = tempFolder({ token: "a\uFFFDb" });
+  assert.deepEqual(await readStoredSecret({ file: "token" }, dir.path), { value: "a\uFFFDb" });
+  Deno.writeFileSync(`${dir.path}/token`, Uint8Array.of(0x61, 0xfc, 0x62));
+  assert.match((await readStoredSecret({ file: "token" }, dir.path)).error ?? "", /it is not UTF-8 text/);
+});
+
 const unusableFiles = [
   { files: {}, reason: "there is no such file" },
   { files: { token: "\n" }, reason: "is empty" },

@@ -5,6 +5,7 @@
  * @module
  */
 import { must, sh } from "../../test/hosts/process.ts";
+import { pauseInstallations } from "../../test/hosts/setup.ts";
 import { isHere, machines, npmRuntime } from "../compile/runtime.ts";
 
 export interface OrdinaryUser {
@@ -21,8 +22,6 @@ const PREPARE = `
   home=$1 deno=$2 npm_cache=$3
   id=60000
   while getent passwd $id >/dev/null || getent group $id >/dev/null; do id=$((id + 1)); done
-  { cat /etc/passwd; echo "quorate-test:*:$id:$id::$home:/bin/sh"; } >$home/passwd
-  { cat /etc/group; echo "quorate-test:*:$id:"; } >$home/group
   mkdir -p $home/bin $home/.cache/deno
   cp "$deno" $home/bin/deno
   cp -a "$npm_cache" $home/.cache/deno/npm
@@ -32,12 +31,18 @@ const PREPARE = `
     if [ -e $runtime ]; then cp $runtime $home/source/$runtime; fi
   done
   chown -R $id:$id $home
+  cp -a /etc $home/etc
+  echo "quorate-test:*:$id:$id::$home:/bin/sh" >>$home/etc/passwd
+  echo "quorate-test:*:$id:" >>$home/etc/group
   chmod 755 $home`;
 
+/**
+ * Mounts a copy of the whole of /etc. When another job installs a package that adds a user, /etc/passwd and /etc/group are
+ * replaced, and Linux then removes a mount on either file from all namespaces.
+ */
 const BECOME = `
   home=$1; shift
-  mount --bind $home/passwd /etc/passwd
-  mount --bind $home/group /etc/group
+  mount --bind $home/etc /etc
   export HOME=$home USER=quorate-test LOGNAME=quorate-test DENO_DIR=$home/.cache/deno
   export PATH=$home/bin:/usr/local/bin:/usr/bin:/bin
   exec setpriv --reuid $USER --regid $USER --clear-groups deno "$@"`;
@@ -52,6 +57,7 @@ async function prepare(): Promise<OrdinaryUser> {
   const { npmCache } = JSON.parse(await must([Deno.execPath(), "info", "--json"]));
   // The user cannot download the runtime, because `npx` has set npm's cache to a folder of root.
   for (const machine of machines.filter(isHere)) await npmRuntime(machine);
+  using _ = await pauseInstallations();
   await sh(PREPARE, [home, Deno.execPath(), npmCache], { timeoutMs: 600_000 });
   const user = {
     home,

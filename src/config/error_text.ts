@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { styleText } from "node:util";
 import type { ConfigProblem } from "./config.ts";
 import { withLineFeeds } from "./size_limit.ts";
 import { withoutSecrets } from "./secrets.ts";
@@ -33,18 +34,21 @@ export function renderProblems(problems: readonly ConfigProblem[], text: string,
 const linesOf = (text: string): readonly string[] => text.split(/\r?\n/);
 
 function render(problem: ConfigProblem, lines: readonly string[], options: Options): string {
-  const paint = (code: number, words: string) => options.colour ? `\x1b[${code}m${words}\x1b[0m` : words;
-  const tone = problem.severity === "error" ? 31 : 33;
+  const paint = (style: Parameters<typeof styleText>[0], words: string) =>
+    options.colour ? styleText(style, words, { validateStream: false }) : words;
+  const tone = problem.severity === "error" ? "red" : "yellow";
   const { path, line, column } = problem;
   const at = line === 0 ? path : `${path}:${line}:${column}`;
   const said = [
     ["expected", problem.expected],
     ["did you mean", problem.didYouMean === undefined ? undefined : `${problem.didYouMean}?`],
     ["hint", problem.hint],
-  ].flatMap(([what, words]) => words === undefined ? [] : [`  ${paint(36, `${what}:`)} ${printable(words)}`]);
+  ].flatMap(([what, words]) =>
+    words === undefined ? [] : [`  ${paint("cyan", `${what}:`)} ${printable(words)}`]
+  );
   return [
-    `${paint(1, at)}: ${paint(tone, problem.severity)}: ${printable(problem.message)}`,
-    ...frame(problem, lines, (words) => paint(tone, words), (words) => paint(2, words)),
+    `${paint("bold", at)}: ${paint(tone, problem.severity)}: ${printable(problem.message)}`,
+    ...frame(problem, lines, (words) => paint(tone, words), (words) => paint("dim", words)),
     ...said,
   ].join("\n");
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import pLimit from "p-limit";
 import type { Clock } from "../engine/outside.ts";
 
 /**
@@ -22,17 +23,12 @@ export async function sideBySide<T, R>(
   work: (item: T) => Promise<R>,
 ): Promise<readonly PromiseSettledResult<R>[]> {
   const results: Promise<R>[] = [];
-  let next = 0;
-  const worker = async (): Promise<void> => {
-    for (let index = next++; index < items.length; index = next++) {
-      const result = work(items[index] as T);
-      results[index] = result;
-      const timer = new AbortController();
-      await Promise.race([result.catch(() => {}), clock.sleep(SLOW_MS, timer.signal)]);
-      timer.abort(null);
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(atATime, items.length) }, worker));
+  await pLimit(Math.max(atATime, 1)).map(items, async (item, index) => {
+    const result = results[index] = work(item);
+    const timer = new AbortController();
+    await Promise.race([result.catch(() => {}), clock.sleep(SLOW_MS, timer.signal)]);
+    timer.abort(null);
+  });
   return await Promise.allSettled(results);
 }
 

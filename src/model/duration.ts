@@ -33,7 +33,10 @@ export function duration(ms: number): string {
 
 export const A_DURATION = "a duration such as 500ms, 5s, 10m, 1h or 7d";
 
-/** Units as people and other tools write them. `M` is left out, because it may mean minutes or months. */
+/**
+ * Units as people and other tools write them. `M` is left out, because it may mean minutes or months. `parse-duration` 2.1
+ * would give wrong hints: it reads `1M` as a minute and `1,5h` as 15 hours, and skips a part with an unknown unit.
+ */
 const SPELLINGS: readonly (readonly [RegExp, number])[] = [
   [/^(?:ms|msecs?|milliseconds?)$/i, 1],
   [/^(?:s|secs?|seconds?)$/i, 1000],

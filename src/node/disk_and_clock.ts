@@ -3,6 +3,7 @@
  *
  * @module
  */
+import prettyBytes from "pretty-bytes";
 import { followProcedure } from "../model/procedures.ts";
 import type { NodeFacts, Notice } from "../model/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
@@ -67,8 +68,7 @@ function diskOf(asks: Asks, prefix: "" | "log-"): DiskFacts | undefined {
 
 const GIB = 1024 ** 3;
 
-const sizeText = (bytes: number): string =>
-  bytes < GIB ? `${Math.floor(bytes / 1024 ** 2)} MiB` : `${(bytes / GIB).toFixed(1)} GiB`;
+const sizeText = (bytes: number): string => prettyBytes(bytes, { binary: true });
 
 /** Notices about a disk that is read-only, small, or has little space left. */
 export function diskNotices(disk: NodeFacts["disk"]): readonly Notice[] {

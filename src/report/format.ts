@@ -3,6 +3,7 @@
  *
  * @module
  */
+import prettyBytes from "pretty-bytes";
 import type { Quorum } from "../model/quorum.ts";
 
 const states: Readonly<Record<string, string>> = {
@@ -39,12 +40,8 @@ export const quorumLine = (state: string, quorum: Quorum): string =>
 export const count = (amount: number, word: string): string => `${amount} ${word}${amount === 1 ? "" : "s"}`;
 
 /** Bytes as "512 MiB". */
-export function bytes(amount: number): string {
-  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
-  const power = Math.min(Math.floor(Math.log2(Math.max(amount, 1)) / 10), units.length - 1);
-  const value = amount / 1024 ** power;
-  return `${power === 0 || value >= 10 ? Math.round(value) : value.toFixed(1)} ${units[power]}`;
-}
+export const bytes = (amount: number): string =>
+  Number.isFinite(amount) ? prettyBytes(amount, { binary: true }) : "unknown";
 
 /** Where a step runs, such as " on n1". Empty for a wait, which acts on no node, and for a step whose id names the node. */
 export const placeText = (on = "", id = ""): string =>

@@ -3,20 +3,13 @@
  *
  * @module
  */
+import { eastAsianWidth } from "get-east-asian-width";
+import { styleText } from "node:util";
 
 export type Style = "bold" | "dim" | "red" | "green" | "yellow" | "cyan";
 export type Span = string | readonly [style: Style, text: string];
 export type Line = readonly Span[];
 export const blank: Line = [];
-
-const codes: Readonly<Record<Style, readonly [number, number]>> = {
-  bold: [1, 22],
-  dim: [2, 22],
-  red: [31, 39],
-  green: [32, 39],
-  yellow: [33, 39],
-  cyan: [36, 39],
-};
 
 /**
  * Matches the characters that must not reach a terminal from a host's output. A control character could move the
@@ -37,16 +30,19 @@ const textOf = (span: Span): string => clean(typeof span === "string" ? span : s
 /** A line without its colours. */
 export const plainText = (line: Line): string => line.map(textOf).join("");
 
-/** How wide a line is, in code points. */
-export const widthOf = (line: Line): number => [...plainText(line)].length;
+/** `string-width` would also measure emoji sequences, but it adds 45 ms of CPU time to each start. */
+const columnsOf = (character: string): number => eastAsianWidth(character.codePointAt(0) ?? 0);
 
-/** A line that is at most `columns` code points wide, with an ellipsis where something was cut off. */
+/** How many columns of a terminal a line takes. */
+export const widthOf = (line: Line): number =>
+  [...plainText(line)].reduce((sum, character) => sum + columnsOf(character), 0);
+
+/** A line that is at most `columns` wide, with an ellipsis where something was cut off. */
 export function cut(line: Line, columns: number): Line {
   if (widthOf(line) <= columns) return line;
   let remaining = columns - 1;
   const kept = line.map((span): Span => {
-    const text = [...textOf(span)].slice(0, Math.max(remaining, 0)).join("");
-    remaining -= widthOf([span]);
+    const text = [...textOf(span)].filter((character) => (remaining -= columnsOf(character)) >= 0).join("");
     return typeof span === "string" ? text : [span[0], text];
   });
   return [...kept, "…"];
@@ -58,15 +54,14 @@ export const ink = (lines: readonly Line[], colour: boolean): string =>
     line.map((span) => {
       const text = textOf(span);
       if (!colour || typeof span === "string" || text === "") return text;
-      const [on, off] = codes[span[0]];
-      return `\x1b[${on}m${text}\x1b[${off}m`;
+      return styleText(span[0], text, { validateStream: false });
     }).join("") + "\n"
   ).join("");
 
 /** A hanging indent: the first line of the text follows the label `first`, and the others are aligned with it. */
 export const hang = (first: string, text: string, style?: Style): readonly Line[] =>
   text.trimEnd().split("\n").map((one, index) => [
-    index === 0 ? first : " ".repeat([...first].length),
+    index === 0 ? first : " ".repeat(widthOf([first])),
     style === undefined ? one : [style, one],
   ]);
 

@@ -1,5 +1,6 @@
 /**
- * Draws a live list on a real terminal.
+ * Draws a live list on a real terminal. `log-update` 7.2 does not fit: it drops the first lines of a message that is taller
+ * than the terminal, and leaves parts of the list behind when the terminal becomes narrower.
  *
  * @module
  */

@@ -33,7 +33,7 @@ furtherTest("the output guides an operator through a dead host and a lost quorum
 
   await test.step("status has the size, the lag and the uptime of each member", async () => {
     await site.apply(three);
-    const rows = /^ {2}n\d +[\d.]+ +(leader|voter) +healthy +3\S+ +\d+Ki\/2\.0Gi +\d+ +\d+[sm]$/gm;
+    const rows = /^ {2}n\d +[\d.]+ +(leader|voter) +healthy +3\S+ +\d+Ki\/2Gi +\d+ +\d+[sm]$/gm;
     assert.equal((await printed(0, three, "status", "--check")).match(rows)?.length, 3);
   });
 

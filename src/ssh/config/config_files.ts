@@ -35,7 +35,11 @@ function includedPath(pattern: string, base: string, home: string): string {
   return pattern.startsWith("/") ? pattern : `${base}/${pattern}`;
 }
 
-/** The files that match a path with `*` and `?`, in the shell's order. `globSync` reads a variable that the executable may not. */
+/**
+ * The files that match a path with `*` and `?`, in the shell's order. `fs.globSync` would expand `{a,b}` and `**`, unlike
+ * OpenSSH. It also reads a variable that the executable may not read, and takes 15 ms to load, which each run would pay,
+ * because the usual /etc/ssh/ssh_config has an `Include`.
+ */
 function glob(pattern: string): readonly string[] {
   let found = [""];
   for (const part of pattern.split("/").slice(1)) {

@@ -186,9 +186,9 @@ Deno.test("a disk that is nearly full or read-only is reported", () => {
       n.text
     );
   assert.deepEqual(text("10000000 1000001"), []);
-  assert.match(text("10000000 999999")[0] ?? "", /only 3.8 GiB of 38.1 GiB are free/);
+  assert.match(text("10000000 999999")[0] ?? "", /only 3.81 GiB of 38.1 GiB are free/);
   assert.match(text("76800 76800")[0] ?? "", /only 300 MiB fit on the disk/);
-  assert.match(text("300000 200000")[0] ?? "", /only 1.1 GiB fit on the disk/);
+  assert.match(text("300000 200000")[0] ?? "", /only 1.14 GiB fit on the disk/);
   // The operator must learn which disk is meant: https://github.com/canonical/microceph/issues/615
   const path = read({}).disk?.path;
   assert.match(path ?? "", /^\//);

@@ -66,7 +66,7 @@ Deno.test("the status of five members fits a terminal of 80 by 24, in the order 
   assert.deepEqual(lines.filter((line) => line.length > 80), []);
   const rows = lines.filter((line) => line.includes("healthy  "));
   assert.deepEqual(rows.map((row) => row.trim().split(" ")[0]), ["n1", "n2", "n3", "n4", "n10"]);
-  assert.match(rows[0] ?? "", /192\.168\.100\.101 +voter +healthy +3\.5\.30 +1\.2Gi\/2\.0Gi +4 +120d$/);
+  assert.match(rows[0] ?? "", /192\.168\.100\.101 +voter +healthy +3\.5\.30 +1\.2Gi\/2Gi +4 +120d$/);
   assert.match(lines.slice(-2).join("\n"), /paused .*\n {2}alerts +not sent since /);
 });
 

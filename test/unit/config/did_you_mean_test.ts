@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { distance, nearest } from "../../../src/model/did_you_mean.ts";
+import { nearest } from "../../../src/model/did_you_mean.ts";
 
-Deno.test("the edit distance counts a swap of adjacent letters as one edit", () => {
-  assert.equal(distance("", "abc"), 3);
-  assert.equal(distance("kitten", "sitting"), 3);
-  assert.equal(distance("ectd", "etcd"), 1);
-  assert.equal(distance("same", "same"), 0);
+Deno.test("a swap of adjacent letters counts as one edit", () => {
+  assert.equal(nearest("ectd", ["etcd"]), "etcd");
+  assert.equal(nearest("tcde", ["etcd"]), undefined);
+  assert.equal(nearest("emmbesr", ["members"]), "members");
 });
 
 Deno.test("a misspelt name gets the likely name as a suggestion", () => {

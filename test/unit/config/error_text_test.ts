@@ -54,6 +54,6 @@ Deno.test("control characters in a config do not reach the terminal", () => {
 });
 
 Deno.test("config errors are coloured only on request", () => {
-  assert.ok(renderProblem(problem, "a\nb c\n", { colour: true }).includes("\x1b[31m^^\x1b[0m"));
+  assert.ok(renderProblem(problem, "a\nb c\n", { colour: true }).includes("\x1b[31m^^\x1b[39m"));
   assert.ok(!renderProblem(problem, "a\nb c\n", { colour: false }).includes("\x1b"));
 });

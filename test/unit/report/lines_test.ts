@@ -21,6 +21,11 @@ Deno.test("columns are as wide as their widest cell, excluding colour codes", ()
   assert.equal(ink(columns(rows, "  "), false), "  a    bbb  c\n  aaa  b    c\n");
 });
 
+Deno.test("a wide character takes two columns", () => {
+  assert.equal(ink(columns([["東京", "a"], ["n1", "b"]]), false), "東京  a\nn1    b\n");
+  assert.equal(plainText(cut(["東京", ["dim", "n1"]], 4)), "東…");
+});
+
 Deno.test("durations are formatted in readable units", () => {
   const said = [0, 212, 59_940, 59_960, 3_599_400, 3_661_000].map(duration);
   assert.deepEqual(said, ["0.0 s", "0.2 s", "59.9 s", "1 min 0 s", "59 min 59 s", "1 h 1 min"]);
@@ -30,9 +35,9 @@ Deno.test("bytes and counts are formatted in readable units", () => {
   assert.deepEqual([0, 1023, 1024, 5 * 2 ** 20, 3 * 2 ** 40].map(bytes), [
     "0 B",
     "1023 B",
-    "1.0 KiB",
-    "5.0 MiB",
-    "3.0 TiB",
+    "1 KiB",
+    "5 MiB",
+    "3 TiB",
   ]);
   assert.deepEqual([count(1, "step"), count(2, "step")], ["1 step", "2 steps"]);
 });

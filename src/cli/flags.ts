@@ -104,6 +104,14 @@ export function atLeastOne(input: string): number {
 /** A flag or an argument that is any text. */
 export const anyText = { kind: "parsed", parse: String, optional: true } as const;
 
+/** The flag `--option` of the commands that have `--from`. */
+export const serviceOptions = {
+  ...anyText,
+  variadic: true,
+  placeholder: "NAME=VALUE",
+  brief: "With --from: set a service option that Quorate cannot detect on the hosts",
+} as const;
+
 /** A flag that names a node. */
 export const oneNode = {
   ...anyText,

@@ -10,7 +10,8 @@ import { advise } from "../../model/advise.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Change } from "../../model/change.ts";
 import { isPromise } from "../../playbook/dsl/malformed.ts";
-import type { NodeReading, Service, StepContext } from "../../playbook/contract/plugin.ts";
+import type { Service, StepContext } from "../../playbook/contract/plugin.ts";
+import { NOTHING_KNOWN } from "../empty_reading.ts";
 import { refuse, type Step, step } from "../../playbook/dsl/step.ts";
 import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
@@ -91,15 +92,6 @@ function stepsOf(
   if (wrong === undefined) return steps;
   return no(refusalOf(wrong.rule ?? kind, `in the case ${change.case}`, wrong.problem));
 }
-
-const NOTHING_KNOWN: NodeReading = {
-  view: undefined,
-  disk: "unknown",
-  dataPath: undefined,
-  settings: undefined,
-  installed: undefined,
-  notices: [],
-};
 
 /**
  * For each function of `T`, the answer that is used if the function throws. A function without such an answer is a type

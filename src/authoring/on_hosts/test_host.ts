@@ -14,6 +14,7 @@ import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Asked, Service } from "../../playbook/contract/plugin.ts";
 import { type Command, sh } from "../../playbook/dsl/command.ts";
 import { renderCommand } from "../../playbook/dsl/render.ts";
+import { NOTHING_KNOWN } from "../empty_reading.ts";
 import clientShell from "./client.sh" with { type: "text" };
 import emptinessShell from "./emptiness.sh" with { type: "text" };
 import { pluginObjections, remainsObjections, searchObjections } from "./emptiness.ts";
@@ -197,14 +198,7 @@ const withoutPluginCode = (
   programs: [],
   shell: [emptinessShell, reservationShell, faultsShell, clientShell].join("\n"),
   check: () => "",
-  read: () => ({
-    view: undefined,
-    disk: "unknown",
-    dataPath: undefined,
-    settings: undefined,
-    installed: undefined,
-    notices: [],
-  }),
+  read: () => NOTHING_KNOWN,
   claims: () => false,
   forbids: () => undefined,
   derived: () => undefined,

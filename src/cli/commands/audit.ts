@@ -28,7 +28,7 @@ import { auditFor } from "../auditor.ts";
 import { type Cli, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { readFiles, selectCheckable, withBroken } from "../config.ts";
-import { anyText, output, services } from "../flags.ts";
+import { anyText, output, serviceOptions, services } from "../flags.ts";
 import { firstAnswers, provisionalScreen } from "../first_answers.ts";
 import { connectionsOf, type FromFlags, refusalCodes, searchFlags, searchOf } from "../from_hosts.ts";
 import { examineRefused, refusedJson, refusedScreen } from "../refused_adoption.ts";
@@ -46,12 +46,7 @@ export default command("audit", audit, {
       placeholder: "HOST",
       brief: "Audit the cluster that runs on HOST, given as [user@]host[:port], without a config",
     },
-    option: {
-      ...anyText,
-      variadic: true,
-      placeholder: "NAME=VALUE",
-      brief: "With --from: set a service option that Quorate cannot detect on the hosts",
-    },
+    option: serviceOptions,
     service: {
       ...anyText,
       placeholder: "PLUGIN",

@@ -20,7 +20,7 @@ import { loadFiles, noSuch, selectService } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
 import { bind, configFormat, plugins } from "../../manager/registry.ts";
 import { keyText, noTopic, procedureText, ruleText, termText } from "../help/explain_topics.ts";
-import { anyText, oneNode, oneService, output } from "../flags.ts";
+import { anyText, oneNode, oneService, output, serviceOptions } from "../flags.ts";
 import type { FromFlags } from "../from_hosts.ts";
 import { command } from "../command.ts";
 
@@ -36,12 +36,7 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
       placeholder: "HOST",
       brief: "Explain a node of the cluster that runs on HOST, given as [user@]host[:port], without a config",
     },
-    option: {
-      ...anyText,
-      variadic: true,
-      placeholder: "NAME=VALUE",
-      brief: "With --from: set a service option that Quorate cannot detect on the hosts",
-    },
+    option: serviceOptions,
     service: {
       ...anyText,
       placeholder: "PLUGIN",

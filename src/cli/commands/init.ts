@@ -9,7 +9,7 @@ import { sampleConfig } from "../../config/init_template.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
 import { builtIn, plugins } from "../../manager/registry.ts";
 import { nearest } from "../../model/did_you_mean.ts";
-import { anyText, oneArgument, toggle } from "../flags.ts";
+import { anyText, oneArgument, serviceOptions, toggle } from "../flags.ts";
 import { writeAll } from "../../state/atomic_write.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { configToExtend } from "../init_add.ts";
@@ -34,12 +34,7 @@ export default command("init", init, {
       brief:
         "Write a config for the cluster that runs on HOST, given as [user@]host[:port]; the flag can be repeated",
     },
-    option: {
-      ...anyText,
-      variadic: true,
-      placeholder: "NAME=VALUE",
-      brief: "With --from: set a service option that Quorate cannot detect on the hosts",
-    },
+    option: serviceOptions,
     service: {
       ...anyText,
       placeholder: "PLUGIN",

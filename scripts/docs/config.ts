@@ -19,7 +19,7 @@ export function configPage(): string {
   return [
     "# The config",
     "<!-- Made by `deno task docs` from the schema in src/config. -->",
-    "The config is one YAML file, such as [this example](../examples/quorate.yaml), or [a folder](fleets.md) of them. `quorate explain KEY` prints an entry of this page, and " +
+    "The config is one YAML file, such as [this example](../examples/quorate.yaml), or [a folder](unattended.md#manage-several-clusters) of them. `quorate explain KEY` prints an entry of this page, and " +
     "`quorate schema` the JSON Schema for editors.",
     `Quorate takes the first of these: \`-c FILE\`, \`$QUORATE_CONFIG\`, ${places.join(", ")}.`,
     "`quorate validate` contacts no host. It prints what Quorate will do without an operator, and warns of settings without effect " +
@@ -39,7 +39,7 @@ export function configPage(): string {
     "Defaults come from ssh_config.",
     ssh,
     "## lock",
-    "For two or more management nodes: see [fleets](fleets.md).",
+    "For two or more management nodes: see [Unattended operation](unattended.md#run-two-or-more-management-nodes).",
     lock,
     "## nodes.NAME",
     node,

@@ -13,8 +13,7 @@ import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { changesMembership, isJoint, writesCertificates } from "../../playbook/dsl/effect_traits.ts";
 import type { Acting, Step } from "../../playbook/dsl/step.ts";
-import { type AppliedEffect, startsLearner } from "../view/fact_cache.ts";
-import { followers } from "../view/refresh_scope.ts";
+import type { AppliedEffect } from "../view/fact_cache.ts";
 import { JUST_NOW_MS } from "../view/view.ts";
 import type { ServiceRun } from "../outside.ts";
 import { excerptOf, failureOf, outputOf, provisionFailure } from "./command_failure.ts";
@@ -162,8 +161,6 @@ class CommandStep {
     const rebooted = step.effect.does === "reboots" ? step.effect.node : undefined;
     const bootId = view.newest.nodes[rebooted ?? ""]?.boot;
     if (bootId !== undefined) await execution.reboot?.note(bootId);
-    // The promotion will count the followers' votes, so they are checked while the learner starts.
-    if (startsLearner(step.effect, view.newest)) void view.see(followers(view.newest), JUST_NOW_MS);
 
     const first = await this.#send(
       rebooted === on ? withRebootMark(ready.filled) : ready.filled,
@@ -189,6 +186,7 @@ class CommandStep {
     const { execution, step, action } = this;
     const progress = progressOf(execution, this.name);
     using _running = execution.monitor?.runs(step.effect, [on, ...alongside.map((other) => other.on)]);
+    using _fresh = execution.checkAhead?.during(step);
     const previousCode = this.#exited?.on === on ? this.#exited.code : undefined;
     const replies = await Promise.all([
       send(execution, step, action, { session: sessions.own, text, source, progress, previousCode }),
@@ -217,6 +215,7 @@ class CommandStep {
       : lastLines(stdout);
     // The certificate request could not be signed.
     if (typeof output === "object") return { kind: "failed", failure: { on: sent.on, ...output } };
+    using _fresh = step.verify && execution.checkAhead?.after(step);
     const unverified = await verify(execution, step, sent.on, sent.text);
     return await checkEffect(execution, step, sent) ?? unverified ?? this.#done(output, notes);
   }

@@ -166,7 +166,7 @@ export async function prepare(execution: Execution, step: Step, action: Acting):
  * Whether the effect needs confirmed locks and the newest facts. That includes a restart, because two managers that
  * each restart a voter could cost the quorum.
  */
-const isCritical = (effect: Effect): boolean =>
+export const isCritical = (effect: Effect): boolean =>
   irreversible(effect) || changesMembership(effect) || interrupts(effect);
 
 /** Checks the nodes on which the rules for this step depend. */

@@ -28,6 +28,13 @@ export function stagesOf(steps: readonly Step[]): readonly (readonly NamedStep[]
   return stages;
 }
 
+/** The steps that may run at the same time as this one. */
+export function stepsBeside(steps: readonly Step[], present: Step): readonly Step[] {
+  const stages = stagesOf(steps).map((stage) => stage.map(({ step }) => step));
+  const stage = stages.find((stage) => stage.includes(present)) ?? [];
+  return stage.filter((step) => step !== present && (step.lane === undefined || step.lane !== present.lane));
+}
+
 function runsBeside(earlier: Step, later: Step): boolean {
   if (earlier.lane !== undefined && later.lane !== undefined) return true;
   if (earlier.lane !== undefined || later.lane !== undefined) return false;

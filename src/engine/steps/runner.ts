@@ -15,6 +15,7 @@ import { STEP_CHECKS } from "../../plan/additions.ts";
 import { stepsFor } from "../../plan/requests.ts";
 import { viewOf } from "../view/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
+import { CheckAhead } from "./check_ahead.ts";
 import { runCommandStep } from "./command_step.ts";
 import { DrainRecord } from "./drain_record.ts";
 import {
@@ -58,7 +59,12 @@ export type ChangeEnd =
 /** Runs the steps of one change. */
 export async function runSteps(given: Execution, steps: readonly Step[]): Promise<ChangeEnd> {
   await using monitor = monitorOf(given, steps);
-  const execution = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
+  const execution = {
+    ...given,
+    monitor,
+    checkAhead: new CheckAhead(given.view, steps),
+    stallLimitMs: stallLimitMs(given.run.target.policy, steps),
+  };
   const runner = new Runner(execution, steps);
   await recordJoiners(execution, steps);
   if (steps.every(({ hook }) => hook === undefined)) return await runner.run();
@@ -299,7 +305,7 @@ async function runStep(
   const renewal = preflights.renewalBefore(step.effect);
   const end = isActing(action)
     ? await runCommandStep(execution, step, action, name, renewal)
-    : await runWaitStep(execution, step, action, name, steps[name.index]);
+    : await runWaitStep(execution, step, action, name);
   const skipped = excused(step, end);
   if (skipped !== undefined) {
     reportSkipped(execution, step, name, skipped);

@@ -25,6 +25,14 @@ export interface Monitoring {
   settled(seen: Observation): void;
 }
 
+/** What steps need of check_ahead.ts. Dispose a result to end its checks. */
+export interface CheckingAhead {
+  /** Checks ahead while the step's command runs, or while the step waits. */
+  during(step: Step): Disposable | undefined;
+  /** Checks ahead while the step is verified. Its effect must be recorded in the view by then. */
+  after(step: Step): Disposable | undefined;
+}
+
 /** Checks that run in parallel with the steps; see join_checks.ts. */
 export interface ParallelChecks {
   /** The refusal that a check has found so far, if any. It ends any waiting step. */
@@ -63,6 +71,7 @@ export interface Execution {
    */
   readonly monitored?: Memory | undefined;
   readonly monitor?: Monitoring | undefined;
+  readonly checkAhead?: CheckingAhead;
   /**
    * `before` is the host's boot id when an earlier run sent the reboot of this change. `note` stores a boot id for the
    * next run.

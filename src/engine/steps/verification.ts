@@ -26,9 +26,7 @@ export async function verify(
   // starts the members that the quorum needs.
   const givesUp = (): boolean =>
     waitedMs() > limitMs || (waitedMs() > STEP_ELECTION_MS && whyInterrupted(execution) !== undefined);
-  // After a leadership transfer, the next step counts all votes. One check of all nodes serves both.
-  const first = step.effect.does === "movesLeaderFrom" ? "all" : undefined;
-  const seen = await execution.view.until(step.verify, givesUp, first);
+  const seen = await execution.view.until(step.verify, givesUp);
   if (seen !== undefined) return undefined;
   const why = whyInterrupted(execution);
   // The step still had time, so it has not failed.

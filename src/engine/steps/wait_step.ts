@@ -21,19 +21,18 @@ import { Waiting } from "./waiting.ts";
 const EXITED_MS = 5_000;
 const ELECTION_POLL_MS = 500;
 
-/** Runs a step that waits, requires a condition, or refuses. `next` is the step after this one. */
+/** Runs a step that waits, requires a condition, or refuses. */
 export async function runWaitStep(
   execution: Execution,
   step: Step,
   action: Asking,
   name: StepName,
-  next?: Step,
 ): Promise<StepEnd> {
   switch (action.do) {
     case "refuse":
       return { kind: "refused", refusal: refusalOf(action) };
     case "must":
-      return await requireCondition(execution, step, action, name, next);
+      return await requireCondition(execution, step, action, name);
     case "wait":
       return await waitFor(execution, step, action.until, name);
   }
@@ -44,14 +43,12 @@ async function requireCondition(
   step: Step,
   action: Extract<Asking, { do: "must" }>,
   name: StepName,
-  next: Step | undefined,
 ): Promise<StepEnd> {
   const { run, view, emit } = execution;
   const { clock } = run.outside;
   const startedAt = clock.now();
   emit({ event: "stepStarted", step: name, on: "everywhere" });
-  // One check then shows both whether the condition holds, and whether the member that is removed next is still dead.
-  if (next?.effect.does === "removes") view.recheck(next.effect.member);
+  using _fresh = execution.checkAhead?.during(step);
   let answer = await view.ask(action.hold);
   // A missing quorum may be an election. Ceph's monitors begin one 10 s after a member has stopped, in the middle of its repair.
   const mayBeElection = (): boolean =>
@@ -116,6 +113,7 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
   execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
   // Facts from before a stop prove nothing about it, even if the cache takes the stop for one that nobody notices.
   if (confirmsStop(until)) execution.view.invalidate();
+  using _fresh = execution.checkAhead?.during(step);
   let end: StepEnd | undefined;
   // Make the first check cover all nodes. It usually ends the wait, and the next step can then reuse its facts.
   const seen = await execution.view.until(until, (_, seen) => (end = judge(seen)) !== undefined, "all");

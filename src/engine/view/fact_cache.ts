@@ -39,6 +39,8 @@ export interface CachedCheck {
   readonly endedAt: number;
   /** The epoch in which the check began. */
   readonly epoch: number;
+  /** The place of the check's beginning among all checks, writes and proofs. */
+  readonly order: number;
 }
 
 /** The effect of a step, with the result of its command. */
@@ -72,11 +74,15 @@ export class FactCache {
   #lastInvalidation = 0;
   /** By node: the epoch of the last event on that host. */
   readonly #lastOn = new Map<string, number>();
-  /** By node: the facts that Quorate has changed by writing files since the last check. */
-  readonly #written = new Map<string, ReadonlySet<Written>>();
+  /** By node: the facts that Quorate has changed by writing files. Only a check that begins later shows them. */
+  readonly #writes = new Map<
+    string,
+    readonly { readonly order: number; readonly facts: readonly Written[] }[]
+  >();
   /** By node: the facts that commands have proven. They override the result of a check that began earlier. */
-  readonly #patches = new Map<string, readonly { readonly at: number; readonly patch: Patch }[]>();
-  #proofs = 0;
+  readonly #patches = new Map<string, readonly { readonly order: number; readonly patch: Patch }[]>();
+  /** Counts the checks, writes and proofs, which may happen at the same time by the clock. */
+  #order = 0;
   /** For each node without a member: when commands proved that it runs no process and has no data. */
   readonly #emptied = new Map<string, number>();
   /** The member list in the reply to the last membership change. */
@@ -110,6 +116,16 @@ export class FactCache {
     this.#lastInvalidation = this.#lastListChange = this.#lastNoticed = ++this.#epoch;
   }
 
+  /** Makes all member lists stale, and all facts of the nodes that are not `spared`. */
+  invalidateExcept(spared: readonly string[]): void {
+    this.#version++;
+    this.#emptied.clear();
+    this.#lastListChange = ++this.#epoch;
+    for (const node of this.#known.keys()) {
+      if (!spared.includes(node)) this.#lastOn.set(node, this.#epoch);
+    }
+  }
+
   /** Makes the facts of one host stale. */
   recheck(node: string): void {
     this.#version++;
@@ -124,8 +140,8 @@ export class FactCache {
     if (succeeded && keepsMarks(effect) && this.#applyProof(effect, seen)) return;
     const host = hostOf(effect);
     if (quiet(effect)) {
-      const written = this.#written.get(host ?? on) ?? new Set();
-      this.#written.set(host ?? on, new Set([...written, ...writes(effect)]));
+      const earlier = this.#writes.get(host ?? on) ?? [];
+      this.#writes.set(host ?? on, [...earlier, { order: ++this.#order, facts: writes(effect) }]);
       return;
     }
     this.#epoch++;
@@ -137,14 +153,22 @@ export class FactCache {
   }
 
   #expireClusterFacts(effect: Effect, seen: Observation): void {
-    const mayHaveJoined = this.joinsAs === "voter" && effect.does === "fences" &&
-      mayRun(seen.nodes[effect.node]);
-    const leader = startsLearner(effect, seen)
-      ? seen.members.find((member) => member.leader)?.node
-      : undefined;
-    if (leader !== undefined) this.#lastOn.set(leader, this.#epoch);
-    else if (isNoticed(effect, seen) || mayHaveJoined) this.#lastNoticed = this.#epoch;
-    if (changesRecord(effect) || mayHaveJoined) this.#lastListChange = this.#epoch;
+    const others = this.othersAffectedBy(effect, seen);
+    if (others === "all") this.#lastNoticed = this.#epoch;
+    else for (const node of others) this.#lastOn.set(node, this.#epoch);
+    if (changesRecord(effect) || this.#mayHaveJoined(effect, seen)) this.#lastListChange = this.#epoch;
+  }
+
+  /** The nodes whose members may notice this effect, besides the host on which it happens. */
+  othersAffectedBy(effect: Effect, seen: Observation): "all" | readonly string[] {
+    if (quiet(effect)) return [];
+    const leader = seen.members.find((member) => member.leader)?.node;
+    if (leader !== undefined && startsLearner(effect, seen)) return [leader];
+    return isNoticed(effect, seen) || this.#mayHaveJoined(effect, seen) ? "all" : [];
+  }
+
+  #mayHaveJoined(effect: Effect, seen: Observation): boolean {
+    return this.joinsAs === "voter" && effect.does === "fences" && mayRun(seen.nodes[effect.node]);
   }
 
   #updateHostFacts(host: string, effect: Effect, isProven: boolean, seen: Observation): void {
@@ -173,7 +197,10 @@ export class FactCache {
     }
     const patch = changedFacts(effect, facts);
     this.#known.set(effect.node, { ...known, facts: { ...known.facts, ...patch } });
-    this.#patches.set(effect.node, [...this.#patches.get(effect.node) ?? [], { at: ++this.#proofs, patch }]);
+    this.#patches.set(effect.node, [...this.#patches.get(effect.node) ?? [], {
+      order: ++this.#order,
+      patch,
+    }]);
     return true;
   }
 
@@ -181,8 +208,7 @@ export class FactCache {
   beginCheck(node: string): (facts: NodeFacts) => void {
     const at = this.clock.now();
     const epoch = this.#epoch;
-    this.#written.delete(node);
-    const proofs = this.#proofs;
+    const order = ++this.#order;
     return (facts) => {
       const before = this.#known.get(node);
       if (before !== undefined && before.epoch > epoch) {
@@ -191,16 +217,26 @@ export class FactCache {
         if (facts.reached && !before.facts.reached) this.#known.set(node, { ...before, epoch: OUTDATED });
         return;
       }
+      // Checks may overlap, and an answer must not replace one that was read later.
+      if (before !== undefined && before.order > order && before.facts.reached) return;
       // Reapply what commands have proven since the check began, because that is newer than what the check read.
       this.#version++;
-      const newer = (this.#patches.get(node) ?? []).filter((one) => one.at > proofs).map((one) => one.patch);
+      const newer = (this.#patches.get(node) ?? []).filter((one) => one.order > order).map((one) =>
+        one.patch
+      );
       this.#known.set(node, {
         facts: Object.assign({ ...facts }, ...newer),
         at,
         endedAt: this.clock.now(),
         epoch,
+        order,
       });
     };
+  }
+
+  /** The place of the newest check, write or proof. */
+  get order(): number {
+    return this.#order;
   }
 
   /** The epoch of a check that begins now. */
@@ -222,6 +258,12 @@ export class FactCache {
   age(node: string): number {
     const known = this.#known.get(node);
     return known === undefined || known.epoch === OUTDATED ? Infinity : this.clock.now() - known.at;
+  }
+
+  /** How long the cached check of the node took. */
+  durationMs(node: string): number {
+    const known = this.#known.get(node);
+    return known === undefined ? Infinity : known.endedAt - known.at;
   }
 
   /** Whether the health of the member on this node is still known. */
@@ -253,12 +295,17 @@ export class FactCache {
   }
 
   /**
-   * Whether Quorate has changed this fact by writing a file since the last check. Without `fact`: whether it has
-   * written any file.
+   * Whether Quorate has changed this fact by writing a file since the cached check began. Without `fact`: whether it
+   * has written any file.
    */
   wrote(node: string, fact?: Written): boolean {
-    const written = this.#written.get(node);
-    return fact === undefined ? written !== undefined : written?.has(fact) === true;
+    return this.wroteAfter(this.#known.get(node)?.order ?? 0, node, fact);
+  }
+
+  /** Like `wrote`, for the check that has this place in the order. */
+  wroteAfter(order: number, node: string, fact?: Written): boolean {
+    const later = this.#writes.get(node)?.filter((write) => write.order > order) ?? [];
+    return later.some((write) => fact === undefined || write.facts.includes(fact));
   }
 
   #isValid(node: string, earliestEpoch: number, maxAgeMs: number): boolean {
@@ -312,7 +359,7 @@ function changedFacts(
 }
 
 /** Whether the effect starts a member that has no vote. */
-export const startsLearner = (effect: Effect, seen: Observation): boolean =>
+const startsLearner = (effect: Effect, seen: Observation): boolean =>
   effect.does === "starts" && seen.state === "held" && memberOn(seen, effect.node)?.role === "learner";
 
 /**

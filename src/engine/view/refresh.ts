@@ -15,6 +15,11 @@ import type { CurrentObservation } from "./current_observation.ts";
 
 /** The pause before each further check of a member that is behind the leader. */
 const LAG_PAUSES_MS: readonly number[] = [0, 1_000];
+/**
+ * Checking ahead pays only if a check takes at most this long. A slower one brings facts that are about to expire, and adds load
+ * to a host that is already busy.
+ */
+const FAST_CHECK_MS = 500;
 
 interface RefreshOptions {
   readonly maxAgeMs: number;
@@ -37,6 +42,9 @@ interface PeerQuestion {
 interface PendingCheck {
   /** The epoch of the cache in which the check began. */
   readonly epoch: number;
+  /** The check's place in the order of the cache, and when it began. */
+  readonly order: number;
+  readonly at: number;
   readonly fullTimeout: boolean;
   readonly done: Promise<void>;
 }
@@ -45,6 +53,8 @@ export class Refresher {
   readonly #pending = new Map<string, PendingCheck>();
   /** The checks that are no longer waited for, because the peers report the host's member as dead. */
   readonly #silent = new Map<string, Promise<void>>();
+  /** The nodes whose newest check was made ahead of a query. */
+  readonly #ahead = new Set<string>();
 
   constructor(readonly run: ServiceRun, readonly current: CurrentObservation) {}
 
@@ -112,6 +122,41 @@ export class Refresher {
     this.current.peers = Object.fromEntries([...others, ...question.answers]);
   }
 
+  /** Begins a check of each fast node that has none in progress, for a later query. It asks no peers, and nobody waits for it. */
+  checkAhead(nodes: readonly HostNode[]): void {
+    for (const node of nodes) {
+      if (this.current.cache.durationMs(node.name) > FAST_CHECK_MS) continue;
+      if (this.#usablePending(node.name) !== undefined || this.#isAheadPending(node.name)) continue;
+      // If the plugin throws, it will throw again when a query checks the node.
+      this.#startCheck(node).catch(() => {});
+      this.#ahead.add(node.name);
+    }
+  }
+
+  /** Whether the newest check of this node was made by `checkAhead`. */
+  wasCheckedAhead(node: string): boolean {
+    return this.#ahead.has(node);
+  }
+
+  /** Whether a check that was made ahead still waits for a slow node. */
+  #isAheadPending(node: string): boolean {
+    const epoch = this.#pending.get(node)?.epoch ?? -Infinity;
+    return this.#ahead.has(node) && epoch >= this.current.cache.healthEpoch(node);
+  }
+
+  /** The check in progress, unless it began before a step that affects the node had ended. */
+  #usablePending(node: string): PendingCheck | undefined {
+    const { cache } = this.current;
+    const pending = this.#pending.get(node);
+    if (pending === undefined || pending.epoch < cache.healthEpoch(node)) return undefined;
+    if (cache.wroteAfter(pending.order, node)) return undefined;
+    if (!this.#ahead.has(node)) return pending;
+    // Any later epoch may have made its member list stale.
+    const isCurrent = pending.epoch === cache.epoch &&
+      this.run.outside.clock.now() - pending.at <= FAST_CHECK_MS;
+    return isCurrent ? pending : undefined;
+  }
+
   /** Asks the healthy voters about the members that are on no node of the config. */
   async askAboutStrangers(maxAgeMs: number): Promise<void> {
     const question: PeerQuestion = {
@@ -158,22 +203,18 @@ export class Refresher {
   /** Starts a check, or joins one in progress that is new enough. `reads`: this node must read the member list. */
   #startCheck(node: HostNode, { reads = false, fullTimeout = false } = {}): Promise<void> {
     const { cache } = this.current;
-    const pending = this.#pending.get(node.name);
-    if (
-      pending !== undefined && pending.epoch >= cache.healthEpoch(node.name) &&
-      (pending.fullTimeout || !fullTimeout)
-    ) {
-      return pending.done;
-    }
+    const pending = this.#usablePending(node.name);
+    this.#ahead.delete(node.name);
+    if (pending !== undefined && (pending.fullTimeout || !fullTimeout)) return pending.done;
     const { service, outside } = this.run;
-    const epoch = cache.epoch;
     const answered = cache.beginCheck(node.name);
+    const { epoch, order } = cache;
     const asking = reads ? { ...service, check: (node: HostNode) => service.check(node, true) } : service;
     const done = outside.checks.check(asking, node, fullTimeout).then((facts) => {
       answered(facts);
       if (this.#pending.get(node.name)?.done === done) this.#pending.delete(node.name);
     });
-    this.#pending.set(node.name, { epoch, fullTimeout, done });
+    this.#pending.set(node.name, { epoch, order, at: outside.clock.now(), fullTimeout, done });
     return done;
   }
 

@@ -28,14 +28,6 @@ export type RefreshScope = "all" | {
 /** Only the member list is needed. */
 const MEMBER_LIST = { service: [], host: [], files: [] } as const;
 
-/** The scope that covers the health of all voters except the leader. */
-export const followers = (seen: Observation): RefreshScope => ({
-  ...MEMBER_LIST,
-  service: seen.members.flatMap((member) =>
-    member.role === "voter" && !member.leader ? member.node ?? [] : []
-  ),
-});
-
 const unionOf = (scopes: readonly RefreshScope[]): RefreshScope => {
   const named = scopes.filter((scope) => scope !== "all");
   return named.length < scopes.length ? "all" : {

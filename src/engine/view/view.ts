@@ -8,12 +8,13 @@
  * @module
  */
 import type { NodeFacts } from "../../model/node.ts";
-import { memberById, type Observation } from "../../model/observation.ts";
+import { memberById, memberOn, type Observation } from "../../model/observation.ts";
 import type { ConfiguredSettings } from "../../model/settings.ts";
 import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
 import { GUARD_ELECTION_MS } from "../../observe/election_limits.ts";
 import { rivalLeaders } from "../../observe/observe.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
@@ -32,6 +33,8 @@ import { CopyFinder } from "../probes/possible_copies.ts";
 const FRESH_MS = 5_000;
 /** The maximum age of facts before a step that cannot be undone. */
 export const JUST_NOW_MS = 2_000;
+/** Facts that are kept fresh are read again at this age, so that the new ones arrive before the old ones expire. */
+const RENEW_MS = 1_750;
 /** A check that ended this recently is not repeated. */
 const AT_ONCE_MS = 100;
 /** S24: the minimum number of checks of an unknown answer. On a busy fleet, one check can take `GUARD_ELECTION_MS`. */
@@ -56,6 +59,8 @@ export class View {
   readonly #copyFinder: CopyFinder;
   #concerned: readonly string[] = [];
   #hasChecked = false;
+  /** The nodes of each `keepFresh` that is in progress. */
+  readonly #keptFresh = new Set<readonly string[]>();
   readonly #listeners = new Set<(seen: Observation, ms: number) => void>();
 
   constructor(readonly run: ServiceRun) {
@@ -99,7 +104,7 @@ export class View {
       const isStale = (name: string): boolean => {
         if (!involved.has(name)) return this.#cache.age(name) > bystanderAgeMs;
         if (this.#cache.wrote(name)) return true;
-        return !this.#cache.knowsService(name, JUST_NOW_MS) && !this.#cache.knowsEmpty(name, JUST_NOW_MS);
+        return !this.#knowsService(name, JUST_NOW_MS) && !this.#cache.knowsEmpty(name, JUST_NOW_MS);
       };
       const stale = nodes.filter(({ name }) => !asked.has(name) && isStale(name));
       await this.#refresher.refresh(stale, { maxAgeMs: JUST_NOW_MS, skipDeadHosts });
@@ -138,7 +143,7 @@ export class View {
     return answered.then(async () => {
       // A late answer may predate the last step, and the other nodes' facts may have expired meanwhile.
       const stale = [...names, ...late, ...this.#involvedNodes()].filter((node) =>
-        this.#cache.reached(node) === false ? fullTimeout : !this.#cache.knowsService(node, JUST_NOW_MS)
+        this.#cache.reached(node) === false ? fullTimeout : !this.#knowsService(node, JUST_NOW_MS)
       );
       await this.#refresher.refresh(this.#refresher.hosts(stale), { maxAgeMs: JUST_NOW_MS, fullTimeout });
       return await this.#withCopies();
@@ -161,7 +166,7 @@ export class View {
     if (reader === undefined && !needsNoList) return await this.#seeAll(named, maxAgeMs, alsoWritten);
 
     const stale = [
-      ...scope.service.filter((node) => !this.#cache.knowsService(node, maxAgeMs)),
+      ...scope.service.filter((node) => !this.#knowsService(node, maxAgeMs)),
       ...scope.host.filter((node) => !this.#cache.knowsHost(node, maxAgeMs)),
       ...scope.files.filter(({ node, fact }) => this.#cache.wrote(node, fact)).map(({ node }) => node),
     ];
@@ -186,11 +191,17 @@ export class View {
     const startedAt = clock.now();
     let isNew = false;
     for (let round = 0; round < 2; round++) {
-      const stale = this.#refresher.hosts([...this.#votingNodes(), ...named]).filter(({ name }) =>
-        (alsoWritten && this.#cache.wrote(name)) || !this.#cache.knowsService(name, maxAgeMs)
+      const hosts = this.#refresher.hosts([...this.#votingNodes(), ...named]);
+      const stale = hosts.filter(({ name }) =>
+        (alsoWritten && this.#cache.wrote(name)) || !this.#knowsService(name, maxAgeMs)
       );
       isNew ||= stale.length > 0;
-      await this.#refresher.refresh(stale, { maxAgeMs });
+      // Facts that were read ahead must outlast this round, or they would cause a second one.
+      const roundMs = Math.max(0, ...stale.map(({ name }) => this.#cache.durationMs(name)));
+      const expiring = hosts.filter(({ name }) =>
+        this.#refresher.wasCheckedAhead(name) && this.#cache.age(name) + roundMs > maxAgeMs
+      );
+      await this.#refresher.refresh([...new Set([...stale, ...expiring])], { maxAgeMs });
     }
     const seen = this.#current.now;
     // A step that runs in parallel may have made some of the facts stale meanwhile.
@@ -198,6 +209,47 @@ export class View {
       for (const listener of this.#listeners) listener(seen, clock.now() - startedAt);
     }
     return seen;
+  }
+
+  /**
+   * Whether the cached facts show the health of this node's member. A check that was made ahead counts only if it shows
+   * a healthy member, because it has neither asked the peers nor let a lagging member catch up.
+   */
+  #knowsService(node: string, maxAgeMs: number): boolean {
+    if (!this.#cache.knowsService(node, maxAgeMs)) return false;
+    return !this.#refresher.wasCheckedAhead(node) || memberOn(this.newest, node)?.health === "healthy";
+  }
+
+  /**
+   * Keeps the facts of these nodes younger than `JUST_NOW_MS` in the background, for at most `forMs`, or until the
+   * returned value is disposed. It only fills the cache: each query still decides which facts it may use.
+   */
+  keepFresh(nodes: readonly string[], forMs: number): Disposable {
+    const { clock, timer } = this.run.outside;
+    const endsAt = clock.now() + forMs;
+    const ended = new AbortController();
+    const end = (): void => {
+      ended.abort();
+      this.#keptFresh.delete(nodes);
+    };
+    const renew = async (): Promise<void> => {
+      while (!ended.signal.aborted && clock.now() < endsAt) {
+        const stale = nodes.filter((node) => !this.#cache.knowsService(node, RENEW_MS));
+        this.#refresher.checkAhead(this.#refresher.hosts(stale));
+        if (timer === undefined) return;
+        const oldestMs = Math.max(...nodes.map((node) => stale.includes(node) ? 0 : this.#cache.age(node)));
+        await timer(RENEW_MS - oldestMs + 1, ended.signal);
+      }
+      end();
+    };
+    this.#keptFresh.add(nodes);
+    void renew();
+    return { [Symbol.dispose]: end };
+  }
+
+  /** The nodes whose members may notice this effect, besides the host on which it happens. */
+  othersAffectedBy(effect: Effect): "all" | readonly string[] {
+    return this.#cache.othersAffectedBy(effect, this.newest);
   }
 
   /**
@@ -332,10 +384,19 @@ export class View {
         for (const node of unsettled) this.#cache.recheck(node);
         scope = { service: unsettled, host: [], files: [] };
       } else {
-        this.invalidate();
         scope = isWholeCheckDue ? "all" : scopeOfProbe(probe, this.newest);
+        this.#expireBeforePoll(scope);
       }
     }
+  }
+
+  /** A poll of single members spares the facts that are kept fresh for the next step. Any other poll makes all facts stale. */
+  #expireBeforePoll(scope: RefreshScope): void {
+    if (scope === "all" || scope.service.length === 0) return this.invalidate();
+    const polled = [...scope.service, ...scope.host];
+    const spared = [...this.#keptFresh].flat().filter((node) => !polled.includes(node));
+    if (spared.length === 0) this.invalidate();
+    else this.#cache.invalidateExcept(spared);
   }
 
   async #evaluate(probe: Probe, seen: Observation): Promise<Tri> {

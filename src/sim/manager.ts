@@ -244,6 +244,7 @@ export class Run {
   async #check(node: HostNode): Promise<NodeFacts> {
     const { world, manager } = this;
     const host = world.host(node.name);
+    using _check = this.history.checks.begin(host.name);
     if (!await this.way(manager.name, host.name, CONNECT_MS)) {
       this.#misses(host.name);
       return unreached(node, unreachable(node.name, "timed out"));

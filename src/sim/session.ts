@@ -8,7 +8,7 @@ import type { Effect } from "../playbook/dsl/effect.ts";
 import { programs } from "./commands.ts";
 import { judgeProgress } from "./checks/hazards.ts";
 import type { Host } from "./host.ts";
-import { acts, type RunHistory } from "./checks/invariants.ts";
+import { acts, known, type RunHistory } from "./checks/invariants.ts";
 import type { Run } from "./manager.ts";
 import { runShell } from "./shell.ts";
 
@@ -80,6 +80,10 @@ export class SimSession implements Session {
       this.abandon();
       return { kind: "lost", detail: "the connection went away" };
     };
+    // A step can only declare an `Effect`, so the cast is safe.
+    const effect = about?.effect as Effect | undefined;
+    const step = about?.step ?? "";
+    if (effect !== undefined && known(world)) this.by.checks.beforeStep(world, step, effect, this.by.missed);
     const luck = this.run_.bad();
     const notAfter = time.now + notAfterMs;
     if (luck === "before" || !await this.run_.way(manager.name, this.node, GONE_MS)) return lost();
@@ -93,6 +97,9 @@ export class SimSession implements Session {
     } else if (luck !== undefined) return lost();
     if (!await this.run_.way(this.node, manager.name, GONE_MS)) return lost();
     if (late || end === undefined) return { kind: "timedOut", stdout: bytes(""), stderr: bytes("") };
+    if (effect !== undefined && end.kind === "exited" && end.code === 0) {
+      this.by.checks.afterStep(world, step, effect);
+    }
     return end;
   }
 

@@ -89,6 +89,7 @@ const quick: Readonly<Record<string, RegExp>> = {
   "a postponed snapshot is never taken": /postponed snapshot/,
   "no lock is needed on a majority of the nodes": /one manager/,
   "a paused service is changed": /paused/,
+  "facts from before the previous step are accepted": /after the previous step/,
 };
 for (const [at, [name, invariant]] of Object.entries(quick).entries()) {
   const seeds = name === SELDOM ? 1000 : FEW;

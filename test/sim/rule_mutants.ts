@@ -213,6 +213,16 @@ export const ruleMutants: readonly RuleMutant[] = [
       "    if (disturbs(change) && times > 9 &&",
     ),
   ),
+  beyond(
+    "S7",
+    "facts from before the previous step are accepted",
+    ["test/unit/engine/fact_cache_test.ts"],
+    edit(
+      "src/engine/view/fact_cache.ts",
+      'if (others === "all") this.#lastNoticed = this.#epoch;\n    else for',
+      'if (others !== "all") for',
+    ),
+  ),
   mutant(
     "S8",
     "learners may be as many as they like",

@@ -11,6 +11,7 @@ import type { Case } from "../../model/change.ts";
 import type { Target } from "../../model/observation.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { changesMembership, irreversible } from "../../playbook/dsl/effect_traits.ts";
+import { CheckLog } from "./fresh_facts.ts";
 import { type InitialState, initialStateOf, judgeProgress } from "./hazards.ts";
 import { type Disk, votersOf } from "../peer.ts";
 import type { World } from "../world.ts";
@@ -46,6 +47,7 @@ export class RunHistory {
   voters = 0;
   /** When the run last checked a host. */
   checkedAt = -Infinity;
+  readonly checks = new CheckLog();
   /** By host: when the run last got no answer from that host. */
   readonly missed = new Map<string, number>();
   /** The hosts whose lock the run has asked for. */
@@ -103,7 +105,11 @@ export function begins(world: World, by: RunHistory, kind: Case, subject: string
   by.recovered ||= kind === "recover" || kind === "restore";
   by.successor = kind === "replace" || kind === "repairWiped" ? subject.split("→").at(-1) : undefined;
   by.joiner = kind === "add" ? subject : by.successor;
-  by.change = kind === "add" || kind === "replace" ? `add ${by.joiner}` : `${kind} ${subject}`;
+  // The snapshot that a refused join has postponed belongs to that join, so its next try may use it (S18).
+  const isPostponedSnapshot = by.recovered && kind === "task" && subject === "snapshot of the new cluster";
+  if (!isPostponedSnapshot) {
+    by.change = kind === "add" || kind === "replace" ? `add ${by.joiner}` : `${kind} ${subject}`;
+  }
   by.initial = initialStateOf(world, by);
   // A host outside the config may be in another world.
   const retired = kind === "retire" ? world.hosts.get(subject)?.volume.disk : undefined;

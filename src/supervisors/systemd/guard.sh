@@ -38,7 +38,8 @@ ExecStartPre=$as_root/bin/sh -c '/usr/bin/env -i PATH=/usr/bin:/bin timeout 30 s
 	if [ "$(cat -- "$drop" 2>/dev/null)" = "$text" ]; then
 		quorate_knows "$quorate_name" DropInPaths '*/zz-quorate-guard.conf*'
 	else
-		systemd_write_drop_in "$drop" "$text" && systemd_reload
+		# The end of a first start or a hold reloads systemd anyway. Until then, systemd keeps what stands in for the guard.
+		systemd_write_drop_in "$drop" "$text" && { systemd_awaits_first_start "$quorate_name" || systemd_reload; }
 	fi && systemd_end_first_start "$quorate_name" && systemd_end_hold "$quorate_name"
 )
 
@@ -126,7 +127,8 @@ ${pair%%=*}=$quorate_written"
 	systemd_write_drop_in "$first.env" "# See zz-quorate-first.conf.$text" &&
 		systemd_write_drop_in "$first.conf" "# Settings with which this member joins. Quorate deletes them when the member has its data.
 [Service]
-EnvironmentFile=$(printf '%s\n' "$first.env" | tr '\134' '?')" && systemd_reload
+EnvironmentFile=$(printf '%s\n' "$first.env" | tr '\134' '?')" &&
+		quorate_knows "$quorate_name" DropInPaths '*/zz-quorate-first.conf*'
 )
 
 # UNIT: deletes those variables. A process that runs keeps them.
@@ -194,9 +196,9 @@ sv_has_guard() {
 # Reads: quorate_name (from quorate_name).
 sv_unguard() {
 	quorate_name "$1"
-	systemd_remove_drop_in "/etc/systemd/system/$quorate_name.d/zz-quorate-guard.conf" &&
-		case $(sv_value "$1" DropInPaths 2>/dev/null) in *zz-quorate-guard.conf*) systemd_reload ;; esac &&
-		rm -f -- "/var/lib/quorate/.guard/$quorate_name" || return
+	systemd_delete_drop_in "/etc/systemd/system/$quorate_name.d/zz-quorate-guard.conf" || return
+	systemd_forget_drop_in "$1" zz-quorate-guard.conf || return
+	rm -f -- "/var/lib/quorate/.guard/$quorate_name" || return
 	rmdir /var/lib/quorate/.guard 2>/dev/null || :
 }
 

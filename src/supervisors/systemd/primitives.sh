@@ -112,16 +112,9 @@ sv_unfence() (
 	quorate_name "$unit"
 	# An existing fence may be under the name of an alias.
 	for name in "$unit" "$quorate_name"; do
-		drop_in=/etc/systemd/system/$name.d/quorate-fence.conf
-		[ -e "$drop_in" ] || continue
-		rm -f -- "$drop_in" || exit
-		quorate_sync "${drop_in%/*}" || exit
-		rmdir -- "${drop_in%/*}" 2>/dev/null
+		systemd_delete_drop_in "/etc/systemd/system/$name.d/quorate-fence.conf" || exit
 	done
-	# Reload if systemd still has the fence loaded, or does not answer. An earlier call may have been interrupted before its reload.
-	case $(sv_value "$unit" DropInPaths 2>/dev/null || echo "$drop_in") in
-	*quorate-fence.conf*) systemd_reload ;;
-	esac
+	systemd_forget_drop_in "$unit" quorate-fence.conf
 )
 
 # SECONDS COMMAND…: replaces this shell with one of the service's own tools, wherever those are installed. Root runs it only

@@ -128,13 +128,26 @@ systemd_write_drop_in() {
 	quorate_replace "$drop_in_file" 644 "$drop_in_text"
 }
 
-# FILE: deletes a drop-in durably if it exists, and then reloads systemd. Its directory is deleted if it has become empty.
-systemd_remove_drop_in() {
+# FILE: deletes a drop-in durably if it exists. Its directory is deleted if it has become empty.
+systemd_delete_drop_in() {
 	[ -e "$1" ] || return 0
 	rm -f -- "$1" || return
 	quorate_sync "${1%/*}" || return
-	rmdir -- "${1%/*}" 2>/dev/null
-	systemd_reload
+	rmdir -- "${1%/*}" 2>/dev/null || :
+}
+
+# FILE: deletes a drop-in if it exists, and then reloads systemd.
+systemd_remove_drop_in() {
+	[ -e "$1" ] || return 0
+	systemd_delete_drop_in "$1" && systemd_reload
+}
+
+# UNIT NAME: reloads systemd if it still has this deleted drop-in loaded, or does not answer. An earlier call may have been
+# interrupted before its reload.
+systemd_forget_drop_in() {
+	case $(sv_value "$1" DropInPaths 2>/dev/null || echo "$2") in
+	*"$2"*) systemd_reload ;;
+	esac
 }
 
 # Prints the directory for a unit that Quorate writes: the one that systemd searches last. So a unit of the same name that a

@@ -14,7 +14,9 @@ etcd_start_learner() {
 
 	quorate_start "$learner_unit" &
 	learner_start_job=$!
-	if etcd_awaits_timeout "$learner_unit" "$learner_dir" "$learner_start_job" && etcd_is_learner "$learner_dir" "$learner_client"; then
+	# The unit's state is read last, because the member may become ready while the voter answers.
+	if etcd_awaits_timeout "$learner_unit" "$learner_dir" "$learner_start_job" && etcd_is_learner "$learner_dir" "$learner_client" &&
+		[ "$(sv_state "$learner_unit")" = activating ]; then
 		kill "$learner_start_job" 2>/dev/null
 		wait "$learner_start_job" 2>/dev/null
 		echo "note: restarting $learner_unit to skip etcd's publish timeout; a voter has just confirmed that this member is a learner"
@@ -55,7 +57,7 @@ etcd_awaits_timeout() (
 	etcd_read_uptime || exit
 	timeout_at=$((etcd_now + 700))
 	received_at='' loaded_at='' pid=''
-	while sleep 0.05 && kill -0 "$job" 2>/dev/null && etcd_read_uptime && [ "$etcd_now" -lt "$timeout_at" ]; do
+	while sleep 0.02 && kill -0 "$job" 2>/dev/null && etcd_read_uptime && [ "$etcd_now" -lt "$timeout_at" ]; do
 		if [ -z "$received_at" ]; then
 			etcd_has_snapshot "$dir" || continue
 			received_at=$etcd_now
@@ -68,11 +70,11 @@ etcd_awaits_timeout() (
 			loaded_at=$etcd_now
 		fi
 		# A learner whose request was not lost is ready within about 0.1 s.
-		[ $((etcd_now - loaded_at)) -ge 30 ] || continue
+		[ $((etcd_now - loaded_at)) -ge 10 ] || continue
 
 		# A restart takes as long as loading the database did, and is allowed 1.5 s more. It must finish before the timeout.
 		restarted_at=$((etcd_now + loaded_at - received_at + 150))
-		[ "$restarted_at" -lt "$timeout_at" ] && [ "$(sv_state "$unit")" = activating ]
+		[ "$restarted_at" -lt "$timeout_at" ]
 		exit
 	done
 	exit 1

@@ -202,7 +202,8 @@ quorate_listen() {
 		echo $!
 	done
 	for quorate_one in $quorate_free; do
-		for _ in 1 2 3 4 5 6 7 8 9 10; do quorate_listening "$quorate_one" && break || sleep 0.05; done
+		# A listener usually needs a few milliseconds, so the first pauses are short.
+		for quorate_pause in 0.01 0.01 0.02 0.02 0.04 0.1 0.1 0.1 0.1; do quorate_listening "$quorate_one" && break || sleep "$quorate_pause"; done
 	done
 }
 
@@ -212,9 +213,9 @@ quorate_unlisten() {
 		quorate_process_mentions "$quorate_one" systemd-socket-activate && kill "$quorate_one"
 	done
 	for quorate_one; do
-		for _ in 1 2 3 4 5 6 7 8 9 10; do
+		for quorate_pause in 0.01 0.01 0.02 0.02 0.04 0.1 0.1 0.1 0.1; do
 			quorate_process_mentions "$quorate_one" systemd-socket-activate || break
-			sleep 0.05
+			sleep "$quorate_pause"
 		done
 	done
 }

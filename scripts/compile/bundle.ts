@@ -51,7 +51,7 @@ export async function bundle(folder: string, commit: string, hasTypes = true): P
       // After bundling, CommonJS packages `require` only built-in modules. Importing node:module for that
       // would add 30 ms to every start.
       banner: { js: "const require = (name) => process.getBuiltinModule(name);" },
-      plugins: [withoutNative, sshClient, builtIn, authorLibrary(hasTypes), etcdProtocol],
+      plugins: [withoutNative, sshClient, reflectFirst, builtIn, authorLibrary(hasTypes), etcdProtocol],
     });
     await Deno.mkdir(folder, { recursive: true });
     for (const { path, contents } of outputFiles) await Deno.writeFile(path, contents, { mode: 0o644 });
@@ -109,6 +109,19 @@ const sshClient: esbuild.Plugin = {
   },
 };
 const UNUSED_BY_SSH = /^(child_process|fs|zlib|is-stream|make-dir|sb-promise-queue|sb-scandir|shell-escape)$/;
+
+/**
+ * tsyringe, which `@peculiar/x509` uses, throws unless reflect-metadata was loaded before it. esbuild does not keep the order
+ * of imports in a chunk that several commands share, so tsyringe loads that package itself.
+ */
+const reflectFirst: esbuild.Plugin = {
+  name: "reflect-first",
+  setup(build) {
+    build.onLoad({ filter: /\/tsyringe\/dist\/cjs\/index\.js$/ }, async ({ path }) => ({
+      contents: `require("reflect-metadata");\n${await Deno.readTextFile(path)}`,
+    }));
+  },
+};
 
 /** Adds the prefix `node:` to imports of Node's built-in modules, because Deno requires it. */
 const builtIn: esbuild.Plugin = {

@@ -57,6 +57,8 @@ export async function smoke(path: string, version: string): Promise<string | und
     [["validate", "-c", broken], 78, /^$/, /broken\.ts:1:18: error: npm:left-pad cannot be imported/],
     [["check", `${home}/playbook.ts`], 0, / \+ tell on this host/, /playbook\.ts passed .*sh -n\)/s],
     [["types", `${home}/author`], 0, /^/, /^/],
+    // This loads the X.509 library.
+    [["ca", "init", `${home}/ca`], 0, /^/, /^/],
     // No host answers, but this exercises the whole SSH code path.
     [["status", "-c", config, "-o", "json"], 0, /"reachable": false/, /^/],
     // The page loads the library for its time axis.

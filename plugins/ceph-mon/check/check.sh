@@ -126,17 +126,42 @@ ceph_look() {
 	# Exit code 0: the store on the disk is not the one that the latch records.
 	ask other 0 ceph_is_other "$service" "$dir"
 	other=$asked
-	ask disk 0 ceph_look_disk "$dir" "$other"
+	# The store is scanned for damage only after a failure or a fence. A monitor that was stopped cleanly is simply started,
+	# because it may never read a corrupt block.
+	if [ -z "$pid" ] && [ -e "$dir/store.db/CURRENT" ] &&
+		{ ! grep -qx Result=success unit.out || [ -e "/var/lib/quorate/$service/fenced" ]; }; then
+		ceph_look_failed_disk "$dir" "$other"
+	else
+		ask disk 0 ceph_look_disk "$dir" "$other"
+	fi
 	[ -z "$reading" ] || wait "$reading"
 	[ -z "$proving" ] || wait "$proving"
 }
 
+# Prints `NAME HOST PORT` for each monitor in the quorum of the status on standard input. That status lists the quorum as ranks.
+ceph_quorum() {
+	perl -0 -ne '
+		s/\s//g;
+		my ($quorum) = /"quorum":\[([\d,]*)\]/ or exit;
+		for my $rank (split /,/, $quorum) {
+			print "$1 $2 $3\n" if /"rank":$rank,"name":"([^"]*)".*?"addr":"\[?([^"\]]+)\]?:(\d+)"/;
+		}'
+}
+
+# NAME: succeeds if the status on standard input has a quorum, and the monitor NAME is not in it.
+ceph_quorum_lacks() {
+	ceph_quorum_names=$(ceph_quorum | cut -d ' ' -f 1)
+	[ -n "$ceph_quorum_names" ] && ! printf '%s\n' "$ceph_quorum_names" | grep -qxF -e "$1"
+}
+
 # ID CONFIGURED: prints the addresses that the monitor has in its own map. It accepts clients at no others.
+# The brackets make them one monitor. Otherwise a client tries both protocols, and if v1 answers first, it connects again to any
+# monitor of the map. That may be a peon, which serves no reads while a commit waits for a dead monitor.
 ceph_own_addresses() {
 	# In the list "mons" of the status, sed finds this monitor's entry. It collects each pair of "type" and "addr" as
 	# v2:HOST:PORT, and joins them with commas.
 	ceph_own=$(sed -nE '/"mons": \[/,$!d;/"name": "'"$1"'"/,/^ *\]/!d;/"type"/{N;s/.*"(v[12])".*"addr": "([^"]+)".*/\1:\2/;H;}
-		/^ *\]/{g;s/^\n//;s/\n/,/g;p;q;}' status.out)
+		/^ *\]/{g;s/^\n//;s/\n/,/g;s/.*/[&]/;p;q;}' status.out)
 	printf '%s\n' "${ceph_own:-$2}"
 }
 
@@ -164,7 +189,7 @@ ceph_is_nearly_full() {
 }
 
 # ID: collects the facts that decide whether a monitor that does not answer could start and join.
-# Reads: dir, pid, service, unit (from the caller).
+# Reads: dir, unit (from the caller).
 ceph_look_stopped() {
 	ask settings 0 ceph_settings "$1" "$unit" host &
 	# The tool needs a map to list the features that this release has.
@@ -175,13 +200,18 @@ ceph_look_stopped() {
 	if [ ! -e "$dir/store.db/CURRENT" ]; then
 		ask strangers 0 ceph_strangers "$dir"
 		ask lost-keyring 0 ceph_lost_keyring "$1" "$dir"
-	elif [ -z "$pid" ] && { ! grep -qx Result=success unit.out || [ -e "/var/lib/quorate/$service/fenced" ]; }; then
-		# The store is scanned for damage only after a failure or a fence. A monitor that was stopped cleanly is simply
-		# started, because it may never read a corrupt block.
-		ask whole 0 ceph_is_whole "$dir"
 	fi
 	wait
 }
+
+# DIR OTHER: asks for the ids of a store, and scans it for damage. Both use one copy, because the first tool that opens a copy has
+# to replay its write-ahead log. RocksDB locks the copy, so the tools cannot run in parallel.
+ceph_look_failed_disk() (
+	ceph_copied=''
+	if ceph_copy "$1"; then ceph_copied=yes; fi
+	ask disk 0 ceph_look_disk "$1" "$2"
+	[ -z "$ceph_copied" ] || ask whole 0 ceph_scan
+)
 
 # DIR OTHER: like ceph_disk_id. OTHER is the exit code of ceph_is_other. A stopped store that is not the latched one
 # counts as blank too, because it lacks what the monitor has acknowledged.
@@ -232,7 +262,7 @@ ceph_has_store() {
 # monitor was removed. 1: there is no store; 2: it cannot be read; 3: it is too damaged to say whose it is. In a check, ceph_map_to
 # names the answer that gets the map of a stopped monitor, and ceph_status has the answer of a running one.
 # Reads: ceph_id (from ceph_name); ceph_map_to, ceph_status (from ceph_look_disk); ceph_served (from ceph_map_in_copy).
-# Reads: ceph_work (from ceph_work).
+# Reads: ceph_copied (from ceph_look_failed_disk); ceph_work (from ceph_work).
 ceph_disk_id() (
 	ceph_has_store "$1" || exit
 	ceph_name "$1"
@@ -243,7 +273,7 @@ ceph_disk_id() (
 	# A monitor in a crash loop may have started since the check began. This answer is then the only source of its address.
 	if [ -n "${ceph_map_to-}" ] && [ -z "${ceph_status-}" ] && [ -n "$map" ]; then tell late-status "$map"; fi
 	[ -n "$map" ] || {
-		ceph_copy "$1" || exit 2
+		[ -n "${ceph_copied-}" ] || ceph_copy "$1" || exit 2
 		! ceph_map_in_copy || map=$(TZ=UTC monmaptool --print "$ceph_work/value")
 		[ -n "$ceph_served" ] || blank=' blank'
 		printf '%s\n' "$map" | ceph_lists "$ceph_id" || blank=' blank'

@@ -40,8 +40,10 @@ export const rareFunctions: readonly string[] = [
   "ceph_check_other_socket",
   "ceph_copy",
   "ceph_lists",
+  "ceph_look_failed_disk",
   "ceph_look_stopped",
   "ceph_map_in_copy",
+  "ceph_quorum_has_exited_member",
   "ceph_scan",
   "ceph_settings",
   "ceph_version_in_copy",
@@ -56,7 +58,8 @@ const asSeparateAddresses = (addresses: string): string => addresses.slice(1, -1
 
 /**
  * The shell text with which the node `from` reads which monitors are in its quorum, and connects to each of
- * these members.
+ * these members. A member outside that quorum counts as dead whatever its port does (`readPeers`), so nothing
+ * waits for its connection to time out.
  */
 export function askPeers(
   options: CephMonOptions,
@@ -68,8 +71,9 @@ export function askPeers(
     const host = hostOf(address);
     const port = PORT.exec(address)?.[1];
     if (host === undefined || port === undefined) return [];
-    return [`ask ${quote(`peer.${member.id}`)} 0 quorate_is_open ${quote(host)} ${port} &`];
+    const askPort = `ask ${quote(`peer.${member.id}`)} 0 quorate_is_open ${quote(host)} ${port}`;
+    return [`ceph_quorum_lacks ${quote(member.id)} <status.out || ${askPort} &`];
   });
-  const askStatus = `ask status 0 ceph_socket ${quote(monitorOn(from, options))} mon_status &`;
+  const askStatus = `ask status 0 ceph_socket ${quote(monitorOn(from, options))} mon_status`;
   return [askStatus, ...connects, "wait\n"].join("\n");
 }

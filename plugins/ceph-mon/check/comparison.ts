@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { type Comparison, type Fingerprint, outputOf } from "quorate";
+import { type Comparison, type Fingerprint, outputOf, quote } from "quorate";
 
 /** The output of `ceph_digest`: the Paxos version, the number of keys, and their hash. */
 const DIGEST_LINE = /^(\d+) (\d+) ([0-9a-f]{16})\n$/;
@@ -20,9 +20,12 @@ const DIGEST_LINE = /^(\d+) (\d+) ([0-9a-f]{16})\n$/;
 const SAMPLE_SECONDS = [1, 2];
 
 export const storeComparison: Comparison = {
-  ask() {
-    const jobs = SAMPLE_SECONDS.map((second) => `ask digest.${second} 0 ceph_digest "$dir" ${second} &\n`);
-    return `${jobs.join("")}wait\n`;
+  ask(_node, { members, nodes }) {
+    const inQuorum = Object.values(nodes).flatMap(({ view }) => view?.inQuorum ?? []);
+    const exited = members.find(({ id, node = "" }) =>
+      inQuorum.includes(id) && nodes[node]?.process === "no"
+    );
+    return `ceph_ask_digests "$dir" ${quote(exited?.id ?? "")} ${SAMPLE_SECONDS.join(" ")}\n`;
   },
   read: (asks) => {
     const found = SAMPLE_SECONDS.flatMap((second): readonly Fingerprint[] => {

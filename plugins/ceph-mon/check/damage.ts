@@ -34,7 +34,7 @@ export const provesDamageShell: string = `ceph_proves_damage() {
 }
 `;
 
-/** The exit code of `ceph_disk_id` and `ceph_is_whole` for a damaged store. */
+/** The exit code of `ceph_disk_id` and `ceph_scan` for a damaged store. */
 const STORE_DAMAGED = 3;
 
 /** The last error line of the command that has found damage, if any. */

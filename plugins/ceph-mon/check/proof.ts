@@ -10,7 +10,7 @@ import type { MonitorStatus } from "./mon_status.ts";
 const COMMAND_NOT_FOUND = 127;
 
 /** The state of the write-ahead log, and the age of the oldest waiting request in seconds: `written 0.4`. */
-const PROOF_LINE = /^(written|stale|unknown) ([\d.]+)\n$/;
+const PROOF_LINE = /^(written|stale|unknown) ([\d.]+)( blocked)?\n$/;
 
 /** A commit takes milliseconds, so a request that has waited this long makes the monitor's health unknown. */
 const DOUBTFUL_S = 1;
@@ -23,7 +23,7 @@ export function proofOf(
   { name, state, quorumAgeS }: MonitorStatus,
   node: string,
 ): Partial<Pick<ServiceView, "durable" | "trouble" | "writeFaults">> {
-  const [, logState, requestAgeS] = PROOF_LINE.exec(outputOf(asked) ?? "") ?? [];
+  const [, logState, requestAgeS, blocked] = PROOF_LINE.exec(outputOf(asked) ?? "") ?? [];
   if (asked.code === COMMAND_NOT_FOUND && asked.err.includes("awk")) {
     return { durable: "unknown", trouble: "awk is not installed, so its waiting requests cannot be read" };
   }
@@ -37,7 +37,9 @@ export function proofOf(
     const fix = advise({ findCause: node }, { note: "it may also be on the leader's host" });
     return { durable: "unknown", trouble: why, writeFaults: { [name]: { why, fix } } };
   }
-  if (waitedS >= DOUBTFUL_S) return { durable: "unknown", trouble: why };
+  // A request that waits for an exited monitor will wait for longer than that, too.
+  const isBlocked = state === "peon" && blocked !== undefined;
+  if (waitedS >= DOUBTFUL_S || isBlocked) return { durable: "unknown", trouble: why };
   if (logState === "unknown") return {};
   return { durable: logState === "written" ? "yes" : "unknown" };
 }

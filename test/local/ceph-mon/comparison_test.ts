@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { storeComparison } from "../../../plugins/ceph-mon/check/comparison.ts";
 import { Host, n1 } from "../../unit/node/host.ts";
-import { run, store } from "./host.ts";
+import { monStatus, run, store } from "./host.ts";
 
 const KEYS = { "auth\t1": 1, "mon_config_key\ta": 2, "osdmap\t7": 3, "paxos\tlast_committed": 4 };
 
@@ -47,4 +47,18 @@ Deno.test("a monitor's local keys do not affect its fingerprint", async () => {
 Deno.test("a listing that is cut short, or a store that is being copied, gives no fingerprint", async () => {
   assert.deepEqual(await printsOf({ "auth\t1": 1 }), []);
   assert.deepEqual(await printsOf(KEYS, { "mon_sync-in_sync": 1n }), []);
+});
+
+Deno.test("ceph_ask_digests waits for a common moment only while the quorum can commit", async () => {
+  await using host = new Host();
+  const samples = async (exited: string, quorum: readonly number[]): Promise<readonly string[]> => {
+    const status = host.write("status", monStatus("peon", quorum));
+    const stubs = `ask() { echo "$*"; }\nceph_socket() { cat ${status}; }`;
+    const { out } = await run(host, `${stubs}\nceph_ask_digests /ceph-n2 '${exited}' 1 2`);
+    return out.trim().split("\n").sort();
+  };
+  const aligned = ["digest.1 0 ceph_digest /ceph-n2 1", "digest.2 0 ceph_digest /ceph-n2 2"];
+  assert.deepEqual(await samples("n3", [0, 1, 2]), ["digest.1 0 ceph_digest /ceph-n2"]);
+  assert.deepEqual(await samples("n3", [0, 1]), aligned, "a quorum without it has formed since");
+  assert.deepEqual(await samples("", [0, 1, 2]), aligned);
 });

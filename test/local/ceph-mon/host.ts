@@ -54,3 +54,17 @@ export const loadsOverride = (host: Host, id: string, more: Readonly<Record<stri
     EnvironmentFiles: `${host.path(overrideOf(id))} (ignore_errors=no)`,
     ...more,
   });
+
+/** The answer of the monitor n2 to `mon_status`, in a map of three. The last one has an IPv6 address. */
+export function monStatus(state: string, quorum: readonly number[]): string {
+  const mons = ["10.0.0.11:3300", "10.0.0.12:3300", "[fd00::13]:3300"].map((addr, rank) => ({
+    rank,
+    name: `n${rank + 1}`,
+    public_addrs: { addrvec: [{ type: "v2", addr, nonce: 0 }] },
+  }));
+  return JSON.stringify(
+    [{ name: "n2", rank: 1, state, election_epoch: 6, quorum, monmap: { mons } }],
+    null,
+    4,
+  );
+}

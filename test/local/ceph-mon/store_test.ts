@@ -275,3 +275,38 @@ Deno.test("a store passes for one without OSDs only if its OSD map is read and l
   assert.match((await check("echo 'osd.2 down out weight 0'")).err, /OSD map lists OSDs/);
   assert.match((await check("exit 1")).err, /cannot read the snapshot's OSD map/);
 });
+
+Deno.test("the check of a failed monitor reads its ids and scans its store in one copy", async () => {
+  await using host = new Host();
+  const keys = {
+    "monitor-joined": 1n,
+    "monmap-last_committed": 3n,
+    "monmap-3": 0n,
+    "paxos-last_committed": 9n,
+  };
+  const dir = store(host, "ceph/mon/ceph-n1", keys);
+  list(host, "mon.n1");
+  const check = async (listing: string): Promise<readonly unknown[]> => {
+    const copies = host.write("copies", "");
+    await run(
+      host,
+      `cd ${host.root}
+ask() { name=$1; shift 2; "$@" >$name.out; echo $? >$name.code; }
+tell() { :; }
+ceph_tool() {
+  echo "$ceph_work" >>${copies}
+  case $1 in set) ;; list) printf '${listing}' ;; *) ceph-kvstore-tool rocksdb "$ceph_work/store.db" "$@" ;; esac
+}
+ceph_look_failed_disk ${dir} 1`,
+    );
+    return [
+      new Set(host.read("copies").trim().split("\n")).size,
+      host.read("disk.out"),
+      host.read("whole.code"),
+    ];
+  };
+  const ids = "9b346361520e44dfa74ab98a27d6d72eT20261223161110 n1\n";
+  assert.deepEqual(await check("auth\\t1\\nzzz\\tend\\n"), [1, ids, "0\n"]);
+  assert.deepEqual(await check("auth\\t1\\n"), [1, ids, "3\n"], "a corrupt block");
+  assert.deepEqual(host.list("run"), ["none"], "the copy is deleted");
+});

@@ -265,6 +265,7 @@ Deno.test("a monitor counts only if its store was written, and no request hangs 
   assert.equal(peon(asked("stale 0\n")), "healthy: its own node shows no stored write");
   assert.equal(peon(asked("", 142)), "healthy: its admin socket has stopped answering");
   assert.match(peon(asked("", 127, "sh: 1: awk: not found\n")), /^healthy: awk is not installed/);
+  assert.match(peon(asked("written 0.3 blocked\n")), /^healthy: .* requests of its clients hang/);
   assert.match(peon(asked("written 9.0\n")), /^healthy: .* requests of its clients hang/);
   assert.match(peon(asked("written 20.0\n")), /^unhealthy: .* requests of its clients hang/);
   assert.equal(peon(asked("written 20.0\n"), 0), "healthy: proven", "it has waited for the quorum");

@@ -20,11 +20,11 @@ ceph_try() (
 	ceph_program "$id" "$next" -f --public-addrv '[v2:127.0.0.1:13302]' --admin-socket "$next.asok" "$@" >/dev/null 2>&1 &
 	own=$! tries=0
 	ceph_guard "$own"
-	while [ "$tries" -lt 120 ]; do
+	while [ "$tries" -lt 600 ]; do
 		! ceph_socket "$next.asok" mon_status 2>/dev/null | grep -q '"state": *"leader"' || exit 0
 		kill -0 "$own" 2>/dev/null || { why=$(ceph_as_user cat "$next.said"); ceph_refuses "$flags"; exit 1; }
 		tries=$((tries + 1))
-		sleep 0.25
+		sleep 0.05
 	done
 	quorate_warn "whether a monitor starts on $node is not known: it took too long"
 )

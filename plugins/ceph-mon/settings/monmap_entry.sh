@@ -32,10 +32,10 @@ ceph_edit_map() (
 		exit
 	fi
 	ceph_ask "$id" "$monitors" 8 mon "$@" || exit
-	for _ in $(seq 60); do
+	for _ in $(seq 300); do
 		epoch=$(ceph_map_epoch "$id")
 		if [ "${epoch:-0}" -gt "$before" ]; then exit 0; fi
-		sleep 0.5
+		sleep 0.1
 	done
 	quorate_fail "the monitors have formed no quorum with the new map"
 )

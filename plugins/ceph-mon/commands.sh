@@ -10,9 +10,7 @@
 ceph_do() {
 	ceph_do_monitors=$1 ceph_do_seconds=8
 	shift
-	for ceph_do_socket in /run/ceph/ceph-mon.*.asok; do
-		ceph_do_id=${ceph_do_socket#/run/ceph/ceph-mon.}
-		ceph_do_id=${ceph_do_id%.asok}
+	for ceph_do_id in $(ceph_local_monitors); do
 		ceph_in_quorum "$ceph_do_id" || continue
 		if [ "$1 $2" = "mon remove" ]; then
 			ceph_all_answer "$ceph_do_id" "$ceph_do_monitors" "removes the monitor $3" "${4:-$ceph_election}" || return
@@ -23,6 +21,15 @@ ceph_do() {
 		return
 	done
 	quorate_fail "the monitor here is in no quorum"
+}
+
+# Prints the names of the monitors that have an admin socket on this host.
+ceph_local_monitors() {
+	for ceph_local in /run/ceph/ceph-mon.*.asok; do
+		[ -e "$ceph_local" ] || continue
+		ceph_local=${ceph_local#/run/ceph/ceph-mon.}
+		printf '%s\n' "${ceph_local%.asok}"
+	done
 }
 
 # ID: succeeds if this local monitor is in a quorum. Sets ceph_election to the number of its last election.
@@ -66,15 +73,17 @@ ceph_is_spare() {
 	esac
 }
 
-# MONITORS [GONE]: prints what a new monitor needs, as two lines of base64: the newest monitor map, and the monitors' key. The second
-# line is `-` if the cluster runs without cephx and has no key. With GONE, it fails while that monitor is still in the quorum.
-# Reads: ceph_keyring (from ceph_ask); ceph_work (from ceph_work).
+# MONITORS [GONE]: prints what a new monitor needs, a line each: the newest monitor map and the monitors' key in base64, and the
+# number of the last election. The key is `-` if the cluster runs without cephx and has none. With GONE, it fails while that monitor
+# is still in the quorum.
+# Reads: ceph_election (from ceph_in_quorum); ceph_keyring (from ceph_ask); ceph_work (from ceph_work).
 ceph_hand() (
 	monitors=$1
 	umask 077
 	ceph_work || exit
 	ceph_user || exit
 	ceph_share map || exit
+	ceph_await_election
 	if [ $# -ge 2 ]; then
 		ceph_require_quorum_without "$monitors" "$2" "$ceph_work/said" || exit
 	fi
@@ -90,10 +99,11 @@ ceph_hand() (
 
 	# The monitors have just answered this host, so they accept its key, or need none.
 	if [ -s "$ceph_keyring" ]; then
-		quorate_open "$ceph_keyring" && base64 -w 0 <&8 && echo
+		quorate_open "$ceph_keyring" && base64 -w 0 <&8 && echo || exit
 	else
 		echo -
 	fi
+	echo "$ceph_election"
 )
 
 # MONITORS GONE ERROR_FILE: fails unless a quorum without the monitor GONE answers. For some seconds after a monitor has failed, the

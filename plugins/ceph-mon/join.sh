@@ -77,6 +77,7 @@ ceph_make() (
 		quorate_fail "the monitors' map and key did not come"
 		exit
 	fi
+	read -r election || election=''
 	ceph_bare "$dir" || exit
 	# The map of a bootstrap has no addresses to add, and its monitors are meant to elect a leader among themselves.
 	if [ -n "$addresses" ]; then
@@ -90,11 +91,12 @@ ceph_make() (
 		auth=cephx
 		printf %s "$key" | base64 -d >"$ceph_work/keyring" || exit
 	fi
-	if ! monmaptool --print "$ceph_work/map" | ceph_lists "$id"; then
-		if ! output=$(monmaptool "$ceph_work/map" --addv "$id" "$addresses" 2>&1); then
-			quorate_fail "monmaptool: $output"
-			exit
-		fi
+	if monmaptool --print "$ceph_work/map" | ceph_lists "$id"; then
+		# A listed monitor calls its election itself, so it cannot miss it.
+		election=''
+	elif ! output=$(monmaptool "$ceph_work/map" --addv "$id" "$addresses" 2>&1); then
+		quorate_fail "monmaptool: $output"
+		exit
 	fi
 
 	# mkfs silently does nothing in a directory that is not empty, such as one with lost+found, so it gets a new directory.
@@ -110,6 +112,7 @@ ceph_make() (
 		quorate_fail "ceph-mon --mkfs made no store: $(printf '%s\n' "$output" | tail -n 1)"
 		exit
 	fi
+	ceph_set_election_epoch "$new_dir" "$election"
 
 	# store.db is moved last, so an interruption never leaves a store without its other files.
 	for file in "$new_dir"/*; do

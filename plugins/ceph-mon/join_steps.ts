@@ -16,6 +16,7 @@ import {
   type HostNode,
   type Member,
   node,
+  nothing,
   preflightOn,
   recorded,
   run,
@@ -75,6 +76,18 @@ export function endRetries(node: HostNode, context: Context) {
  */
 export const stageToJoin = (node: HostNode, context: Context) =>
   stage(node, context, sh`quorate_mark ${context.service} joining && `);
+
+/**
+ * Ends a quorum that still includes the wiped monitor. That quorum stores no write, and the new store needs
+ * the monmap of its successor.
+ */
+export const electWithout = (wiped: Member) =>
+  step("elect", run(sh`ceph_elect_without ${wiped.id}`), {
+    title: `call an election if the other monitors still wait for ${wiped.id}`,
+    on: anyVoter({ not: wiped.id }),
+    effect: nothing,
+    idempotent: true,
+  });
 
 /**
  * Creates an empty store with the key and the newest monmap, which only a quorum has. `wiped` is the member

@@ -17,6 +17,7 @@ import {
 } from "./context.ts";
 import {
   createStore,
+  electWithout,
   enable,
   endRetries,
   preflight,
@@ -67,6 +68,7 @@ const operations = {
     })];
   },
   rejoin: (host, context, { member }) => [
+    electWithout(member),
     stageToJoin(host, context),
     ...writeSettings(host, context),
     createStore(host, context, member),

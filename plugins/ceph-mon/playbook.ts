@@ -66,7 +66,7 @@ const {
   setAside,          // renames the data directory, or its remains (`set-aside`)
   setRemainsAside,   // renames those remains (`set-aside`)
   rejoin,            // if the others hold the quorum (`must-be-served`), creates an empty store, and starts
-                     // the monitor under its old name (`stage`, `make`, `start-existing`,
+                     // the monitor under its old name (`elect`, `stage`, `make`, `start-existing`,
                      // `wait-in-quorum`, `boot`)
   latchIfMissing,    // records the member id, if the node has no latch (`latch`)
   prune,             // deletes the oldest data that was set aside (`prune`)

@@ -21,6 +21,7 @@ import monmapEntry from "./settings/monmap_entry.sh" with { type: "text" };
 import joiner from "./settings/joiner.sh" with { type: "text" };
 import { equalNamesShell } from "./settings/table.ts";
 import commands from "./commands.sh" with { type: "text" };
+import elections from "./elections.sh" with { type: "text" };
 import firstStart from "./first_start.sh" with { type: "text" };
 import join from "./join.sh" with { type: "text" };
 import storeClone from "./store_clone.sh" with { type: "text" };
@@ -42,6 +43,7 @@ export const cephMonShell: string = [
   joiner,
   comparison,
   commands,
+  elections,
   firstStart,
   join,
   storeClone,

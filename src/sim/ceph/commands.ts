@@ -70,6 +70,11 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       host.volume.disk = new MonitorStore(id, names(map, id) ? map : { ...map, members });
       return ok;
     }),
+    ceph_elect_without: soon(([, gone = ""]) => {
+      const mon = ceph.on(host);
+      if (mon !== undefined) ceph.paxos.electWithout(mon, gone);
+      return ok;
+    }),
     ceph_joined: soon(() => {
       if (!host.marks.has("joining") || ceph.on(host)?.reign === undefined) return ok;
       host.unit.enabled = true;
@@ -189,12 +194,20 @@ async function handedMap(
   if (command === "cat") return ceph.seedOn(host) ?? `cat: ${monitors}: No such file or directory`;
   // This simulates `ceph-mon --extract-monmap`.
   if (command === "ceph-mon") return ofStore(host)?.map ?? "unable to read magic from mon data";
+  await awaitElection(ceph, host);
   const leader = await leaderBy(ceph, host, monitors);
   if (typeof leader === "string") return leader;
   // For some seconds after a monitor has died, the others still report the previous quorum.
   return leader.reign?.members.some((monitor) => monitor.id === without)
     ? `the monitors have not noticed yet that ${without} is gone`
     : leader.map;
+}
+
+/** Waits while the monitor on this host runs without a quorum, at most as long as a command does. */
+async function awaitElection(ceph: Ceph, host: Host): Promise<void> {
+  const { time } = ceph.world;
+  const until = time.now + COMMAND_MS;
+  while (time.now < until && host.process && ceph.on(host)?.reign === undefined) await time.sleep(100);
 }
 
 /** The leader that a command from this host reaches at these addresses, or the error. */

@@ -56,6 +56,13 @@ export class Paxos extends Consensus<Mon, PaxosMedium> {
     return leader.store.commit !== before;
   }
 
+  /** `quorum enter`: ends this monitor's quorum at once if it includes the monitor `gone`. */
+  electWithout(mon: Mon, gone: string): void {
+    this.change(() => {
+      if (mon.reign?.members.some(({ id }) => id === gone)) this.#end(mon.reign);
+    });
+  }
+
   protected stir(now: number): void {
     const { medium } = this;
     for (;;) {

@@ -25,10 +25,10 @@ printf 'bWFw\\na2V5\\n' | ceph_make n1 '[v2:10.0.0.11:3300]'`,
 });
 
 /** Runs `ceph_make` with this key. The stand-in for `ceph-mon --mkfs` needs a key file unless cephx is off, as Ceph's does. */
-function make(host: Host, key: string) {
+function make(host: Host, key: string, id = "n1") {
   host.write("run/none", "");
-  loadsOverride(host, "n1");
-  list(host, "mon.n1");
+  loadsOverride(host, id);
+  host.program("monmaptool", "echo '0: [v2:10.0.0.11:3300/0] mon.n1'\n");
   host.program(
     "ceph-mon",
     `case "$*" in *'cluster-required none'*) ;; *) cp "\${11}" "$7/keyring" || exit ;; esac
@@ -37,9 +37,21 @@ mkdir "$7/store.db" && echo MANIFEST >"$7/store.db/CURRENT"\n`,
   return run(
     host,
     `chown() { :; }
-printf '%s\\n' bWFw '${key}' | ceph_make n1 '[v2:10.0.0.11:3300]'`,
+printf '%s\\n' bWFw '${key}' 6 | ceph_make ${id} '[v2:10.0.0.11:3300]'`,
   );
 }
+
+Deno.test("only the store of a monitor that the map lacks gets a later election epoch than the quorum's", async () => {
+  const edits = async (id: string): Promise<string> => {
+    await using host = new Host();
+    host.write(`ceph/mon/ceph-${id}/done`, "");
+    host.program("ceph-kvstore-tool", `shift 2; echo "$*" >>${host.write("edits", "")}\n`);
+    assert.equal((await make(host, "a2V5", id)).code, 0);
+    return host.read("edits");
+  };
+  assert.equal(await edits("n4"), "set monitor election_epoch ver 10\n");
+  assert.equal(await edits("n1"), "");
+});
 
 Deno.test("the override of mon_initial_members keeps the operator's present arguments, and is not added twice", async () => {
   await using host = new Host();
@@ -66,11 +78,14 @@ Deno.test("monitors without cephx hand over no key, and a store is created witho
   await using host = new Host();
   host.write("run/none", "");
   const hand = async () =>
-    (await run(host, `ceph_do() { ceph_keyring=${host.path("keyring")}; echo map >"$5"; }\nceph_hand ''`))
+    (await run(
+      host,
+      `ceph_do() { ceph_keyring=${host.path("keyring")} ceph_election=6; echo map >"$5"; }\nceph_hand ''`,
+    ))
       .out;
-  assert.equal(await hand(), "bWFwCg==\n-\n");
+  assert.equal(await hand(), "bWFwCg==\n-\n6\n");
   host.write("keyring", "key");
-  assert.equal(await hand(), "bWFwCg==\na2V5\n");
+  assert.equal(await hand(), "bWFwCg==\na2V5\n6\n");
   const { code, err } = await make(host, "-");
   assert.deepEqual([code, err, host.list("ceph/mon/ceph-n1")], [0, "", ["store.db"]]);
 });

@@ -20,6 +20,14 @@ ask() {
 	echo "$asked" >"$asking.code"
 }
 
+# Like `ask`, but beside the rest of the check, which must not read the answer. A repair waits for the check of a stopped member,
+# whose slow questions do not depend on each other. The script waits for the jobs in $beside at its end (check.ts).
+# A log cannot be asked for in this way, because look_hide_secrets reads it.
+ask_beside() {
+	ask "$@" &
+	beside="$beside $!"
+}
+
 # NAME TEXT: stores TEXT as a successful answer.
 tell() {
 	printf %s "$2" >"$1.out"

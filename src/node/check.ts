@@ -225,6 +225,7 @@ service=${quote(service.name)} unit=${quote(service.unit)} process=${quote(servi
     }
 ulimit -S -f 512
 ${form.preamble({ service, text })}${text}
+\${beside:+wait $beside}
 ) >/dev/null 2>&1 &
 `
   );
@@ -235,9 +236,10 @@ ${form.preamble({ service, text })}${text}
 `
   );
   const folders = parts.length === 1 ? "" : `mkdir ${parts.map((_, i) => folder(i)).join(" ")} || exit\n`;
-  // Four details of this script:
+  // Five details of this script:
   // - Each item of a JSON list is printed with a trailing comma, so the lists end with a filler, `0`.
   // - The script arrives on standard input, so the shell must read all of it first, and no command may consume it.
+  // - Only the jobs of `ask_beside` are waited for, because another job may hang on a disk.
   // - After a signal, a service's part may still create a file while the folder is being deleted.
   // - If the manager is killed, printing the document raises SIGPIPE.
   return `check() {

@@ -14,6 +14,7 @@ export const NEEDS_FULL_CHECK = 75;
 /** The part of `Service.rareFunctions` that all services share. */
 const rareCoreFunctions: readonly string[] = [
   // Needed only if the member is stopped, or does not serve.
+  "ask_beside",
   "look_errors",
   "look_filter_logs",
   "quorate_is_exiting",

@@ -119,10 +119,10 @@ etcd_check_alone() {
 # Reads: dir (from the caller); etcd_log (from etcd_effective); pid (from etcd_nested).
 etcd_without_leader() {
 	ask addresses 0 etcd_addresses
-	[ ! -s "$dir/member/snap/db" ] || ask recorded 0 etcd_disk_members "$dir"
+	[ ! -s "$dir/member/snap/db" ] || ask_beside recorded 0 etcd_disk_members "$dir"
 	# A running etcd reuses the pages of its database during a read.
 	if [ -z "$pid" ] && [ -s "$dir/member/snap/db" ]; then
-		ask stored-revision 0 etcd_database_revision "$dir/member/snap/db"
+		ask_beside stored-revision 0 etcd_database_revision "$dir/member/snap/db"
 		ask stored-index 0 etcd_database_bucket "$dir/member/snap/db" meta consistent_index
 	fi
 	case $pid:$etcd_log in :/dev/*) ;; :/*) ask logged 0 etcd_last_line "$etcd_log" ;; esac

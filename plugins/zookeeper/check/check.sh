@@ -499,8 +499,8 @@ zk_look() {
 		ask epoch-age 0 zk_file_age "$dir/version-2/acceptedEpoch"
 	fi
 	ask epochs 0 zk_epochs "$dir"
-	ask log-heads 0 zk_log_heads "$dir"
-	ask log-range 0 zk_log_range "$dir"
+	ask_beside log-heads 0 zk_log_heads "$dir"
+	ask_beside log-range 0 zk_log_range "$dir"
 	ask sessions 0 zk_last_sessions "$dir"
 	# The host may have lost the address in the server's own line.
 	[ ! -s list.out ] || ask addresses 0 zk_host_addresses

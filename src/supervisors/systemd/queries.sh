@@ -25,7 +25,7 @@ sv_check() {
 	[ -z "$needed_by" ] || ask dependents 0 sv_dependents "$1"
 	[ -z "$is_enabled" ] || [ -e "/etc/systemd/system/multi-user.target.wants/${id:-$1}" ] || ask at-boot 0 systemd_at_boot "${id:-$1}"
 	[ -z "$has_failed" ] || [ -z "$started_as" ] || [ -n "$main" ] || ask last-log 0 systemd_last_log "$started_as"
-	[ ! -e last-log.out ] || ask changed-since-exit 0 systemd_changed_since_exit "$1" "$dir"
+	[ ! -e last-log.out ] || ask_beside changed-since-exit 0 systemd_changed_since_exit "$1" "$dir"
 	# An existing fence may be under the name of an alias.
 	ask fence 0 test -e "/etc/systemd/system/${id:-$1}.d/quorate-fence.conf" -o -e "/etc/systemd/system/$1.d/quorate-fence.conf"
 }

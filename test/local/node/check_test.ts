@@ -41,6 +41,14 @@ onHost.test("the check of an empty node leaves no fact unknown", async (host) =>
   assert.ok(Math.abs(facts.clockOffsetMs ?? Infinity) <= Date.now() - beganMs, "both use one clock");
 });
 
+onHost.test("ask_beside runs beside later questions, and the check waits for its answer", async (host) => {
+  const check = () =>
+    `ask_beside slow 5 sh -c 'until [ -e later.code ]; do sleep 0.05; done; sleep 0.5; echo done; exit 3'
+    ask later 0 true`;
+  const { asks } = await look(host, { check });
+  assert.deepEqual([asks["slow"]?.code, asks["slow"]?.out], [3, "done\n"]);
+});
+
 rootTest(
   "an ext4 that has stopped writing after an error is read-only, although its mount is not",
   async () => {

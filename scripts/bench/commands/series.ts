@@ -44,11 +44,12 @@ export class Series {
   /** Runs a command, which is split at its spaces. A wrong exit code fails the benchmark, but the other commands still run. */
   async measure(command: string, { title = command, code = 0 }: Expectation = {}): Promise<void> {
     const { config, state, lab } = this.input;
-    const quorate = executable(...command.split(" "), "-c", config, "--state", state);
+    const quorate = executable(...command.split(" "));
     const timed = ["time", "-f", COST_FORMAT, ...quorate];
     const argv = ["sh", "-c", 'exec "$@" >/dev/null', "sh", ...timed];
-    // `audit --from` and `init --from` log in with the lab's ssh_config.
-    const options = { timeoutMs: LIMIT_MS, ...lab && { env: { HOME: lab.dir } } };
+    // `--from` refuses the flag `-c`, and logs in with the ssh_config in the lab's folder.
+    const env = { QUORATE_CONFIG: config, QUORATE_STATE: state, ...lab && { HOME: lab.dir } };
+    const options = { timeoutMs: LIMIT_MS, env };
     const ran = await (lab === undefined ? run(argv, options) : lab.exec(argv, options));
     const [elapsed = NaN, user = NaN, system = NaN, peakKb = NaN] =
       COST_LINE.exec(ran.stderr)?.slice(1).map(Number) ?? [];

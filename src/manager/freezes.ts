@@ -29,5 +29,12 @@ export class Freezes {
     const fromMs = this.#tickedMs ?? toMs;
     this.#tickedMs = toMs;
     if (toMs - fromMs > FROZEN_MS) this.#found = [...this.#found, { fromMs, toMs }].slice(-MOST_KEPT);
+    // The clock was set back. A freeze that ends in the future would hide all downtime until then.
+    if (toMs < fromMs) {
+      this.#found = this.#found.map((one) => ({
+        fromMs: Math.min(one.fromMs, toMs),
+        toMs: Math.min(one.toMs, toMs),
+      }));
+    }
   }
 }

@@ -2,8 +2,10 @@
  * S4: asks the healthy voters about members whose own nodes could not be checked, and caches the report that a member
  * is dead. That report can lead to a removal (S5), so it is used only while all of these hold:
  *
- * 1. Every peer that the decision names has failed to reach the member.
- * 2. It is younger than the decision demands, by both clocks. The monotonic clock stands still in a suspended machine.
+ * 1. Every peer that the decision names has failed to reach the member, at the addresses that it has now. A successor
+ *    may have the same id.
+ * 2. The last reply of each of these peers is younger than the decision demands, by both clocks. The monotonic clock
+ *    stands still in a suspended machine.
  * 3. Nothing has cancelled it since its query began. Any other answer of any peer does, without waiting for the other
  *    peers, and so does a check in which the member serves.
  * 4. The manager has not been frozen since its query began. A reply that waited in a socket only looks new.
@@ -32,28 +34,23 @@ export type AskPeer = (
   on: HostNode,
 ) => Promise<PeerAnswers>;
 
-interface DeadReport {
-  /** The peers that all failed to reach the member. */
-  readonly from: readonly string[];
-  /** The end of the manager's last freeze before the query. */
-  readonly lastFreeze: number | undefined;
-  /** When the query ended, by the monotonic clock and by the wall clock. */
-  readonly endedAt: number;
-  readonly endedMs: number;
+/** The evidence against one member. A query adds to the report that was current when it began. */
+interface Report {
+  /** The peers of the queries in which all have failed to reach the member. */
+  readonly unanimous: Set<string>;
+  /** By peer: when its last "no" arrived, by the monotonic clock and by the wall clock. */
+  readonly replies: Map<string, { readonly at: number; readonly wallMs: number }>;
 }
 
 export class PeerReports {
-  readonly #dead = new Map<string, DeadReport>();
-  /** How often the report about each member was cancelled. */
-  readonly #cancellations = new Map<string, number>();
+  /** By service and member id, and then by the member's addresses and the manager's last freeze. */
+  readonly #reports = new Map<string, Map<string, Report>>();
 
   constructor(readonly askPeer: AskPeer, readonly clock: Clock) {}
 
   /** Discards the report that this member is dead, and the "no" of every query that is in progress. */
   cancel(service: Service, memberId: string): void {
-    const key = keyOf(service, memberId);
-    this.#dead.delete(key);
-    this.#cancellations.set(key, (this.#cancellations.get(key) ?? 0) + 1);
+    this.#reports.delete(keyOf(service, memberId));
   }
 
   /** Takes note of a check in which a member has served. A query may have begun before that member restarted. */
@@ -68,50 +65,57 @@ export class PeerReports {
 
   /** Answers from the valid reports, and asks the peers about the other members. */
   async answers(query: PeerQuery, maxAgeMs: number): Promise<PeerAnswers> {
-    const members = query.members.filter((member) => !this.#isDead(query, member, maxAgeMs));
-    const asked = members.length === 0 ? {} : await this.#ask({ ...query, members });
-    return Object.fromEntries(query.members.map(({ id }) => [id, asked[id] ?? "no"]));
+    const first = await this.#attempt(query, maxAgeMs);
+    return first.isOverruled ? (await this.#attempt(query, maxAgeMs)).answers : first.answers;
   }
 
-  /** `mayRepeat`: a "no" that is invalid on arrival is asked for once more. After that, it is unknown. */
-  async #ask({ service, members, from }: PeerQuery, mayRepeat = true): Promise<PeerAnswers> {
-    const lastFreeze = this.#lastFreeze();
-    const cancellationsOf = (id: string): number | undefined => this.#cancellations.get(keyOf(service, id));
-    const before = new Map(members.map(({ id }) => [id, cancellationsOf(id)]));
+  /** A "no" is overruled, and counts as unknown, if its report has been discarded by the time all peers have replied. */
+  async #attempt(query: PeerQuery, maxAgeMs: number) {
+    const { service, members } = query;
+    const before = members.map((member) => this.#reportOn(service, member));
+    const toAsk = members.filter((member) => !this.#isDead(query, member, maxAgeMs));
+    const asked = toAsk.length === 0 ? {} : await this.#ask({ ...query, members: toAsk });
+    const answers: Record<string, Tri> = Object.fromEntries(members.map(({ id }) => [id, asked[id] ?? "no"]));
+    const overruled = members.filter((member, i) =>
+      answers[member.id] === "no" && this.#reportOn(service, member) !== before[i]
+    );
+    for (const { id } of overruled) answers[id] = "unknown";
+    return { answers, isOverruled: overruled.length > 0 };
+  }
+
+  async #ask({ service, members, from }: PeerQuery): Promise<PeerAnswers> {
+    const reports = members.map((member) => ({ id: member.id, report: this.#reportOn(service, member) }));
     const replies = await Promise.all(from.map(async (node) => {
       const reply = await this.askPeer(service, members, node);
-      for (const { id } of members) if (reply[id] !== "no") this.cancel(service, id);
+      for (const { id, report } of reports) {
+        if (reply[id] !== "no") this.cancel(service, id);
+        else report.replies.set(node.name, { at: this.clock.now(), wallMs: this.clock.wall() });
+      }
       return reply;
     }));
-
     const answers: Record<string, Tri> = {};
-    const outdated: RecordedMember[] = [];
-    const names = from.map(({ name }) => name);
-    const report = { from: names, lastFreeze, endedAt: this.clock.now(), endedMs: this.clock.wall() };
-    for (const member of members) {
-      const { id } = member;
+    for (const { id, report } of reports) {
       answers[id] = combined(replies.map((reply) => reply[id] ?? "unknown"));
-      if (answers[id] !== "no") continue;
-      if (cancellationsOf(id) === before.get(id) && this.#lastFreeze() === lastFreeze) {
-        this.#dead.set(keyOf(service, id), report);
-      } else {
-        answers[id] = "unknown";
-        outdated.push(member);
-      }
+      if (answers[id] === "no") from.forEach(({ name }) => report.unanimous.add(name));
     }
-    if (outdated.length === 0 || !mayRepeat) return answers;
-    return { ...answers, ...await this.#ask({ service, members: outdated, from }, false) };
+    return answers;
   }
 
-  #isDead({ service, from }: PeerQuery, { id }: RecordedMember, maxAgeMs: number): boolean {
-    const report = this.#dead.get(keyOf(service, id));
-    if (report === undefined || this.#lastFreeze() !== report.lastFreeze) return false;
-    const ageMs = Math.max(this.clock.now() - report.endedAt, this.clock.wall() - report.endedMs);
-    return ageMs < maxAgeMs && from.every(({ name }) => report.from.includes(name));
+  #isDead({ service, from }: PeerQuery, member: RecordedMember, maxAgeMs: number): boolean {
+    const { unanimous, replies } = this.#reportOn(service, member);
+    return from.length > 0 && from.every(({ name }) => {
+      const reply = replies.get(name);
+      if (reply === undefined || !unanimous.has(name)) return false;
+      return Math.max(this.clock.now() - reply.at, this.clock.wall() - reply.wallMs) < maxAgeMs;
+    });
   }
 
-  #lastFreeze(): number | undefined {
-    return this.clock.freezes?.().at(-1)?.toMs;
+  #reportOn(service: Service, { id, peerUrls, clientUrls }: RecordedMember): Report {
+    const lastFreeze = this.clock.freezes?.().at(-1)?.toMs;
+    return this.#reports.getOrInsertComputed(keyOf(service, id), () => new Map()).getOrInsertComputed(
+      JSON.stringify([peerUrls, clientUrls, lastFreeze]),
+      () => ({ unanimous: new Set(), replies: new Map() }),
+    );
   }
 }
 

@@ -31,7 +31,7 @@ class Peers {
     if (name === "n1") this.askedAt.push(this.time.now);
     const [a3, tookMs] = this.behaviour[name] ?? ["yes", 10];
     await this.time.sleep(tookMs);
-    return { a3 };
+    return { a3, a4: "yes" };
   }, this.clock);
 
   query(from = ["n1", "n2"]) {
@@ -103,6 +103,49 @@ Deno.test("a decision does not get a timeout that began before the member served
 Deno.test("a report yields no answer for a peer that was not asked", async () => {
   const peers = await afterFirstTimeout();
   assert.equal((await peers.decide(["n1", "n4"]))[0], "yes");
+});
+
+Deno.test("a report yields no answer if no peer is healthy", async () => {
+  const peers = await afterFirstTimeout();
+  assert.equal((await peers.decide([]))[0], "unknown");
+});
+
+Deno.test("a report is not used for a successor that has the same id at another address", async () => {
+  const peers = await afterFirstTimeout();
+  peers.reports.cancel(fakeService, "a3");
+  await peers.pass(4_600);
+  assert.equal(peers.reports.areDead(peers.query(), 2_000), true);
+  assert.equal(peers.reports.areDead({ ...peers.query(), members: [recorded("a3", "n4")] }, 2_000), false);
+});
+
+Deno.test("a report that is cancelled during a query about another member is not used", async () => {
+  const peers = await afterFirstTimeout();
+  const query = { ...peers.query(), members: [recorded("a3", "n3"), recorded("a4", "n4")] };
+  const answers = peers.reports.answers(query, 2_000);
+  await peers.pass(100);
+  peers.becomes("yes", 10);
+  peers.reports.cancel(fakeService, "a3");
+  await peers.pass(10_000);
+  assert.deepEqual(await answers, { a3: "yes", a4: "yes" });
+});
+
+Deno.test("the late reply of one peer does not renew the old reply of another", async () => {
+  const peers = new Peers();
+  peers.behaviour["n1"] = ["no", 10];
+  peers.behaviour["n2"] = ["no", 9_000];
+  peers.time.after(4_000, () => peers.becomes("yes", 10));
+  await peers.decide();
+  assert.equal(peers.reports.areDead(peers.query(), 2_000), false);
+});
+
+Deno.test("no later decision waits if one peer is refused and the other times out", async () => {
+  const peers = new Peers();
+  peers.behaviour["n1"] = ["no", 10];
+  await peers.decide();
+  for (let decision = 0; decision < 20; decision++) {
+    await peers.pass(700);
+    assert.deepEqual(await peers.decide(), ["no", 0]);
+  }
 });
 
 Deno.test("a report expires while the manager's machine is suspended", async () => {

@@ -37,7 +37,7 @@ interface JournalFilter extends EventFilter {
   readonly gist?: Gist;
 }
 
-export interface JournalPart {
+interface JournalPart {
   readonly runs: readonly JournalRun[];
   readonly damaged: readonly Damaged[];
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Fields, fieldsIn, namesIssuer } from "../../playbook/formats/certificate.ts";
+import { type Fields, fieldsIn, isSignedBy } from "../../playbook/formats/certificate.ts";
 
 export interface Certificate extends Fields {
   readonly subject: string;
@@ -36,7 +36,7 @@ export function isIssuedBy(certificate: Certificate, ca: Certificate): boolean {
 
 function verifies(ca: Certificate, certificate: Certificate): boolean {
   try {
-    return ca.x509.ca && namesIssuer(certificate, ca) && certificate.x509.verify(ca.x509.publicKey);
+    return ca.x509.ca && certificate.x509.checkIssued(ca.x509) && isSignedBy(certificate, ca);
   } catch {
     return false;
   }

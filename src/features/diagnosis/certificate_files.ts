@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Fields, fieldsIn, namesIssuer } from "../../playbook/formats/certificate.ts";
+import { type Fields, fieldsIn, isSelfIssued } from "../../playbook/formats/certificate.ts";
 import { type Gathered, sectionsOf } from "./gather.ts";
 
 const asPem = (hex: string): string =>
@@ -24,6 +24,6 @@ export const certificatesOf = ({ asks }: Gathered): ReadonlyMap<string, readonly
  * all its certificates.
  */
 export function validUntil(all: readonly Fields[]): number {
-  const isBundle = all.every((certificate) => namesIssuer(certificate, certificate));
+  const isBundle = all.every(isSelfIssued);
   return (isBundle ? Math.max : Math.min)(...all.map(({ until }) => until));
 }

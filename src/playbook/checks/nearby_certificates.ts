@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Fields, fieldsIn, namesIssuer } from "../formats/certificate.ts";
+import { type Fields, fieldsIn, isSelfIssued, namesIssuer } from "../formats/certificate.ts";
 import { EXPIRY_WARNING_MS, type Notice } from "../../model/node.ts";
 import { quote } from "../dsl/render.ts";
 
@@ -47,7 +47,7 @@ export function nearbyNotices(
 ): readonly Notice[] {
   const nearby = output.split(BEFORE_FILE_NAME).flatMap((file) => {
     const [first] = fieldsIn(file);
-    const isIssued = first !== undefined && !namesIssuer(first, first) &&
+    const isIssued = first !== undefined && !isSelfIssued(first) &&
       cas.some((ca) => namesIssuer(first, ca));
     return isIssued ? [{ path: file.slice(0, file.indexOf("\n")), untilMs: first.until }] : [];
   }).filter(({ path }) => !watched.includes(path));

@@ -58,8 +58,41 @@ function parse(pem: string): Fields | undefined {
   }
 }
 
-/** Whether a certificate names this CA as its issuer. The signature is not checked. */
-export const namesIssuer = ({ x509 }: Fields, ca: Fields): boolean => x509.checkIssued(ca.x509);
+/**
+ * Whether a certificate names this CA as its issuer. This does not prove the signature. `checkIssued` alone would miss a CA
+ * that has no key identifier, or whose key usage forbids signing, and nobody would be warned of its expiry.
+ */
+export function namesIssuer(certificate: Fields, ca: Fields): boolean {
+  if (certificate.x509.checkIssued(ca.x509)) return true;
+  const isNamed = hasIssuerName(certificate, ca);
+  if (isNamed === undefined) return isSignedBy(certificate, ca);
+  return isNamed && (certificate.id === ca.id || !hasKeyId(ca) || isSignedBy(certificate, ca));
+}
+
+/** Whether the issuer of a certificate has the same name as its subject. */
+export const isSelfIssued = (certificate: Fields): boolean =>
+  hasIssuerName(certificate, certificate) ?? namesIssuer(certificate, certificate);
+
+/** Undefined if the runtime cannot print one of the names. */
+function hasIssuerName({ x509 }: Fields, ca: Fields): boolean | undefined {
+  try {
+    return x509.issuer === ca.x509.subject;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The runtime shows no key identifiers, so this looks for the encoded object identifier 2.5.29.14. */
+const hasKeyId = ({ x509 }: Fields): boolean => x509.raw.includes("0603551d0e", 0, "hex");
+
+/** False also for a signature that the runtime cannot verify, such as one of P-521. */
+export function isSignedBy({ x509 }: Fields, ca: Fields): boolean {
+  try {
+    return x509.verify(ca.x509.publicKey);
+  } catch {
+    return false;
+  }
+}
 
 /** The host names and addresses among the alternative names, in lower case. */
 export const hostsOf = ({ names }: Fields): readonly string[] =>

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import prettyMs from "pretty-ms";
 
 export const DURATION = /^[0-9]{1,9}(?:ms|s|m|h|d)$/;
 /** The longest that a timer can wait: 2^31 − 1 ms. Intervals that are only compared may be longer. */
@@ -22,13 +23,17 @@ export function durationText(ms: number): string {
   return `${ms / size}${unit}`;
 }
 
-/** Milliseconds as "0.2 s", "12.3 s", "2 min 5 s" or "1 h 3 min". */
+/** Milliseconds as "200ms", "12.3s", "2m 5s" or "1h 3m". */
 export function duration(ms: number): string {
-  if (ms < 59_950) return `${(ms / 1000).toFixed(1)} s`;
-  const seconds = Math.round(ms / 1000);
-  const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return `${minutes} min ${seconds % 60} s`;
-  return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+  if (!Number.isFinite(ms)) return "an unknown time";
+  return prettyMs(ms, {
+    unitCount: 2,
+    // `lasting` must recognize each unit, or a problem would look new at each check.
+    hideYearAndDays: true,
+    secondsDecimalDigits: ms < 60_000 ? 1 : 0,
+    // A running timer keeps its width.
+    keepDecimalsOnWholeSeconds: true,
+  });
 }
 
 export const A_DURATION = "a duration such as 500ms, 5s, 10m, 1h or 7d";

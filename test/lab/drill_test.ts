@@ -115,8 +115,8 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
 
   await furtherStep(test, "--live transfers leadership and rebuilds a follower", async () => {
     const found = await drill(0, "--identity", key, "--live");
-    assert.match(found, /^passed leadership : leadership moved from (n\d) to (?!\1)n\d \(.*\d s\)$/m);
-    const [, node = ""] = /^passed rebuild : (n\d) gave up its data.*\d s\)$/m.exec(found) ??
+    assert.match(found, /^passed leadership : leadership moved from (n\d) to (?!\1)n\d \(.*\d(?:ms|s|m)\)$/m);
+    const [, node = ""] = /^passed rebuild : (n\d) gave up its data.*\d(?:ms|s|m)\)$/m.exec(found) ??
       assert.fail(found);
     assert.match(await lab.must(node, "ls /var/lib/etcd"), /default\.\S+/);
     assert.equal(await etcdctl(node, "get after-the-copy --print-value-only --consistency=s"), "yes");

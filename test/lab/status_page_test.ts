@@ -96,7 +96,7 @@ furtherTest(
       await assertLayout(page, "one");
       assert.match(
         await page.innerText(".incidents"),
-        /2026-01-02 01:40:10\s+52\.0 s\s+quorum lost for 47\.0 s/,
+        /2026-01-02 01:40:10\s+52\.0s\s+quorum lost for 47\.0s/,
       );
       const band = await page.locator(".outage .band").boundingBox();
       assert.ok(band !== null && band.width > 400, "the incident has a chart of its own");

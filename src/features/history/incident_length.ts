@@ -8,7 +8,7 @@ import type { Incident } from "./types.ts";
 /** The usual time between two scheduled checks, with their random delay. */
 const USUAL_GAP_MS = 90_000;
 
-/** Formats the length of an incident: "4.1 s", or "4.1 s to 3 min" if the fault may have begun long before it was seen. */
+/** Formats the length of an incident: "4.1s", or "4.1s to 3m" if the fault may have begun long before it was seen. */
 export function incidentLength(
   { fromMs, toMs, lastHealthyMs = fromMs, planned }: Pick<
     Incident,

@@ -34,7 +34,7 @@ for (const [name, run] of Object.entries(runs)) {
 
 Deno.test("a running step shows how long it takes and why it waits", () => {
   const live = after(8);
-  assert.match(draw(live, 8_250), /start:n4 {2}2\.\d s — n4 is not healthy yet/);
+  assert.match(draw(live, 8_250), /start:n4 {2}2\.\ds — n4 is not healthy yet/);
 });
 
 Deno.test("the spinner advances without new events", () => {
@@ -68,6 +68,6 @@ Deno.test("without unicode the signs are ASCII", () => {
 
 Deno.test("a failed step is shown with the block that says what to do", () => {
   const shown = film(runs.failed);
-  assert.match(shown, /✗ register-learner {2}1 min 1 s/);
+  assert.match(shown, /✗ register-learner {2}1m 1s/);
   assert.match(shown, /fix {4}see the service's log on n1/);
 });

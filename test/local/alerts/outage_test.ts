@@ -108,7 +108,7 @@ Deno.test("a quorum that one run repairs is reported at once, and then with its 
   assert.deepEqual([m.kinds(), m.metric("quorate_quorum_held")], [["quorumLost", "recovery"], "1"]);
   assert.match(
     m.sent[1]?.text ?? "",
-    /Resolved after restart n1,n2\. The quorum was lost for at least 12\.0 s, from 1970/,
+    /Resolved after restart n1,n2\. The quorum was lost for at least 12\.0s, from 1970/,
   );
   assert.equal(m.sent[1]?.fingerprint, m.sent[0]?.fingerprint);
   assert.equal(m.metric('quorate_runs_total{service="db",outcome="converged"}'), "1");
@@ -121,7 +121,7 @@ Deno.test("the return of the quorum is reported while the run still waits for so
   run.at(8, held);
   await run.pass();
   assert.deepEqual([m.kinds(), m.metric("quorate_quorum_held")], [["quorumLost", "recovery"], "1"]);
-  assert.match(m.sent[1]?.text ?? "", /serves again\. The quorum was lost for at least 8\.0 s/);
+  assert.match(m.sent[1]?.text ?? "", /serves again\. The quorum was lost for at least 8\.0s/);
   await run.end(500, "unfinished");
   assert.equal(m.sent.length, 2);
 });
@@ -143,7 +143,7 @@ Deno.test("if the repair fails, one more alert has the cause, and the duration s
     await run.end(second, "steady");
   }
   assert.equal(m.sent.length, 3);
-  assert.match(m.sent[2]?.text ?? "", /lost for at least 3 min 0 s/);
+  assert.match(m.sent[2]?.text ?? "", /lost for at least 3m/);
 });
 
 Deno.test("a receiver that misses the second alert still gets the end of the outage", async () => {

@@ -45,7 +45,7 @@ withConfig.test("apply refuses, says so on stderr, and leaves one run in the jou
   assert.deepEqual([code, out], [3, ""]);
   assert.match(err, /^metadata: state unknown/);
   assert.match(err, /\nNext +First check the network/);
-  const listed = /^\S+ \S+Z {2}([0-9a-f]{8}) {2}metadata {2}refused {2}\d+\.\d s {2}reach: .*\n$/.exec(
+  const listed = /^\S+ \S+Z {2}([0-9a-f]{8}) {2}metadata {2}refused {2}[\d.]+m?s {2}reach: .*\n$/.exec(
     (await run("journal")).out,
   );
   assert.ok(listed?.[1] !== undefined);

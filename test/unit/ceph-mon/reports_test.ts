@@ -97,7 +97,7 @@ Deno.test("a join that an operator began gets evidence, and is reported as stuck
     advice(copying(0), 59_000),
     /^S8 .* not a member yet: if .* wait .* after 1m without progress.*$/,
   );
-  assert.match(advice(copying(0), 90_000), /^S8 .* no progress for 1 min 30 s: .*`quorate explain n4`.*$/);
+  assert.match(advice(copying(0), 90_000), /^S8 .* no progress for 1m 30s: .*`quorate explain n4`.*$/);
   assert.match(advice(copying(2 ** 30), 90_000), /^S8 .*, wait for the join/);
 
   const diagnosed = (seen: Observation) =>
@@ -199,6 +199,6 @@ Deno.test("a healthy member that has crashed within the last hour is reported", 
       `${evidence}: ${unblock}`
     );
   };
-  assert.match(warnings(1, 20_000).join(), /exited unexpectedly.* 20\.0 s ago: .*`quorate explain n2`$/);
+  assert.match(warnings(1, 20_000).join(), /exited unexpectedly.* 20\.0s ago: .*`quorate explain n2`$/);
   assert.deepEqual([warnings(0, 20_000), warnings(1, 7_200_000)], [[], []]);
 });

@@ -90,13 +90,13 @@ Deno.test("the present cluster's set-aside data comes before later files of the 
   const seen = withAside([asideOf("new", 10), asideOf("old", 13)], backupOf("old", 7));
   const way = assess(reverted(seen, "silent")).ways.find(({ source }) => source === "setAside");
   assert.match(way?.text ?? "", /copy-data-back` on n1, from \S+quorate-new /);
-  assert.equal(way?.loses, "all writes of the last 4 h 0 min");
+  assert.equal(way?.loses, "all writes of the last 4h");
 });
 
 Deno.test("the loss of replaced data counts from the replacement, or is unknown", () => {
   const lossOf = (clusterId: string, backup = "new"): string =>
     assess(reverted(withAside([asideOf(clusterId)], backupOf(backup, 9)), "silent")).ways.at(-1)?.loses ?? "";
-  assert.match(lossOf("old"), /^all writes since that recovery, 6 h 0 min ago/);
+  assert.match(lossOf("old"), /^all writes since that recovery, 6h ago/);
   assert.match(lossOf("rehearsal"), /unknown/);
   assert.equal(lossOf("new", "unrelated"), "unknown");
 });

@@ -30,7 +30,7 @@ Deno.test("assess() first advises data that was set aside after the newest backu
   const [first] = waysWith({ aside: [aside] }, SET_ASIDE_MS - HOUR_MS);
   assert.match(
     first?.text ?? "",
-    /last changed 2 h 0 min ago.*backup was taken 3 h 0 min ago.*compares the two/,
+    /last changed 2h ago.*backup was taken 3h ago.*compares the two/,
   );
   assert.equal(pathsIn(first), `from ${aside.path} to ${place.dataPath}`);
 });

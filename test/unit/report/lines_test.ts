@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { columns, cut, ink, plainText } from "../../../src/report/lines.ts";
-import { bytes, count } from "../../../src/report/format.ts";
+import { bytes, count, lasting } from "../../../src/report/format.ts";
 import { duration } from "../../../src/model/duration.ts";
 
 Deno.test("lines are coloured only if colours are enabled", () => {
@@ -27,8 +27,14 @@ Deno.test("a wide character takes two columns", () => {
 });
 
 Deno.test("durations are formatted in readable units", () => {
-  const said = [0, 212, 59_940, 59_960, 3_599_400, 3_661_000].map(duration);
-  assert.deepEqual(said, ["0.0 s", "0.2 s", "59.9 s", "1 min 0 s", "59 min 59 s", "1 h 1 min"]);
+  const said = [0, 212, 59_940, 60_000, 3_599_400, 3_661_000, NaN].map(duration);
+  assert.deepEqual(said, ["0ms", "212ms", "59.9s", "1m", "59m 59s", "1h 1m", "an unknown time"]);
+});
+
+Deno.test("a problem stays the same problem while its duration grows", () => {
+  for (const ms of [212, 5_000, 60_000, 125_300, 3_661_000, 4e8]) {
+    assert.equal(lasting(`restarted ${duration(ms)} ago`), "restarted # ago");
+  }
 });
 
 Deno.test("bytes and counts are formatted in readable units", () => {

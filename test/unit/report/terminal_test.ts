@@ -53,8 +53,8 @@ Deno.test("the terminal keeps the finished lines, and erases the live checklist"
   events("metadata", runs.converged).forEach(drawing.onEvent);
   drawing.close();
   assert.deepEqual(screen.rows, [
-    "✓ metadata: add n4  4 steps, 4.1 s",
-    "✓ metadata: converged after 1 change in 9.8 s",
+    "✓ metadata: add n4  4 steps, 4.1s",
+    "✓ metadata: converged after 1 change in 9.8s",
     "",
   ]);
 });

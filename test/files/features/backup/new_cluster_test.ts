@@ -63,7 +63,7 @@ Deno.test("a cluster that was rebuilt with the same id expires only its own back
   assert.deepEqual(left, [50, 1, 90]);
   assert.match(
     doubt ?? "",
-    /was rebuilt.*before that, add --snapshot backup-20270102\S+ \(96 h 0 min old, revision 50/,
+    /was rebuilt.*before that, add --snapshot backup-20270102\S+ \(96h old, revision 50/,
   );
   assert.equal(warnings.length, 1);
 });
@@ -119,7 +119,7 @@ Deno.test("a clock that is behind does not choose the default of restore", () =>
     );
   assert.match(
     doubt([4, 50], [9, 90]) ?? "",
-    /clock.*--snapshot s9 \(dated 96 h 0 min ahead.*--snapshot s4 /,
+    /clock.*--snapshot s9 \(dated 96h ahead.*--snapshot s4 /,
   );
   assert.match(doubt([9, 1], [8, 90]) ?? "", /was rebuilt.*before that, add --snapshot s8 /);
   assert.equal(doubt([9, 90], [8, 50]), undefined);

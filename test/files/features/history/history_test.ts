@@ -64,7 +64,7 @@ test("a replacement ends its incident only when the margin is back", async (nigh
   night.change(run, "replace", "n3→n4", cluster({}, ["n1", "n2"]), cluster({}, ["n1", "n2", "n4"]));
   const history = await night.history();
   assert.deepEqual(history.incidents.map(({ reducedMs }) => reducedMs), [10_000]);
-  assert.equal(history.incidents[0]?.entries.at(-1)?.text, "replace n3 with n4: done in 11.0 s");
+  assert.equal(history.incidents[0]?.entries.at(-1)?.text, "replace n3 with n4: done in 11.0s");
   assert.equal(history.lanes.find(({ member }) => member === "n3")?.spans.at(-1)?.toMs, START_MS + 65_000);
 });
 
@@ -93,7 +93,7 @@ test("a stop by Quorate is planned, unless another member fails or the change do
   assert.match(incidents[2]?.cause ?? "", /^during a change by Quorate, n3 .*\(diagnosis: unknown flag\)$/);
   assert.ok(
     texts({ entries: incidents[2]?.entries ?? [] }).includes(
-      "reconfigure n3: failed after 2.0 s: start: it exited; Quorate undid the step stop:n3",
+      "reconfigure n3: failed after 2.0s: start: it exited; Quorate undid the step stop:n3",
     ),
   );
 });
@@ -105,8 +105,8 @@ test("the history marks each backup once, and its copy only if the copy fails", 
   night.emit(run, 1, { event: "runEnded", outcome: "failed", changed: 1, ms: 0, why: "no room" });
   const marks = async (sinceMs: number) =>
     (await night.history(sinceMs)).marks.map((m) => `${m.kind} ${m.text}`);
-  const later = ["backup backup on n3: done in 1.0 s", "backup copy to /b: failed after 1.0 s: no room"];
-  assert.deepEqual(await marks(START_MS), ["backup backup on n2: done in 1.0 s", ...later]);
+  const later = ["backup backup on n3: done in 1.0s", "backup copy to /b: failed after 1.0s: no room"];
+  assert.deepEqual(await marks(START_MS), ["backup backup on n2: done in 1.0s", ...later]);
   assert.deepEqual(await marks(START_MS + 2000), later);
 });
 

@@ -30,7 +30,7 @@ emptyFolder.test("journal lists incidents, and prints one as text, JSON or Markd
   assert.deepEqual(await ids("other"), null);
   assert.match(
     (await run("journal")).out,
-    /^Since 2026-01-31 03:00:00: 2 incidents, about 1 min 30 s without a quorum, .* unchecked\.[^]*\n2026-01-31 03:03:36 {2}last check of kv: 3 of 3 voters healthy/,
+    /^Since 2026-01-31 03:00:00: 2 incidents, about 1m 30s without a quorum, .* unchecked\.[^]*\n2026-01-31 03:03:36 {2}last check of kv: 3 of 3 voters healthy/,
   );
   assert.equal(JSON.parse((await run("journal", second, "-o", "json")).out).lostMs, 90_000);
   assert.equal(
@@ -42,7 +42,7 @@ emptyFolder.test("journal lists incidents, and prints one as text, JSON or Markd
   const { out } = await run("journal", "-o", "markdown");
   assert.match(
     out,
-    /^# Incident 20260131-030206 of service kv: quorum lost\n[^]*\*\*Impact:\*\* quorum lost for 1 min 30 s\n/,
+    /^# Incident 20260131-030206 of service kv: quorum lost\n[^]*\*\*Impact:\*\* quorum lost for 1m 30s\n/,
   );
   assert.ok(out.includes("a \\| b \\<img src=x\\> `[link](http://x)` \\`code\\`") && !out.includes("\x1b"));
 

@@ -65,7 +65,7 @@ const N3: Diagnosis = { node: "n3", findings: [], peers: [], gaps: [] };
 
 Deno.test("each rate names the member and the resource, although all members are healthy", async () => {
   const cases: readonly (readonly [Sections, RegExp])[] = [
-    [STALL, /disk of n2: .* 50% of the time \(n1, n3: 0%\), once for at least 2.0 s/],
+    [STALL, /disk of n2: .* 50% of the time \(n1, n3: 0%\), once for at least 2.0s/],
     [{ disk: "log 10>20 0>3000" }, /disk of n2: .* 300 ms on average \(n1, n3: 2.0 ms\)/],
     [{ quotas: "30 0 0\n20 0>50 0>40" }, /CPU of n2: .* quota .* 80%/],
     [{ cpu: "cpu 0>100 0 0 0>200 0 0 0 0>200 0>50 0" }, /CPU of n2: .* 40% .* steal/],

@@ -42,9 +42,9 @@ export function night(service: string, said = "it exited with code 2: SIGQUIT: q
     text,
   });
   const entries = [
-    ...["21:00:00", "22:00:00", "23:00:00"].map((clock) => entry(clock, "backup", "backup: done in 1.2 s")),
+    ...["21:00:00", "22:00:00", "23:00:00"].map((clock) => entry(clock, "backup", "backup: done in 1.2s")),
     entry("23:12:04", "member", `n2 is unhealthy: ${said}`),
-    entry("23:12:06", "change", "restart n2: done in 6.0 s"),
+    entry("23:12:06", "change", "restart n2: done in 6.0s"),
     entry("23:12:12", "quorum", "all 3 voters are healthy"),
     entry("01:40:10", "member", "n1 and n2 are unhealthy: their units are stopped"),
     entry("01:40:10", "quorum", "the quorum is lost: 1 of 3 voters healthy"),
@@ -53,7 +53,7 @@ export function night(service: string, said = "it exited with code 2: SIGQUIT: q
     entry("01:41:02", "quorum", "all 3 voters are healthy"),
     entry("02:05:00", "member", "n3 is unreachable: no route to host"),
     entry("02:05:03", "refusal", "waits 5 min before it replaces n3"),
-    entry("02:10:00", "change", "replace n3 with n4: done in 1 min 30 s"),
+    entry("02:10:00", "change", "replace n3 with n4: done in 1m 30s"),
     entry("02:11:30", "quorum", "all 3 voters are healthy"),
     entry("04:00:00", "unchecked", "no check until 05:00:00"),
     entry("06:15:00", "config", "the config changed: policy.replaceAfter"),

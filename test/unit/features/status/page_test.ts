@@ -33,7 +33,7 @@ Deno.test("the timeline has each entry once and in order, and joins routine back
   const lines = [...timelineHtml(history).matchAll(/<time>(.*?)</g)].map(([, time]) => time);
   assert.deepEqual(lines, ["21:00:00", ...times]);
   assert.match(text, /3 backups, the last at 2026-01-01 23:00:00/);
-  assert.match(text, /2 2026-01-02 01:40:10 to 01:41:02 52\.0 s quorum lost for 47\.0 s/);
+  assert.match(text, /2 2026-01-02 01:40:10 to 01:41:02 52\.0s quorum lost for 47\.0s/);
 });
 
 Deno.test("a failed backup keeps its own line, and a planned stop is no incident", () => {

@@ -204,14 +204,17 @@ export class FactCache {
     return true;
   }
 
-  /** Call this when a check of the node begins. Pass its result to the returned function. */
-  beginCheck(node: string): (facts: NodeFacts) => void {
+  /**
+   * Call this when a check of the node begins. Pass its result to the returned function. `isOvertaken`: another check has
+   * been sent to the node since. Its failure then stands, whereas the placeholder `stillSilent` gives way to an answer.
+   */
+  beginCheck(node: string): (facts: NodeFacts, isOvertaken?: boolean) => void {
     const at = this.clock.now();
     const epoch = this.#epoch;
     const order = ++this.#order;
-    return (facts) => {
+    return (facts, isOvertaken = false) => {
       const before = this.#known.get(node);
-      if (before !== undefined && before.epoch > epoch) {
+      if (before !== undefined && (before.epoch > epoch || (isOvertaken && before.order > order))) {
         // A newer result is already cached. If that result says "unreachable", this answer contradicts it, but is too
         // old to replace it. So the node has to be checked again.
         if (facts.reached && !before.facts.reached) this.#known.set(node, { ...before, epoch: OUTDATED });

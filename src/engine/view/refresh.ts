@@ -211,8 +211,9 @@ export class Refresher {
     const { epoch, order } = cache;
     const asking = reads ? { ...service, check: (node: HostNode) => service.check(node, true) } : service;
     const done = outside.checks.check(asking, node, fullTimeout).then((facts) => {
-      answered(facts);
-      if (this.#pending.get(node.name)?.done === done) this.#pending.delete(node.name);
+      const isNewest = this.#pending.get(node.name)?.done === done;
+      answered(facts, !isNewest);
+      if (isNewest) this.#pending.delete(node.name);
     });
     this.#pending.set(node.name, { epoch, order, at: outside.clock.now(), fullTimeout, done });
     return done;

@@ -360,11 +360,14 @@ export class View {
     let pauseMs = POLL_MS;
     let wholeCheckAt = startedAt;
     let isPartial = false;
+    let spared: readonly string[] = [];
     let scope = first ?? scopeOfProbe(probe, this.newest);
     while (true) {
       if (scope === "all") wholeCheckAt = clock.now();
       const seen = await this.see(scope, FRESH_MS, true);
       const answer = await this.#evaluate(probe, seen);
+      // The learner may have got its vote since the previous poll.
+      if (spared.length > 0 && this.#sparedBy(scope).length === 0) this.invalidate();
       if (!isPartial && answer === "yes") return seen;
 
       const unsettled = unsettledNodes(probe, seen);
@@ -385,18 +388,23 @@ export class View {
         scope = { service: unsettled, host: [], files: [] };
       } else {
         scope = isWholeCheckDue ? "all" : scopeOfProbe(probe, this.newest);
-        this.#expireBeforePoll(scope);
+        spared = this.#sparedBy(scope);
+        if (spared.length === 0) this.invalidate();
+        else this.#cache.invalidateExcept(spared);
       }
     }
   }
 
-  /** A poll of single members spares the facts that are kept fresh for the next step. Any other poll makes all facts stale. */
-  #expireBeforePoll(scope: RefreshScope): void {
-    if (scope === "all" || scope.service.length === 0) return this.invalidate();
+  /**
+   * The nodes whose facts are kept fresh, and outlast a poll of this scope. Only a wait for a learner spares any, because
+   * only the leader notices its progress. All members may notice what any other wait is for, such as the return of a voter.
+   */
+  #sparedBy(scope: RefreshScope): readonly string[] {
+    if (scope === "all") return [];
+    const awaited = scope.service.map((node) => memberOn(this.newest, node)).filter((one) => !one?.leader);
+    if (awaited.length === 0 || awaited.some((member) => member?.role !== "learner")) return [];
     const polled = [...scope.service, ...scope.host];
-    const spared = [...this.#keptFresh].flat().filter((node) => !polled.includes(node));
-    if (spared.length === 0) this.invalidate();
-    else this.#cache.invalidateExcept(spared);
+    return [...this.#keptFresh].flat().filter((node) => !polled.includes(node));
   }
 
   async #evaluate(probe: Probe, seen: Observation): Promise<Tri> {

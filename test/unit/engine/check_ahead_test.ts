@@ -5,7 +5,7 @@ import { JUST_NOW_MS, viewOf } from "../../../src/engine/view/view.ts";
 import { memberOn } from "../../../src/model/observation.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { configures, type Effect, effect, nothing, starts } from "../../../src/playbook/dsl/effect.ts";
-import { all, healthy } from "../../../src/playbook/dsl/probe.ts";
+import { all, healthy, voter } from "../../../src/playbook/dsl/probe.ts";
 import { run, type Step, step } from "../../../src/playbook/dsl/step.ts";
 import { node } from "../../../src/playbook/dsl/where.ts";
 import { Time } from "../../../src/sim/time.ts";
@@ -21,12 +21,14 @@ async function joining(checkMs = CHECK_MS) {
   w.members.push(recorded("a4", "n4", { role: "learner" }));
   const time = new Time();
   const checked: string[] = [];
+  /** The durations of the next checks, in place of `checkMs`. */
+  const delays: number[] = [];
   const given = w.runWith({
     checks: {
       async check(_service, asked) {
         checked.push(asked.name);
         const facts = await w.check(asked);
-        await time.sleep(checkMs);
+        await time.sleep(delays.shift() ?? checkMs);
         return facts;
       },
     },
@@ -44,7 +46,7 @@ async function joining(checkMs = CHECK_MS) {
   await finish(view.observe());
   view.invalidate();
   checked.length = 0;
-  return { w, view, checked, finish, pass: (ms: number) => finish(time.sleep(ms)) };
+  return { w, view, checked, delays, finish, pass: (ms: number) => finish(time.sleep(ms)) };
 }
 
 const stepOf = (id: string, effect: Effect): Step =>
@@ -135,12 +137,48 @@ Deno.test("a member that a check ahead finds unhealthy is checked again for the 
   assert.equal(memberOn(await finish(view.see("all", JUST_NOW_MS)), "n3")?.health, "healthy");
 });
 
-Deno.test("a wait for single members keeps the facts that are kept fresh", async () => {
-  const { w, view, checked, finish } = await joining();
-  w.kill("n2");
+Deno.test("a wait for a learner keeps the facts that are kept fresh", async () => {
+  const { view, checked, finish } = await joining();
   using _fresh = view.keepFresh(["n3"], 10_000);
   let polls = 0;
-  await finish(view.until(all(healthy(n2), healthy({ name: "n1" })), () => ++polls === 3));
+  await finish(view.until(all(healthy(n4), healthy({ name: "n1" })), () => ++polls === 3));
   await finish(view.see("all", JUST_NOW_MS));
-  assert.deepEqual(["n2", "n3"].map((name) => checked.filter((one) => one === name).length), [3, 1]);
+  assert.deepEqual(["n4", "n3"].map((name) => checked.filter((one) => one === name).length), [3, 1]);
+});
+
+Deno.test("facts from before a voter's return do not count after the wait for it", async () => {
+  const { w, view, finish } = await joining();
+  w.kill("n2");
+  using _fresh = view.keepFresh(["n3"], 10_000);
+  await finish(view.until(healthy(n2), () => {
+    w.running.add("n2");
+    w.kill("n3");
+    return false;
+  }));
+  assert.equal((await finish(view.see("all", JUST_NOW_MS))).nodes.n3?.process, "no");
+});
+
+Deno.test("facts from before a learner got its vote do not count after the wait for it", async () => {
+  const { w, view, checked, finish } = await joining();
+  using _fresh = view.keepFresh(["n3"], 10_000);
+  await finish(view.until(all(healthy(n4), voter(n4)), () => {
+    w.members = w.members.map((member) => ({ ...member, role: "voter" }));
+    w.data.set("n4", "a4");
+    w.running.add("n4");
+    return false;
+  }));
+  checked.length = 0;
+  await finish(view.see("all", JUST_NOW_MS));
+  assert.ok(checked.includes("n3"));
+});
+
+Deno.test("a slow check ahead does not hide that a later check has failed", async () => {
+  const { w, view, delays, finish, pass } = await joining();
+  delays.push(1_000);
+  view.keepFresh(["n3"], 1);
+  await pass(600);
+  w.silent.add("n3");
+  await finish(view.see("all", JUST_NOW_MS));
+  await pass(500);
+  assert.equal((await finish(view.see("all", JUST_NOW_MS))).nodes.n3?.reached, false);
 });

@@ -140,7 +140,7 @@ systemctl enable -q --now etcd`,
   await test.step("the new key opens the copy in a drill, and audit finds nothing unprotected", async () => {
     assert.match(
       await must(`quorate drill --identity ${KEY}`),
-      /^passed +Restore of the newest backup copy/m,
+      /^passed +Restore of the newest backup: /m,
     );
     const { code, stdout } = await type("quorate audit");
     assert.match(stdout, /^automatic +A host is lost/m);

@@ -93,16 +93,16 @@ function restore(situation: AuditInput): readonly AuditFinding[] {
   const [stale] = problems;
   const isProven = tests.length > 0 && tests.every(({ result }) => result === "passed");
   const identityFlag = backups.policy.encryptTo === undefined ? "" : " --identity KEY";
-  const drillAdvice = isProven ? undefined : `${drill}${identityFlag} proves that a backup copy opens`;
+  // The last drill may have restored a local backup, before the config had these targets.
+  const areCopiesProven = isProven && copies.every(({ url }) => tests.some(({ subject }) => subject === url));
+  const drillAdvice = areCopiesProven ? undefined : `${drill}${identityFlag} proves that a backup copy opens`;
   const day = management?.drill?.endedAt.slice(0, 10);
-  // A drill tests only backup copies.
-  const testRestore = backups.isDefault ? `quorate backup ${service.name}` : drill;
   return [
     ...skips,
     ...stale === undefined ? [] : unprotected(stale.evidence, stale.unblock),
     ...isProven || verifiedMs !== undefined
       ? []
-      : [{ outcome: "unknown", evidence: "no backup was restored as a test", unblock: testRestore } as const],
+      : [{ outcome: "unknown", evidence: "no backup was restored as a test", unblock: drill } as const],
     ...needsOperator(
       situation,
       `you restore ${newest}${policy.readOnly === undefined ? "" : " by hand"}`,

@@ -4,24 +4,17 @@
  * @module
  */
 import { statfsSync } from "node:fs";
-import { dirname, join } from "node:path";
-import type { AdviceText } from "../../model/advice_text.ts";
+import { join } from "node:path";
 import { advise } from "../../model/advise.ts";
 import { type Copy, downloadCopy, isEncrypted, listCopies, readCopy } from "../backup/copies.ts";
 import { WrongIdentity } from "../backup/encryption.ts";
-import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
-import { nameOfCopy } from "../../model/unconfirmed_copy.ts";
-import { type Manifest, takenMs } from "../backup/manifest.ts";
 import type { Backups } from "../backup/records.ts";
-import { isFuture, newestFirst } from "../backup/retention.ts";
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { DrillCheck } from "../../model/drill.ts";
-import { whySnapshotIsForeign } from "../../playbook/survey/snapshot_origin.ts";
-import { lockFile } from "../../state/lock_file.ts";
-import { openSnapshot } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import { restoreInIsolation } from "./isolated_restore.ts";
-import { type DrillRun, failed, type TestResult, timed, unproven, whenFree } from "./test_run.ts";
+import { testSnapshot } from "./isolated_restore.ts";
+import { backupLabel, newBackupAdvice, newestOfCluster } from "./newest_backup.ts";
+import { type DrillRun, failed, type TestResult, timed, unproven } from "./test_run.ts";
 
 const MIB = 1024 ** 2;
 /** The space to leave free, because the journal and the next backup may be on the same disk. */
@@ -30,37 +23,12 @@ const RESERVE_BYTES = 256 * MIB;
 /** Tests the newest copy at each target. `identity` is the path of the file with the private keys. */
 export async function testCopies(
   drill: DrillRun,
+  backups: Backups,
   identity: string | undefined,
 ): Promise<readonly DrillCheck[]> {
-  const { backups, service } = drill.run;
-  const about = { part: "restore", subject: "" } as const;
-  if (backups === undefined) {
-    return [{ ...about, result: "unsupported", evidence: `the plugin ${service.plugin} has no backups` }];
-  }
-  const { copyTo = [] } = backups.policy;
-  if (copyTo.length === 0) {
-    return [{ ...about, result: "unused", evidence: "policy.backup.copyTo is not set" }];
-  }
-  // Hold the backup lock. A concurrent backup could delete the copy during its download, and would compete for disk
-  // space and memory.
-  const lock = lockFile(backups.lockFile);
-  let held: AsyncDisposable | undefined;
-  try {
-    for (const dir of [dirname(backups.lockFile), backups.folder]) {
-      await Deno.mkdir(dir, { recursive: true, mode: 0o700 });
-    }
-    held = await whenFree(drill, () => lock.take());
-  } catch (error) {
-    const evidence = `cannot write to ${backups.folder} or ${backups.lockFile}: ${reasonOf(error)}`;
-    return [{ ...about, ...failed(evidence, advise({ make: ["that path", "writable"] })) }];
-  }
-  if (held === undefined) {
-    return [{ ...about, ...unproven("a backup is still running", advise({ again: "the drill" })) }];
-  }
-  await using _held = held;
   const checks: DrillCheck[] = [];
   const restored = new Map<string, TestResult>();
-  for (const target of copyTo) {
+  for (const target of backups.policy.copyTo ?? []) {
     if (drill.stop.aborted) break;
     checks.push(
       await timed(drill, "restore", target.url, () => testTarget(drill, backups, target, identity, restored)),
@@ -84,11 +52,11 @@ async function testTarget(
   if ("result" in copy) return copy;
   const { manifest } = copy;
   const path = join(backups.folder, "drill");
-  const copyLabel = `${manifest.name}, taken ${new Date(takenMs(manifest.name)).toISOString()}`;
+  const copyLabel = backupLabel(manifest);
   try {
     const obstacle = await download(drill, backups, copy, identity, path);
     if (obstacle !== undefined) return { ...obstacle, evidence: `${copyLabel}: ${obstacle.evidence}` };
-    const finding = restored.get(manifest.sha256) ?? await testSnapshot(drill, backups, copy, path);
+    const finding = restored.get(manifest.sha256) ?? await testSnapshot(drill, backups, manifest, path);
     restored.set(manifest.sha256, finding);
     const encryption = isEncrypted(copy) ? "was decrypted" : "is not encrypted";
     return {
@@ -100,22 +68,8 @@ async function testTarget(
   }
 }
 
-const newBackupAdvice = ({ service }: Backups): AdviceText =>
-  advise({ note: `\`quorate backup ${service}\` stores a new backup copy` });
-
-/** Whether a backup is of this cluster, or of one that it comes from. A target may also have those of other clusters. */
-export function isOfCluster(
-  { clusterId, copyName }: Pick<Manifest, "clusterId" | "copyName">,
-  target: Target,
-  seen: Observation,
-): boolean {
-  if (copyName !== undefined && copyName !== nameOfCopy(target, seen)) return false;
-  return clusterId === (seen.clusterId ?? clusterId) || formerClusters(seen.nodes).has(clusterId);
-}
-
 /** Finds the cluster's newest copy at a target. If that copy is damaged, the test fails rather than use an older one. */
 async function newestCopy(drill: DrillRun, backups: Backups, target: CopyTarget): Promise<Copy | TestResult> {
-  const nowMs = drill.run.outside.clock.wall();
   const { copies, damaged, unlisted, errors } = await listCopies({
     ...backups,
     policy: { ...backups.policy, copyTo: [target] },
@@ -123,16 +77,8 @@ async function newestCopy(drill: DrillRun, backups: Backups, target: CopyTarget)
   if (unlisted.length > 0) {
     return failed(errors.join("; "), advise({ check: "the destination and its credentials" }));
   }
-  const seen = await drill.view.observe();
-  const own = copies.map(({ manifest }) => manifest).filter((manifest) =>
-    isOfCluster(manifest, drill.run.target, seen)
-  );
-  const [newest] = newestFirst(own, nowMs);
-  const newestMs = newest === undefined ? -Infinity : takenMs(newest.name);
-  const damagedManifest = damaged.find((file) => takenMs(file) > newestMs && !isFuture(takenMs(file), nowMs));
-  if (damagedManifest !== undefined) {
-    return failed(`the manifest ${damagedManifest} is damaged`, newBackupAdvice(backups));
-  }
+  const newest = await newestOfCluster(drill, backups, copies.map(({ manifest }) => manifest), damaged);
+  if (newest !== undefined && "result" in newest) return newest;
   const copy = copies.find(({ manifest }) => manifest === newest);
   if (copy === undefined) return failed("there is no backup copy of this cluster", newBackupAdvice(backups));
   return copy.damage === undefined
@@ -191,25 +137,4 @@ async function download(
         : advise({ check: "the destination" }, ";", newBackupAdvice(backups)),
     );
   }
-}
-
-/** Checks the snapshot as `restore` would, and then restores it in isolation. */
-async function testSnapshot(
-  drill: DrillRun,
-  backups: Backups,
-  { manifest }: Copy,
-  path: string,
-): Promise<TestResult> {
-  const { service, target } = drill.run;
-  using file = await openSnapshot(path);
-  const sight = await backups.readSnapshot(file);
-  const flaw = sight.damage ?? whySnapshotIsForeign(sight, target, service.claims);
-  return flaw === undefined
-    ? await restoreInIsolation(drill, backups, {
-      path,
-      sight,
-      bytes: manifest.bytes,
-      sha256: manifest.sha256,
-    })
-    : failed(`\`quorate restore\` would refuse it: ${flaw}`, newBackupAdvice(backups));
 }

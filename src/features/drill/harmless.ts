@@ -7,8 +7,8 @@ import type { Chosen } from "../../config/config.ts";
 import { viewOf } from "../../engine/view/view.ts";
 import type { DrillCheck } from "../../model/drill.ts";
 import type { AlertTest } from "./alerts.ts";
+import { testBackups } from "./backups.ts";
 import { testCertificate } from "./certificate.ts";
-import { testCopies } from "./copies.ts";
 import { testSpares } from "./spares.ts";
 import type { DrillRun } from "./test_run.ts";
 
@@ -25,7 +25,7 @@ export async function testHarmless(
   const drill = { ...given, view: viewOf(given.run) };
   const checks: DrillCheck[] = [];
   const tests = [
-    () => testCopies(drill, identity),
+    () => testBackups(drill, identity),
     () => testSpares(drill),
     () => testCertificate(drill, service.plugin),
     () => testAlerts(config.alerts),

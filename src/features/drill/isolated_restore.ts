@@ -1,5 +1,5 @@
 /**
- * Restores a downloaded copy on a follower's host, and reads it back. Like the verification of a backup, it uses the backup's
+ * Restores a backup on a follower's host, and reads it back. Like the verification of a backup, it uses the backup's
  * scratch directory, lock and private network, so it touches neither the member's data nor its ports.
  *
  * @module
@@ -7,6 +7,7 @@
 import type { AdviceText } from "../../model/advice_text.ts";
 import { advise } from "../../model/advise.ts";
 import { backupChange } from "../backup/choose_follower.ts";
+import type { Manifest } from "../backup/manifest.ts";
 import type { Backups } from "../backup/records.ts";
 import { backupLocks } from "../backup/take.ts";
 import { voters } from "../../model/observation.ts";
@@ -17,6 +18,9 @@ import { leader, member, not } from "../../playbook/dsl/probe.ts";
 import { type Acting, must, put, run, type Step, step } from "../../playbook/dsl/step.ts";
 import { node } from "../../playbook/dsl/where.ts";
 import { backupFacts } from "../../playbook/standard/backup.ts";
+import { whySnapshotIsForeign } from "../../playbook/survey/snapshot_origin.ts";
+import { openSnapshot } from "../../state/snapshot_file.ts";
+import { newBackupAdvice } from "./newest_backup.ts";
 import {
   type DrillRun,
   failed,
@@ -35,7 +39,23 @@ interface Snapshot {
   readonly sight: SnapshotSight;
 }
 
-export async function restoreInIsolation(
+/** Checks the snapshot at `path` as `restore` would, and then restores it in isolation. */
+export async function testSnapshot(
+  drill: DrillRun,
+  backups: Backups,
+  { bytes, sha256 }: Manifest,
+  path: string,
+): Promise<TestResult> {
+  const { service, target } = drill.run;
+  using file = await openSnapshot(path);
+  const sight = await backups.readSnapshot(file);
+  const flaw = sight.damage ?? whySnapshotIsForeign(sight, target, service.claims);
+  return flaw === undefined
+    ? await restoreInIsolation(drill, backups, { path, sight, bytes, sha256 })
+    : failed(`\`quorate restore\` would refuse it: ${flaw}`, newBackupAdvice(backups));
+}
+
+async function restoreInIsolation(
   drill: DrillRun,
   backups: Backups,
   snapshot: Snapshot,
@@ -47,7 +67,7 @@ export async function restoreInIsolation(
   if (service.backupReadBack === undefined) {
     return {
       result: "unsupported",
-      evidence: `the plugin ${service.plugin} cannot restore a backup copy in isolation`,
+      evidence: `the plugin ${service.plugin} cannot restore a backup in isolation`,
     };
   }
   if (backups.policy.verify === false) {
@@ -81,7 +101,7 @@ export async function restoreInIsolation(
     drill,
     backupLocks(drill.run),
     name,
-    `drill: restore a backup copy on ${name}`,
+    `drill: restore a backup on ${name}`,
     [
       onFollower(
         "room",

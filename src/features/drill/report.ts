@@ -25,7 +25,7 @@ export function drillReport(drills: readonly Drill[], version: string, host: str
 }
 
 const TITLES: Readonly<Record<DrillPart, string>> = {
-  restore: "Restore of the newest backup copy",
+  restore: "Restore of the newest backup",
   spare: "Spare host",
   certificate: "Certificate authority",
   alert: "Alert channel",

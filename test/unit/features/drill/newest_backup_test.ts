@@ -1,6 +1,6 @@
 /** Which backup copies at a shared target a drill tests. */
 import assert from "node:assert/strict";
-import { isOfCluster } from "../../../../src/features/drill/copies.ts";
+import { isOfCluster } from "../../../../src/features/drill/newest_backup.ts";
 import { cluster, clusterId, target } from "../../core_samples.ts";
 
 Deno.test("a drill tests no backup of another cluster, or of a clone with the same id", () => {

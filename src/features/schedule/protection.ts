@@ -162,10 +162,11 @@ async function installedState(
   if (installed === undefined) {
     // A machine has one scheduler, so another installation would end the runs of that config.
     const other = installedOn(machine)?.asked.config;
-    const hint = other === undefined
-      ? "`quorate schedule install`"
-      : `this machine's scheduler applies ${other}`;
-    return notConfigured(`none for this config (${hint})`);
+    return notConfigured(
+      other === undefined
+        ? "none seen yet; a crontab line shows after its third run. Without one: `quorate schedule install`"
+        : `none for this config (this machine's scheduler applies ${other})`,
+    );
   }
   const { kind, asked: settings, path } = installed;
   const { name, unit, log } = KINDS[kind];

@@ -187,7 +187,7 @@ Deno.test("regular unattended runs count as a scheduler, also beside an installe
     }
   };
   recordRuns("/etc/quorate/other.yaml");
-  assert.match(await scheduler(), /^notConfigured: none for this config/);
+  assert.match(await scheduler(), /^notConfigured: none seen yet; a crontab line shows after its third run/);
   recordRuns(CONFIG);
   assert.match(await scheduler(), /^working: your own scheduler runs `apply` every 60 s, last check/);
   assert.match(

@@ -17,15 +17,22 @@ export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefin
   if (verdict.kind === "wait") {
     return verdict.refusals.find((refusal) => refusal.reason?.kind === "quorumLost");
   }
-  if (seen.state !== "lost" || verdict.kind === "steady") return undefined;
-  const nodes = Object.values(seen.nodes);
-  const starts = verdict.kind === "change" && verdict.change.case === "restart"
-    ? stoppedIn(verdict.change)
-    : [];
-  const latched = nodes.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters);
+  if (verdict.kind === "steady") return undefined;
   // Data that is not proven to belong to this service says nothing about the service's quorum.
-  const mayBeForeign = seen.conflicts.length > 0 || (latched.length === 0 && starts.length === 0) ||
-    (verdict.kind === "refused" && verdict.refusals.some(({ rule }) => rule === "S1"));
+  if (verdict.kind === "refused" && verdict.refusals.some(({ rule }) => rule === "S1")) return undefined;
+  const isRestart = verdict.kind === "change" && verdict.change.case === "restart";
+  return outageIn(seen, isRestart ? stoppedIn(verdict.change) : []);
+}
+
+/**
+ * Like `outageOf`, for a caller that has no verdict, and has ruled out an election. `starts` names the members that
+ * Quorate is about to start.
+ */
+export function outageIn(seen: Observation, starts: readonly string[] = []): Refusal | undefined {
+  if (seen.state !== "lost") return undefined;
+  const nodes = Object.values(seen.nodes);
+  const latched = nodes.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters);
+  const mayBeForeign = seen.conflicts.length > 0 || (latched.length === 0 && starts.length === 0);
   if (mayBeForeign) return undefined;
   const names = new Set([
     ...latched,

@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { outageIn } from "../classify/outage.ts";
 import { approving, workKinds } from "../model/allowed_work.ts";
 import { subjectOf } from "../model/change.ts";
 import type { Happening, StepName } from "../model/event.ts";
@@ -20,6 +21,8 @@ import { badOrder } from "../rules/order.ts";
 import { overtakenDisk } from "../rules/recovery/s19_after_fence.ts";
 import { servesNow } from "../rules/recovery/s19_split_brain.ts";
 import { runLoop } from "./apply.ts";
+import { mayBeElecting } from "./election.ts";
+import { inputOf } from "./read_only_check.ts";
 import { cannotRecord } from "./run_memory.ts";
 import { type ApplyResult, begin, type End, type Held } from "./run_lock.ts";
 import { reportStart } from "./steps/change.ts";
@@ -231,15 +234,27 @@ class RecoveryRun {
     let now = seen;
     while (true) {
       const serving = servesNow(now);
+      const leftMs = until - clock.now();
+      const isOver = leftMs <= 0;
+      this.run.outside.onChecked?.(now, serving === undefined ? this.#outage(now, isOver) : undefined);
       if (serving !== undefined) return this.#refused([serving]);
       if (this.stop.aborted) return { outcome: "failed", changed: 0, why: whyStopped(this.stop) };
-      if (clock.now() >= until) return undefined;
-      await clock.sleep(Math.min(POLL_MS, until - clock.now()), this.stop);
+      if (isOver) return undefined;
+      await clock.sleep(Math.min(POLL_MS, leftMs), this.stop);
       view.invalidate();
       this.#isWatching = true;
       now = await view.see("all");
       this.#isWatching = false;
     }
+  }
+
+  /**
+   * The outage that a check proves, for the history. No other run can record it, because this one holds the service's
+   * lock until the new cluster serves.
+   */
+  #outage(seen: Observation, hasLasted: boolean): Refusal | undefined {
+    const isProven = hasLasted || !mayBeElecting(inputOf(this.run, seen, { attempts: {} }, false));
+    return isProven ? outageIn(seen) : undefined;
   }
 
   #reached(seen: Observation): readonly string[] {

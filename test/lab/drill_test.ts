@@ -16,7 +16,21 @@ import { Ensemble } from "./zookeeper_kit.ts";
 const WEBHOOK = `Deno.serve({ hostname: "127.0.0.1", port: 8099, onListen: () => console.log("listening") },
   async (request) => (console.log(new URL(request.url).pathname, await request.text()), new Response()))`;
 
-/** A config with a spare and encrypted copies, and a function that runs a drill and returns one line for each check. */
+/** Runs a drill that must exit with `code`, and returns one line for each check. */
+async function drillLines(
+  site: Managed,
+  config: string,
+  code: number,
+  ...args: readonly string[]
+): Promise<string> {
+  const { out, err } = await site.exits(config, code, `drill ${site.service} -o json`, ...args);
+  assert.doesNotMatch(out + err, /AGE-SECRET-KEY-1|hook-secret/);
+  const report: DrillReport = JSON.parse(out);
+  return report.services.flatMap(({ checks }) => checks)
+    .map(({ result, part, subject, evidence }) => `${result} ${part} ${subject}: ${evidence}`).join("\n");
+}
+
+/** A config with a spare and encrypted copies, and a function that runs a drill with it. */
 async function prepared(site: Managed, more: More = {}) {
   const { dir } = site.lab;
   const copies = `${dir}/copies`;
@@ -27,13 +41,7 @@ async function prepared(site: Managed, more: More = {}) {
   await Deno.writeTextFile(key, identity);
   const backup = { copyTo: [copies], encryptTo: [await identityToRecipient(identity)] };
   const config = site.config(THREE, { ...more, spares: ["n4"], policy: { backup, deadline: "10m" } });
-  const drill = async (code: number, ...args: readonly string[]): Promise<string> => {
-    const { out, err } = await site.exits(config, code, `drill ${site.service} -o json`, ...args);
-    assert.doesNotMatch(out + err, /AGE-SECRET-KEY-1|hook-secret/);
-    const report: DrillReport = JSON.parse(out);
-    return report.services.flatMap(({ checks }) => checks)
-      .map(({ result, part, subject, evidence }) => `${result} ${part} ${subject}: ${evidence}`).join("\n");
-  };
+  const drill = (code: number, ...args: readonly string[]) => drillLines(site, config, code, ...args);
   return { config, key, copies: `${copies}/${site.service}`, drill };
 }
 
@@ -180,6 +188,51 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     assert.match(found, /^failed spare n4: n4 cannot be reached/m);
     assert.match(found, /^failed alert webhook: the webhook at 127.0.0.1:8099 was not reached/m);
     assert.equal(drillProblems(site.state, "metadata", { everyMs: 86_400_000 }, Date.now()).length, 3);
+  });
+});
+
+Deno.test("a drill restores the default local backup, and the journal shows a rollback's outage", async (test) => {
+  await using site = await Site.up("drill-local", { hosts: 3, etcd: "3.5" });
+  const config = site.config(THREE, { policy: { deadAfter: "2s" } });
+  const folder = `${site.state}/snapshots/metadata`;
+  const drill = (code: number): Promise<string> => drillLines(site, config, code);
+  const snapshots = (): string[] =>
+    [...Deno.readDirSync(folder)].map(({ name }) => name).filter((name) =>
+      /^backup-.*\.snapshot$/.test(name)
+    );
+  await site.apply(config);
+  await site.put("n1", "in-the-backup", "yes");
+  editConfig(config, (service) => delete service.policy.backup);
+
+  await test.step("before the first backup, the restore is not proven", async () => {
+    assert.match(await drill(5), /^unproven restore .*: nothing was restored: there is no backup/m);
+  });
+
+  await site.apply(config);
+  const [backup = assert.fail("apply took no default backup")] = snapshots();
+
+  await test.step("it restores the backup, touches no member, and keeps the file", async () => {
+    const members = () => site.lab.each(THREE, "systemctl show -p InvocationID etcd");
+    const before = await members();
+    assert.match(
+      await drill(0),
+      /^passed restore .*: backup-.* only on this machine .* restored in isolation .* verified: 1 keys/m,
+    );
+    assert.deepEqual([await members(), await traces(site, THREE), snapshots()], [before, "", [backup]]);
+  });
+
+  await test.step("the journal reports the rollback as a lost quorum, and the backup still passes", async () => {
+    await site.lab.each(THREE, "systemctl stop etcd");
+    await site.exits(config, 0, "restore metadata --yes-lose-writes --snapshot", `${folder}/${backup}`);
+    const journal = await site.prints(config, 0, "journal");
+    assert.match(journal, /^Incident \S+ of service metadata: quorum lost$[^]*Impact +quorum lost for/m);
+    assert.match(journal, /QUORUM LOST[^]*began:\s+restore[^]*the quorum is back/);
+    assert.match(await drill(0), /^passed restore /m);
+  });
+
+  await test.step("a truncated backup fails", async () => {
+    await Deno.truncate(`${folder}/${snapshots().sort().at(-1)}`, 100);
+    assert.match(await drill(1), /^failed restore .*the file has 100 bytes/m);
   });
 });
 

@@ -100,6 +100,35 @@ Deno.test("all reachable nodes are fenced, the most advanced last, before the re
   for (const session of world.open.values()) assert.equal(session.held, false);
 });
 
+/** Runs a recovery that is not confirmed, and returns what each check has reported to the history. */
+async function recordedChecks({ world, given, how }: ReturnType<typeof lost>): Promise<readonly string[]> {
+  const checks: string[] = [];
+  const outside: typeof given.outside = {
+    ...given.outside,
+    onChecked: (seen, outage) => void checks.push(outage === undefined ? seen.state : "outage"),
+  };
+  await runRecovery(
+    { ...given, outside },
+    { ...how, confirm: () => Promise.resolve(false) },
+    () => {},
+    world.stop.signal,
+  );
+  return checks;
+}
+
+Deno.test("a recovery records the outage in the history from its first check", async () => {
+  const checks = await recordedChecks(lost());
+  assert.ok(checks.length > 1);
+  assert.deepEqual([...new Set(checks)], ["outage"]);
+});
+
+Deno.test("a recovery records that the quorum has returned during its watch", async () => {
+  const scene = lost();
+  scene.world.onLook = () => scene.world.now > 2_000 ? back(scene) : undefined;
+  const checks = await recordedChecks(scene);
+  assert.deepEqual([checks[0], checks.at(-1)], ["outage", "held"]);
+});
+
 Deno.test("the hook afterChange follows a recovery, as its plan shows", async () => {
   const plain = serviceWith([]);
   const steps: Service["steps"] = (change, context) =>

@@ -34,6 +34,7 @@ kafka_with_quorum() {
 # The fields that are read here only decide whom to ask and how long to wait. No conclusion is drawn from them.
 # If kafka_leader_to is exported, that file gets the endpoint of the leader.
 # If kafka_settings_request is exported, this controller gets it after the first answer, and the file .described gets its answer.
+# If kafka_is_urgent is exported, the leader is asked four times in each pause.
 # In the script, `read -t` on the idle connection is a pause that starts no process.
 kafka_quorum() {
 	kafka_with_quorum 7 '
@@ -65,9 +66,10 @@ kafka_quorum() {
 		leader=$number tries=$3
 		shift 3
 		voters
-		end=$newest
+		end=$newest pause=0.26
+		[[ ! $kafka_is_urgent ]] || pause=0.065 tries=$((tries * 4))
 		while ((tries--)); do
-			read -r -t 0.26 -u 3
+			read -r -t $pause -u 3
 			describe && ! reached "$@" || break
 		done
 		echo "$answer"

@@ -121,6 +121,9 @@ kafka_check() {
 # Reads: quorate_real (from quorate_listens_elsewhere).
 kafka_check_quorum() {
 	export kafka_leader_to=.leader kafka_settings_request="$2"
+	# While the node is locked, a change waits for each check. At other times, more requests would only add load.
+	read -r kafka_value <lock.out
+	case $kafka_value in '' | none | 'free '*) ;; *) export kafka_is_urgent=yes ;; esac
 	ask quorum 0 kafka_quorum "$1" "$kafka_cluster" 12 "$kafka_member"
 	quorate_endpoint "$1"
 	# shellcheck disable=SC2046

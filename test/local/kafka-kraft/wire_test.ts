@@ -71,6 +71,13 @@ Deno.test("a check waits its full time for a dead member, and asks only the lead
   }
 });
 
+Deno.test("an urgent check asks the leader four times in each pause", async () => {
+  await using leader = answering(BEFORE, AFTER);
+  await using own = following(leader.port);
+  await onNode(`export kafka_is_urgent=yes && kafka_quorum ${own.address} ${CLUSTER} 1 ${N3}`);
+  assert.deepEqual(keysOf(leader), [55, 55, 55, 55, 55]);
+});
+
 Deno.test("a check ends at a controller without a leader, and at a leader that has resigned", async () => {
   await using alone = answering(...answersOf(captured.lost));
   assert.equal(

@@ -48,7 +48,7 @@ const sshSchema = v.strictObject({
   ),
   jump: setting(
     text("[user@]host[:port], several joined by commas, or none", WORD),
-    "The jump host. The value `none` turns off a jump host from ssh_config.",
+    "The jump host, as [user@]host[:port]. The value `none` turns off a jump host from ssh_config.",
   ),
   client: setting(
     v.picklist(["auto", "built-in", "openssh"], "auto, built-in or openssh"),
@@ -93,7 +93,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
         "30m",
       ),
       ...sectionEntries(sections),
-      paused: setting(flag, "Check the service, but change nothing.", false),
+      paused: setting(flag, "Check the service and take backups, but change nothing.", false),
       allow: setting(
         v.array(
           v.picklist(workKinds, `one of ${workKinds.join(", ")}`),
@@ -144,7 +144,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
       ),
       repairTries: setting(
         integer(1, 1_000_000),
-        "After this many failed tries of a change, Quorate reports it, and tries again only every 10 to 60 minutes (upgrades and tasks: daily).",
+        "After this many failed tries of a change, Quorate tries again only every 10 to 60 minutes (upgrades and tasks: daily).",
         5,
       ),
       restartAfter: setting(

@@ -154,7 +154,7 @@ export const manual = {
   },
   drill: {
     usage: "[--identity FILE] [--report FILE] [--live] [-o text|json] [SERVICE...]",
-    brief: "Test the backup copies, spares, CA and alerts, and write a report",
+    brief: "Test the backups, spares, CA and alerts, and write a report",
     examples: [
       ["drill --identity key.txt", "changes no member; exit codes: 0 passed, 1 failed, 5 not proven"],
       ["drill metadata --live", "also transfers leadership and rebuilds a follower; 3 if that is refused"],

@@ -17,7 +17,7 @@ const drillSchema = v.pipe(
       "The private age key with which a drill decrypts the backup copies. Without it, their restore stays unproven.",
     ),
   }, "a map with the keys every and identity"),
-  v.description("Test the backup copies, the spares, the CA and the alerts regularly."),
+  v.description("Test the backups, the spares, the CA and the alerts regularly."),
 );
 
 export const drillSection: PolicySection<v.InferOutput<typeof drillSchema>> = {

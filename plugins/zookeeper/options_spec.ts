@@ -114,7 +114,7 @@ export const zookeeperOptions = {
   auth: {
     kind: "path",
     doc:
-      "A file on the node with the credentials of a user who may reconfigure the ensemble, such as `digest super:PASSWORD`. By default, Quorate creates a super user on each " +
+      "A file on the node with a login, such as `digest super:PASSWORD`. A dynamic ensemble needs a super user. By default, Quorate creates a super user on each " +
       "node. This default works only if Quorate also created the systemd unit.",
     perNode: true,
   },

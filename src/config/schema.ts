@@ -48,7 +48,7 @@ const sshSchema = v.strictObject({
   ),
   jump: setting(
     text("[user@]host[:port], several joined by commas, or none", WORD),
-    "The jump host, as [user@]host[:port]. The value `none` turns off a jump host from ssh_config.",
+    "The jump host, as [user@]host[:port]. The value `none` turns off a jump host from ssh_config. A `ProxyCommand` there has no terminal.",
   ),
   client: setting(
     v.picklist(["auto", "built-in", "openssh"], "auto, built-in or openssh"),
@@ -103,7 +103,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
       ),
       window: optional(
         timeWindow(
-          "Begin planned changes only in this window, such as `02:00-05:00` (UTC) or `Sat,Sun 02:00-05:00 Europe/Berlin`. Repairs never wait for it. Default: any time.",
+          "Begin planned changes only in this window, such as `02:00-05:00` (UTC) or `Sat,Sun 02:00-05:00 Europe/Berlin`. These never wait: a repair and its settings; the rest of a join, a replacement or one member's upgrade; the change that ends an unusual even number of voters; settings while the service refuses writes; and work for a certificate that would expire first. Backups, renewals, defragmentation and reboots have their own schedules. Default: any time.",
         ),
       ),
       readOnly: setting(
@@ -139,7 +139,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
       ),
       removeUnfenced: setting(
         flag,
-        "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back. An explicit false also forbids the replacement of a member whose line was replaced by another.",
+        "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back. An explicit false differs from leaving the key out: it also forbids the replacement of a member whose line was replaced by another. With either value, Quorate fences no host outside the config.",
         false,
       ),
       repairTries: setting(

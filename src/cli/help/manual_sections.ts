@@ -48,9 +48,16 @@ export const variables: readonly HelpRow[] = [
     "QUORATE_CACHE",
     "The folder where the executable unpacks itself. The folder needs 110 MB of space, must belong to you, and must not be writable by others.",
   ],
-  ["QUORATE_SSH_PASSPHRASE", "The passphrase of encrypted key files."],
+  ["QUORATE_SSH_PASSPHRASE", "The passphrase of encrypted key files, or the PIN of a PKCS#11 token."],
   ["SSH_AUTH_SOCK", "The socket of the SSH agent."],
-  ["KRB5CCNAME", "The Kerberos tickets to log in with."],
+  [
+    "KRB5CCNAME",
+    "The Kerberos tickets to log in with. Quorate also detects tickets in /tmp/krb5cc_UID. For any other place, set ssh.client: openssh.",
+  ],
+  [
+    "LD_LIBRARY_PATH",
+    "Programs that Quorate starts do not inherit it. If your own command needs it, set it in that command.",
+  ],
   ["VISUAL, EDITOR", "The editor of quorate edit."],
   ["NO_COLOR", "Turns colours off."],
 ];

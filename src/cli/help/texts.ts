@@ -281,7 +281,7 @@ export const manual = {
     ],
   },
   journal: {
-    usage: "[INCIDENT|RUN|SERVICE] [--since TIME] [-n N] [-f] [-o FORMAT]",
+    usage: "[INCIDENT|RUN|SERVICE] [--since TIME] [-n N] [-f] [-o text|json|markdown]",
     brief: "Show incidents, and what earlier runs did",
     examples: [
       ["journal", "the newest incidents, and the runs that changed something or failed"],

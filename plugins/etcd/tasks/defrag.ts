@@ -19,6 +19,7 @@ import {
   nothing,
   parseVersion,
   pauses,
+  type Precondition,
   type Refusal,
   run,
   sh,
@@ -169,24 +170,40 @@ function probeObstacle({ node: { name }, host }: Facts, { inUse }: Space): Refus
   };
 }
 
+/** Where an operator raises the quota. `options.env` has no effect on a static pod. */
+function quotaSetting({ options: { etcd } }: Facts): { place: string; precondition: Precondition } {
+  if (etcd.manifest !== undefined) {
+    return {
+      place: `--quota-backend-bytes in ${etcd.manifest}, on one node at a time`,
+      precondition: { kind: "hostSetting", setting: "--quota-backend-bytes" },
+    };
+  }
+  return {
+    place: "ETCD_QUOTA_BACKEND_BYTES under options.env",
+    precondition: { kind: "configured", key: "options.env.ETCD_QUOTA_BACKEND_BYTES" },
+  };
+}
+
 /**
  * Why a compaction would discard the history without clearing the alarm: the file shrinks only in a
  * defragmentation. The disk space that the defragmentation needs is not known before the compaction.
  */
-function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
+function compactionObstacle(facts: Facts): Refusal | undefined {
+  const { seen, node } = facts;
   const count = voters(seen).length;
   if (count < MIN_VOTERS) {
+    const quota = quotaSetting(facts);
     return {
       rule: "S6",
       evidence:
         "the history is not compacted, because a cluster of fewer than 3 voters is unavailable during the defragmentation that must follow",
       unblock: advise(
-        { raise: "ETCD_QUOTA_BACKEND_BYTES" },
+        { raise: quota.place },
         "or",
         { once: "clients can wait", fix: "the alarm as its own advice says" },
       ),
       reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: count },
-      preconditions: [{ kind: "configured", key: "options.env.ETCD_QUOTA_BACKEND_BYTES" }],
+      preconditions: [quota.precondition],
     };
   }
   return seen.members.flatMap((member) => {
@@ -309,19 +326,20 @@ const disarm: Task<Bound> = {
     if (stuck === undefined) return undefined;
     const awaitsCompaction = facts.isPlanned("compact") || compactionObstacle(facts) !== undefined;
     if (awaitsCompaction) return undefined;
+    const quota = quotaSetting(facts);
     return {
       rule: "alarm",
       evidence: `live data fills the quota: after compaction, ${stuck.node} uses ${mib(stuck.inUse)} of ${
         mib(stuck.quota)
       }`,
       unblock: advise(
-        { raise: "ETCD_QUOTA_BACKEND_BYTES under options.env" },
+        { raise: quota.place },
         "or",
         { lower: "the amount of data that the clients store" },
         { note: "`quorate apply` then clears the alarm" },
       ),
       reason: { kind: "unsupported", what: "liveData" },
-      preconditions: [{ kind: "configured", key: "options.env.ETCD_QUOTA_BACKEND_BYTES" }],
+      preconditions: [quota.precondition],
     };
   },
   steps: (facts) => [

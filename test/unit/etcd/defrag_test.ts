@@ -21,8 +21,8 @@ const USUAL = {
   manifest: "",
 };
 
-/** Why the task is due on n1, or the rule and evidence of its refusal. */
-function due(given: Partial<typeof USUAL>, policy: Partial<DefragPolicy> = {}, name = "defrag"): string {
+/** Why the task is due on n1, or its refusal. */
+function verdict(given: Partial<typeof USUAL>, policy: Partial<DefragPolicy>, name: string) {
   const { size, inUse, free, version, at, members, manifest } = { ...USUAL, ...given };
   const { target } = bound({ plugin: etcd, members: members.split(" ") });
   const sample = sampleCluster(target, target.desired);
@@ -34,7 +34,9 @@ function due(given: Partial<typeof USUAL>, policy: Partial<DefragPolicy> = {}, n
     Object.entries(all.nodes).map(([node, f]) => [node, { ...f, disk, details: { space, pod } }]),
   );
   const task = defragTasks({ ...DEFRAG_DEFAULTS, ...policy }).find((one) => one.name === name);
-  const why = (task as Pick<ServiceTask, "due">).due({
+  const bindings = { options: { etcd: manifest === "" ? options : { ...options, manifest: "/etcd.yaml" } } };
+  return (task as Pick<ServiceTask, "due">).due({
+    ...bindings,
     seen: { ...all, nodes },
     member: all.members[0]!,
     node: target.desired[0]!,
@@ -44,6 +46,11 @@ function due(given: Partial<typeof USUAL>, policy: Partial<DefragPolicy> = {}, n
     completedMs: () => -Infinity,
     isPlanned: () => false,
   });
+}
+
+/** Why the task is due on n1, or the rule and evidence of its refusal. */
+function due(given: Partial<typeof USUAL>, policy: Partial<DefragPolicy> = {}, name = "defrag"): string {
+  const why = verdict(given, policy, name);
   return typeof why === "object" ? `${why.rule}: ${why.evidence}` : why ?? "";
 }
 
@@ -103,6 +110,14 @@ Deno.test("the history is not compacted if the defragmentation that must follow 
     assert.equal(during("compact", { ...given, size: 200 }), "", "the quota was raised");
     assert.equal(during("disarm", { ...given, size: 200 }), "all members are below their quota");
   }
+});
+
+Deno.test("the advice to raise the quota names the place where it has an effect", () => {
+  const advice = (manifest: string) =>
+    JSON.stringify(verdict({ size: 256, inUse: 256, members: "n1", manifest }, { compact: true }, "compact"));
+  assert.match(advice(""), /ETCD_QUOTA_BACKEND_BYTES under options\.env/);
+  assert.match(advice("kind: Pod\n"), /--quota-backend-bytes in \/etcd\.yaml/);
+  assert.doesNotMatch(advice("kind: Pod\n"), /options\.env/);
 });
 
 Deno.test("a routine defragmentation that the kubelet may interrupt is refused", () => {

@@ -8,6 +8,7 @@ import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import pTimeout from "p-timeout";
 import { createRequest, EXISTS, GET_DATA, inSession, int, talk, text } from "./zookeeper_wire.ts";
 
 const VALUE = 250_000;
@@ -51,18 +52,20 @@ const clients: Readonly<Record<string, Client>> = {
   },
 };
 
-/** An error means that the member does not listen yet. */
-async function until(succeeds: () => Promise<boolean>): Promise<void> {
-  while (!await succeeds().catch(() => false)) await new Promise((resolve) => setTimeout(resolve, 50));
+/** An error means that the member does not listen yet. An attempt that outlasts its own timeouts is given up. */
+async function until(succeeds: () => Promise<boolean>, timeoutMs: number): Promise<void> {
+  while (!await pTimeout(succeeds(), { milliseconds: 3 * timeoutMs }).catch(() => false)) {
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
 }
 
 async function answer(line: string): Promise<void> {
   const [id, verb, service = "", host = "", from, to] = line.split(" ");
   const client = clients[service];
   if (client === undefined) throw new TypeError(`There is no client for "${service}"`);
-  if (verb === "serves") await until(() => client.serves(host));
+  if (verb === "serves") await until(() => client.serves(host), READ_MS);
   for (let bytes = 1e6 * Number(from); bytes < 1e6 * Number(to); bytes += VALUE) {
-    await until(() => client.put(host, `large-${bytes}`, randomBytes(VALUE)));
+    await until(() => client.put(host, `large-${bytes}`, randomBytes(VALUE)), WRITE_MS);
   }
   console.log(`${id} ${Date.now()}`);
 }

@@ -245,7 +245,7 @@ const faults: Scenarios = {
   "diskFull: a member on a full disk is not started": scenario(
     fault("diskFull", "follower"),
     // Simulated disks have no size.
-    step.ifOnHosts(exits(0, "status", "$follower: only [0-9]+ MiB of [0-9.]+ [MG]iB are free")),
+    step.ifOnHosts(exits(0, "status", "$follower: only [0-9.]+ ([KM]i)?B of [0-9.]+ [MGT]iB are free")),
     refuses("node", "$follower is full"),
     faultEnds("diskFull", "follower"),
     converges("repairCrashed"),

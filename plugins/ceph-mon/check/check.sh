@@ -126,10 +126,7 @@ ceph_look() {
 	# Exit code 0: the store on the disk is not the one that the latch records.
 	ask other 0 ceph_is_other "$service" "$dir"
 	other=$asked
-	# The store is scanned for damage only after a failure or a fence. A monitor that was stopped cleanly is simply started,
-	# because it may never read a corrupt block.
-	if [ -z "$pid" ] && [ -e "$dir/store.db/CURRENT" ] &&
-		{ ! grep -qx Result=success unit.out || [ -e "/var/lib/quorate/$service/fenced" ]; }; then
+	if [ -z "$pid" ] && ceph_needs_scan "$dir"; then
 		ceph_look_failed_disk "$dir" "$other"
 	else
 		ask disk 0 ceph_look_disk "$dir" "$other"
@@ -202,6 +199,13 @@ ceph_look_stopped() {
 		ask lost-keyring 0 ceph_lost_keyring "$1" "$dir"
 	fi
 	wait
+}
+
+# DIR: the store of a stopped monitor is scanned for damage only after a failure or a fence. A monitor that was stopped cleanly is
+# simply started, because it may never read a corrupt block.
+# Reads: service (from the caller).
+ceph_needs_scan() {
+	[ -e "$1/store.db/CURRENT" ] && { ! grep -qx Result=success unit.out || [ -e "/var/lib/quorate/$service/fenced" ]; }
 }
 
 # DIR OTHER: asks for the ids of a store, and scans it for damage. Both use one copy, because the first tool that opens a copy has

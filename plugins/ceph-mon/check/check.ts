@@ -43,6 +43,7 @@ export const rareFunctions: readonly string[] = [
   "ceph_look_failed_disk",
   "ceph_look_stopped",
   "ceph_map_in_copy",
+  "ceph_needs_scan",
   "ceph_quorum_has_exited_member",
   "ceph_scan",
   "ceph_settings",

@@ -37,7 +37,13 @@ releaseTest(
       await site.says(3, noLeader, "maintain", "n1");
       await site.says(3, noLeader, "restart", "ceph-mon");
       assert.deepEqual(await processes(), before);
-      await site.says(3, /the quorum would be lost with the leader, because disallowed_leaders/, "audit");
+      // The edits of the monmap may have caused enough elections for S30. Beside a problem, only -v shows the predictions.
+      await site.says(
+        3,
+        /the quorum would be lost with the leader, because disallowed_leaders/,
+        "audit",
+        "-v",
+      );
     });
 
     await test.step("the monitor of a reinstalled host has the entry of its predecessor", async () => {

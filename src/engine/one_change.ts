@@ -193,7 +193,7 @@ async function execute(state: RunState, candidate: NextChange): Promise<ChangeEn
   const end = await runSteps({
     ...state.execution,
     parallelChecks,
-    stepChecks: stepChecksOf(state, candidate, parallelChecks),
+    stepChecks: await stepChecksOf(state, candidate, parallelChecks),
     dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
     keptMember: (change.case === "remove" || change.case === "replace") &&
       keepsNobody(run.target, seen) === undefined,

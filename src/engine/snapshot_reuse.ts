@@ -11,7 +11,7 @@ import type { Step } from "../playbook/dsl/step.ts";
 import { isRecent, isReusable, snapshotStepsIn, standardSnapshotIn } from "../rules/s18_snapshot.ts";
 import type { RunState } from "./run_state.ts";
 
-export interface SnapshotReuse {
+interface Reuse {
   readonly steps: readonly Step[];
   readonly why: string;
 }
@@ -23,7 +23,7 @@ export async function snapshotOfDowntime(
   { run: { outside: { store, clock } }, stored: { now: memory } }: RunState,
   change: Change,
   steps: readonly Step[],
-): Promise<SnapshotReuse | undefined> {
+): Promise<Reuse | undefined> {
   const snapshot = snapshotStepsIn(steps);
   const download = snapshot[1]?.action;
   if (memory.down === undefined || download?.do !== "fetch") return undefined;
@@ -41,7 +41,7 @@ export async function snapshotOfEarlierTry(
   change: Change,
   seen: Observation,
   steps: readonly Step[],
-): Promise<SnapshotReuse | undefined> {
+): Promise<Reuse | undefined> {
   const snapshot = standardSnapshotIn(steps);
   const download = snapshot[1]?.action;
   if (download?.do !== "fetch") return undefined;

@@ -11,22 +11,23 @@ import { checksNetworkLate, type NextChange } from "./inspections.ts";
 import type { JoinChecks } from "./join_checks.ts";
 import { publishingFirst } from "./publish.ts";
 import type { RunState } from "./run_state.ts";
-import { standardSnapshotIn } from "../rules/s18_snapshot.ts";
-import { snapshotOfDowntime, snapshotOfEarlierTry, type SnapshotReuse } from "./snapshot_reuse.ts";
+import { snapshotOfDowntime, snapshotOfEarlierTry } from "./snapshot_reuse.ts";
 import type { StepCheck, StepChecks } from "./steps/step_context.ts";
 
-export function stepChecksOf(
+export async function stepChecksOf(
   state: RunState,
   candidate: NextChange,
   joinChecks: JoinChecks,
-): Required<Omit<StepChecks, "drainRecord">> {
+): Promise<Required<Omit<StepChecks, "drainRecord">>> {
   const { run, view } = state;
-  const { change, steps } = candidate;
+  const { change, seen, steps } = candidate;
+  const reused = await snapshotOfEarlierTry(state, change, seen, steps) ??
+    await snapshotOfDowntime(state, change, steps);
   const publishBefore = publishingFirst(state, change);
   const firstAfterOwnSteps = afterOwnSteps(steps);
   return {
     joinChecks: (step) => joinChecks.before(step),
-    snapshotReuse: snapshotReuseCheck(state, candidate),
+    snapshotReuse: (step) => reused?.steps.includes(step) ? { kind: "skipped", why: reused.why } : undefined,
     lateNetwork: lateNetworkCheck(candidate),
     lateNeeds: async (step) =>
       step === firstAfterOwnSteps
@@ -43,19 +44,6 @@ export function stepChecksOf(
 }
 
 const refusedBy = (refusal: Refusal | undefined) => refusal && { kind: "refused", refusal } as const;
-
-/** S18: decided at the first step of the snapshot, because a repair that takes its snapshot last must not wait for that. */
-function snapshotReuseCheck(state: RunState, { change, seen, steps }: NextChange): StepCheck {
-  const findReuse = async (): Promise<SnapshotReuse | undefined> =>
-    await snapshotOfEarlierTry(state, change, seen, steps) ?? await snapshotOfDowntime(state, change, steps);
-  const snapshotSteps = standardSnapshotIn(steps);
-  let result: Promise<SnapshotReuse | undefined> | undefined;
-  return async (step) => {
-    if (!snapshotSteps.includes(step)) return undefined;
-    const reused = await (result ??= findReuse());
-    return reused?.steps.includes(step) ? { kind: "skipped", why: reused.why } : undefined;
-  };
-}
 
 /** S28: the network is tested once, before the first step that needs it. Parallel lanes share the result. */
 function lateNetworkCheck({ run, change, seen, steps }: NextChange): StepCheck {

@@ -145,7 +145,10 @@ export class Bench {
         [];
       events = ready.events?.();
     }
-    if (serves === undefined) throw new Error(`${fault.heir} does not serve after the repair by ${by}`);
+    if (serves === undefined) {
+      const lines = (events ?? []).slice(-40).map((event) => JSON.stringify(event));
+      throw new Error([`${fault.heir} does not serve after the repair by ${by}`, ...lines].join("\n"));
+    }
     if (by === "watch" && this.spansFile !== undefined) {
       console.log(timeline({ from: began, to: serves }, events ?? [], await readSpans(this.spansFile)));
     }

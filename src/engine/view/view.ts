@@ -21,6 +21,7 @@ import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { hasTrustedList } from "../../model/member_lists.ts";
 import { LEADER_CHECKS } from "../../rules/s03_leaders.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
+import { KeptFresh } from "./kept_fresh.ts";
 import { pollPause } from "./poll_pause.ts";
 import { Refresher } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -33,8 +34,6 @@ import { CopyFinder } from "../probes/possible_copies.ts";
 const FRESH_MS = 5_000;
 /** The maximum age of facts before a step that cannot be undone. */
 export const JUST_NOW_MS = 2_000;
-/** Facts that are kept fresh are read again at this age, so that the new ones arrive before the old ones expire. */
-const RENEW_MS = 1_750;
 /** A check that ended this recently is not repeated. */
 const AT_ONCE_MS = 100;
 /** S24: the minimum number of checks of an unknown answer. On a busy fleet, one check can take `GUARD_ELECTION_MS`. */
@@ -57,10 +56,9 @@ export class View {
   readonly #cache: FactCache;
   readonly #refresher: Refresher;
   readonly #copyFinder: CopyFinder;
+  readonly #keptFresh: KeptFresh;
   #concerned: readonly string[] = [];
   #hasChecked = false;
-  /** The nodes of each `keepFresh` that is in progress. */
-  readonly #keptFresh = new Set<readonly string[]>();
   readonly #listeners = new Set<(seen: Observation, ms: number) => void>();
 
   constructor(readonly run: ServiceRun) {
@@ -68,6 +66,7 @@ export class View {
     this.#cache = this.#current.cache;
     this.#refresher = new Refresher(run, this.#current);
     this.#copyFinder = new CopyFinder(run);
+    this.#keptFresh = new KeptFresh(this.#refresher);
   }
 
   /**
@@ -220,31 +219,9 @@ export class View {
     return !this.#refresher.wasCheckedAhead(node) || memberOn(this.newest, node)?.health === "healthy";
   }
 
-  /**
-   * Keeps the facts of these nodes younger than `JUST_NOW_MS` in the background, for at most `forMs`, or until the
-   * returned value is disposed. It only fills the cache: each query still decides which facts it may use.
-   */
+  /** Keeps the facts of these nodes younger than `JUST_NOW_MS` for at most `forMs`, or until the returned value is disposed. */
   keepFresh(nodes: readonly string[], forMs: number): Disposable {
-    const { clock, timer } = this.run.outside;
-    const endsAt = clock.now() + forMs;
-    const ended = new AbortController();
-    const end = (): void => {
-      ended.abort();
-      this.#keptFresh.delete(nodes);
-    };
-    const renew = async (): Promise<void> => {
-      while (!ended.signal.aborted && clock.now() < endsAt) {
-        const stale = nodes.filter((node) => !this.#cache.knowsService(node, RENEW_MS));
-        this.#refresher.checkAhead(this.#refresher.hosts(stale));
-        if (timer === undefined) return;
-        const oldestMs = Math.max(...nodes.map((node) => stale.includes(node) ? 0 : this.#cache.age(node)));
-        await timer(RENEW_MS - oldestMs + 1, ended.signal);
-      }
-      end();
-    };
-    this.#keptFresh.add(nodes);
-    void renew();
-    return { [Symbol.dispose]: end };
+    return this.#keptFresh.keep(nodes, forMs);
   }
 
   /** The nodes whose members may notice this effect, besides the host on which it happens. */
@@ -404,7 +381,7 @@ export class View {
     const awaited = scope.service.map((node) => memberOn(this.newest, node)).filter((one) => !one?.leader);
     if (awaited.length === 0 || awaited.some((member) => member?.role !== "learner")) return [];
     const polled = [...scope.service, ...scope.host];
-    return [...this.#keptFresh].flat().filter((node) => !polled.includes(node));
+    return this.#keptFresh.nodes.filter((node) => !polled.includes(node));
   }
 
   async #evaluate(probe: Probe, seen: Observation): Promise<Tri> {

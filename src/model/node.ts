@@ -144,6 +144,8 @@ export interface UnitFacts {
   /** systemd's `Result=`: success, exit-code, signal, timeout … */
   readonly result: string;
   readonly mainPid: number | undefined;
+  /** A start of the unit ends when its process runs, and does not wait until the service is ready. */
+  readonly isActiveAtOnce?: true;
   /**
    * Active units that systemd stops together with this one, directly or through another unit. Omitted if there are
    * none.

@@ -14,6 +14,7 @@ import { refusalOf, unmetCondition } from "../../playbook/dsl/refused.ts";
 import type { Asking, Step } from "../../playbook/dsl/step.ts";
 import { hasExpired } from "../../model/certificate_expiry.ts";
 import { notKnown } from "./guard_and_rules.ts";
+import { awaitStartup } from "./startup.ts";
 import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
 import { Waiting } from "./waiting.ts";
 
@@ -27,6 +28,7 @@ export async function runWaitStep(
   step: Step,
   action: Asking,
   name: StepName,
+  previous?: Step,
 ): Promise<StepEnd> {
   switch (action.do) {
     case "refuse":
@@ -34,7 +36,7 @@ export async function runWaitStep(
     case "must":
       return await requireCondition(execution, step, action, name);
     case "wait":
-      return await waitFor(execution, step, action.until, name);
+      return await waitFor(execution, step, action.until, name, previous);
   }
 }
 
@@ -68,7 +70,13 @@ async function requireCondition(
   return { kind: "refused", refusal: unmetCondition(step.id, action) };
 }
 
-async function waitFor(execution: Execution, step: Step, until: Probe, name: StepName): Promise<StepEnd> {
+async function waitFor(
+  execution: Execution,
+  step: Step,
+  until: Probe,
+  name: StepName,
+  previous?: Step,
+): Promise<StepEnd> {
   const { target, outside: { clock } } = execution.run;
   const startedAt = clock.now();
   const waiting = new Waiting(execution, name, `until ${probeText(until)}`);
@@ -111,6 +119,8 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
   };
 
   execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
+  await awaitStartup(execution, previous);
+  allRunningAt = checkStartedAt = clock.now();
   // Facts from before a stop prove nothing about it, even if the cache takes the stop for one that nobody notices.
   if (confirmsStop(until)) execution.view.invalidate();
   using _fresh = execution.checkAhead?.during(step);

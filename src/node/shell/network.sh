@@ -19,6 +19,19 @@ quorate_listens() {
 	quorate_has_listener "$1" "$quorate_hex" "$3"
 }
 
+# UNIT PORT…: waits until all these ports are open. Fails if the unit's main process exits, or after about three seconds.
+quorate_await_ports() (
+	main=$(sv_value "$1" MainPID)
+	shift
+	tries=0
+	for port; do
+		until quorate_listens "$main" '' "$port"; do
+			tries=$((tries + 1))
+			[ "$tries" -le 60 ] && [ -d "/proc/${main:-none}" ] && sleep 0.05 || exit
+		done
+	done
+)
+
 # PID ADDRESS PORT…: ADDRESS as the kernel writes it, or empty for any. The kernel lists the listeners first. To list the connections
 # it walks a table of the whole machine, so the read ends at the first one.
 quorate_has_listener() {

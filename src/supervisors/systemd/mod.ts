@@ -67,6 +67,7 @@ const NOT_STARTED_AT_BOOT = 1;
  * included: it matters only while the unit is "activating", and systemd still lists it for a while afterwards.
  */
 const ONE_START_DROP_IN = /\/run\/systemd\/system\/\S+\/zz-quorate-join\.conf/;
+const TYPES_WITHOUT_READINESS = ["simple", "exec", "idle", "forking"];
 const LOAD_STATES = ["loaded", "masked", "not-found"] as const;
 const ACTIVE_STATES = ["active", "activating", "deactivating", "inactive", "failed"] as const;
 const oneOf = <T extends string>(known: readonly T[], value: string | undefined): T | "unknown" =>
@@ -97,6 +98,7 @@ function read({ unit, dependents: dependentsAnswer, "at-boot": atBoot }: Asks): 
       restarts: numberOf("NRestarts"),
       result: property("Result") ?? "",
       mainPid: numberOf("MainPID") || undefined,
+      ...TYPES_WITHOUT_READINESS.includes(property("Type") ?? "") && { isActiveAtOnce: true },
       ...temporaryOverride && { temporaryOverride },
       ...dependents.length > 0 && { dependents },
       ...disabledTarget !== "" && {

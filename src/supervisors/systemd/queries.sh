@@ -7,7 +7,7 @@
 sv_check() {
 	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
 		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \
-		-p ConsistsOf -p ExecStartPre -p ExecMainCode -p ExecMainStatus -p User -p Group -p SupplementaryGroups -- "$1"
+		-p ConsistsOf -p ExecStartPre -p ExecMainCode -p ExecMainStatus -p User -p Group -p SupplementaryGroups -p Type -- "$1"
 	main='' cgroup='' id='' started_as='' has_failed='' needed_by='' is_enabled=''
 	while IFS='=' read -r key value; do
 		case $key=$value in

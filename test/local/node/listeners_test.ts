@@ -30,6 +30,24 @@ Deno.test("a listener is found by its port and address, and a connection is no l
   }
 });
 
+Deno.test("the wait for a unit's ports ends when the last one opens, or without a process", async () => {
+  await using host = new Host();
+  using first = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const probe = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const { port } = probe.addr;
+  probe.close();
+  const wait = async (pid) => {
+    host.program("systemctl", `echo ${pid}\n`);
+    const call = `quorate_await_ports kv.service ${first.addr.port} ${port}; echo $?`;
+    return (await host.sh(shellFor(call, "") + call)).out;
+  };
+  assert.equal(await wait(0), "1\n");
+  const pending = wait(Deno.pid);
+  await new Promise((resolve) => setTimeout(resolve, 200));
+  using _last = Deno.listen({ hostname: "127.0.0.1", port });
+  assert.equal(await pending, "0\n");
+});
+
 Deno.test("bash finds a listener while other listeners open and close", async () => {
   await using host = new Host();
   using stack = new DisposableStack();

@@ -44,9 +44,15 @@ export function leaderlessQuestion(
 
 /**
  * Parses the answers of all nodes. Each time is converted through its age, so the nodes' clocks need not agree with
- * `wallMs`.
+ * `wallMs`, the time of the question. Lines after `untilMs` are left out.
  */
-export function readDisturbances(answers: Readonly<Record<string, string>>, wallMs: number): Logged {
+export function readDisturbances(
+  answers: Readonly<Record<string, string>>,
+  wallMs: number,
+  untilMs = wallMs,
+): Logged {
+  // The logs have whole seconds, so a line from before `untilMs` may seem up to a second later.
+  const latestMs = Math.min(wallMs, untilMs + 1000);
   const lines = Object.entries(answers).flatMap(([node, text]) => {
     const now = Number(/^now (\d+)$/m.exec(text)?.[1]);
     return text.split("\n").map((line) => {
@@ -54,7 +60,9 @@ export function readDisturbances(answers: Readonly<Record<string, string>>, wall
       const [kind, time, word, status] = line.split(" ");
       return { node, kind, word, status, atMs: wallMs - 1000 * (now - Number(time)) };
     });
-  }).filter(({ atMs }) => atMs <= wallMs).sort((one, other) => one.atMs - other.atMs);
+  }).filter(({ atMs }) => atMs <= latestMs)
+    .map((line) => ({ ...line, atMs: Math.min(line.atMs, untilMs) }))
+    .sort((one, other) => one.atMs - other.atMs);
 
   const won = lines.filter(({ kind }) => kind === "won").map(({ atMs }) => atMs);
   return {

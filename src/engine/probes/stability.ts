@@ -34,8 +34,8 @@ interface Situation {
 
 /** Counts the elections and exits after each check of one run. */
 export class StabilityCounter {
-  /** The pending count of an earlier check, whose logs are being read in parallel with a repair. */
-  #postponed: Promise<Counted> | undefined;
+  /** Makes the count of an earlier check, whose logs are read only after the repair. */
+  #postponed: (() => Promise<Counted>) | undefined;
 
   constructor(readonly view: View) {}
 
@@ -49,14 +49,16 @@ export class StabilityCounter {
     const wallMs = run.outside.clock.wall();
     const check = { seen, wallMs, stored, traits: run.service.elections, isWorking };
     const sinceMs = logsNeededSince(check);
-    const logs = sinceMs === undefined ? undefined : readLogs(run, seen, sinceMs, wallMs);
-    if (logs !== undefined && earlier === undefined && isUrgent()) {
-      this.#postponed = logs.then((logged) => countDisturbances(check, logged));
-      // Avoid an unhandled rejection. An error is thrown where the count is awaited.
-      this.#postponed.catch(() => {});
+    const count = async (): Promise<Counted> =>
+      countDisturbances(
+        check,
+        sinceMs === undefined ? undefined : await readLogs(run, seen, sinceMs, wallMs),
+      );
+    if (sinceMs !== undefined && earlier === undefined && isUrgent()) {
+      this.#postponed = count;
       return this.#asStored(seen, memory);
     }
-    const counted = countDisturbances(check, await logs);
+    const counted = await count();
     const added = [...earlier?.stability.added ?? [], ...counted.stability.added];
     return this.#include(seen, { ...counted.stability, added }, withCounters(memory, counted));
   }
@@ -85,19 +87,21 @@ export class StabilityCounter {
   #takePostponed(): Promise<Counted> | undefined {
     const postponed = this.#postponed;
     this.#postponed = undefined;
-    return postponed;
+    return postponed?.();
   }
 }
 
 const withCounters = (memory: Memory, { counters }: Partial<Counted> = {}): Memory =>
   counters === undefined || counters === memory.counters ? memory : { ...memory, counters };
 
+/** Reads what the voters of `seen` have logged between these times. */
 async function readLogs(
-  { service, target, outside: { checks } }: ServiceRun,
+  { service, target, outside: { checks, clock } }: ServiceRun,
   seen: Observation,
   sinceMs: number,
-  wallMs: number,
+  untilMs: number,
 ): Promise<Logged> {
+  const wallMs = clock.wall();
   const answers = await Promise.all(target.nodes.map(async (node) => {
     const facts = seen.nodes[node.name];
     if (!facts?.reached || memberOn(seen, node.name)?.role !== "voter") return [];
@@ -108,5 +112,5 @@ async function readLogs(
     );
     return [[node.name, asks?.disturbances?.out ?? ""] as const];
   }));
-  return readDisturbances(Object.fromEntries(answers.flat()), wallMs);
+  return readDisturbances(Object.fromEntries(answers.flat()), wallMs, untilMs);
 }

@@ -52,6 +52,14 @@ became leader
   assert.deepEqual(await logged("", file), { electionsMs: [1_000, 2_000, 3_000], exits: [] });
 });
 
+Deno.test("logs that are read after a repair count only up to the check before it", () => {
+  const answer = "now 100\nwon 50\nwon 61\nwon 70\nexit 80 exited 1\n";
+  assert.deepEqual(readDisturbances({ n1: answer }, 100_000, 60_000), {
+    electionsMs: [50_000, 60_000],
+    exits: [],
+  });
+});
+
 Deno.test("a member has had no leader since the last loss in any log, or else since its first search", async () => {
   const atSecond100 = 'date() { if [ "$1" = +%s ]; then echo 100; else command date "$@"; fi; }';
   const seconds = (journal: string, file = "") =>

@@ -1,31 +1,24 @@
 /**
- * The logs that show when a member exited are only informative, so they are read in parallel with the repair.
+ * The logs that show when a member exited are only informative, so they are read after the repair.
  */
 import assert from "node:assert/strict";
 import { type Disturbance, totalOf } from "../../../src/model/stability.ts";
 import { world } from "./world.ts";
 
-Deno.test("a repair begins before the logs have answered, and its run still counts the elections", async () => {
+Deno.test("a repair begins before the logs are read, and its run still counts the elections", async () => {
   const w = world("n1 n2 n3");
   await w.apply();
   w.now += 60_000;
   w.term += 2n;
-  const atStart: boolean[] = [];
-  const answer = Promise.withResolvers<undefined>();
-  let isAsked = false;
-  let hasAnswered = false;
-  w.onRun = () => {
-    atStart.push(isAsked && !hasAnswered);
-    hasAnswered = true;
-    answer.resolve(undefined);
-  };
+  const happened: string[] = [];
+  w.onRun = () => happened.push("start");
   w.kill("n3");
   const logs = () => {
-    isAsked = true;
-    return answer.promise;
+    happened.push("logs");
+    return Promise.resolve(undefined);
   };
   assert.equal((await w.apply(w.runWith({ checks: { logs } }))).outcome, "converged");
-  assert.equal(atStart[0], true);
+  assert.deepEqual(happened, ["start", "logs", "logs", "logs"]);
   assert.equal(totalOf(w.memory.counters?.recent ?? [], "election"), 2);
 });
 

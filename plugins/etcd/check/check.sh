@@ -44,6 +44,12 @@ etcd_far_learner() {
 # Reads: etcd_listed (from etcd_count_listed); pid (from etcd_nested); wal (from etcd_effective or etcd_from_config).
 etcd_look() {
 	etcd_nested
+	answered=''
+	if [ -z "$pid" ]; then
+		ask_beside version 0 etcd_version 3 "$5"
+		# Another listener would block the start of etcd, and may be an earlier instance of it (S1).
+		ask_beside taken 0 quorate_listening "$2" "$6"
+	fi
 	[ -z "$pid" ] || ask told 0 etcd_told_both "$4" "$pid"
 	if [ -n "$pid" ] && [ "$asked" = 0 ]; then
 		: >env.err
@@ -70,9 +76,8 @@ etcd_look() {
 	[ -n "$pid" ] || [ -s latch.out ] || ask unused-sample 0 quorate_is_unused_sample etcd "$4" "$used"
 	etcd_check_crl "$etcd_peer_crl" "$etcd_client_crl"
 	ask disk 0 etcd_disk_id "$dir" "$wal"
-	answered='' etcd_led='' etcd_serves=yes etcd_is_unasked=''
-	# If etcd is stopped, check its ports. Another listener would block its start, and may be an earlier instance of it (S1).
-	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
+	etcd_led='' etcd_serves=yes etcd_is_unasked=''
+	[ -z "$pid" ] || etcd_answers "$@"
 	[ -n "$etcd_led" ] || etcd_without_leader
 	[ -z "$pid" ] || [ "$etcd_led$etcd_serves" = yesyes ] || [ -n "$etcd_is_unasked" ] || look_errors
 	[ -z "$pid" ] || [ -n "$answered$etcd_is_unasked" ] || ask election 0 etcd_election_age
@@ -83,7 +88,7 @@ etcd_look() {
 		ask next 0 etcd_told_unit "$unit"
 	fi
 	# Ask the binary for its version, unless the member runs that same file and has reported it.
-	[ -n "$answered" ] && [ "/proc/$pid/exe" -ef "$5" ] || ask version 0 etcd_version 3 "$5"
+	[ -z "$pid" ] || { [ -n "$answered" ] && [ "/proc/$pid/exe" -ef "$5" ]; } || ask version 0 etcd_version 3 "$5"
 	# An upgrade leaves these files beside the binary: the former binary, and a mark that the new one works, or has failed.
 	if [ -e "$5.quorate-former" ]; then
 		ask former 0 etcd_version 3 "$5.quorate-former"

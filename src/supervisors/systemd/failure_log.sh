@@ -28,6 +28,8 @@ systemd_changed_since_exit() (
 	for file in $(sed -n 's/^DropInPaths=//p' unit.out); do
 		case ${file##*/} in *quorate*) ;; *.conf) [ -e "$file" ] || exec echo "$file" ;; esac
 	done
+	# File times count in whole seconds here, so nothing can be later than an exit in this second.
+	[ "$(date +%s)" -gt "$exited" ] || exit 0
 	etc=/etc/${1%%[-@.]*}
 	files=$({ timeout 2 systemctl cat -- "$1"; cat unit.out; echo "$etc"/*.conf "$etc"/conf/*.cfg; } | systemd_start_files "$2")
 	# A wrapper or an environment file may name the binary and the settings.

@@ -1,5 +1,5 @@
 /**
- * Seeds that once violated an invariant, and that lie outside the usual range. They are played without the faults that aim at
+ * Seeds that once violated an invariant, and that lie outside the usual range. The list is played without the faults that aim at
  * a step, which would change their schedules.
  */
 import { playSchedule } from "../../src/sim/scenario.ts";
@@ -67,3 +67,7 @@ for (const [service, seed, situation] of pinned) {
     await allHold(playSchedule, { ...subjects[service](), aimed: [] }, [seed]);
   });
 }
+
+Deno.test("etcd, seed 1129, with the aimed faults: a resumed join takes its postponed snapshot", async () => {
+  await allHold(playSchedule, subjects.etcd(), [1129]);
+});

@@ -5,23 +5,27 @@
 # shellcheck source=scripts/bench/repair/common.sh
 . "${0%/*}/common.sh"
 
+# HOST: prints the name of the monitor on HOST.
+name() { printenv "MONITOR_$1" || echo "$1"; }
+old=$(name "$victim") new=$(name "$heir")
+
 if [ "$kind" = killed ]; then
-	on "$victim" "systemctl restart ceph-mon@$victim"
+	on "$victim" "systemctl restart ceph-mon@$old"
 	exit
 fi
 
-keyring=/var/lib/ceph/mon/ceph-$first/keyring
+keyring=/var/lib/ceph/mon/ceph-$(name "$first")/keyring
 ceph="ceph -c /dev/null -m ${ip[$first]},${ip[$second]} --name mon. --keyring $keyring"
 # HOST: prints the option of monmaptool that adds the monitor on HOST.
-entry() { echo "--addv $1 [v2:${ip[$1]}:3300,v1:${ip[$1]}:6789]"; }
-remove() { [ "$kind" != lost ] || on "$first" "$ceph mon remove $victim"; }
+entry() { echo "--addv $(name "$1") [v2:${ip[$1]}:3300,v1:${ip[$1]}:6789]"; }
+remove() { [ "$kind" != lost ] || on "$first" "$ceph mon remove $old"; }
 
 # COMMAND: reads an archive with the file `keyring`. COMMAND completes the file `map`.
 create() {
 	on "$heir" "set -ef; cd \$(mktemp -d); tar -x; $1
 		chown -R ceph:ceph .
-		install -d -o ceph -g ceph /var/lib/ceph/mon/ceph-$heir
-		ceph-mon -c /dev/null --mkfs -i $heir --monmap \$PWD/map --keyring \$PWD/keyring --setuser ceph --setgroup ceph"
+		install -d -o ceph -g ceph /var/lib/ceph/mon/ceph-$new
+		ceph-mon -c /dev/null --mkfs -i $new --monmap \$PWD/map --keyring \$PWD/keyring --setuser ceph --setgroup ceph"
 }
 
 if [ "$mode" = fastest ]; then
@@ -32,8 +36,8 @@ if [ "$mode" = fastest ]; then
 else
 	remove
 	on "$first" "set -e; cd \$(mktemp -d); $ceph auth get mon. -o keyring; $ceph mon getmap -o map; tar -c keyring map" |
-		create "monmaptool --print map | grep -q 'mon.$heir\$' || monmaptool map $(entry "$heir")"
+		create "monmaptool --print map | grep -q 'mon.$new\$' || monmaptool map $(entry "$heir")"
 fi
-on "$heir" "systemctl restart ceph-mon@$heir && systemctl enable -q ceph-mon@$heir"
+on "$heir" "systemctl restart ceph-mon@$new && systemctl enable -q ceph-mon@$new"
 # A removal is answered before it is committed, and an election may discard it.
-[ "$kind" != lost ] || on "$first" "until $ceph mon remove $victim 2>&1 | grep 'already been removed'; do :; done"
+[ "$kind" != lost ] || on "$first" "until $ceph mon remove $old 2>&1 | grep 'already been removed'; do :; done"

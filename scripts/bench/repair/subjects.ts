@@ -99,37 +99,56 @@ async function zookeeper(labName: string): Promise<Subject> {
   };
 }
 
-/** Ends when the monitor at this admin socket is in a quorum. Each `ceph` command would cost 0.3 s of CPU time. */
+/** Waits until the host's monitor is in a quorum, and prints its name. Each `ceph` command would cost 0.3 s of CPU time. */
 const IN_QUORUM = String.raw`perl -MIO::Socket::UNIX -e '
   $SIG{PIPE} = "IGNORE";
   for (;; select undef, undef, undef, 0.05) {
-    my $socket = IO::Socket::UNIX->new(Peer => $ARGV[0]) or next;
+    my ($path) = glob "/run/ceph/ceph-mon.*.asok" or next;
+    my $socket = IO::Socket::UNIX->new(Peer => $path) or next;
     print $socket "{\"prefix\":\"mon_status\"}\0";
     my ($length, $text);
     4 == read $socket, $length, 4 or next;
     read $socket, $text, unpack "N", $length;
-    exit if $text =~ /"state": *"(leader|peon)"/;
+    next unless $text =~ /"state": *"(leader|peon)"/;
+    print $path =~ /ceph-mon\.(.+)\.asok/;
+    exit;
   }'`;
 
+/** A lost host is reinstalled, and is the next spare. Quorate then gives its monitor a new name, such as `n2_gen2`. */
+class RenamedMonitors extends Monitors {
+  readonly names = new Map<string, string>();
+
+  override unitOn(host: string): string {
+    return super.unitOn(this.names.get(host) ?? host);
+  }
+  override dataOn(host: string): string {
+    return super.dataOn(this.names.get(host) ?? host);
+  }
+}
+
 async function cephMon(labName: string): Promise<Subject> {
-  const site = await Monitors.up(labName, 4);
+  const site = new RenamedMonitors(await labUp({ name: labName, hosts: 4, ceph: true }));
   const { lab } = site;
   const prepare = withoutRestarts("ceph-mon@");
   const config = (policy = {}): string =>
     site.config(THREE, { spares: ["n4"], policy: { ...POLICY, ...policy } });
   await lab.each([...THREE, "n4"], prepare);
   await site.apply(config());
+  const env: Record<string, string> = { FSID: (await quorumOf(lab, "n1"))?.fsid ?? "" };
   return {
     site,
     hasShortcutFor: ["wiped", "lost"],
-    env: { FSID: (await quorumOf(lab, "n1"))?.fsid ?? "" },
+    env,
     config,
     async reinstall(host) {
       await lab.freshDisk(host);
       await lab.must(host, prepare);
+      delete env[`MONITOR_${host}`];
     },
     async serves(host) {
-      await lab.must(host, `${IN_QUORUM} /run/ceph/ceph-mon.${host}.asok`, { timeoutMs: 600_000 });
+      const name = await lab.must(host, IN_QUORUM, { timeoutMs: 600_000 });
+      site.names.set(host, name);
+      env[`MONITOR_${host}`] = name;
       return Date.now();
     },
     write: ([member]) => site.driver.writer(WRITE_EVERY_MS, member),

@@ -133,7 +133,7 @@ const cases: Scenarios = {
   "restartMajority: two processes are killed": scenario(fault("crashed", "leader other"), applies("restart")),
   "prune: old data is deleted, and the newest stays": scenario(
     fault("oldData", "follower"),
-    config({ policy: { backup: { keep: 1 } } }),
+    config({ policy: { backup: { keep: 1, every: false } } }),
     prunes("follower"),
   ),
 };

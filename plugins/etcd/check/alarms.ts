@@ -37,7 +37,10 @@ export function alarmNotices(
   service: string,
 ): readonly Notice[] {
   const raised = raisedIn(status);
-  return alarmsOf(status).map((name) => {
+  const names = alarmsOf(status);
+  // etcdctl clears all alarms at once, so diverged data must be repaired first.
+  const isCorrupt = names.includes("CORRUPT");
+  return names.map((name) => {
     const members = raised.flatMap((alarm) => alarm.name === name ? alarm.member ?? [] : []);
     const by = members.length === 0 ? "" : ` by member ${members.join(", ")}`;
     const meaning = name === "NOSPACE" ? "its database is full, so " : "";
@@ -45,7 +48,7 @@ export function alarmNotices(
       code: "alarm",
       certainty: "proven",
       text: `etcd refuses every write: ${meaning}the alarm ${name} is raised${by}`,
-      alarm: { name, ...adviceFor(name, node, options, service) },
+      alarm: { name, ...adviceFor(isCorrupt ? "CORRUPT" : name, node, options, service) },
     };
   });
 }

@@ -155,6 +155,8 @@ function troubleIn(events: readonly Happening[]): TestResult | undefined {
   if (end?.outcome === "refused" || end?.outcome === "yielded") {
     return refused(why, refusal?.unblock ?? DRILL_AGAIN);
   }
+  const hasBegun = events.some((happening) => happening.event === "changeStarted");
+  if (end?.outcome === "unfinished" && !hasBegun) return unproven(why, DRILL_AGAIN);
   return failed(
     why,
     refusal?.unblock ??

@@ -50,6 +50,16 @@ export const readDrillRecord = (dir: string, service: string): DrillRecord =>
 export const writeDrillRecord = (dir: string, service: string, record: DrillRecord): Promise<void> =>
   recordOf(dir, service).write(record);
 
+/** A test that proves nothing must not clear the alert of its earlier failure, so the record keeps that failure. */
+export function withOpenFailures(drill: Drill, earlier: Drill | undefined): Drill {
+  const failures = earlier?.checks.filter(({ result }) => result === "failed") ?? [];
+  const checks = drill.checks.map((check) => {
+    const failure = failures.find(({ part, subject }) => part === check.part && subject === check.subject);
+    return check.result === "unproven" ? failure ?? check : check;
+  });
+  return { ...drill, checks };
+}
+
 /** A drill that has failed or was interrupted is repeated after this time, or after its interval if that is shorter. */
 const RETRY_MS = 6 * 3_600_000;
 /** A drill is overdue when it is late by a quarter of its interval, or by this time if that is longer. */

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import type { Chosen } from "../../config/config.ts";
 import type { AlertTest } from "./alerts.ts";
 import { testHarmless } from "./harmless.ts";
-import { writeDrillRecord } from "./record.ts";
+import { readDrillRecord, withOpenFailures, writeDrillRecord } from "./record.ts";
 import { whyStopped } from "../../engine/steps/step_context.ts";
 import { type Drill, verdictOf } from "../../model/drill.ts";
 import type { Happening } from "../../model/event.ts";
@@ -86,7 +86,8 @@ const KEPT_REPORTS = 1_000;
 async function store({ dir, version }: Place, drill: Drill): Promise<string> {
   const folder = servicePaths(dir, drill.service).drillReports;
   const path = join(folder, `${drill.startedAt.replaceAll(/[-:.]/g, "")}.txt`);
-  await writeDrillRecord(dir, drill.service, { last: drill });
+  const last = withOpenFailures(drill, readDrillRecord(dir, drill.service).last);
+  await writeDrillRecord(dir, drill.service, { last });
   await Deno.mkdir(folder, { recursive: true, mode: 0o700 });
   await writeAside(path, ink(drillText(drillReport([drill], version, Deno.hostname())), false));
   const names = [...Deno.readDirSync(folder)].map(({ name }) => name).filter((name) =>

@@ -3,6 +3,7 @@ import {
   drillProblems,
   isDrillDue,
   readDrillRecord,
+  withOpenFailures,
   writeDrillRecord,
 } from "../../../../src/features/drill/record.ts";
 import { type Drill, type DrillCheck, verdictOf } from "../../../../src/model/drill.ts";
@@ -30,6 +31,12 @@ Deno.test("a drill passes only if something was proven, and nothing is left open
   assert.equal(verdictOf(drill("unused", "unsupported").checks), "unproven");
   assert.equal(verdictOf(drill("passed", "unproven").checks), "unproven");
   assert.equal(verdictOf(drill("passed", "refused", "failed").checks), "failed");
+});
+
+Deno.test("a failure stays in the record until its test proves something", () => {
+  const after = (result) => verdictOf(withOpenFailures(drill(result), drill("failed")).checks);
+  assert.deepEqual(["unproven", "passed"].map(after), ["failed", "passed"]);
+  assert.deepEqual(withOpenFailures(drill("unproven"), drill("passed")), drill("unproven"));
 });
 
 Deno.test("a drill is due after its interval, and sooner after a failure or an interruption", () => {

@@ -53,14 +53,19 @@ export function readDisturbances(
 ): Logged {
   // The logs have whole seconds, so a line from before `untilMs` may seem up to a second later.
   const latestMs = Math.min(wallMs, untilMs + 1000);
-  const lines = Object.entries(answers).flatMap(([node, text]) => {
+  const inTime = Object.entries(answers).flatMap(([node, text]) => {
     const now = Number(/^now (\d+)$/m.exec(text)?.[1]);
     return text.split("\n").map((line) => {
       // A line is `won TIME`, `exit TIME exited 1` or `result TIME oom-kill`, with TIME in seconds since 1970.
       const [kind, time, word, status] = line.split(" ");
       return { node, kind, word, status, atMs: wallMs - 1000 * (now - Number(time)) };
     });
-  }).filter(({ atMs }) => atMs <= latestMs)
+  }).filter(({ atMs }) => atMs <= latestMs);
+  // A further exit in that last second may be the repair's own start, and must not replace the crash.
+  const exitedBefore = inTime.filter(({ kind, atMs }) => kind === "exit" && atMs <= untilMs)
+    .map(({ node }) => node);
+  const lines = inTime
+    .filter(({ kind, node, atMs }) => kind !== "exit" || atMs <= untilMs || !exitedBefore.includes(node))
     .map((line) => ({ ...line, atMs: Math.min(line.atMs, untilMs) }))
     .sort((one, other) => one.atMs - other.atMs);
 

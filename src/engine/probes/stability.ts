@@ -3,12 +3,11 @@
  *
  * @module
  */
-import { memberOn, type Memory, type Observation } from "../../model/observation.ts";
+import { memberOn, type Memory, type Observation, voters } from "../../model/observation.ts";
 import type { Logged, Stability } from "../../model/stability.ts";
 import { disturbanceQuestion, readDisturbances } from "../../node/disturbance_log.ts";
 import { countDisturbances, logsNeededSince } from "../../observe/stability/count.ts";
 import { stabilityOf } from "../../observe/stability/window.ts";
-import type { ServiceRun } from "../outside.ts";
 import type { View } from "../view/view.ts";
 
 type Counted = ReturnType<typeof countDisturbances>;
@@ -42,8 +41,9 @@ export class StabilityCounter {
   async count(seen: Observation, memory: Memory, situation: Situation): Promise<WithStability> {
     const { run } = this.view;
     const { isWorking, isUrgent } = situation;
-    // The urgent repair has not begun yet, as in the check after taking the locks, so keep postponing the count.
-    if (this.#postponed !== undefined && !isWorking && isUrgent()) return this.#asStored(seen, memory);
+    // The count stays postponed until the urgent repair has begun, and while the quorum is lost.
+    const mustNotWait = !isWorking || seen.state !== "held";
+    if (this.#postponed !== undefined && mustNotWait && isUrgent()) return this.#asStored(seen, memory);
     const earlier = await this.#takePostponed();
     const stored = earlier?.counters ?? memory.counters;
     const wallMs = run.outside.clock.wall();
@@ -52,10 +52,10 @@ export class StabilityCounter {
     const count = async (): Promise<Counted> =>
       countDisturbances(
         check,
-        sinceMs === undefined ? undefined : await readLogs(run, seen, sinceMs, wallMs),
+        sinceMs === undefined ? undefined : await readLogs(this.view, seen, sinceMs, wallMs),
       );
     if (sinceMs !== undefined && earlier === undefined && isUrgent()) {
-      this.#postponed = count;
+      this.#postponed = mayEndProcess(seen) ? startedNow(count) : count;
       return this.#asStored(seen, memory);
     }
     const counted = await count();
@@ -94,9 +94,20 @@ export class StabilityCounter {
 const withCounters = (memory: Memory, { counters }: Partial<Counted> = {}): Memory =>
   counters === undefined || counters === memory.counters ? memory : { ...memory, counters };
 
-/** Reads what the voters of `seen` have logged between these times. */
+/** Whether a repair may end a voter's process. Log files are found through the process, so they must be read before that. */
+const mayEndProcess = (seen: Observation): boolean =>
+  voters(seen).some(({ node = "", health }) => health !== "healthy" && seen.nodes[node]?.process === "yes");
+
+function startedNow(count: () => Promise<Counted>): () => Promise<Counted> {
+  const pending = count();
+  // Avoid an unhandled rejection. An error is thrown where the count is awaited.
+  pending.catch(() => {});
+  return () => pending;
+}
+
+/** Reads what the voters of `seen` have logged between these times. It skips hosts that have fallen silent since. */
 async function readLogs(
-  { service, target, outside: { checks, clock } }: ServiceRun,
+  { run: { service, target, outside: { checks, clock } }, newest }: View,
   seen: Observation,
   sinceMs: number,
   untilMs: number,
@@ -105,6 +116,7 @@ async function readLogs(
   const answers = await Promise.all(target.nodes.map(async (node) => {
     const facts = seen.nodes[node.name];
     if (!facts?.reached || memberOn(seen, node.name)?.role !== "voter") return [];
+    if (newest.nodes[node.name]?.reached === false) return [];
     const asks = await checks.logs?.(
       service,
       node,

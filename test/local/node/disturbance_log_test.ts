@@ -60,6 +60,12 @@ Deno.test("logs that are read after a repair count only up to the check before i
   });
 });
 
+Deno.test("a failed start right after the check does not replace the crash before it", () => {
+  const answer = "now 100\nexit 10 killed 9\nexit 61 exited 1\n";
+  const { exits } = readDisturbances({ n1: answer }, 100_000, 60_000);
+  assert.deepEqual(exits.map(({ atMs }) => atMs), [10_000]);
+});
+
 Deno.test("a member has had no leader since the last loss in any log, or else since its first search", async () => {
   const atSecond100 = 'date() { if [ "$1" = +%s ]; then echo 100; else command date "$@"; fi; }';
   const seconds = (journal: string, file = "") =>

@@ -44,13 +44,13 @@ etcd_far_learner() {
 # Reads: etcd_listed (from etcd_count_listed); pid (from etcd_nested); wal (from etcd_effective or etcd_from_config).
 etcd_look() {
 	etcd_nested
-	answered=''
-	if [ -z "$pid" ]; then
+	if [ -n "$pid" ]; then
+		ask told 0 etcd_told_both "$4" "$pid"
+	else
 		ask_beside version 0 etcd_version 3 "$5"
 		# Another listener would block the start of etcd, and may be an earlier instance of it (S1).
 		ask_beside taken 0 quorate_listening "$2" "$6"
 	fi
-	[ -z "$pid" ] || ask told 0 etcd_told_both "$4" "$pid"
 	if [ -n "$pid" ] && [ "$asked" = 0 ]; then
 		: >env.err
 		echo 0 >env.code
@@ -76,11 +76,13 @@ etcd_look() {
 	[ -n "$pid" ] || [ -s latch.out ] || ask unused-sample 0 quorate_is_unused_sample etcd "$4" "$used"
 	etcd_check_crl "$etcd_peer_crl" "$etcd_client_crl"
 	ask disk 0 etcd_disk_id "$dir" "$wal"
-	etcd_led='' etcd_serves=yes etcd_is_unasked=''
+	answered='' etcd_led='' etcd_serves=yes etcd_is_unasked=''
 	[ -z "$pid" ] || etcd_answers "$@"
 	[ -n "$etcd_led" ] || etcd_without_leader
-	[ -z "$pid" ] || [ "$etcd_led$etcd_serves" = yesyes ] || [ -n "$etcd_is_unasked" ] || look_errors
-	[ -z "$pid" ] || [ -n "$answered$etcd_is_unasked" ] || ask election 0 etcd_election_age
+	if [ -n "$pid" ] && [ -z "$etcd_is_unasked" ]; then
+		[ "$etcd_led$etcd_serves" = yesyes ] || look_errors
+		[ -n "$answered" ] || ask election 0 etcd_election_age
+	fi
 	etcd_count_listed "$1"
 	[ "$etcd_listed" != one ] || etcd_check_alone
 	# A flag or a variable of the process may be gone from the unit by now. That matters before an upgrade or a repair.

@@ -14,7 +14,7 @@ systemd_at_boot() (
 			# The parent is in the name of the directory: "a.target.wants/UNIT" gives "a.target".
 			link=${link%.*/*} && parents="$parents ${link##*/}"
 		done
-		shown=$(timeout 3 systemctl show -p UnitFileState -p WantedBy -p RequiredBy -p BoundBy -p UpheldBy -- "$1") || exit 2
+		shown=$(timeout 3 systemctl show -p UnitFileState,WantedBy,RequiredBy,BoundBy,UpheldBy -- "$1") || exit 2
 		case $shown in
 		*UnitFileState=masked*) shift && continue ;;
 		*UnitFileState=disabled*) [ "$1" = "$first" ] || disabled=${disabled:-$1} ;;

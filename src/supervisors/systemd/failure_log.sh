@@ -21,7 +21,7 @@ systemd_last_log() {
 # UNIT DATA_DIR: prints a file of the unit's start that has changed since the unit failed. It compares the time of the inode, because
 # packages keep the time of the content. A time in the future comes from a wrong clock.
 systemd_changed_since_exit() (
-	state=$(TZ=UTC timeout 2 systemctl show -p SubState -p StateChangeTimestamp -- "$1")
+	state=$(TZ=UTC timeout 2 systemctl show -p SubState,StateChangeTimestamp -- "$1")
 	case $state in *SubState=failed* | *SubState=auto-restart*) ;; *) exit 1 ;; esac
 	exited=$(printf '%s\n' "$state" | sed -n 's/^StateChangeTimestamp=//p' | grep .) && exited=$(date -d "$exited" +%s) || exit
 	# shellcheck disable=SC2013 # The paths have no blanks.

@@ -5,9 +5,9 @@
 # optionally `dependents`, `at-boot` and `last-log` (of a failed start). Sets $main, the main process or nothing, and $cgroup.
 # Reads: dir (from the caller).
 sv_check() {
-	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
-		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \
-		-p ConsistsOf -p ExecStartPre -p ExecMainCode -p ExecMainStatus -p User -p Group -p SupplementaryGroups -p Type -- "$1"
+	ask unit 3 systemctl show -p Id,Type,LoadState,ActiveState,UnitFileState,NRestarts,Result,MainPID \
+		-p ControlGroup,FragmentPath,DropInPaths,EnvironmentFiles,InvocationID,RequiredBy,BoundBy \
+		-p ConsistsOf,ExecStartPre,ExecMainCode,ExecMainStatus,User,Group,SupplementaryGroups -- "$1"
 	main='' cgroup='' id='' started_as='' has_failed='' needed_by='' is_enabled=''
 	while IFS='=' read -r key value; do
 		case $key=$value in
@@ -55,7 +55,7 @@ sv_dependents() (
 	visited=" $* " next=$* depth=0
 	while [ -n "$next" ]; do
 		# shellcheck disable=SC2086
-		shown=$(timeout 5 systemctl show -p Id -p ActiveState -p RequiredBy -p BoundBy -p ConsistsOf -- $next) || exit
+		shown=$(timeout 5 systemctl show -p Id,ActiveState,RequiredBy,BoundBy,ConsistsOf -- $next) || exit
 		next='' id='' state='' by=''
 		while IFS='=' read -r key value; do
 			case $key in

@@ -19,8 +19,8 @@ import type { ServiceName } from "./selection.ts";
 import { type Subject, subjects } from "./subjects.ts";
 
 const LIMIT_MS = { script: 120_000, repair: 330_000 };
-/** The wait is part of the measured time, so it is short. */
-const POLICY = { replaceAfter: "1s" };
+/** The wait is part of the measured time, so it is short. After other faults, it could replace a member that is only slow. */
+const POLICY_FOR_LOST_HOST = { replaceAfter: "1s" };
 /** Moves the start guard's drop-in, which keeps a wiped member from starting. A cluster that is repaired by hand has none. */
 const guard = (from: string, to: string): string =>
   `for dir in /etc/systemd/system/*.service.d; do
@@ -110,7 +110,8 @@ export class Bench {
         const sample = await this.#measure(kind, role, by, client);
         samples.push(sample);
         console.log(
-          `${this.name}, ${this.#megabytes} MB, ${FAULTS[kind]} (${role}), ${by}: ${sample.ms} ms ` +
+          `${this.name}, ${this.#megabytes} MB, ${FAULTS[kind]} (${role}), ${by}: ${sample.ms} ms, ` +
+            `writes stalled for ${sample.stallMs} ms ` +
             `(${seconds(Date.now() - began)} with preparation, load ${Deno.loadavg()[0]?.toFixed(1)})`,
         );
       }
@@ -159,9 +160,9 @@ export class Bench {
   }
 
   /** A new `watch` is started for each fault, because `watch` backs off after the third exit of a member. */
-  async #watch(by: "watch" | "previous", { victim }: Fault): Promise<Ready> {
+  async #watch(by: "watch" | "previous", { kind, victim }: Fault): Promise<Ready> {
     const { site } = this.subject;
-    const config = await this.subject.config(POLICY);
+    const config = await this.subject.config(kind === "lost" ? POLICY_FOR_LOST_HOST : {});
     const watch = new Watch(
       site.lab,
       this.programs[by] ?? [],

@@ -33,6 +33,7 @@ import { JoinChecks, overlapsChecks } from "./join_checks.ts";
 import type { Ending, Next } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
 import { awaitSettings } from "./settings_review.ts";
+import { snapshotOfDowntime, snapshotOfEarlierTry } from "./snapshot_reuse.ts";
 import { stepChecksOf } from "./step_checks.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, monitorOf, runSteps } from "./steps/runner.ts";
@@ -187,13 +188,16 @@ async function execute(state: RunState, candidate: NextChange): Promise<ChangeEn
   view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
   const emptyJoiner = emptyJoinerOf(steps, seen);
   if (emptyJoiner !== undefined) view.includeEmptyStart(emptyJoiner);
+  // This writes to the disk, which takes far longer once the inspections run.
+  const reused = await snapshotOfEarlierTry(state, change, seen, steps) ??
+    await snapshotOfDowntime(state, change, steps);
   const inspector = inspectorOf(state);
   const inspection = overlapsChecks(candidate) ? inspectDataAndNetwork(candidate, inspector) : undefined;
   await using parallelChecks = new JoinChecks(candidate, inspection, inspector.warn);
   const end = await runSteps({
     ...state.execution,
     parallelChecks,
-    stepChecks: await stepChecksOf(state, candidate, parallelChecks),
+    stepChecks: stepChecksOf(state, candidate, parallelChecks, reused),
     dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
     keptMember: (change.case === "remove" || change.case === "replace") &&
       keepsNobody(run.target, seen) === undefined,

@@ -11,7 +11,7 @@ import type { Step } from "../playbook/dsl/step.ts";
 import { isRecent, isReusable, snapshotStepsIn, standardSnapshotIn } from "../rules/s18_snapshot.ts";
 import type { RunState } from "./run_state.ts";
 
-interface Reuse {
+export interface Reuse {
   readonly steps: readonly Step[];
   readonly why: string;
 }

@@ -11,18 +11,18 @@ import { checksNetworkLate, type NextChange } from "./inspections.ts";
 import type { JoinChecks } from "./join_checks.ts";
 import { publishingFirst } from "./publish.ts";
 import type { RunState } from "./run_state.ts";
-import { snapshotOfDowntime, snapshotOfEarlierTry } from "./snapshot_reuse.ts";
+import type { Reuse } from "./snapshot_reuse.ts";
 import type { StepCheck, StepChecks } from "./steps/step_context.ts";
 
-export async function stepChecksOf(
+/** `reused` is an existing snapshot that replaces the change's own. */
+export function stepChecksOf(
   state: RunState,
   candidate: NextChange,
   joinChecks: JoinChecks,
-): Promise<Required<Omit<StepChecks, "drainRecord">>> {
+  reused: Reuse | undefined,
+): Required<Omit<StepChecks, "drainRecord">> {
   const { run, view } = state;
-  const { change, seen, steps } = candidate;
-  const reused = await snapshotOfEarlierTry(state, change, seen, steps) ??
-    await snapshotOfDowntime(state, change, steps);
+  const { change, steps } = candidate;
   const publishBefore = publishingFirst(state, change);
   const firstAfterOwnSteps = afterOwnSteps(steps);
   return {

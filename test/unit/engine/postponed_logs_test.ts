@@ -22,6 +22,22 @@ Deno.test("a repair begins before the logs are read, and its run still counts th
   assert.equal(totalOf(w.memory.counters?.recent ?? [], "election"), 2);
 });
 
+Deno.test("the logs are not read from a host that has fallen silent during the repair", async () => {
+  const w = world("n1 n2 n3");
+  await w.apply();
+  w.now += 60_000;
+  w.term += 2n;
+  w.kill("n3");
+  w.onRun = () => w.silent.add("n2");
+  const asked = [];
+  const logs = (_service, node) => {
+    asked.push(node.name);
+    return Promise.resolve(undefined);
+  };
+  await w.apply(w.runWith({ checks: { logs } }));
+  assert.deepEqual(new Set(asked), new Set(["n1", "n3"]));
+});
+
 for (const isInterrupted of [false, true]) {
   Deno.test(`the history gets each election once from a repair that ${isInterrupted ? "is interrupted" : "succeeds"}`, async () => {
     const w = world("n1 n2 n3");

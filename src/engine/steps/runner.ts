@@ -305,7 +305,7 @@ async function runStep(
   const renewal = preflights.renewalBefore(step.effect);
   const end = isActing(action)
     ? await runCommandStep(execution, step, action, name, renewal)
-    : await runWaitStep(execution, step, action, name, steps[steps.indexOf(step) - 1]);
+    : await runWaitStep(execution, step, action, name, steps);
   const skipped = excused(step, end);
   if (skipped !== undefined) {
     reportSkipped(execution, step, name, skipped);

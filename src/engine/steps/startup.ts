@@ -17,13 +17,14 @@ import type { Execution } from "./step_context.ts";
 
 /**
  * If the step before a wait has started a member, waits until that member has opened its ports or exited, but at most
- * until the next check of all nodes is due.
+ * until the next check of all nodes is due. A member that needs no promotion may also finish loading its data.
  */
 export async function awaitStartup(
   { run, view, stop }: Execution,
-  previous: Step | undefined,
+  wait: Step,
+  steps: readonly Step[],
 ): Promise<void> {
-  const effect = previous?.effect;
+  const effect = steps[steps.indexOf(wait) - 1]?.effect;
   if (effect === undefined || !mayStartSlowly(effect) || !("node" in effect)) return;
   const node = run.target.nodes.find(({ name }) => name === effect.node);
   if (node === undefined || !view.newest.nodes[node.name]?.unit.isActiveAtOnce) return;
@@ -32,7 +33,10 @@ export async function awaitStartup(
   if (ports.length === 0) return;
 
   const { fleet, clock } = run.outside;
-  const text = `quorate_await_ports ${quote(service.unit)} ${ports.join(" ")}`;
+  const unit = quote(service.unit);
+  const awaitsPromotion = steps.some((step) => step.effect.does === "promotes");
+  const text = `quorate_await_ports ${unit} ${ports.join(" ")}` +
+    (awaitsPromotion ? "" : ` && quorate_await_idle ${unit}`);
   const ended = new AbortController();
   await Promise.race([
     fleet.run(node.name, script(text, run, node.name, { isReadOnly: true }), { timeoutMs: checkTimeoutMs }),

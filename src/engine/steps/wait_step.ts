@@ -28,7 +28,7 @@ export async function runWaitStep(
   step: Step,
   action: Asking,
   name: StepName,
-  previous?: Step,
+  steps: readonly Step[] = [],
 ): Promise<StepEnd> {
   switch (action.do) {
     case "refuse":
@@ -36,7 +36,7 @@ export async function runWaitStep(
     case "must":
       return await requireCondition(execution, step, action, name);
     case "wait":
-      return await waitFor(execution, step, action.until, name, previous);
+      return await waitFor(execution, step, action.until, name, steps);
   }
 }
 
@@ -75,7 +75,7 @@ async function waitFor(
   step: Step,
   until: Probe,
   name: StepName,
-  previous?: Step,
+  steps: readonly Step[],
 ): Promise<StepEnd> {
   const { target, outside: { clock } } = execution.run;
   const startedAt = clock.now();
@@ -119,7 +119,7 @@ async function waitFor(
   };
 
   execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
-  await awaitStartup(execution, previous);
+  await awaitStartup(execution, step, steps);
   allRunningAt = checkStartedAt = clock.now();
   // Facts from before a stop prove nothing about it, even if the cache takes the stop for one that nobody notices.
   if (confirmsStop(until)) execution.view.invalidate();

@@ -240,3 +240,16 @@ quorate_listens_elsewhere() {
 	ask other-endpoint 0 quorate_other_endpoint "$pid" "$quorate_real" "$@"
 	read -r quorate_real _ <other-endpoint.out && quorate_endpoint "$quorate_real"
 }
+
+# UNIT: waits until the unit's main process has been nearly idle for 0.3 s, or has exited, but at most about three seconds.
+quorate_await_idle() (
+	main=$(sv_value "$1" MainPID)
+	ticks=0 idle=0 tries=0
+	while [ "$idle" -lt 3 ] && [ "$tries" -lt 30 ] && read -r stat 2>/dev/null <"/proc/${main:-none}/stat"; do
+		# After the program's name, fields 12 and 13 are its processor time in hundredths of a second.
+		set -- ${stat##*) }
+		before=$ticks ticks=$((${12} + ${13})) tries=$((tries + 1))
+		if [ $((ticks - before)) -lt 3 ]; then idle=$((idle + 1)); else idle=0; fi
+		sleep 0.1
+	done
+)

@@ -48,6 +48,21 @@ Deno.test("the wait for a unit's ports ends when the last one opens, or without 
   assert.equal(await pending, "0\n");
 });
 
+Deno.test("the wait for an idle process ends early only if it rests, or is gone", async () => {
+  await using host = new Host();
+  const pausesFor = async (ticks) => {
+    const stat = `${host.root}/stat`;
+    host.program("systemctl", `echo ..${host.root}\n`);
+    const call = `
+      used=0
+      sleep() { used=$((used + ${ticks})); echo "1 (a b) S 0 0 0 0 0 0 0 0 0 0 $used 0 0" >${stat}; echo paused; }
+      ${ticks === undefined ? `rm ${stat}` : "sleep >/dev/null"}
+      quorate_await_idle kv.service`;
+    return (await host.sh(shellFor(call, "") + call)).out.match(/paused/g)?.length ?? 0;
+  };
+  assert.deepEqual([await pausesFor(0), await pausesFor(9), await pausesFor(undefined)], [3, 30, 0]);
+});
+
 Deno.test("bash finds a listener while other listeners open and close", async () => {
   await using host = new Host();
   using stack = new DisposableStack();

@@ -37,7 +37,7 @@ for (const [what, answer] of Object.entries(answers)) {
   Deno.test(`all nodes are checked after a wait for the ports that ${what}`, async () => {
     const happened = await afterStart({ isActiveAtOnce: true }, answer);
     assert.deepEqual(happened.slice(0, 4), [
-      `n3: quorate_await_ports ${fakeService.unit} 2`,
+      `n3: quorate_await_ports ${fakeService.unit} 2 && quorate_await_idle ${fakeService.unit}`,
       "check",
       "check",
       "check",

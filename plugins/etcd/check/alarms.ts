@@ -91,7 +91,7 @@ function adviceFor(
         ctl,
         `ctl compact "$(ctl endpoint status -w json | grep -o '"revision":[0-9]*' | cut -d : -f 2)"`,
         onEachMember("ctl defrag --command-timeout=5m || break"),
-        "ctl alarm disarm",
+        `alarms=$(ctl alarm list) && ! echo "$alarms" | grep CORRUPT && ctl alarm disarm`,
       ].join("\n");
       const unblock = advise({
         if: "clients can do without the history of all keys",

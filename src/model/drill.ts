@@ -30,6 +30,8 @@ export interface DrillCheck extends Problem {
   /** What was tested: a backup destination, a spare, a CA or an alert channel. Empty if the test has no such subject. */
   readonly subject: string;
   readonly result: typeof drillResults[number];
+  /** The test is unproven only because it could not run at this time. Not stored. */
+  readonly isPostponed?: true;
   /** How long the test took. */
   readonly ms?: number;
 }

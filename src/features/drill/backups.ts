@@ -10,7 +10,7 @@ import { lockFile } from "../../state/lock_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { testCopies } from "./copies.ts";
 import { testLocalBackup } from "./local_backup.ts";
-import { type DrillRun, failed, timed, unproven, whenFree } from "./test_run.ts";
+import { type DrillRun, failed, postponed, timed, whenFree } from "./test_run.ts";
 
 /** `identity` is the path of the file with the private keys. */
 export async function testBackups(
@@ -37,7 +37,7 @@ export async function testBackups(
     return [{ ...about, ...failed(evidence, advise({ make: ["that path", "writable"] })) }];
   }
   if (held === undefined) {
-    return [{ ...about, ...unproven("a backup is still running", advise({ again: "the drill" })) }];
+    return [{ ...about, ...postponed("a backup is still running", advise({ again: "the drill" })) }];
   }
   await using _held = held;
   return hasTargets

@@ -7,7 +7,15 @@
 import * as v from "valibot";
 import { asAdvice } from "../../model/advice_text.ts";
 import { advise } from "../../model/advise.ts";
-import { type Drill, drillParts, type DrillPolicy, drillResults, verdictOf } from "../../model/drill.ts";
+import {
+  type Drill,
+  type DrillCheck,
+  drillParts,
+  type DrillPolicy,
+  drillResults,
+  preflightSubject,
+  verdictOf,
+} from "../../model/drill.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
@@ -50,15 +58,19 @@ export const readDrillRecord = (dir: string, service: string): DrillRecord =>
 export const writeDrillRecord = (dir: string, service: string, record: DrillRecord): Promise<void> =>
   recordOf(dir, service).write(record);
 
-/** A test that proves nothing must not clear the alert of its earlier failure, so the record keeps that failure. */
+/** A test that could not run must not clear the alert of its earlier failure, so the record keeps that failure. */
 export function withOpenFailures(drill: Drill, earlier: Drill | undefined): Drill {
   const failures = earlier?.checks.filter(({ result }) => result === "failed") ?? [];
-  const checks = drill.checks.map((check) => {
-    const failure = failures.find(({ part, subject }) => part === check.part && subject === check.subject);
-    return check.result === "unproven" ? failure ?? check : check;
+  const checks = drill.checks.flatMap(({ isPostponed, ...check }) => {
+    const open = isPostponed ? failures.filter((failure) => standsFor(check, failure)) : [];
+    return open.length > 0 ? open : [check];
   });
   return { ...drill, checks };
 }
+
+/** A postponed test without a subject stands for all tests of its part, and that of a spare also for its preflight. */
+const standsFor = ({ part, subject }: DrillCheck, other: DrillCheck): boolean =>
+  part === other.part && (subject === "" || [subject, preflightSubject(subject)].includes(other.subject));
 
 /** A drill that has failed or was interrupted is repeated after this time, or after its interval if that is shorter. */
 const RETRY_MS = 6 * 3_600_000;

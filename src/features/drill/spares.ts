@@ -22,6 +22,7 @@ import {
   failed,
   findingOf,
   passed,
+  postponed,
   runHarmless,
   type TestResult,
   timed,
@@ -74,7 +75,7 @@ function judgeSpare(
     );
   }
   if (readiness === undefined) {
-    return unproven(
+    return postponed(
       "a spare is tested only while all members are healthy",
       advise({ see: `quorate status ${service}` }),
     );

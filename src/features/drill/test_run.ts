@@ -23,7 +23,7 @@ export interface DrillRun {
   emit(happening: Happening): void;
 }
 
-export type TestResult = Pick<DrillCheck, "result" | "evidence" | "unblock">;
+export type TestResult = Pick<DrillCheck, "result" | "evidence" | "unblock" | "isPostponed">;
 
 export const passed = (evidence: string): TestResult => ({ result: "passed", evidence });
 export const DRILL_AGAIN: AdviceText = advise({ again: "the drill" });
@@ -37,6 +37,10 @@ export const unproven = (evidence: string, unblock: AdviceText): TestResult => (
   result: "unproven",
   evidence,
   unblock,
+});
+export const postponed = (evidence: string, unblock: AdviceText): TestResult => ({
+  ...unproven(evidence, unblock),
+  isPostponed: true,
 });
 
 export async function timed(

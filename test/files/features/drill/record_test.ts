@@ -33,10 +33,16 @@ Deno.test("a drill passes only if something was proven, and nothing is left open
   assert.equal(verdictOf(drill("passed", "refused", "failed").checks), "failed");
 });
 
-Deno.test("a failure stays in the record until its test proves something", () => {
-  const after = (result) => verdictOf(withOpenFailures(drill(result), drill("failed")).checks);
-  assert.deepEqual(["unproven", "passed"].map(after), ["failed", "passed"]);
-  assert.deepEqual(withOpenFailures(drill("unproven"), drill("passed")), drill("unproven"));
+Deno.test("a failure stays in the record only while its test cannot run", () => {
+  const failed = { ...drill(), checks: [{ ...check("failed"), subject: "n4 (preflight)" }] };
+  const after = (next: DrillCheck) =>
+    verdictOf(withOpenFailures({ ...drill(), checks: [next] }, failed).checks);
+  const postponed: DrillCheck = { ...check("unproven"), isPostponed: true };
+  assert.equal(after(postponed), "failed");
+  assert.equal(after({ ...postponed, subject: "" }), "failed");
+  assert.equal(after({ ...postponed, subject: "n5" }), "unproven");
+  assert.equal(after(check("unproven")), "unproven");
+  assert.equal(after(check("passed")), "passed");
 });
 
 Deno.test("a drill is due after its interval, and sooner after a failure or an interruption", () => {

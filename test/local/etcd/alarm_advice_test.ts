@@ -27,8 +27,11 @@ Deno.test("the commands for an alarm reach each member, with any kind of credent
 
 Deno.test("a full database gets no advice that would also clear the alarm of diverged data", () => {
   const notices = alarmNotices({ errors: ["alarm:NOSPACE", "alarm:CORRUPT"] }, n1, options, "etcd");
-  assert.deepEqual(notices.map(({ alarm }) => [alarm.name, alarm.script, /hashkv/.test(alarm.unblock)]), [
-    ["NOSPACE", undefined, true],
-    ["CORRUPT", undefined, true],
-  ]);
+  assert.deepEqual(
+    notices.map(({ alarm }) => [alarm?.name, alarm?.script, /hashkv/.test(alarm?.unblock ?? "")]),
+    [
+      ["NOSPACE", undefined, true],
+      ["CORRUPT", undefined, true],
+    ],
+  );
 });

@@ -36,7 +36,7 @@ Deno.test("the wait for a unit's ports ends when the last one opens, or without 
   const probe = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = probe.addr;
   probe.close();
-  const wait = async (pid) => {
+  const wait = async (pid: number) => {
     host.program("systemctl", `echo ${pid}\n`);
     const call = `quorate_await_ports kv.service ${first.addr.port} ${port}; echo $?`;
     return (await host.sh(shellFor(call, "") + call)).out;
@@ -50,7 +50,7 @@ Deno.test("the wait for a unit's ports ends when the last one opens, or without 
 
 Deno.test("the wait for an idle process ends early only if it rests, or is gone", async () => {
   await using host = new Host();
-  const pausesFor = async (ticks) => {
+  const pausesFor = async (ticks?: number) => {
     const stat = `${host.root}/stat`;
     host.program("systemctl", `echo ..${host.root}\n`);
     const call = `

@@ -2,6 +2,7 @@
  * The logs that show when a member exited are only informative, so they are read after the repair.
  */
 import assert from "node:assert/strict";
+import type { HostNode } from "../../../mod.ts";
 import { type Disturbance, totalOf } from "../../../src/model/stability.ts";
 import { world } from "./world.ts";
 
@@ -29,8 +30,8 @@ Deno.test("the logs are not read from a host that has fallen silent during the r
   w.term += 2n;
   w.kill("n3");
   w.onRun = () => w.silent.add("n2");
-  const asked = [];
-  const logs = (_service, node) => {
+  const asked: string[] = [];
+  const logs = (_service: unknown, node: HostNode) => {
     asked.push(node.name);
     return Promise.resolve(undefined);
   };

@@ -1,25 +1,26 @@
 /** After a start, a wait first lets the member open its ports. */
 import assert from "node:assert/strict";
+import type { HostNode } from "../../../mod.ts";
 import { fakeService } from "../fake_service.ts";
 import { exited, world } from "./world.ts";
 
 /** Repairs the crashed n3, and returns what happened after its start. `answer` is that of the wait for the ports. */
-async function afterStart(unit, answer) {
+async function afterStart(unit: object, answer: Promise<ReturnType<typeof exited>>) {
   const w = world("n1 n2 n3");
   await w.apply();
   w.kill("n3");
-  const happened = [];
+  const happened: string[] = [];
   w.onRun = () => happened.length = 0;
-  const check = async (_service, node) => {
+  const check = async (_service: unknown, node: HostNode) => {
     happened.push("check");
     const facts = await w.check(node);
     return { ...facts, unit: { ...facts.unit, ...unit } };
   };
-  const run = (node, script) => {
+  const run = (node: string, script: string) => {
     happened.push(`${node}: ${script.trim().split("\n").at(-1)}`);
     return answer;
   };
-  const ports = () => [{ port: 1, use: "peer", onlyLeader: true }, { port: 2, use: "peer" }];
+  const ports = () => [{ port: 1, use: "peer", onlyLeader: true }, { port: 2, use: "peer" }] as const;
   const { outcome } = await w.apply({
     ...w.runWith({ checks: { check }, fleet: { run } }),
     service: { ...fakeService, ports },
@@ -31,7 +32,7 @@ async function afterStart(unit, answer) {
 const answers = {
   "succeeds": Promise.resolve(exited(0)),
   "fails": Promise.resolve(exited(1)),
-  "never ends": new Promise(() => {}),
+  "never ends": new Promise<never>(() => {}),
 };
 for (const [what, answer] of Object.entries(answers)) {
   Deno.test(`all nodes are checked after a wait for the ports that ${what}`, async () => {

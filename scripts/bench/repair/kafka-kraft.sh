@@ -12,27 +12,35 @@ if [ "$kind" = killed ]; then
 	exit
 fi
 
-remove() {
-	local old host state=/var/lib/kafka-controller/data/__cluster_metadata-0/quorum-state
-	# Kafka's tool keeps using the first leader that it learns of, even if that leader is dead.
+# Kafka's tool keeps using the first leader that it learns of, even if that leader is dead.
+# An empty controller exits if the others still name it as their leader.
+await_leader() {
+	local host state=/var/lib/kafka-controller/data/__cluster_metadata-0/quorum-state
 	for host in "$first" "$second"; do
 		on "$host" "while grep -qE '\"leaderId\":(-1|$id),' $state; do sleep 0.05; done"
 	done
+}
+
+remove() {
+	local old
 	old=$(on "$first" "$quorum describe --replication" | awk -v id="$id" '$1 == id && $NF != "Observer" { print $2 }')
 	on "$first" "$quorum remove-controller --controller-id $id --controller-directory-id=$old"
 }
 
-start() {
-	on "$victim" "runuser -u kafka -- /opt/kafka/bin/kafka-storage.sh format -c $config --cluster-id=$CLUSTER --no-initial-controllers &&
-		systemctl restart kafka-controller"
+format() {
+	on "$victim" "runuser -u kafka -- /opt/kafka/bin/kafka-storage.sh format -c $config --cluster-id=$CLUSTER --no-initial-controllers"
 }
 
 if [ "$mode" = fastest ]; then
-	remove &
-	start
+	{ await_leader && remove; } &
+	format
+	await_leader
+	on "$victim" "systemctl restart kafka-controller"
 	wait $!
 else
+	await_leader
 	remove
-	start
+	format
+	on "$victim" "systemctl restart kafka-controller"
 fi
 on "$victim" "until $quorum --command-config $config add-controller; do :; done"

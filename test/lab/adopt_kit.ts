@@ -80,13 +80,14 @@ export abstract class Theirs implements AsyncDisposable {
     const fresh = members.filter((m) => !known.includes(m)).map((m) =>
       `  ${m}: { host: ${this.address(m)} }\n`
     );
+    const shrink = members.length < 3 ? `, minMembers: ${members.length}` : "";
     await Deno.writeTextFile(
       this.config,
       text.replace("\nservices:", `${fresh.join("")}\nservices:`)
         .replace(/members: \[.*\]/, `members: [${members.join(", ")}]`)
         .replace(
           new RegExp(`(\\n {2}${this.plugin}:\\n)`),
-          /^ +readOnly:/m.test(text) ? "$1" : "$1    policy: { stabilize: 0s, deadline: 2m }\n",
+          /^ +readOnly:/m.test(text) ? "$1" : `$1    policy: { stabilize: 0s, deadline: 2m${shrink} }\n`,
         ).replace(/(policy: .*\n)\s+policy: .*\n/, "$1"),
     );
   }

@@ -3,6 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { damage, diverge, setFirewall } from "../../src/sim/faults/lasting_faults.ts";
+import { wipe } from "../../src/sim/faults/random_faults.ts";
 import { Scene } from "./ceph_scene.ts";
 
 const three = ["n1", "n2", "n3"];
@@ -30,6 +31,14 @@ Deno.test("a damaged member gets no new copy while the other two differ", async 
   await scene.rest(60_000);
   assert.deepEqual(await scene.apply(...three), ["refused"]);
   assert.notEqual(scene.world.host("n2").own.disk, undefined);
+});
+
+Deno.test("a wiped member gets no new copy while the other two differ", async () => {
+  const scene = await diverged();
+  assert.ok(wipe(scene.world, scene.world.host("n2")));
+  await scene.rest(60_000);
+  assert.deepEqual(await scene.apply(...three), ["refused"]);
+  assert.equal(scene.world.host("n2").own.disk, undefined);
 });
 
 Deno.test("a difference is still reported after the member that differs was down for a run", async () => {

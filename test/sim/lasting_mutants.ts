@@ -45,6 +45,7 @@ const etcdOnly: readonly Mutant[] = [
   {
     name: "a wiped member is repaired without a comparison of the others' data",
     invariant: "no acknowledged write leaves the majority",
+    tests: ["test/sim/diverged_data_test.ts"],
     edits: [edit("src/rules/s27_diverged.ts", COMPARED, `change.case !== "repairWiped" && ${COMPARED}`)],
   },
   {

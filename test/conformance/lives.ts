@@ -88,6 +88,13 @@ const forgetsCluster = withSite(Site, async ({ lab, data, service }, scene) => {
   await lab.each(scene.members, `test ! -e ${latch}`);
 });
 
+/** Takes back `existing: true`, which the adoption has written into the config. */
+const permitsBootstrap = withSite(Site, (site, scene) => {
+  const adopted = site.adopted ?? assert.fail("the cluster is not adopted");
+  site.adopted = { ...adopted, service: { ...adopted.service, existing: false } };
+  scene.configure(scene.members, scene.more);
+});
+
 const bootstrapsDespiteBackups = withSite(Site, async (site, scene) => {
   const { text } = await scene.bed.run(["bootstrap", site.service]);
   const [, backup] = /--despite (\S+)/.exec(text) ?? assert.fail(text);
@@ -121,6 +128,8 @@ const etcdOnly: Scenarios = {
     ...scenario(
       exits(0, "backup $service"),
       forgetsCluster,
+      step.refuses("S1", "is expected to exist"),
+      permitsBootstrap,
       step.refuses("S1", '"kind":"backupsExist"'),
       bootstrapsDespiteBackups,
       step.newCluster,

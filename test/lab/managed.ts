@@ -53,7 +53,7 @@ export const serviceConfig = (plugin: string, members: readonly string[], option
 /** What `init --from` has written, with the operator's lines for the hosts that are no members yet. */
 export interface AdoptedConfig {
   readonly nodes: Record<string, object>;
-  readonly service: { readonly options?: object; readonly policy?: object };
+  readonly service: { readonly options?: object; readonly policy?: object; readonly existing?: boolean };
 }
 
 /** The adopted service's entry after an operator's edit, which keeps the keys that it does not name. */

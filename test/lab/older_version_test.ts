@@ -21,6 +21,8 @@ const JOURNAL = "/var/lib/quorate/journal.jsonl";
 const HISTORY = "/var/lib/quorate/history/metadata.jsonl";
 const MEMORY = "/var/lib/quorate/memory/metadata.json";
 const UNREADABLE = /damaged|cannot be read|Cannot read/;
+/** A duration in a sentence, which the two versions write and round differently. */
+const DURATION = /\b[\d.]+ ?(ms|s|min|m)\b( [\d.]+ ?s\b)?/g;
 const IS_GUARDED = "systemctl show -p DropInPaths etcd | grep -q zz-quorate-guard.conf";
 
 async function wipeAll(site: Managed): Promise<void> {
@@ -68,7 +70,8 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
     const { id, fromMs, toMs, ongoing, cause, reducedMs, entries }: Incident = JSON.parse(
       await mg.run(`quorate journal ${wanted ?? await newest()} -o json`),
     );
-    return { id, fromMs, toMs, ongoing, cause, reducedMs, entries };
+    const shown = entries.map((entry) => ({ ...entry, text: entry.text.replaceAll(DURATION, "a while") }));
+    return { id, fromMs, toMs, ongoing, cause, reducedMs, entries: shown };
   };
   let backup = "";
   let copy = "";

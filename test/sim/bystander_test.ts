@@ -61,6 +61,11 @@ for (const way of ["recover", "restore"] as const) {
   });
 }
 
+Deno.test("the advice leads on if the new cluster's only disk is lost while a learner keeps starting", async () => {
+  const { violation, lostAgain } = await playLossBeside(subjects.etcd(), 402841186, "recover");
+  assert.deepEqual([violation, lostAgain], [undefined, true]);
+});
+
 Deno.test("the same seed gives the same trace beside a bystander, although the manager's files are real", async () => {
   const traceOf = async (seed: number): Promise<string> =>
     (await playBeside(subjects.etcd(), seed)).trace.join("\n");

@@ -78,6 +78,8 @@ class Played {
   readonly #surroundings: SimulatedSurroundings | undefined;
   #target: Target;
   #deciding = false;
+  /** The nodes on which the last refused recovery could not query the service. */
+  #unqueried: readonly string[] = [];
   lostAgain = false;
 
   constructor(readonly subject: SimulatedService, seed: number, readonly way: Way, surround?: Surround) {
@@ -133,6 +135,7 @@ class Played {
       if (calm) lost.filter((h) => this.#mayReturn(h)).slice(0, 1).forEach((h) => this.#comesBack(h));
       else this.#returns(lost);
       const begins = calm ? this.#isStuck(end) : random.percent(70);
+      if (calm && begins && this.lostAgain) this.#stopUnqueried();
       const asked = begins ? this.#runRecovery() : this.#apply(calm);
       end = await this.#until(asked);
       if (!await world.settle(calm ? 60_000 : random.int(500, 30_000))) return;
@@ -182,6 +185,17 @@ class Played {
     if (this.lostAgain) return end === "quorumLost";
     this.world.cluster.catchUp();
     return this.way === "restore" && this.world.leaders().length === 0;
+  }
+
+  /** The operator follows the refusal's advice, and stops these members if clients get no service. */
+  #stopUnqueried(): void {
+    const { world } = this;
+    if (world.leaders().length > 0) return;
+    for (const host of this.#unqueried.map((node) => world.host(node))) {
+      world.tell(host.name, "is stopped by the operator");
+      world.end(host, "success");
+      host.unit.enabled = false;
+    }
   }
 
   /**
@@ -296,6 +310,7 @@ class Played {
     if (way === "restore") world.restored = snapshot;
     this.#deciding = true;
     const args = [way, this.#target.service, ...gone.flatMap((name) => ["--gone", name])];
+    this.#unqueried = [];
     return this.#run(false, args, (run, emit, stop, succession) => {
       const how: RecoveryMethod = {
         judge: (seen, surveyed) =>
@@ -308,7 +323,13 @@ class Played {
         watching: () => {},
         confirm: () => Promise.resolve(true),
       };
-      return runRecovery(run, how, emit, stop);
+      const follow = (happening: Happening): void => {
+        for (const { reason } of happening.event === "refused" ? happening.refusals : []) {
+          if (reason?.kind === "unqueried") this.#unqueried = reason.nodes;
+        }
+        emit(happening);
+      };
+      return runRecovery(run, how, follow, stop);
     }).finally(() => {
       this.#deciding = false;
     });

@@ -58,6 +58,20 @@ Deno.test("such a leader is not unhealthy because its follower is full or slow, 
   }
 });
 
+Deno.test("a leader that begins to serve during the check is not taken for one without clients", async () => {
+  const askedAfter = async (secondAnswer: string): Promise<string> => {
+    await using host = new Host();
+    const server = `cd "$(mktemp -d)"; trap 'rm -r "$PWD"' EXIT
+      ask() { name=$1; shift 2; "$@" >"$name.out"; asked=$?; echo $asked >"$name.code"; }
+      quorate_listening() { :; }; zk_position() { :; }; zk_read() { echo session; }
+      zk_word() { if [ -e synced ]; then echo '${secondAnswer}'; else echo not currently serving; fi; }
+      zk_check_dedicated_leader() { touch synced; ask follower-read 0 zk_read; }`;
+    return (await run(host, `${server}; pid=none; zk_check_server n3 2181 2888 static && echo *.code`)).out;
+  };
+  assert.equal(await askedAfter("Mode: leader"), "conf.code port.code read.code srvr.code\n");
+  assert.equal(await askedAfter("not currently serving"), "follower-read.code port.code srvr.code\n");
+});
+
 Deno.test("a silent server may be a follower, although an observer answers", async () => {
   await using host = new Host();
   const servers =

@@ -9,7 +9,7 @@
 import { advise } from "../model/advise.ts";
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode } from "../model/node.ts";
-import { type Member, memberOn, neverStarted, takesPart } from "../model/observation.ts";
+import { type Member, memberOn, neverStarted, takesPart, voters } from "../model/observation.ts";
 import { eachOf, type Objection, type Refusal } from "../model/refusal.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
@@ -65,7 +65,18 @@ export function findMembership(input: Input): readonly Finding[] {
   const leaving = [...deadVoters, ...liveVoters.map(({ member }) => member)];
   const joiners = sortJoiners(input, absent, leaving[0]);
   const newNames = joiners.ready.flatMap((node) => findNewNameToJoin(input, node) ?? []);
-  return newNames.length > 0 ? newNames : inSafeOrder(input, leaving, joiners);
+  if (newNames.length > 0) return newNames;
+  const [firstDead] = deadVoters;
+  if (firstDead === undefined || !hasReplacedOne(input)) return inSafeOrder(input, leaving, joiners);
+  return [removal(input, firstDead), ...inSafeOrder(input, leaving.slice(1), joiners)];
+}
+
+/**
+ * Whether an interrupted replacement has already given its new member a vote. A dead voter then needs no second
+ * successor, which would begin the planned replacement of a healthy member without its window or approval (S23).
+ */
+function hasReplacedOne({ seen, memory, target }: Input): boolean {
+  return target.desired.length === memory.usualVoters && voters(seen).length === memory.usualVoters + 1;
 }
 
 /** Pairs each leaving member with a node that is ready to join. The unpaired ones become plain additions or removals. */

@@ -16,3 +16,7 @@ for (const name of ["zookeeper", "static", "ceph-mon"] as const) {
     assert.ok(sum(played, "repairs") > 4);
   });
 }
+
+Deno.test("an interrupted replacement of a dead member does not begin that of a healthy one", async () => {
+  await allHold(playApprovals, subjects.zookeeper(), [402841228, 402841340]);
+});

@@ -47,7 +47,8 @@ export class RunState {
   /** The changes and nodes that have failed a test in this run. */
   readonly unable = new FailedPreflights();
   readonly findings: Findings;
-  #isLocked = false;
+  /** The members' nodes and the desired nodes when the locks were taken. Undefined if they have to be taken. */
+  #lockedAmong: ReadonlySet<string> | undefined;
 
   constructor(
     readonly configured: ServiceRun,
@@ -93,19 +94,21 @@ export class RunState {
     const names = ({ desired }: Target): string => desired.map((node) => node.name).join();
     if (names(target) === names(this.run.target)) return;
     this.run = { ...this.configured, target };
-    this.#isLocked = false;
+    this.#lockedAmong = undefined;
   }
 
   /** Locks a majority of the nodes, or `only` these. A change may begin only if the result is "locked". */
   async lock(seen: Observation, only?: readonly string[]): Promise<"locked" | Next> {
     const unwritten = await this.stored.obstacle();
     if (unwritten !== undefined) return this.end.refused([cannotRecord(unwritten)]);
-    if (this.locks.narrowTo(only)) this.#isLocked = false;
-    if (this.#isLocked) return "locked";
+    if (this.locks.narrowTo(only)) this.#lockedAmong = undefined;
+    // Locks that were taken without a quorum may lack members, because the member list was not known.
+    const memberNodes = seen.members.flatMap(({ node }) => node ?? []);
+    if (this.#lockedAmong?.isSupersetOf(new Set(memberNodes))) return "locked";
     const obstacle = await this.locks.majority(this.run.target, seen);
     if (obstacle?.kind === "refused") return this.end.refused([obstacle.refusal]);
     if (obstacle?.kind === "busy") return this.end.yielded(obstacle.holder);
-    this.#isLocked = true;
+    this.#lockedAmong = new Set([...memberNodes, ...this.run.target.desired.map(({ name }) => name)]);
     // If another manager held a lock since the observation, the nodes must be checked again, because it may have left
     // unfinished work. Otherwise a recent observation is still valid, and each step checks its own nodes. Without a
     // quorum, the check is always repeated under the locks, because it may have to prove that no cluster exists.
@@ -119,7 +122,7 @@ export class RunState {
   /** Releases the locks. The next change takes all of them again, like a new run. */
   async unlock(): Promise<void> {
     await this.locks.close();
-    this.#isLocked = false;
+    this.#lockedAmong = undefined;
     this.view.forget();
   }
 }

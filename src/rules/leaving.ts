@@ -35,7 +35,9 @@ export function leavesAsWitness({ seen }: RuleInput, { member }: Leaving): Refus
     rule: "S8",
     evidence: `the join of ${joiner.node} is not confirmed yet, and needs ${member.node ?? member.id}, ` +
       "which is to leave",
-    unblock: advise({ findCause: joiner.node }, "and", { fix: "it" }),
+    unblock: joiner.health === "healthy"
+      ? advise({ note: "a run confirms the join once the other problems are fixed" })
+      : advise({ findCause: joiner.node }, "and", { fix: "it" }),
     reason: { kind: "joinUnderWay", member: joiner.id },
   };
 }

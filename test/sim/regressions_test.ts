@@ -71,3 +71,11 @@ for (const [service, seed, situation] of pinned) {
 Deno.test("etcd, seed 1129, with the aimed faults: a resumed join takes its postponed snapshot", async () => {
   await allHold(playSchedule, subjects.etcd(), [1129]);
 });
+
+Deno.test("a run that has started the members takes the locks of the members that it then finds", async () => {
+  await allHold(playSchedule, subjects.tls(), [402841184]);
+});
+
+Deno.test("a join is not confirmed while the servers use different lists, and the refusal is true", async () => {
+  await allHold(playSchedule, subjects.worst(), [402841196]);
+});

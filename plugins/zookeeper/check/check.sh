@@ -529,9 +529,10 @@ zk_check_server() {
 		grep -q 'not currently serving' srvr.out && quorate_listening "$3" && zk_check_dedicated_leader "$2" "$3" || return
 		# Every leader gives that answer until a majority has synced with it, which may have happened meanwhile.
 		ask srvr 0 zk_word "$1" "$2" srvr
-		grep -q '^Mode: leader' srvr.out || return 0
-		zk_mode='Mode: leader'
+		! grep -q 'not currently serving' srvr.out || return 0
 		rm -f follower-read.*
+		zk_check_server "$@"
+		return
 		;;
 	esac
 	zk_position "$pid"

@@ -69,6 +69,7 @@ Deno.test("a leader that begins to serve during the check is not taken for one w
     return (await run(host, `${server}; pid=none; zk_check_server n3 2181 2888 static && echo *.code`)).out;
   };
   assert.equal(await askedAfter("Mode: leader"), "conf.code port.code read.code srvr.code\n");
+  assert.doesNotMatch(await askedAfter("Mode: follower"), /follower-read/);
   assert.equal(await askedAfter("not currently serving"), "follower-read.code port.code srvr.code\n");
 });
 

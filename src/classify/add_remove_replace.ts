@@ -67,15 +67,20 @@ export function findMembership(input: Input): readonly Finding[] {
   const newNames = joiners.ready.flatMap((node) => findNewNameToJoin(input, node) ?? []);
   if (newNames.length > 0) return newNames;
   const [firstDead] = deadVoters;
-  if (firstDead === undefined || !hasReplacedOne(input)) return inSafeOrder(input, leaving, joiners);
-  return [removal(input, firstDead), ...inSafeOrder(input, leaving.slice(1), joiners)];
+  const lastHalf = firstDead && hasReplacedOne(input, joiners) ? removal(input, firstDead) : undefined;
+  // A refused removal may still be possible as a part of a replacement (S17).
+  if (lastHalf?.kind !== "change") return inSafeOrder(input, leaving, joiners);
+  return [lastHalf, ...inSafeOrder(input, leaving.slice(1), joiners)];
 }
 
 /**
  * Whether an interrupted replacement has already given its new member a vote. A dead voter then needs no second
  * successor, which would begin the planned replacement of a healthy member without its window or approval (S23).
+ * A spare, or a node that is being provisioned, is meant for the dead voter, so they stay paired.
  */
-function hasReplacedOne({ seen, memory, target }: Input): boolean {
+function hasReplacedOne({ seen, memory, target }: Input, { ready, reservedPlaces }: Joiners): boolean {
+  const hasSpare = target.spares?.some((spare) => ready.some(({ name }) => name === spare.name));
+  if (hasSpare || reservedPlaces > 0) return false;
   return target.desired.length === memory.usualVoters && voters(seen).length === memory.usualVoters + 1;
 }
 

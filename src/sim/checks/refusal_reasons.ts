@@ -330,10 +330,10 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
     case "triedJustNow":
       return (truth.failed.get(reason.change) ?? 0) >= reason.tries;
     case "joinUnderWay":
-      // The join of a sound member is confirmed with its latch, which waits while the servers use different lists.
+      // The join of a sound member is confirmed with its latch, which waits while the servers of a static ensemble use different lists.
       return record(truth).some((member) =>
         member.id === reason.member && (member.role === "learner" || !truth.world.cluster.started(member) ||
-          ((!isSound(truth, member.id) || listsDiffer(truth)) &&
+          ((!isSound(truth, member.id) || (truth.world.cluster.goesBy !== undefined && listsDiffer(truth))) &&
             at(truth.world.nodeOf(member)?.name ?? "")?.marks.has("witnesses")))
       );
     case "keepsNobody":

@@ -15,11 +15,14 @@ const COUNTS_VOTES: readonly Effect["does"][] = ["registersLearner", "promotes",
 export class CheckLog {
   /** By host: the step that has ended since the last check of that host began. */
   readonly #uncheckedSince = new Map<string, string>();
+  /** The hosts that the run has facts of. It has none of a member whose line the config lacks. */
+  readonly #checked = new Set<string>();
   /** The host of each check that is in progress. */
   readonly #pending: string[] = [];
 
   /** Is called when a check begins. Dispose the result when it has ended. */
   begin(host: string): Disposable {
+    this.#checked.add(host);
     this.#uncheckedSince.delete(host);
     this.#pending.push(host);
     return { [Symbol.dispose]: () => void this.#pending.splice(this.#pending.indexOf(host), 1) };
@@ -30,7 +33,7 @@ export class CheckLog {
     const ownHost = effect.does === "starts" ? [effect.node] : [];
     const members = memberHosts(world);
     for (const host of NOTICED.includes(effect.does) ? members : ownHost) {
-      if (members.includes(host)) this.#uncheckedSince.set(host, step);
+      if (members.includes(host) && this.#checked.has(host)) this.#uncheckedSince.set(host, step);
     }
   }
 

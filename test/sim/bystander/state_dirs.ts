@@ -33,11 +33,20 @@ export class StateDirs implements Disposable {
     Deno.writeTextFileSync(path, JSON.stringify(memory));
   }
 
-  /** Replaces one state directory with a copy of another. */
+  /** Replaces one state directory with a copy of another, including its snapshots. */
   copy(from: string, to: string): void {
     Deno.mkdirSync(this.root(from), { recursive: true });
     rmSync(this.root(to), { recursive: true, force: true });
     cpSync(this.root(from), this.root(to), { recursive: true });
+    for (const [, state] of this.#statesOf(to)) state.stored = undefined;
+    for (const [dir, { stored }] of this.#statesOf(from)) {
+      this.stateIn(dir.replace(this.root(from), this.root(to))).stored = stored;
+    }
+  }
+
+  /** A state directory may have a folder for each config. */
+  #statesOf(name: string): readonly (readonly [string, StoredState])[] {
+    return [...this.#states].filter(([dir]) => `${dir}/`.startsWith(`${this.root(name)}/`));
   }
 
   /** Lets only the configs with these names exist, as on one management host. Returns the path of the first. */

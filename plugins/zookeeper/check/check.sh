@@ -525,15 +525,7 @@ zk_check_server() {
 	'Mode: standalone') return 1 ;;
 	'Mode: read-only') return 1 ;;
 	# Only a leader listens on the quorum port.
-	'')
-		grep -q 'not currently serving' srvr.out && quorate_listening "$3" && zk_check_dedicated_leader "$2" "$3" || return
-		# Every leader gives that answer until a majority has synced with it, which may have happened meanwhile.
-		ask srvr 0 zk_word "$1" "$2" srvr
-		! grep -q 'not currently serving' srvr.out || return 0
-		rm -f follower-read.*
-		zk_check_server "$@"
-		return
-		;;
+	'') grep -q 'not currently serving' srvr.out && quorate_listening "$3" && zk_check_unserving_leader "$@"; return ;;
 	esac
 	zk_position "$pid"
 	ask read 0 zk_read "$1" "$2"

@@ -59,7 +59,7 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   "zk_log_range",
   // This is needed only during an upgrade.
   "zk_age",
-  ...turnsClientsAway(options.settings[LEADER_SERVES]) ? [] : ["zk_check_dedicated_leader"],
+  ...turnsClientsAway(options.settings[LEADER_SERVES]) ? [] : ["zk_check_unserving_leader"],
   ...options.clientTls ? [] : ["zk_patience", "zk_reach_tls"],
   ...options.clientPortBound ? [] : ["zk_listener"],
 ];

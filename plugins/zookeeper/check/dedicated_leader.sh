@@ -41,6 +41,16 @@ zk_check_dedicated_leader() {
 	return 0
 }
 
+# HOST PORT QUORUMPORT MEMBERSHIP: `zk_check_server` for a leader that says that it does not serve. Every leader says so until a
+# majority has synced with it, so it is asked again afterwards.
+zk_check_unserving_leader() {
+	zk_check_dedicated_leader "$2" "$3" || return
+	ask srvr 0 zk_word "$1" "$2" srvr
+	! grep -q 'not currently serving' srvr.out || return 0
+	rm -f follower-read.*
+	zk_check_server "$@"
+}
+
 # SERVICE MAINPID PID: prints the version that the process runs, by the jar that it has open. If an upgrade has replaced that jar,
 # its mark has the version.
 zk_process_version() (

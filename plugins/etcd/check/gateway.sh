@@ -6,7 +6,7 @@
 # The variables etcd_http_urls and etcd_whitelist have the listen-client-http-urls and the host-whitelist of this node's member.
 # HTTP counts bytes, and in this locale a letter is one.
 LC_ALL=C
-url=$1 ids=$2 cluster=$3 port=$4 token='' requests='' authority=''
+url=$1 ids=$2 cluster=$3 port=$4 token='' requests='' authority='' openssl=''
 IFS=, read -r -a http_urls <<<"${etcd_http_urls-}"
 IFS=, read -r -a whitelist <<<"${etcd_whitelist-}"
 
@@ -55,46 +55,80 @@ read_list() {
 	while IFS= read -r -u 3 said && [[ $said != '['* ]]; do :; done
 }
 
-# URL: sends the requests, and sets $said to all that comes back until etcd closes the connection, or to the list of members.
-talk() {
-	local host how more=''
-	[[ $1 =~ ^(https?)://(\[([0-9a-fA-F:.]+)\]|([^/:]+)):([0-9]+)/?$ ]] || no "no way to $1"
-	host=${BASH_REMATCH[3]}${BASH_REMATCH[4]}
-	if [ "${BASH_REMATCH[1]}" = http ]; then
-		{ exec 3<>"/dev/tcp/$host/${BASH_REMATCH[5]}"; } 2>/dev/null || no 'no connection'
+# URL: sends the requests. The answers arrive on file descriptor 3. Sets $openssl to the process that decrypts them.
+connect() {
+	local host how
+	split_url "$1" || no "no way to $1"
+	host=${place//[][]/}
+	if [ "$scheme" = http ]; then
+		{ exec 3<>"/dev/tcp/$host/$number"; } 2>/dev/null || no 'no connection'
 		printf %s "$requests" >&3
-		[ "$ids" != voters ] || { read_list; return; }
-		[ "$ids" != metrics ] || { said=$(cat <&3); return; }
-		# The first answer ends with its second brace, and has more than 300 letters. A read without a leader would keep all waiting.
-		IFS= read -r -N 300 -u 3 said && while [[ $said != *}*}* ]] && IFS= read -r -d '}' -u 3 more; do said+=$more}; done
-		[[ $said == *}*}* ]] || said+=$more
-		[[ $said != *'"version":'* || $said == *'"leader":'* ]] || no 'no leader'
-		IFS= read -r -N 1048576 -u 3 more
-		said+=$more
-		exec 3<&-
-	else
-		how=(-quiet -connect "${1#https://}")
-		if [ "$ETCDCTL_INSECURE_SKIP_TLS_VERIFY" = true ]; then
-			# etcdctl would verify nothing either. Loading the system's CAs costs more than all the rest.
-			how+=(-no-CAfile -no-CApath)
-		else
-			[ -z "$ETCDCTL_INSECURE_SKIP_TLS_VERIFY$ETCDCTL_INSECURE_TRANSPORT" ] || no 'certificates are not to be checked'
-			# Go trusts every certificate of the CA file, also that of an intermediate CA.
-			how+=(-partial_chain -verify_return_error)
-			[[ $host == *:* || $host != *[!0-9.]* ]] && how+=(-verify_ip "$host") || how+=(-verify_hostname "$host")
-			[ -z "$ETCDCTL_CACERT" ] || how+=(-CAfile "$ETCDCTL_CACERT")
-		fi
-		[ -z "$ETCDCTL_CERT" ] || how+=(-cert "$ETCDCTL_CERT" -key "$ETCDCTL_KEY")
-		# The caller has run quorate_find_chain: this script has no shared functions.
-		[ -z "$quorate_chain" ] || how+=(-cert_chain "$quorate_chain")
-		if [ "$ids" = voters ]; then
-			exec 3< <(exec openssl s_client "${how[@]}" 2>/dev/null < <(printf %s "$requests"))
-			read_list
-			kill "$!" 2>/dev/null
-			return
-		fi
-		said=$(printf %s "$requests" | openssl s_client "${how[@]}" 2>/dev/null)
+		return
 	fi
+	how=(-quiet -connect "${1#https://}")
+	if [ "$ETCDCTL_INSECURE_SKIP_TLS_VERIFY" = true ]; then
+		# etcdctl would verify nothing either. Loading the system's CAs costs more than all the rest.
+		how+=(-no-CAfile -no-CApath)
+	else
+		[ -z "$ETCDCTL_INSECURE_SKIP_TLS_VERIFY$ETCDCTL_INSECURE_TRANSPORT" ] || no 'certificates are not to be checked'
+		# Go trusts every certificate of the CA file, also that of an intermediate CA.
+		how+=(-partial_chain -verify_return_error)
+		[[ $host == *:* || $host != *[!0-9.]* ]] && how+=(-verify_ip "$host") || how+=(-verify_hostname "$host")
+		[ -z "$ETCDCTL_CACERT" ] || how+=(-CAfile "$ETCDCTL_CACERT")
+	fi
+	[ -z "$ETCDCTL_CERT" ] || how+=(-cert "$ETCDCTL_CERT" -key "$ETCDCTL_KEY")
+	# The caller has run quorate_find_chain: this script has no shared functions.
+	[ -z "$quorate_chain" ] || how+=(-cert_chain "$quorate_chain")
+	exec 3< <(exec openssl s_client "${how[@]}" 2>/dev/null < <(printf %s "$requests"))
+	openssl=$!
+}
+
+hang_up() {
+	exec 3<&-
+	[ -z "$openssl" ] || kill "$openssl" 2>/dev/null
+	openssl=''
+}
+
+# URL: succeeds if the member now has a leader of another term than in the status in $said.
+has_new_leader() (
+	pattern='"raftTerm": ?"[0-9]+"' requests=''
+	[[ $said =~ $pattern ]] || exit
+	term=${BASH_REMATCH[0]}
+	post maintenance/status '{}' close
+	connect "$1"
+	IFS= read -r -N 4096 -t 0.5 -u 3 said
+	hang_up
+	[[ $said == *'"leader":'* && $said =~ $pattern && ${BASH_REMATCH[0]} != "$term" ]]
+) 2>/dev/null
+
+# URL: sets $said to all that comes back until etcd closes the connection. It fails if the requests have to be sent again.
+read_answers() {
+	local more='' code
+	# The first answer ends with its second brace, and has more than 300 letters. A read without a leader would keep all waiting.
+	IFS= read -r -N 300 -u 3 said && while [[ $said != *}*}* ]] && IFS= read -r -d '}' -u 3 more; do said+=$more}; done
+	[[ $said == *}*}* ]] || said+=$more
+	[[ $said != *'"version":'* || $said == *'"leader":'* ]] || { hang_up; no 'no leader'; }
+	# A follower forwards the write to its leader. If that one has just died, the write is lost, and etcd does not repeat it.
+	# Only the status line of that answer is read with a timeout, because bash before 5.2 may drop a byte when the time ends.
+	until IFS= read -r -d $'\r' -t 0.2 -u 3 more; do
+		code=$? said+=$more
+		((code > 128)) || return 0
+		! has_new_leader "$1" || return
+	done
+	said+=$more$'\r'
+	IFS= read -r -N 1048576 -u 3 more
+	said+=$more
+}
+
+# URL: sends the requests, and sets $said to the answers, or to the list of members.
+talk() {
+	connect "$1"
+	case $ids in
+	voters) read_list ;;
+	metrics) said=$(cat <&3) ;;
+	*) until read_answers "$1"; do hang_up && connect "$1"; done ;;
+	esac
+	hang_up
 	requests=''
 }
 

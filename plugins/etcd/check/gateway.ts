@@ -6,6 +6,9 @@
  * read, and the member list. After that read, the list is at least as new as a majority's was when the read began
  * (S2).
  *
+ * A write that a follower has forwarded to a dead leader is never answered. So while the write is pending, the member's
+ * status is polled, and all requests are sent again as soon as it has a new leader.
+ *
  * The gateway can only prove health. Every answer must be complete, and come from the member whose ids are on the
  * node's disk. That member must have a leader, or be a learner. Otherwise the answers are discarded, and etcdctl
  * is used. TLS uses openssl, because curl takes three times as long to start.

@@ -424,7 +424,11 @@ export class View {
       facts[member.node]?.reached === true && facts[member.node]?.view?.couldRead !== true &&
       facts[member.node]?.join === undefined
     );
-    const fresh = readers.find((member) => this.#cache.knowsRecord(member.node ?? "", FRESH_MS));
+    // A member that was checked during an election may be healthy by its peers' report, but has read no list.
+    const fresh = readers.find(({ node = "" }) => {
+      const view = facts[node]?.view;
+      return this.#cache.knowsRecord(node, FRESH_MS) && view !== undefined && hasTrustedList(view);
+    });
     const requested = readers.find((member) => nodes.includes(member.node ?? ""));
     return (requested ?? fresh ?? readers.find((member) => member.leader) ?? readers[0])?.node;
   }

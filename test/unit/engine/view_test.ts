@@ -332,3 +332,23 @@ Deno.test("a wait for one member notices within seconds that another has failed"
   await view.until({ ask: "settled", well: [], before }, (_, seen) => seen.nodes.n2?.process === "no");
   assert.ok(w.now < 5_000, `${w.now} ms`);
 });
+
+Deno.test("the member list is not taken from a member that was checked during an election", async () => {
+  const w = world("n1 n2 n3");
+  const check: Checks["check"] = async (_, node) => {
+    const facts = await w.check(node);
+    if (node.name !== "n1" || facts.view === undefined) return facts;
+    return { ...facts, view: { ...facts.view, linearizable: "unknown", members: undefined } };
+  };
+  const peers: Checks["peers"] = () => Promise.resolve({ [w.idOf("n1")]: "yes" });
+  const view = viewOf(w.runWith({ checks: { check, peers } }));
+  assert.equal(memberOn(await view.observe(), "n1")?.health, "healthy");
+  view.recordEffect({
+    effect: { does: "configures", node: "n3", join: "unchanged" },
+    on: "n3",
+    succeeded: true,
+  });
+  const checksBefore = { ...w.asked };
+  await view.see({ service: [], host: ["n3"], files: [] }, undefined, true);
+  assert.deepEqual(w.asked, checksBefore);
+});

@@ -16,7 +16,7 @@ import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { pollPause } from "./view/poll_pause.ts";
 import type { View } from "./view/view.ts";
 
-const POLL_MS = 500;
+const POLL_MS = 200;
 
 /** If no quorum is seen although a majority runs, checks again until that changes or the time for an election is over. */
 export async function afterElection(view: View, input: Input, stop?: AbortSignal): Promise<Observation> {

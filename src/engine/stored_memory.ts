@@ -7,6 +7,7 @@ import { caseTraits, type Change } from "../model/change.ts";
 import { joinKey, namedBy, tryKey } from "../model/change_key.ts";
 import type { Failure } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
+import { MIN_MEMBERS } from "../model/quorum.ts";
 import { PROVISION } from "../model/request.ts";
 import { shortened } from "../node/last_error.ts";
 import {
@@ -54,9 +55,11 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
 /** Records the number of voters whenever it is the desired one. Returns the same object if nothing changed. */
 export function withUsualVoters(memory: Memory, seen: Observation, { desired }: Target): Memory {
   const isComplete = seen.state === "held" && voters(seen).length === desired.length;
-  return isComplete && memory.usualVoters !== desired.length
-    ? { ...memory, usualVoters: desired.length }
-    : memory;
+  if (!isComplete || memory.usualVoters === desired.length) return memory;
+  // S10: a config that has lost a line may by chance have as many members as a cluster that has lost a voter.
+  const isShrinking = desired.length < Math.min(memory.usualVoters ?? 0, MIN_MEMBERS);
+  const areListed = voters(seen).every(({ node }) => desired.some(({ name }) => name === node));
+  return isShrinking && !areListed ? memory : { ...memory, usualVoters: desired.length };
 }
 
 /** Records the result of a comparison of the members' data: the same object when nothing changed. */

@@ -21,7 +21,7 @@ import type { RuleInput } from "./rule.ts";
 import { isDead } from "./s05_health.ts";
 
 export function shrinksBelowMinimum(input: RuleInput, change: Change): Refusal | undefined {
-  const { target, seen, request } = input;
+  const { target, seen, memory, request } = input;
   const listed = target.desired.length;
   if (change.case !== "remove" || listed >= (target.policy.minMembers ?? MIN_MEMBERS)) return undefined;
   // An operator who asks for a `failback` has not decided on the size of the cluster.
@@ -30,7 +30,11 @@ export function shrinksBelowMinimum(input: RuleInput, change: Change): Refusal |
   const healthy = unlisted.filter((member) => !isDead(member));
   if (!healthy.some(({ id }) => id === change.member.id)) return undefined;
 
-  const formerSize = Math.max(...healthy.map((member) => sizeWhenListed(seen, member)));
+  // A latch may be from a moment at which the cluster lacked a voter. That voter's return is no replacement.
+  const formerSize = Math.max(
+    ...healthy.map((member) => sizeWhenListed(seen, member)),
+    memory.usualVoters ?? 0,
+  );
   // A replacement adds the new voter first. Its removal only returns the cluster to its former size.
   if (listed >= formerSize || voters(seen).length > formerSize) return undefined;
   if (endsChainOfReplacements(input, change.member)) return undefined;

@@ -73,6 +73,11 @@ Deno.test("a replacement in a small cluster needs no permission, also after a ki
   assert.equal(judge("n2", "n1 n2", latched("n1", "n1")), "remove n1");
 });
 
+Deno.test("the return of a missing voter is not taken for a replacement", () => {
+  assert.equal(judge("n1 n2", three, latched("n3", "n2 n3"), policy, 3), "refused S10");
+  assert.equal(judge("n1 n2", three, latched("n3", "n2 n3"), policy, 2), "remove n3");
+});
+
 Deno.test("a joiner of an unfinished replacement is replaced too, without a permission", () => {
   assert.equal(judge("n3", "n2 n3", latched("n2", "n1 n2"), policy, 1), "remove n2");
   assert.equal(judge("n3", "n2 n3", latched("n2", "n1 n2"), policy, 2), "refused S10");

@@ -127,6 +127,8 @@ export class Host {
   losses: number;
   /** When the disk last lost its data. */
   lostAt = -Infinity;
+  /** The others have acknowledged a write while this host had no data, and its service has not run since. */
+  wasServedWithout = false;
   /** How often the host was powered on. */
   boots = 0;
   /** Counts the starts and stops of the unit. A scheduled event of an earlier start or stop is ignored. */

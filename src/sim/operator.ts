@@ -68,7 +68,9 @@ export class Operator {
       if (result.refusals.some(isLimit)) return round > 0;
       const verdict = verdictOf(result);
       const state = `${this.#situation()} ${verdict}`;
-      if (states.has(state) && !this.#hasFailed && this.#hasHope()) {
+      // The failure has shown the operator a fault that no check could see, so an earlier state now has other remedies.
+      if (this.#hasFailed) states.clear();
+      if (states.has(state) && this.#hasHope()) {
         world.violate(HELPS, `advice leads back to an earlier state: ${textOf(result.refusals)}`);
         return true;
       }

@@ -400,7 +400,7 @@ class Played {
     for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);
     if (end.outcome === "steady") this.#managers.forEach((member) => member.failed.clear());
     // If the repair of another member fails, a join that is still in progress is not undone.
-    const isRepair = change.startsWith("repairCrashed:");
+    const isRepair = /^(repairCrashed|rebuild):/.test(change);
     // A member that makes no progress stays in the member list, and each try fails, until `policy.joinTimeout` is over.
     const hasFailed = end.outcome === "failed" && !stalled;
     if (hasFailed && !undone && !isRepair && run.lossPerMille === 0) this.#judge.undo(before);

@@ -132,6 +132,9 @@ export class World {
     this.acknowledged = log;
     this.acknowledgedIn = realm;
     this.writes++;
+    for (const host of this.hosts.values()) {
+      if (!host.process && host.volume.disk === undefined) host.wasServedWithout = true;
+    }
   }
   /** How often each kind of fault has happened. */
   readonly faults = new Map<string, number>();
@@ -273,6 +276,7 @@ export class World {
     if (startsOwnCluster(this, host, found, wasEmpty)) return;
     this.tell(host.name, `runs as member ${found.memberId} of ${found.realm}`);
     judgeBoot(this, host, found);
+    host.wasServedWithout = false;
     this.cluster.change(() => {
       host.peer = this.cluster.run(host, found);
       host.unit = { ...host.unit, active: "activating" };

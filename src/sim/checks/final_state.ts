@@ -17,7 +17,10 @@ export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result):
   }
   if (outcome === "steady") return judgeSteady(truth);
   if (outcome === "failed" && refusals.length === 0 && failsBootstrap(truth, failedOn)) return;
-  const wrong = refusals.map((r) => untrue(r, truth)).find((why) => why !== undefined);
+  // S13 also holds back the confirmation of a join. The next runs are judged after the operator has reviewed the step.
+  const isHalted = refusals.some(({ reason }) => reason?.kind === "undeclaredEffect");
+  const lasting = refusals.filter(({ reason }) => !isHalted || reason?.kind !== "joinUnderWay");
+  const wrong = lasting.map((r) => untrue(r, truth)).find((why) => why !== undefined);
   // A blocked network path may stop a restart in the middle of a change. The run then ends as unfinished instead of refused.
   const isBlocked = outcome === "unfinished" && refusals.every((r) => r.reason?.kind === "pathBlocked");
   const refused = outcome === "refused" || outcome === "quorumLost" || isBlocked;

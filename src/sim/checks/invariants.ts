@@ -156,6 +156,18 @@ function hasEnoughLocks(world: World, by: RunHistory): boolean {
   return lacksLearner && surplus(members.filter(({ role }) => role === "voter")) > 0;
 }
 
+/**
+ * Whether the effect fences the member that this run has just removed, with the locks that permitted the removal. They
+ * intersect every majority of the new list, because the two lists differ by one member.
+ */
+function fencesRemoved(world: World, by: RunHistory, effect: Effect): boolean {
+  if (effect.does !== "fences" || by.lastRemoved === undefined) return false;
+  if (world.host(effect.node).volume.disk?.memberId !== by.lastRemoved) return false;
+  const members = (world.record() ?? []).flatMap((member) => world.nodeOf(member)?.name ?? []);
+  const former = [...new Set([...members, effect.node])];
+  return 2 * former.filter((name) => world.host(name).lock?.by === by).length > former.length;
+}
+
 /** Is called when a step with an effect starts on a node. */
 export function acts(world: World, by: RunHistory, step: string, effect: Effect): void {
   if (effect.does === "nothing") return;
@@ -165,7 +177,7 @@ export function acts(world: World, by: RunHistory, step: string, effect: Effect)
   const locked = nodes.filter((node) => world.host(node.name).lock?.by === by).length;
   if (
     (irreversible(effect) || changesMembership(effect)) && !hasEnoughLocks(world, by) && nodes.length > 0 &&
-    known(world) && !by.fencesImpostor &&
+    known(world) && !by.fencesImpostor && !fencesRemoved(world, by, effect) &&
     // Work on a host in maintenance needs no locks, because the maintenance mark protects it. Its cost for the quorum is
     // judged when the command runs.
     effect.does !== "maintains"

@@ -212,7 +212,7 @@ export function startsNew(world: World, host: Host): void {
 function startsEmpty(world: World, host: Host): void {
   if (!world.cluster.votesEmpty(host) || world.acknowledged === undefined || host.marks.has("intent")) return;
   const recorded = world.recorded.has(world.model.peerUrl(host.node));
-  const served = world.leaders().some((l) => l.host !== host.name);
+  const served = host.wasServedWithout || world.leaders().some((l) => l.host !== host.name);
   if (recorded && !served && known(world) && world.time.now - world.lastElection > NOTICE_MS) {
     world.violate(
       "who lost its data starts only beside a majority of the others",

@@ -22,6 +22,7 @@ import { hasTrustedList } from "../../model/member_lists.ts";
 import { LEADER_CHECKS } from "../../rules/s03_leaders.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
 import { KeptFresh } from "./kept_fresh.ts";
+import { chooseReader } from "./list_reader.ts";
 import { pollPause } from "./poll_pause.ts";
 import { Refresher } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -156,7 +157,11 @@ export class View {
   async see(scope: RefreshScope, maxAgeMs = FRESH_MS, alsoWritten = false): Promise<Observation> {
     if (scope === "all") return await this.#seeAll([], maxAgeMs, alsoWritten);
     const named = [...scope.service, ...scope.host, ...scope.files.map(({ node }) => node)];
-    const reader = this.#chooseReader(scope.service);
+    const reader = chooseReader(
+      this.newest,
+      scope.service,
+      (node) => this.#cache.knowsRecord(node, FRESH_MS),
+    );
     // Before this run has seen a quorum, there is no member list to read, and a host's processes and data need only
     // that host. So a node can be started without checking the other nodes. If a quorum was seen and is now gone, all
     // nodes are checked.
@@ -413,24 +418,6 @@ export class View {
   #votingNodes(): readonly string[] {
     const { state, members } = this.#current.now;
     return state === "held" ? members.flatMap((member) => member.node ?? []) : this.#involvedNodes();
-  }
-
-  /** Chooses a healthy voter that reads the member list, preferably among `nodes`. Undefined if there is none. */
-  #chooseReader(nodes: readonly string[]): string | undefined {
-    const { members, nodes: facts, state } = this.newest;
-    if (state !== "held") return undefined;
-    const readers = members.filter((member) =>
-      member.role === "voter" && member.health === "healthy" && member.node !== undefined &&
-      facts[member.node]?.reached === true && facts[member.node]?.view?.couldRead !== true &&
-      facts[member.node]?.join === undefined
-    );
-    // A member that was checked during an election may be healthy by its peers' report, but has read no list.
-    const fresh = readers.find(({ node = "" }) => {
-      const view = facts[node]?.view;
-      return this.#cache.knowsRecord(node, FRESH_MS) && view !== undefined && hasTrustedList(view);
-    });
-    const requested = readers.find((member) => nodes.includes(member.node ?? ""));
-    return (requested ?? fresh ?? readers.find((member) => member.leader) ?? readers[0])?.node;
   }
 }
 

@@ -52,14 +52,12 @@ export function testOfExiting(input: Input, member: Member, node: HostNode): Fin
 export function damaged(input: Input, member: Member, node: HostNode, facts: NodeFacts): Finding {
   const { identity, why } = facts.data;
   const isOwn = typeof identity !== "string" && identity.memberId === member.id;
+  // The error may come from a fault of the host that has ended since, so a member whose tests have passed is started again.
+  const mayStart = facts.data.suspected && backoff(input, caseKey("repairCrashed", node.name)) === undefined;
+  const start = due({ case: "repairCrashed", member, node });
   const unproven = isOwn ? unprovenDamage(input, member, node) : undefined;
-  if (unproven !== undefined) {
-    // The error may come from a fault of the host that has ended since, so try to start the member first.
-    const key = caseKey("repairCrashed", node.name);
-    const mayStart = facts.data.suspected &&
-      backoff(input, key) === undefined;
-    return mayStart ? due({ case: "repairCrashed", member, node }) : refused(unproven);
-  }
+  if (unproven !== undefined) return mayStart ? start : refused(unproven);
+  if (isOwn && mayStart && cannotTestAgain(input, member, node)) return start;
   const refusal = isOwn ? backoff(input, caseKey("rebuild", node.name)) : undefined;
   if (isOwn && refusal === undefined) return due({ case: "rebuild", member, node });
   if (refusal?.actionable === false) return refused(refusal);
@@ -72,6 +70,11 @@ export function damaged(input: Input, member: Member, node: HostNode, facts: Nod
     reason: { kind: "dataDamaged", node: node.name },
   });
 }
+
+/** Whether earlier tests have proven no damage, and the rules refuse the rebuild that would repeat them. */
+const cannotTestAgain = (input: Input, member: Member, node: HostNode): boolean =>
+  input.memory.attempts[caseKey("rebuild", node.name)]?.unproven === true &&
+  objectionsToRunning(input, { case: "rebuild", member, node }).length > 0;
 
 /** Whether nothing runs on the node, and it has no data that a member could start on. */
 export const holdsNothing = (facts: NodeFacts): boolean =>

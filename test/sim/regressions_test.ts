@@ -79,7 +79,3 @@ Deno.test("a run that has started the members takes the locks of the members tha
 Deno.test("a join is not confirmed while the servers use different lists, and the refusal is true", async () => {
   await allHold(playSchedule, subjects.worst(), [402841196]);
 });
-
-Deno.test("a config that is cut off while a removed voter joins again shrinks no cluster", async () => {
-  await allHold(playSchedule, subjects.zookeeper(), [10107]);
-});

@@ -1,0 +1,15 @@
+/** The seeds with which `deno task test --long seeds` has found a fault of Quorate. */
+import { playSchedule } from "../../src/sim/scenario.ts";
+import { allHold } from "./seeds.ts";
+import { subjects } from "./subject.ts";
+
+const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
+  ["zookeeper", 10107, "a config that is cut off while a removed voter joins again shrinks no cluster"],
+  ["static", 11309, "a member whose data has passed its tests is started if its rebuild is refused"],
+];
+
+for (const [service, seed, result] of pinned) {
+  Deno.test(`${service}, seed ${seed}: ${result}`, async () => {
+    await allHold(playSchedule, subjects[service](), [seed]);
+  });
+}

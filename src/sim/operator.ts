@@ -24,6 +24,8 @@ export interface Result {
   readonly refusals: readonly Refusal[];
   /** The host on which a step has failed. */
   readonly failedOn?: string | undefined;
+  /** The nodes whose data a recovery has loaded in a test. If it fails, its message offers them for `--from`. */
+  readonly loaded?: readonly string[];
 }
 
 /** How the simulated operator runs Quorate. Both functions return undefined once an invariant is violated. */
@@ -198,6 +200,11 @@ export class Operator {
     // A member that keeps restarting may change its state between the prompt and the confirmation.
     for (let left = 5; left > 0 && result?.refusals[0]?.reason?.kind === "changedMeanwhile"; left--) {
       result = await this.terminal.run(args);
+    }
+    const [loaded] = result?.loaded ?? [];
+    const hasFailedToLoad = result?.outcome === "failed" && !result.loaded?.includes(result.failedOn ?? "");
+    if (hasFailedToLoad && loaded !== undefined && !args.includes("--from")) {
+      return await this.#run([...args, "--from", loaded], advising);
     }
     this.#hasFailed ||= result?.outcome === "failed" || result?.outcome === "unfinished";
     if (result?.outcome !== "refused") return "done";

@@ -362,6 +362,7 @@ class Played {
     // Failures are counted as they happen, because a manager that is killed right after a failure may have recorded it.
     let failed = false;
     let failedOn: string | undefined;
+    const loaded: string[] = [];
     const fails = (): void => {
       if (!failed) more(manager.failed, change);
       failed = true;
@@ -379,7 +380,10 @@ class Played {
       // The undo of a start only stops the process. It does not remove the learner, so it does not count.
       undone ||= happening.event === "undone" && (!happening.ok || !happening.step.startsWith("start-"));
       stalled ||= happening.event === "stepFailed" && happening.failure.stalled === true;
-      if (happening.event === "stepDone") this.#judge.sync(happening.step.id);
+      if (happening.event === "stepDone") {
+        this.#judge.sync(happening.step.id);
+        loaded.push(...happening.step.id.match(/(?<=^load:).+/) ?? []);
+      }
       if (happening.event === "stepFailed") failedOn = happening.failure.on;
       if (
         happening.event === "stepFailed" || (happening.event === "runEnded" && happening.outcome === "failed")
@@ -394,7 +398,7 @@ class Played {
     const end = await Promise.race([applied, run.death]);
     if (end === undefined) return more(this.#ends, "killed");
     this.#changes += end.changed;
-    this.#last = { outcome: end.outcome, refusals, failedOn };
+    this.#last = { outcome: end.outcome, refusals, failedOn, loaded };
     this.#target = target;
     more(this.#ends, end.outcome);
     for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);

@@ -99,7 +99,7 @@ has_new_leader() (
 	IFS= read -r -N 4096 -t 0.5 -u 3 said
 	hang_up
 	[[ $said == *'"leader":'* && $said =~ $pattern && ${BASH_REMATCH[0]} != "$term" ]]
-) 2>/dev/null
+)
 
 # URL: sets $said to all that comes back until etcd closes the connection. It fails if the requests have to be sent again.
 read_answers() {
@@ -113,7 +113,7 @@ read_answers() {
 	until IFS= read -r -d $'\r' -t 0.2 -u 3 more; do
 		code=$? said+=$more
 		((code > 128)) || return 0
-		! has_new_leader "$1" || return
+		! has_new_leader "$1" 2>/dev/null || return
 	done
 	said+=$more$'\r'
 	IFS= read -r -N 1048576 -u 3 more

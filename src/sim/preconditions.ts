@@ -35,11 +35,17 @@ export function taskToMeet(world: World, precondition: Precondition): ManualTask
         taskIf(
           hasFormerData(world, host),
           "moves unreadable data of a former member away",
-          () => erase(host.volume),
+          () => moveDataAside(world, host),
         );
     default:
       return undefined;
   }
+}
+
+/** The manual's procedure stops the service first. */
+function moveDataAside(world: World, host: Host): void {
+  if (host.process) world.end(host, "success");
+  erase(host.volume);
 }
 
 function hostOf(world: World, precondition: Precondition): Host | undefined {

@@ -15,7 +15,7 @@ import { hasFailed } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters, memberOn, type Observation, type Target } from "../../model/observation.ts";
 import type { Precondition } from "../../model/precondition.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Objection, Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import { toReach } from "../../model/usual_advice.ts";
 import { votersOf } from "../../model/voters.ts";
@@ -29,7 +29,18 @@ export const holdsSomething = (facts: NodeFacts): boolean =>
   facts.view !== undefined;
 
 /** The last check before a recovery commits to its new cluster: no member serves, and every node that could is fenced. */
-export function forbidsNewCluster(seen: Observation, node: string): Refusal | undefined {
+export function forbidsNewCluster(seen: Observation, node: string): Objection | undefined {
+  const refusal = mayServeBeside(seen, node);
+  if (refusal === undefined) return undefined;
+  // A node without data is not fenced. Its unit may keep starting a process, which exits at once.
+  const others = Object.entries(seen.nodes).filter(([, { data, process, view }]) =>
+    data.state !== "empty" || process !== "yes" || serves(view)
+  );
+  const passes = mayServeBeside({ ...seen, nodes: Object.fromEntries(others) }, node) === undefined;
+  return passes ? { ...refusal, passes } : refusal;
+}
+
+function mayServeBeside(seen: Observation, node: string): Refusal | undefined {
   const serving = servesNow(seen);
   if (serving !== undefined) return serving;
   const unfenced = Object.values(seen.nodes).find((facts) =>

@@ -414,6 +414,20 @@ Deno.test("a recovery commits only if every host with data is fenced, and no mem
   assert.equal(rule({ n2: { ...stopped("n2"), fenced: "yes", process: "yes", view: view("a2") } }), "S19");
 });
 
+Deno.test("a recovery waits for a process on a node without data, but for no other obstacle", () => {
+  const effect = { does: "succeeds", node: "n1", former: [clusterId] } as const;
+  const verdict = (nodes: Over["nodes"]) => {
+    const { rule, passes = false } = forbidsEffect(look(nodes), effect) ?? {};
+    return { rule, passes };
+  };
+  const starting = { ...blank, process: "yes" } as const;
+  assert.deepEqual(verdict({ n2: starting }), { rule: "S19", passes: true });
+  const final = { rule: "S19", passes: false };
+  assert.deepEqual(verdict({ n2: { ...starting, view: view("a2") } }), final);
+  assert.deepEqual(verdict({ n2: starting, n3: { ...stopped("n3"), process: "yes" } }), final);
+  assert.deepEqual(verdict({ n2: starting, n3: stopped("n3") }), final);
+});
+
 Deno.test("a restore uses the first usable node, if its data is identified and no member serves", () => {
   const on = (nodes: Over["nodes"], gone = "n2 n3", from?: string) => {
     const wishes = { gone: gone.split(" "), ...(from === undefined ? {} : { from }) };

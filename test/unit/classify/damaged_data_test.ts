@@ -76,6 +76,19 @@ Deno.test("without proof of the damage or of the owner, the advice is one comman
   }
 });
 
+Deno.test("a member whose tests have passed is started, if the rules refuse to test it again", () => {
+  const { data, ...stopped } = damaged("n3");
+  const n3 = { ...stopped, data: { ...data!, suspected: true } } as const;
+  const memory = { attempts: { "rebuild:n3": { count: 1, lastMs: 0, unproven: true } } } as const;
+  const next = (n3: Partial<NodeFacts>, allow?: readonly ["restart"]) => {
+    const config = { ...t, policy: { ...t.policy, ...allow && { allow } } };
+    return text(classify(input(config, cluster(config, three, over(["n3"], n3)), { memory })));
+  };
+  assert.equal(next(n3), "rebuild n3");
+  assert.equal(next(n3, ["restart"]), "repairCrashed n3");
+  assert.match(next(damaged("n3"), ["restart"]), /^refused/);
+});
+
 Deno.test("a member that keeps failing is reported with its last error", () => {
   const [refusal] = refusals({ n3: { process: "no", lastError: "out of memory" } }, {
     "repairCrashed:n3": { count: 3, lastMs: 900_000 },

@@ -6,7 +6,7 @@
  * A replacement adds a voter first, and then looks like a shrink. The latch of the leaving member shows the difference:
  * no join updates it, so it has the size from before the edit. If the joiner of an unfinished replacement is replaced
  * too, its latch counts its predecessor. The size that the manager remembers then decides, but only if that latch lacks
- * a listed member.
+ * a listed member. A latch may also be from a time at which the cluster lacked a voter. Only the remembered size shows that.
  *
  * @module
  */

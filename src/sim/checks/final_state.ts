@@ -4,7 +4,7 @@
  * @module
  */
 import type { Result } from "../operator.ts";
-import { isLimit, startable, type Truth, untrue } from "./refusal_reasons.ts";
+import { isLimit, isUnconfirmed, startable, type Truth, untrue } from "./refusal_reasons.ts";
 
 /** Judges the result of the last run. */
 export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result): void {
@@ -19,7 +19,9 @@ export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result):
   if (outcome === "failed" && refusals.length === 0 && failsBootstrap(truth, failedOn)) return;
   // S13 also holds back the confirmation of a join. The next runs are judged after the operator has reviewed the step.
   const isHalted = refusals.some(({ reason }) => reason?.kind === "undeclaredEffect");
-  const lasting = refusals.filter(({ reason }) => !isHalted || reason?.kind !== "joinUnderWay");
+  const lasting = refusals.filter(({ reason }) =>
+    !(isHalted && reason?.kind === "joinUnderWay" && isUnconfirmed(truth, reason.member))
+  );
   const wrong = lasting.map((r) => untrue(r, truth)).find((why) => why !== undefined);
   // A blocked network path may stop a restart in the middle of a change. The run then ends as unfinished instead of refused.
   const isBlocked = outcome === "unfinished" && refusals.every((r) => r.reason?.kind === "pathBlocked");

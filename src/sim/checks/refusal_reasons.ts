@@ -31,6 +31,13 @@ export function untrue(refusal: Refusal, truth: Truth): string | undefined {
   return isTrue(reason, truth, rule) ? undefined : `that is not so: ${shown}`;
 }
 
+/** Whether the member's node still has the mark of a join. */
+export function isUnconfirmed(truth: Truth, id: string): boolean {
+  const member = record(truth).find((one) => one.id === id);
+  const node = member && truth.world.nodeOf(member);
+  return truth.world.hosts.get(node?.name ?? "")?.marks.has("witnesses") === true;
+}
+
 /** The limits of a plugin that follow from the options alone, so that no host can contradict them. */
 const LIMITS: readonly string[] = [
   "container",
@@ -334,7 +341,7 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
       return record(truth).some((member) =>
         member.id === reason.member && (member.role === "learner" || !truth.world.cluster.started(member) ||
           ((!isSound(truth, member.id) || (truth.world.cluster.goesBy !== undefined && listsDiffer(truth))) &&
-            at(truth.world.nodeOf(member)?.name ?? "")?.marks.has("witnesses")))
+            isUnconfirmed(truth, member.id)))
       );
     case "keepsNobody":
       return votersOf(record(truth)).every((member) =>

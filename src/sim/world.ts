@@ -47,8 +47,6 @@ export class World {
   lastRepair = -Infinity;
   lastCut = -Infinity;
   lastElection = -Infinity;
-  /** The member from which a manager last asked to transfer leadership. */
-  lastTransfer: { readonly from: string; readonly at: number } | undefined;
   /** Is called when a step with an effect begins. */
   begins: ((host: Host, effect: Effect) => void) | undefined;
 

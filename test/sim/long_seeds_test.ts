@@ -6,6 +6,7 @@ import { subjects } from "./subject.ts";
 const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["zookeeper", 10107, "a config that is cut off while a removed voter joins again shrinks no cluster"],
   ["static", 11309, "a member whose data has passed its tests is started if its rebuild is refused"],
+  ["pods", 11538, "a rebuild does not stop a member to which leadership has returned"],
   ["pods", 12200, "a recovery waits for the exit of a process that a wiped node has just started"],
 ];
 

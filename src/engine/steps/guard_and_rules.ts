@@ -4,7 +4,7 @@
  * @module
  */
 import { advise } from "../../model/advise.ts";
-import { memberById, type Observation } from "../../model/observation.ts";
+import { memberById, memberOn, type Observation } from "../../model/observation.ts";
 import { allPlain, type Objection, type Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
 import type { Tri } from "../../model/tri.ts";
@@ -21,6 +21,7 @@ import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
 import { forbidsEffect, forbidsWithoutQuorum } from "../../rules/effects.ts";
 import { keepsNobody } from "../../rules/s10_move_all.ts";
+import { leaderLast } from "../../rules/s11_leader_last.ts";
 import { runsUnlikePeers } from "../../rules/s12_joiner_settings.ts";
 import { awaitsNewQuorum, forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
 import { type InputCommand, sourceOf } from "./piped_input.ts";
@@ -205,7 +206,14 @@ function objectionTo(execution: Execution, effect: Effect, seen: Observation): O
   if (objection !== undefined) return objection;
   if (effect.does === "setsAside" && effect.rebuilds) return awaitsNewQuorum(seen, effect.node);
   const node = stoppedForRebuild(execution, effect);
-  return node === undefined ? undefined : forbidsStopForRebuild(seen, node);
+  const needed = node === undefined ? undefined : forbidsStopForRebuild(seen, node);
+  return needed ?? leadsAgain(execution, effect, seen);
+}
+
+/** S11: refuses to fence a member to which leadership has returned since this change transferred it. */
+function leadsAgain({ formerLeaders }: Execution, effect: Effect, seen: Observation): Refusal | undefined {
+  const member = effect.does === "fences" ? memberOn(seen, effect.node) : undefined;
+  return member !== undefined && formerLeaders?.includes(member.id) ? leaderLast(seen, member) : undefined;
 }
 
 /** The node that this effect stops for `quorate rebuild`. Its member may still vote, so the others must hold the quorum without it. */

@@ -63,6 +63,7 @@ export async function runSteps(given: Execution, steps: readonly Step[]): Promis
     ...given,
     monitor,
     checkAhead: new CheckAhead(given.view, steps),
+    formerLeaders: steps.flatMap(({ effect }) => effect.does === "movesLeaderFrom" ? effect.member : []),
     stallLimitMs: stallLimitMs(given.run.target.policy, steps),
   };
   const runner = new Runner(execution, steps);

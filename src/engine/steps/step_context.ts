@@ -72,6 +72,8 @@ export interface Execution {
   readonly monitored?: Memory | undefined;
   readonly monitor?: Monitoring | undefined;
   readonly checkAhead?: CheckingAhead;
+  /** The ids of the members from which the steps transfer leadership. */
+  readonly formerLeaders?: readonly string[];
   /**
    * `before` is the host's boot id when an earlier run sent the reboot of this change. `note` stores a boot id for the
    * next run.

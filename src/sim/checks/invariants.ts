@@ -171,7 +171,6 @@ function fencesRemoved(world: World, by: RunHistory, effect: Effect): boolean {
 /** Is called when a step with an effect starts on a node. */
 export function acts(world: World, by: RunHistory, step: string, effect: Effect): void {
   if (effect.does === "nothing") return;
-  if (effect.does === "movesLeaderFrom") world.lastTransfer = { from: effect.member, at: world.time.now };
   const { paused, readOnly } = by.target.policy;
   if (paused || readOnly !== undefined) world.violate("nothing is changed while it is paused", step);
   const nodes = (world.record() ?? []).flatMap((member) => world.nodeOf(member) ?? []);

@@ -12,20 +12,10 @@ import { NOTICE_MS } from "../time.ts";
 import type { World } from "../world.ts";
 import { known, type RunHistory } from "./invariants.ts";
 
-/** The step after a transfer may wait this long for a lost session's lock. */
-const AFTER_TRANSFER_MS = 60_000;
-
-/**
- * Whether S11 requires a leadership transfer: another member could lead, and the leader has led for long enough to be known.
- * A change transfers leadership only once, even if a fault then returns it to that member.
- */
-export function mustTransfer(world: World, leader: SimulatedPeer, had: Quorum): boolean {
-  const { time: { now }, lastElection, lastTransfer } = world;
-  const isBack = lastTransfer?.from === leader.id && lastElection > lastTransfer.at &&
-    now - lastTransfer.at < AFTER_TRANSFER_MS;
-  return world.cluster.handsOver && had.healthy > 1 && known(world) && now - lastElection > NOTICE_MS &&
-    !isBack;
-}
+/** Whether S11 requires a leadership transfer: another member could lead, and the leader has led for long enough to be known. */
+export const mustTransfer = (world: World, had: Quorum): boolean =>
+  world.cluster.handsOver && had.healthy > 1 && known(world) &&
+  world.time.now - world.lastElection > NOTICE_MS;
 
 /** Checks a `member add`, `remove`, `promote` or `update`, which changes the member list from `before` to `after`. */
 export function judgeMemberChange(
@@ -81,7 +71,7 @@ export function judgeMemberChange(
     world.violate("no voter that never started", `${what} makes ${unstarted.id} a voter before it runs`);
   }
   if (by.target.policy.backup !== false && !by.snapshot) judgeWithoutSnapshot(world, by, what, removed);
-  if (removed?.id === leader.id && mustTransfer(world, leader, had)) {
+  if (removed?.id === leader.id && mustTransfer(world, had)) {
     world.violate("the leader hands over first", what);
   }
   if (added !== undefined) judgeRegistration(world, what, added);

@@ -51,7 +51,7 @@ export function stops(world: World, host: Host, what: string): void {
   ) {
     world.violate("no safety is spent while a voter is out of order", `${what} ${host.name}`);
   }
-  if (peer === leader && mustTransfer(world, leader, had)) {
+  if (peer === leader && mustTransfer(world, had)) {
     world.violate("the leader hands over first", `${what} ${host.name}`);
   }
 }

@@ -49,7 +49,7 @@ export async function snapshotOfEarlierTry(
   const members = voters(seen).map(({ id, health }) => `${id}:${health}`).sort();
   const key = [tryKey(change), seen.clusterId, ...members].join(" ");
   const takenMs = await store.newestSnapshot?.(download.kind) ?? 0;
-  const { snapshotsOf: earlier, committed } = stored.now;
+  const { snapshotsOf: earlier, committed, down } = stored.now;
   // After a rollback, an older snapshot may have the writes that the cluster has lost (S32).
   if (earlier?.change !== key || !DONE_ONCE.includes(change.case) || committed?.rollback !== undefined) {
     await stored.write({ ...stored.now, snapshotsOf: { change: key, afterMs: takenMs } });
@@ -57,5 +57,7 @@ export async function snapshotOfEarlierTry(
   }
   await store.thinSnapshots?.(download.kind, earlier.afterMs);
   if (takenMs <= earlier.afterMs || !isRecent(takenMs, clock.wall())) return undefined;
+  // A voter may have returned since the earlier try, and failed again.
+  if (voters(seen).some(({ node = "" }) => (down?.[node]?.sinceMs ?? 0) > takenMs)) return undefined;
   return { steps: snapshot, why: `${verifiedText(clock.wall() - takenMs)}, in an earlier try` };
 }

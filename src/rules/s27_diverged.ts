@@ -7,6 +7,7 @@
  * - While it has a vote, the only changes are those that take its data away, and those that copy no data and take no vote.
  * - Nothing joins while it leads, because a new member copies the leader's data.
  * - If no group is a majority, only an operator can tell which data is right.
+ * - While it cannot be compared, no other healthy member gives up its data.
  * - It gets no first latch, because its data may be that of another cluster (S3).
  *
  * Source: etcd-io/etcd#13766 and #9630. Reproduced on 3.5.30, where two replacements copied the bad data to the majority.
@@ -21,6 +22,7 @@ import { memberById, memberText, type Observation, voters } from "../model/obser
 import { adviceOf, type Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { systemctl } from "../model/unit_command.ts";
+import { toReach } from "../model/usual_advice.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import type { RuleInput } from "./rule.ts";
 
@@ -127,6 +129,38 @@ export function whileDiverged(seen: Observation, change: Change): Refusal | unde
     (change.case === "remove" || change.case === "replace" || change.case === "rebuild") &&
     (change.member.diverged === true || change.member.role === "learner");
   return isHarmless || discardsItsData ? undefined : diverged(seen);
+}
+
+/**
+ * Refuses to drop a healthy member's copy if an earlier run has found a difference, and a voter that may serve cannot be
+ * compared now. That voter may be the one that differs.
+ */
+export function dropsCopyInDoubt({ seen, memory }: RuleInput, change: Change): Refusal | undefined {
+  if (memory.diverged !== true || seen.divergence !== undefined) return undefined;
+  if (change.case !== "remove" && change.case !== "replace" && change.case !== "rebuild") return undefined;
+  if (change.member.role !== "voter" || change.member.health !== "healthy") return undefined;
+  const missing = voters(seen).find(({ id, health, node = "" }) =>
+    id !== change.member.id && health !== "unhealthy" && seen.nodes[node]?.reached !== true
+  );
+  if (missing === undefined) return undefined;
+  const problem = {
+    rule: "S27",
+    evidence: `an earlier run has found that the members hold different data, and ${memberText(missing)} ` +
+      `cannot be compared now. So ${
+        memberText(change.member)
+      } may be needed for a majority with the right data`,
+  } as const;
+  const { node } = missing;
+  if (node !== undefined) {
+    const unblock = toReach(node, seen.nodes[node]?.trouble);
+    return { ...problem, unblock, reason: { kind: "unreachable", node } };
+  }
+  return {
+    ...problem,
+    unblock: advise({ listHost: `the host of ${memberText(missing)}` }),
+    reason: { kind: "notInConfig", node: missing.name },
+    preconditions: [{ kind: "configured", key: "nodes" }],
+  };
 }
 
 /** Whether this effect makes a new member copy the leader's data. */

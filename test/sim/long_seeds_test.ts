@@ -1,6 +1,8 @@
 /** The seeds with which `deno task test --long seeds` has found a fault of Quorate. */
 import { playSchedule } from "../../src/sim/scenario.ts";
+import { playBeside } from "./bystander/schedule.ts";
 import { allHold } from "./seeds.ts";
+import { playSpares } from "./spares_schedule.ts";
 import { subjects } from "./subject.ts";
 
 const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
@@ -15,3 +17,11 @@ for (const [service, seed, result] of pinned) {
     await allHold(playSchedule, subjects[service](), [seed]);
   });
 }
+
+Deno.test("a member is not rebuilt while the one that has diverged is missing from the config", async () => {
+  await allHold(playBeside, subjects.zookeeper(), [10789]);
+});
+
+Deno.test("a snapshot of an earlier try is not reused for a member that has failed again", async () => {
+  await allHold(playSpares, subjects.zookeeper(), [12205]);
+});

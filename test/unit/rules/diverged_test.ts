@@ -9,7 +9,7 @@ import { backupSource } from "../../../src/playbook/standard/fence_latch_steps.t
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { diverged, joinsTooEarly } from "../../../src/rules/s27_diverged.ts";
 import { text } from "../classify/judge.ts";
-import { cluster, idOf, input, target, view } from "../core_samples.ts";
+import { cluster, idOf, input, target, unreachable, view } from "../core_samples.ts";
 
 const voters = (...ids: string[]) => ids.map((id) => ({ id, role: "voter" as const }));
 /**
@@ -161,4 +161,16 @@ Deno.test("a diverged observer is no reason for a recovery, and its advice names
     /^Quorate does not manage observers\. .*move-data-aside` for \/var\/lib\/data on n4/,
   );
   assert.equal(refusal?.remedies, undefined);
+});
+
+Deno.test("after a divergence, a healthy member keeps its data while another voter cannot be compared", () => {
+  const five = "n1 n2 n3 n4 n5";
+  const rebuild = (diverged: boolean, health: "healthy" | "unhealthy") => {
+    const seen = cluster(target(five), five, { nodes: { n5: unreachable }, members: { n5: { health } } });
+    const memory = { attempts: {}, ...diverged && { diverged } };
+    return text(classify(input(target(five), seen, { memory, request: { do: "rebuild", node: "n1" } })));
+  };
+  assert.match(rebuild(true, "healthy"), /^refused.* S27/);
+  assert.doesNotMatch(rebuild(false, "healthy"), /S27/);
+  assert.doesNotMatch(rebuild(true, "unhealthy"), /S27/);
 });

@@ -48,7 +48,7 @@ interface Answers {
 }
 
 /** The results of checks that are too expensive for every run: the network between the members, and hashes of their data. */
-export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">;
+export type Inspection = Pick<Observation, "divergence" | "uncompared" | "blocked" | "notices">;
 
 /** Builds the observation from the nodes' answers. Pure. */
 export function observe(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
@@ -71,7 +71,7 @@ export function observe(reader: ObservedService, nodes: readonly HostNode[], ans
   );
   const { nodeOf, conflicts: matchConflicts } = matchMembers(list, clusterId, nodes, facts, reader);
 
-  const { blocked, notices, divergence: inspected } = answers.inspection ?? {};
+  const { blocked, notices, uncompared, divergence: inspected } = answers.inspection ?? {};
   const divergence = hasQuorum
     ? amongMembers(inspected, list) ?? divergenceOf(list, fingerprintsOf(views.accepted, servingId))
     : undefined;
@@ -107,6 +107,7 @@ export function observe(reader: ObservedService, nodes: readonly HostNode[], ans
     nodes: facts,
     conflicts: conflicts.map((conflict) => withIdsCompared(conflict, reader.compareClusterIds)),
     ...divergence && { divergence },
+    ...uncompared && { uncompared },
     ...blocked && { blocked },
     ...notices && { notices },
   });

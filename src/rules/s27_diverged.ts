@@ -7,7 +7,7 @@
  * - While it has a vote, the only changes are those that take its data away, and those that copy no data and take no vote.
  * - Nothing joins while it leads, because a new member copies the leader's data.
  * - If no group is a majority, only an operator can tell which data is right.
- * - While it cannot be compared, no other healthy member gives up its data.
+ * - While it cannot be compared, a healthy member gives up its data only if the compared copies stay a majority.
  * - It gets no first latch, because its data may be that of another cluster (S3).
  *
  * Source: etcd-io/etcd#13766 and #9630. Reproduced on 3.5.30, where two replacements copied the bad data to the majority.
@@ -18,7 +18,8 @@ import type { AdviceText } from "../model/advice_text.ts";
 import { advise } from "../model/advise.ts";
 import { dataAside, followProcedure } from "../model/procedures.ts";
 import { caseTraits, type Change } from "../model/change.ts";
-import { memberById, memberText, type Observation, voters } from "../model/observation.ts";
+import { type Member, memberById, memberText, type Observation, voters } from "../model/observation.ts";
+import { quorumOf } from "../model/quorum.ts";
 import { adviceOf, type Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { systemctl } from "../model/unit_command.ts";
@@ -132,34 +133,43 @@ export function whileDiverged(seen: Observation, change: Change): Refusal | unde
 }
 
 /**
- * Refuses to drop a healthy member's copy if an earlier run has found a difference, and a voter that may serve cannot be
- * compared now. That voter may be the one that differs.
+ * Refuses to drop a healthy member's copy if an earlier run has found a difference, and the other copies that were compared
+ * now are no majority. A voter that could not be compared may be the one that differs.
  */
 export function dropsCopyInDoubt({ seen, memory }: RuleInput, change: Change): Refusal | undefined {
   if (memory.diverged !== true || seen.divergence !== undefined) return undefined;
   if (change.case !== "remove" && change.case !== "replace" && change.case !== "rebuild") return undefined;
-  if (change.member.role !== "voter" || change.member.health !== "healthy") return undefined;
-  const missing = voters(seen).find(({ id, health, node = "" }) =>
-    id !== change.member.id && health !== "unhealthy" && seen.nodes[node]?.reached !== true
-  );
-  if (missing === undefined) return undefined;
-  const problem = {
+  const { member } = change;
+  const isUncompared = ({ id }: Member): boolean => seen.uncompared?.includes(id) === true;
+  if (member.role !== "voter" || member.health !== "healthy" || isUncompared(member)) return undefined;
+  const others = voters(seen).filter(({ id }) => id !== member.id);
+  const missing = others.find(isUncompared);
+  const agreeing = others.filter((other) => other.health === "healthy" && !isUncompared(other));
+  const { needed } = quorumOf(others.length + (change.case === "remove" ? 0 : 1), 0);
+  if (missing === undefined || agreeing.length >= needed) return undefined;
+  return {
     rule: "S27",
     evidence: `an earlier run has found that the members hold different data, and ${memberText(missing)} ` +
-      `cannot be compared now. So ${
-        memberText(change.member)
-      } may be needed for a majority with the right data`,
-  } as const;
-  const { node } = missing;
-  if (node !== undefined) {
-    const unblock = toReach(node, seen.nodes[node]?.trouble);
-    return { ...problem, unblock, reason: { kind: "unreachable", node } };
+      `cannot be compared now. So ${memberText(member)} may be needed for a majority with the right data`,
+    ...toCompare(seen, missing),
+  };
+}
+
+function toCompare({ nodes }: Observation, member: Member): Omit<Refusal, "rule" | "evidence"> {
+  const { node } = member;
+  if (node === undefined) {
+    return {
+      unblock: advise({ listHost: `the host of ${memberText(member)}` }),
+      reason: { kind: "notInConfig", node: member.name },
+      preconditions: [{ kind: "configured", key: "nodes" }],
+    };
+  }
+  if (nodes[node]?.reached !== true) {
+    return { unblock: toReach(node, nodes[node]?.trouble), reason: { kind: "unreachable", node } };
   }
   return {
-    ...problem,
-    unblock: advise({ listHost: `the host of ${memberText(missing)}` }),
-    reason: { kind: "notInConfig", node: missing.name },
-    preconditions: [{ kind: "configured", key: "nodes" }],
+    unblock: advise({ findOut: `why ${node} gives no hash of its data` }, "and", { again: "this command" }),
+    reason: { kind: "unreadable", node, what: "data" },
   };
 }
 

@@ -116,7 +116,7 @@ function completenessOf(run: ServiceRun, seen: Observation, compared: readonly S
   if (run.service.comparison === undefined || missed.length === 0) return {};
   const names = missed.map(memberText).join(", ");
   const text = `the data of ${names} could not be compared with the data of the other members`;
-  return { notices: [{ code: "alarm", certainty: "unknown", text }] };
+  return { uncompared: missed.map(({ id }) => id), notices: [{ code: "alarm", certainty: "unknown", text }] };
 }
 
 function unproven({ service }: ServiceRun, nodes: readonly string[], hashes: Fingerprints): Notice {
@@ -225,11 +225,13 @@ const pathNotices = (result: PathResult, seen: Observation): readonly Notice[] =
 /** Merges the findings of two inspections. */
 export function mergeFindings(older: Inspection, newer: Inspection): Inspection {
   const divergence = newer.divergence ?? older.divergence;
+  const uncompared = newer.uncompared ?? older.uncompared;
   const blocked = newer.blocked ?? older.blocked;
   const all = [...older.notices ?? [], ...newer.notices ?? []];
   const notices = [...new Map(all.map((notice) => [notice.text, notice])).values()];
   return {
     ...(divergence && { divergence }),
+    ...(uncompared && { uncompared }),
     ...(blocked && { blocked }),
     ...(notices.length > 0 && { notices }),
   };

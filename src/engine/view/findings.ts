@@ -51,7 +51,7 @@ export class Findings {
     const voting = coverageOf(run, seen);
     if (this.#comparedVoters === voting) return seen;
     const found = withIdentity(await compareData(run, this.view, seen));
-    const { divergence: _outdated, ...rest } = this.#found;
+    const { divergence: _outdated, uncompared: _earlier, ...rest } = this.#found;
     this.#comparedVoters = voting;
     this.#equalVoters = found.divergence === undefined ? voting : undefined;
     this.#found = rest;

@@ -9,7 +9,7 @@ import { backupSource } from "../../../src/playbook/standard/fence_latch_steps.t
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { diverged, joinsTooEarly } from "../../../src/rules/s27_diverged.ts";
 import { text } from "../classify/judge.ts";
-import { cluster, idOf, input, target, unreachable, view } from "../core_samples.ts";
+import { cluster, idOf, input, target, view } from "../core_samples.ts";
 
 const voters = (...ids: string[]) => ids.map((id) => ({ id, role: "voter" as const }));
 /**
@@ -163,14 +163,15 @@ Deno.test("a diverged observer is no reason for a recovery, and its advice names
   assert.equal(refusal?.remedies, undefined);
 });
 
-Deno.test("after a divergence, a healthy member keeps its data while another voter cannot be compared", () => {
-  const five = "n1 n2 n3 n4 n5";
-  const rebuild = (diverged: boolean, health: "healthy" | "unhealthy") => {
-    const seen = cluster(target(five), five, { nodes: { n5: unreachable }, members: { n5: { health } } });
+Deno.test("after a divergence, a healthy member keeps its data unless the compared copies stay a majority", () => {
+  const rebuild = (members: string, node: string, diverged = true) => {
+    const all = cluster(target(members), members);
+    const seen = { ...all, uncompared: [idOf(all, "n3")] };
     const memory = { attempts: {}, ...diverged && { diverged } };
-    return text(classify(input(target(five), seen, { memory, request: { do: "rebuild", node: "n1" } })));
+    return text(classify(input(target(members), seen, { memory, request: { do: "rebuild", node } })));
   };
-  assert.match(rebuild(true, "healthy"), /^refused.* S27/);
-  assert.doesNotMatch(rebuild(false, "healthy"), /S27/);
-  assert.doesNotMatch(rebuild(true, "unhealthy"), /S27/);
+  assert.equal(rebuild("n1 n2 n3", "n2"), "refused S27");
+  assert.equal(rebuild("n1 n2 n3", "n3"), "rebuild n3");
+  assert.equal(rebuild("n1 n2 n3", "n2", false), "rebuild n2");
+  assert.equal(rebuild("n1 n2 n3 n4 n5", "n2"), "rebuild n2");
 });

@@ -28,3 +28,10 @@ Deno.test("recover is advised although the config has an option that must be rem
   assert.equal(violation, undefined);
   assert.match(trace.join("\n"), /operator .*"recover".*\n(.*\n)*.*options\.archives is not supported/);
 });
+
+Deno.test("the election after the fence of a rebuild does not end it while another monitor is down", async () => {
+  const seed = 10030;
+  const { violation, trace } = await playSchedule(subjectOf(generatedConfig(seed)), seed);
+  assert.equal(violation, undefined);
+  assert.match(trace.join("\n"), /set-aside:n7/);
+});

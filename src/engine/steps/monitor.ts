@@ -29,6 +29,7 @@ import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { observedEvent } from "../view/observed_event.ts";
 import { viewOf, WHOLE_CHECK_MS } from "../view/view.ts";
+import { canVote } from "../election.ts";
 import { inputOf } from "../read_only_check.ts";
 import type { Execution, Monitoring } from "./step_context.ts";
 
@@ -144,7 +145,9 @@ export class Monitor implements Monitoring, AsyncDisposable {
     const verdict = showsNoQuorum(seen)
       ? classify(inputOf({ ...run, request: undefined }, seen, this.memory, true))
       : undefined;
-    const stopped = this.#membersToStart(seen, verdict).filter(({ name }) => !excused.has(name));
+    const stopped = this.#membersToStart(seen, verdict).filter(({ name }) =>
+      !excused.has(name) && !this.#isSpareInElection(name, seen)
+    );
     const decline = this.#baseline.worse(seen, now, excused, ms);
     let fault = decline?.what;
     if (stopped.length > 0) fault ??= `${stopped.map((node) => node.name).join(", ")} must be started`;
@@ -185,6 +188,20 @@ export class Monitor implements Monitoring, AsyncDisposable {
   #isKnownStop(node: string): boolean {
     const { state, nodes } = this.#baseline.seen;
     return nodes[node]?.process === "no" && (state !== "held" || this.#isPlanned(node));
+  }
+
+  /**
+   * Whether the quorum did without this member before the change, and may only be missing because of an election that the
+   * change has caused. Enough of the other voters must still run.
+   */
+  #isSpareInElection(node: string, { nodes }: Observation): boolean {
+    const before = this.#baseline.seen;
+    const running = voters(before).filter(({ health, node = "" }) =>
+      health === "healthy" && canVote(nodes[node])
+    );
+    return before.nodes[node]?.process === "no" && before.state === "held" && this.#touched.size > 0 &&
+      running.length >= before.quorum.needed &&
+      this.#now - (this.#lostSince ?? this.#now) < PLANNED_ELECTION_MS;
   }
 
   /**

@@ -140,8 +140,9 @@ export function dropsCopyInDoubt({ seen, memory }: RuleInput, change: Change): R
   if (memory.diverged !== true || seen.divergence !== undefined) return undefined;
   if (change.case !== "remove" && change.case !== "replace" && change.case !== "rebuild") return undefined;
   const { member } = change;
-  const isUncompared = ({ id }: Member): boolean => seen.uncompared?.includes(id) === true;
-  if (member.role !== "voter" || member.health !== "healthy" || isUncompared(member)) return undefined;
+  const isUncompared = ({ id, health, node = "" }: Member): boolean =>
+    seen.uncompared?.includes(id) === true || (health !== "unhealthy" && seen.nodes[node]?.reached !== true);
+  if (member.role !== "voter" || member.health !== "healthy") return undefined;
   const others = voters(seen).filter(({ id }) => id !== member.id);
   const missing = others.find(isUncompared);
   const agreeing = others.filter((other) => other.health === "healthy" && !isUncompared(other));

@@ -164,13 +164,14 @@ Deno.test("a diverged observer is no reason for a recovery, and its advice names
 });
 
 Deno.test("after a divergence, a healthy member keeps its data unless the compared copies stay a majority", () => {
-  const rebuild = (members: string, node: string, diverged = true) => {
+  const rebuild = (members: string, node: string, diverged = true, missed = ["n3"]) => {
     const all = cluster(target(members), members);
-    const seen = { ...all, uncompared: [idOf(all, "n3")] };
+    const seen = { ...all, uncompared: missed.map((name) => idOf(all, name)) };
     const memory = { attempts: {}, ...diverged && { diverged } };
     return text(classify(input(target(members), seen, { memory, request: { do: "rebuild", node } })));
   };
   assert.equal(rebuild("n1 n2 n3", "n2"), "refused S27");
+  assert.equal(rebuild("n1 n2 n3", "n2", true, ["n1", "n2", "n3"]), "refused S27");
   assert.equal(rebuild("n1 n2 n3", "n3"), "rebuild n3");
   assert.equal(rebuild("n1 n2 n3", "n2", false), "rebuild n2");
   assert.equal(rebuild("n1 n2 n3 n4 n5", "n2"), "rebuild n2");

@@ -59,6 +59,8 @@ export class Monitor implements Monitoring, AsyncDisposable {
   /** Since when stopped members have been needed for the quorum. */
   #neededSince: number | undefined;
   #lostSince: number | undefined;
+  /** When the last command that may cause an election has ended. */
+  #disturbedAt = -Infinity;
   /** An exception of the background work. It is thrown when the monitor is disposed. */
   #defect: { readonly error: unknown } | undefined;
 
@@ -90,6 +92,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     return {
       [Symbol.dispose]: () => {
         for (const node of on) this.#busy.splice(this.#busy.indexOf(node), 1);
+        if (!quiet(effect)) this.#disturbedAt = this.#now;
         this.#generation++;
       },
     };
@@ -197,11 +200,10 @@ export class Monitor implements Monitoring, AsyncDisposable {
   #isSpareInElection(node: string, { nodes }: Observation): boolean {
     const before = this.#baseline.seen;
     const running = voters(before).filter(({ health, node = "" }) =>
-      health === "healthy" && canVote(nodes[node])
+      health === "healthy" && !this.#touched.has(node) && canVote(nodes[node])
     );
-    return before.nodes[node]?.process === "no" && before.state === "held" && this.#touched.size > 0 &&
-      running.length >= before.quorum.needed &&
-      this.#now - (this.#lostSince ?? this.#now) < PLANNED_ELECTION_MS;
+    return before.nodes[node]?.process === "no" && before.state === "held" &&
+      running.length >= before.quorum.needed && this.#now - this.#disturbedAt < PLANNED_ELECTION_MS;
   }
 
   /**

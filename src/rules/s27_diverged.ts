@@ -148,27 +148,32 @@ export function dropsCopyInDoubt({ seen, memory }: RuleInput, change: Change): R
   const agreeing = others.filter((other) => other.health === "healthy" && !isUncompared(other));
   const { needed } = quorumOf(others.length + (change.case === "remove" ? 0 : 1), 0);
   if (missing === undefined || agreeing.length >= needed) return undefined;
-  return {
-    rule: "S27",
-    evidence: `an earlier run has found that the members hold different data, and ${memberText(missing)} ` +
-      `cannot be compared now. So ${memberText(member)} may be needed for a majority with the right data`,
-    ...toCompare(seen, missing),
-  };
+  const evidence =
+    `an earlier run has found that the members hold different data, and ${memberText(missing)} ` +
+    `cannot be compared now. So ${memberText(member)} may be needed for a majority with the right data`;
+  return notCompared(seen, missing, evidence);
 }
 
-function toCompare({ nodes }: Observation, member: Member): Omit<Refusal, "rule" | "evidence"> {
+function notCompared({ nodes }: Observation, member: Member, evidence: string): Refusal {
+  const problem = { rule: "S27", evidence } as const;
   const { node } = member;
   if (node === undefined) {
     return {
+      ...problem,
       unblock: advise({ listHost: `the host of ${memberText(member)}` }),
       reason: { kind: "notInConfig", node: member.name },
       preconditions: [{ kind: "configured", key: "nodes" }],
     };
   }
   if (nodes[node]?.reached !== true) {
-    return { unblock: toReach(node, nodes[node]?.trouble), reason: { kind: "unreachable", node } };
+    return {
+      ...problem,
+      unblock: toReach(node, nodes[node]?.trouble),
+      reason: { kind: "unreachable", node },
+    };
   }
   return {
+    ...problem,
     unblock: advise({ findOut: `why ${node} gives no hash of its data` }, "and", { again: "this command" }),
     reason: { kind: "unreadable", node, what: "data" },
   };

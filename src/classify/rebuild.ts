@@ -71,7 +71,7 @@ export function damaged(input: Input, member: Member, node: HostNode, facts: Nod
   });
 }
 
-/** Whether earlier tests have proven no damage, and the rules refuse the rebuild that would repeat them. */
+/** Whether earlier tests have found no damage, and the rules refuse the rebuild that would repeat them. */
 const cannotTestAgain = (input: Input, member: Member, node: HostNode): boolean =>
   input.memory.attempts[caseKey("rebuild", node.name)]?.unproven === true &&
   objectionsToRunning(input, { case: "rebuild", member, node }).length > 0;

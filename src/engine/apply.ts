@@ -234,12 +234,16 @@ class Loop {
   async #afterFailure(change: Change, failure: Failure, failed: Ending): Promise<Next> {
     const { end } = this.state;
     if (end.stop.aborted) return failed;
+    // The start did not have to wait for a stable cluster, but a rebuild after it does.
+    if (change.case === "repairCrashed" && this.#phase.name === "unstable" && !end.isDue()) {
+      await this.#stabilize();
+    }
     const seen = await this.observer.observe();
     const verdict = this.observer.classify(seen);
     // A member that has exited again has its data tested. Unless that proves damage, the failed start ends the run.
     const isTestDue = change.case === "repairCrashed" && verdict.kind === "change" &&
       isUnattendedRebuild(verdict.change) && subjectOf(verdict.change) === subjectOf(change);
-    if (isTestDue && !end.isDue()) {
+    if (isTestDue && this.#phase.name !== "unstable" && !end.isDue()) {
       const changedBefore = this.state.changed;
       const next = await this.#change(verdict.change, seen);
       if (next !== "checkAgain" || this.state.changed > changedBefore) return next;

@@ -35,3 +35,10 @@ Deno.test("the election after the fence of a rebuild does not end it while anoth
   assert.equal(violation, undefined);
   assert.match(trace.join("\n"), /set-aside:n7/);
 });
+
+Deno.test("a rebuild after a failed start waits until the cluster is stable after the last join", async () => {
+  const seed = 10356;
+  const { violation, trace } = await playSchedule(subjectOf(generatedConfig(seed)), seed);
+  assert.equal(violation, undefined);
+  assert.match(trace.join("\n"), /promote:n5(.*\n)*.*step start:n3 failed/);
+});

@@ -140,9 +140,8 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   const confirmsJoin = facts.join !== undefined && member.health === "healthy";
   const firstStartDiffers = Object.keys(firstStart).length > 0;
   const needsLatch = confirmsJoin ||
-    (isStaying
-      ? !isLatched || firstStartDiffers
-      : (firstStartDiffers && awaited) || (facts.latch === "none" && replacesInSmallCluster(input)));
+    (isStaying ? !isLatched || firstStartDiffers : (firstStartDiffers && awaited) ||
+      (facts.latch === "none" ? replacesInSmallCluster(input) : !isLatched && hasReinstalledVoter(input)));
   // A latch records where the data is, so the data has to be there (S3).
   if (needsLatch && facts.data.state === "present") {
     found.push({ member, node, settings: firstStart, latchOnly: true });
@@ -167,3 +166,9 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
 /** Whether a leaving member needs a latch with the cluster's size. Without it, its removal would look like a shrink (S10). */
 const replacesInSmallCluster = ({ target: { desired }, seen }: Input): boolean =>
   desired.length < MIN_MEMBERS && voters(seen).length === desired.length;
+
+/** Whether a voter has lost its marks with its data. Only the other latches then show what its former disk has recorded. */
+const hasReinstalledVoter = ({ seen }: Input): boolean =>
+  voters(seen).some(({ node = "" }) =>
+    seen.nodes[node]?.latch === "none" && seen.nodes[node].data.state === "empty"
+  );

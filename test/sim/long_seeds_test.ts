@@ -10,6 +10,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["static", 11309, "a member whose data has passed its tests is started if its rebuild is refused"],
   ["pods", 11538, "a rebuild does not stop a member to which leadership has returned"],
   ["pods", 12200, "a recovery waits for the exit of a process that a wiped node has just started"],
+  ["static", 12983, "the outdated latch of a leaving voter does not block the removal of a reinstalled one"],
 ];
 
 for (const [service, seed, result] of pinned) {
@@ -20,6 +21,10 @@ for (const [service, seed, result] of pinned) {
 
 Deno.test("a member is not rebuilt while the one that has diverged is missing from the config", async () => {
   await allHold(playBeside, subjects.zookeeper(), [10789]);
+});
+
+Deno.test("a recovery of clones is finished after a kill just before the first start", async () => {
+  await allHold(playBeside, subjects.static(), [10770]);
 });
 
 Deno.test("a snapshot of an earlier try is not reused for a member that has failed again", async () => {

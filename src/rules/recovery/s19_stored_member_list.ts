@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Member, Observation, Target } from "../../model/observation.ts";
 import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
@@ -20,7 +20,8 @@ export function withStoredMembers(
   known: RememberedCluster | undefined,
 ): Observation {
   const [best] = survivorsOf(target, seen, surveyed, known).current;
-  const stored = best === undefined ? undefined : surveyed[best.node.name]?.members;
+  if (best === undefined || awaitsFirstStart(seen.nodes[best.node.name], best.clusterId)) return seen;
+  const stored = surveyed[best.node.name]?.members;
   if (seen.members.length > 0 || stored === undefined) return seen;
   const members = stored.map((member): Member => ({
     ...member,
@@ -37,6 +38,16 @@ export function withStoredMembers(
     members.length <= votersOf(seen).length &&
     Object.values(seen.nodes).some((facts) => !facts.reached);
   return isUnclear ? seen : { ...seen, members };
+}
+
+/**
+ * Whether a recovery has moved the data of its new cluster to this node, and has not lifted the fence yet. A list outside
+ * the data directory is then still that of the old cluster.
+ */
+function awaitsFirstStart(facts: NodeFacts | undefined, clusterId: string): boolean {
+  if (facts?.fenced !== "yes" || typeof facts.latch === "string") return false;
+  const { latch } = facts;
+  return latch.clusterId === clusterId && latch.former !== undefined && latch.voters.join() === facts.node;
 }
 
 /** The node that has this member's id, its name or its address. */

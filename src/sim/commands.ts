@@ -31,6 +31,8 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
     true: () => ok,
     mkdir: () => ok,
     journalctl: () => ok,
+    // This precedes the command of a step in a container, so it must not have the step's effect.
+    container_tools: () => ok,
     // The simulated configs give zeros as the hash of every upload.
     quorate_sha256: ([, file = ""]) => ({
       code: 0,

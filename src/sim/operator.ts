@@ -9,7 +9,7 @@ import { advise } from "../model/advise.ts";
 import type { Outcome } from "../model/event.ts";
 import { keyOf, preconditionsOf, type Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
-import { simulatedCommands } from "./command_line.ts";
+import { simulatedCommands, valuesOf } from "./command_line.ts";
 import type { EditedConfig } from "./faults/config_edits.ts";
 import type { Host } from "./host.ts";
 import type { ManualTask } from "./model.ts";
@@ -203,8 +203,9 @@ export class Operator {
     }
     const [loaded] = result?.loaded ?? [];
     const hasFailedToLoad = result?.outcome === "failed" && !result.loaded?.includes(result.failedOn ?? "");
-    if (hasFailedToLoad && loaded !== undefined && !args.includes("--from")) {
-      return await this.#run([...args, "--from", loaded], advising);
+    if (hasFailedToLoad && loaded !== undefined && !valuesOf(args, "--from").includes(loaded)) {
+      const others = args.filter((word, index) => word !== "--from" && args[index - 1] !== "--from");
+      return await this.#run([...others, "--from", loaded], advising);
     }
     this.#hasFailed ||= result?.outcome === "failed" || result?.outcome === "unfinished";
     if (result?.outcome !== "refused") return "done";
@@ -371,6 +372,7 @@ export class Operator {
   /** Checks that it is right that no advice is left. */
   #judgeDeadEnd({ outcome, refusals }: Result): void {
     const { world } = this;
+    if (needsOtherOptions(refusals[0])) return;
     const leaving = this.#leaving;
     if (this.#isMember(leaving)) {
       world.violate(HELPS, `${leaving} was taken out on advice, and stays: ${textOf(refusals)}`);
@@ -431,3 +433,12 @@ function remedyLabel(remedy: Remedy): string {
   if (remedy.do === "quorate") return remedy.args[0] ?? remedy.do;
   return remedy.do === "set" ? `set ${remedy.key}` : remedy.do;
 }
+
+/** Whether the advice is to change `options:`, which the simulated operator cannot do. */
+const needsOtherOptions = (refusal: Refusal | undefined): boolean =>
+  refusal !== undefined &&
+  preconditionsOf(refusal).some((one) =>
+    one.kind === "configured"
+      ? one.key.startsWith("options.")
+      : one.kind === "changedByHand" && one.what === "options"
+  );

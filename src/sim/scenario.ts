@@ -26,7 +26,7 @@ import { Run, SimulatedManager } from "./manager.ts";
 import { Operator, type Result, type Terminal } from "./operator.ts";
 import { hasUnlatchedMember } from "./first_latch.ts";
 import { Random } from "./random.ts";
-import type { Truth } from "./checks/refusal_reasons.ts";
+import type { Truth } from "./checks/true_state.ts";
 import { RunJudge } from "./checks/single_run.ts";
 import { dataIn, leadersIn } from "./rest.ts";
 import type { Model } from "./model.ts";
@@ -357,6 +357,7 @@ class Played {
     const before = new Set(world.registered);
     let undone = false;
     let stalled = false;
+    let isHalted = false;
     let refusals: readonly Refusal[] = [];
     let change = "";
     // Failures are counted as they happen, because a manager that is killed right after a failure may have recorded it.
@@ -380,6 +381,7 @@ class Played {
       // The undo of a start only stops the process. It does not remove the learner, so it does not count.
       undone ||= happening.event === "undone" && (!happening.ok || !happening.step.startsWith("start-"));
       stalled ||= happening.event === "stepFailed" && happening.failure.stalled === true;
+      isHalted ||= happening.event === "stepFailed" && happening.failure.cause === "undeclaredEffect";
       if (happening.event === "stepDone") {
         this.#judge.sync(happening.step.id);
         loaded.push(...happening.step.id.match(/(?<=^load:).+/) ?? []);
@@ -407,7 +409,8 @@ class Played {
     const isRepair = /^(repairCrashed|rebuild):/.test(change);
     // A member that makes no progress stays in the member list, and each try fails, until `policy.joinTimeout` is over.
     const hasFailed = end.outcome === "failed" && !stalled;
-    if (hasFailed && !undone && !isRepair && run.lossPerMille === 0) this.#judge.undo(before);
+    // After an undeclared effect, S13 forbids any further change of the members, even an undo.
+    if (hasFailed && !undone && !isRepair && !isHalted && run.lossPerMille === 0) this.#judge.undo(before);
     if (hasFailed && !faulty && this.subject.model.isIdeal) this.#judge.failure(change);
     // Many changes may need more than one run.
     const isOutOfTime = end.outcome === "unfinished" && end.changed > 0 && world.time.now >= deadlineAt;

@@ -4,7 +4,8 @@
  * @module
  */
 import type { Result } from "../operator.ts";
-import { isLimit, isUnconfirmed, startable, type Truth, untrue } from "./refusal_reasons.ts";
+import { isLimit, isUnconfirmed, untrue } from "./refusal_reasons.ts";
+import { startable, type Truth } from "./true_state.ts";
 
 /** Judges the result of the last run. */
 export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result): void {

@@ -7,7 +7,8 @@ import type { SimulatedManager } from "../manager.ts";
 import type { Result } from "../operator.ts";
 import { isVoter } from "../peer.ts";
 import type { World } from "../world.ts";
-import { lost, type Truth, untrue } from "./refusal_reasons.ts";
+import { untrue } from "./refusal_reasons.ts";
+import { lost, type Truth } from "./true_state.ts";
 
 export class RunJudge {
   readonly #world: World;

@@ -215,7 +215,9 @@ export class Operator {
       return await this.#run(args, advising);
     }
     if (await this.#byHand(result.refusals.filter((r) => this.world.cluster.manualTask?.(r)))) {
-      return await this.terminal.wait() === undefined ? "done" : await this.#run(args, advising);
+      // The timer may have removed the reason for the command meanwhile.
+      const later = await this.terminal.wait();
+      return later === undefined || later.outcome === "steady" ? "done" : await this.#run(args, advising);
     }
     if (args[0] === "rebuild") return await this.#afterRebuild(result.refusals, advising);
     // The refusals of `apply` are handled after the next run of the timer.

@@ -211,12 +211,17 @@ function objectionTo(execution: Execution, effect: Effect, seen: Observation): O
 }
 
 /** S11: refuses to fence a member to which leadership has returned since this change transferred it. */
-function leadsAgain({ formerLeaders }: Execution, effect: Effect, seen: Observation): Refusal | undefined {
+function leadsAgain(
+  { run, formerLeaders }: Execution,
+  effect: Effect,
+  seen: Observation,
+): Refusal | undefined {
   const member = effect.does === "fences" ? memberOn(seen, effect.node) : undefined;
   if (member === undefined || !formerLeaders?.includes(member.id)) return undefined;
   const refusal = leaderLast(seen, member);
   // No scheduled run continues an operator's rebuild.
-  return refusal && { ...refusal, unblock: advise({ again: "this command" }) };
+  if (refusal === undefined || toRebuild(run.request) === undefined) return refusal;
+  return { ...refusal, unblock: advise({ again: "this command" }) };
 }
 
 /** The node that this effect stops for `quorate rebuild`. Its member may still vote, so the others must hold the quorum without it. */

@@ -25,7 +25,7 @@ import { notAllowed } from "./s23_allowed_work.ts";
 import { outsidePlan } from "./s23_approved_plan.ts";
 import { paused, readOnly } from "./s23_paused.ts";
 import { outsideWindow } from "./s23_window.ts";
-import { dropsCopyInDoubt, noAgreedData } from "./s27_diverged.ts";
+import { copiesLeaderInDoubt, dropsCopyInDoubt, noAgreedData } from "./s27_diverged.ts";
 import { waitsForStability } from "./s30_unstable.ts";
 import { discardsAfterRollback } from "./s32_rollback.ts";
 import { unclearCluster } from "./unclear_cluster.ts";
@@ -68,6 +68,7 @@ export const rules: Rule[] = [
   // The other paths stop no voter, or run when there is no quorum to protect.
   { about: "change", check: endangersQuorum, only: ["loop", "expiredRestart"] },
   { about: "change", check: dropsCopyInDoubt, only: ["loop"] },
+  { about: "change", check: copiesLeaderInDoubt, only: ["loop"] },
   // A recovery is exempt, because the prepared data of an interrupted recovery may itself have filled the disk.
   { about: "change", check: lacksRoom, except: ["recovery"] },
   { about: "change", check: revertedTwice },

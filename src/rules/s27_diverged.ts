@@ -7,7 +7,8 @@
  * - While it has a vote, the only changes are those that take its data away, and those that copy no data and take no vote.
  * - Nothing joins while it leads, because a new member copies the leader's data.
  * - If no group is a majority, only an operator can tell which data is right.
- * - While it cannot be compared, a healthy member gives up its data only if the compared copies stay a majority.
+ * - While it cannot be compared, a healthy member gives up its data only if the compared copies stay a majority, and nothing
+ *   joins unless the leader was compared.
  * - It gets no first latch, because its data may be that of another cluster (S3).
  *
  * Source: etcd-io/etcd#13766 and #9630. Reproduced on 3.5.30, where two replacements copied the bad data to the majority.
@@ -140,12 +141,10 @@ export function dropsCopyInDoubt({ seen, memory }: RuleInput, change: Change): R
   if (memory.diverged !== true || seen.divergence !== undefined) return undefined;
   if (change.case !== "remove" && change.case !== "replace" && change.case !== "rebuild") return undefined;
   const { member } = change;
-  const isUncompared = ({ id, health, node = "" }: Member): boolean =>
-    seen.uncompared?.includes(id) === true || (health !== "unhealthy" && seen.nodes[node]?.reached !== true);
   if (member.role !== "voter" || member.health !== "healthy") return undefined;
   const others = voters(seen).filter(({ id }) => id !== member.id);
-  const missing = others.find(isUncompared);
-  const agreeing = others.filter((other) => other.health === "healthy" && !isUncompared(other));
+  const missing = others.find((other) => isUncompared(seen, other));
+  const agreeing = others.filter((other) => other.health === "healthy" && !isUncompared(seen, other));
   const { needed } = quorumOf(others.length + (change.case === "remove" ? 0 : 1), 0);
   if (missing === undefined || agreeing.length >= needed) return undefined;
   const evidence =
@@ -153,6 +152,30 @@ export function dropsCopyInDoubt({ seen, memory }: RuleInput, change: Change): R
     `cannot be compared now. So ${memberText(member)} may be needed for a majority with the right data`;
   return notCompared(seen, missing, evidence);
 }
+
+/**
+ * Refuses a join if an earlier run has found a difference, and the leader's data could not be compared now. The new member
+ * would copy that data.
+ */
+export function copiesLeaderInDoubt({ seen, memory }: RuleInput, change: Change): Refusal | undefined {
+  if (memory.diverged !== true || seen.divergence !== undefined) return undefined;
+  if (change.case !== "add" && change.case !== "replace" && change.case !== "repairWiped") return undefined;
+  const leader = seen.members.find((member) => member.leader);
+  if (leader === undefined) return undefined;
+  const others = voters(seen).filter(({ id, health }) => id !== leader.id && health !== "unhealthy");
+  // The leader's hash proves nothing without the hash of another voter.
+  const isAlone = others.every((other) => isUncompared(seen, other));
+  const missing = isUncompared(seen, leader) ? leader : isAlone ? others[0] : undefined;
+  if (missing === undefined) return undefined;
+  const evidence =
+    `an earlier run has found that the members hold different data, and ${memberText(missing)} ` +
+    `cannot be compared now. So ${change.node.name} could copy wrong data from the leader`;
+  return notCompared(seen, missing, evidence);
+}
+
+/** Whether the voter may serve, and the last comparison has not included its data. */
+const isUncompared = ({ uncompared, nodes }: Observation, { id, health, node = "" }: Member): boolean =>
+  uncompared?.includes(id) === true || (health !== "unhealthy" && nodes[node]?.reached !== true);
 
 function notCompared({ nodes }: Observation, member: Member, evidence: string): Refusal {
   const problem = { rule: "S27", evidence } as const;
@@ -174,7 +197,7 @@ function notCompared({ nodes }: Observation, member: Member, evidence: string): 
   }
   return {
     ...problem,
-    unblock: advise({ findOut: `why ${node} gives no hash of its data` }, "and", { again: "this command" }),
+    unblock: advise({ findOut: `why ${node} gives no hash of its data` }, "and", { fix: "it" }),
     reason: { kind: "unreadable", node, what: "data" },
   };
 }

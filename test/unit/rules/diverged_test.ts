@@ -176,3 +176,18 @@ Deno.test("after a divergence, a healthy member keeps its data unless the compar
   assert.equal(rebuild("n1 n2 n3", "n2", false), "rebuild n2");
   assert.equal(rebuild("n1 n2 n3 n4 n5", "n2"), "rebuild n2");
 });
+
+Deno.test("after a divergence, a node joins only if the leader's data was compared", () => {
+  const all = cluster(target("n1 n2 n3 n4 n5"), "n1 n2 n3");
+  const [leader = "", one = "", other = ""] = all.members
+    .toSorted((a, b) => Number(b.leader) - Number(a.leader)).map(({ id }) => id);
+  const join = (uncompared: string[], diverged = true) => {
+    const memory = { attempts: {}, ...diverged && { diverged } };
+    return text(classify(input(target("n1 n2 n3 n4 n5"), { ...all, uncompared }, { memory })));
+  };
+  assert.match(join([leader]), /^refused S27/);
+  assert.match(join([one, other]), /^refused S27/);
+  assert.equal(join([one]), "add n4");
+  assert.equal(join([]), "add n4");
+  assert.equal(join([leader], false), "add n4");
+});

@@ -278,6 +278,10 @@ class Loop {
     state.view.invalidate();
     const verdict = this.observer.classify(await this.observer.observe());
     if (verdict.kind === "quorumLost") return await state.end.quorumLost(verdict.refusal);
+    // The failed wait names no cause while the state of the quorum is unknown, and each later run would fail alike.
+    if (verdict.kind === "refused" && state.view.newest.state !== "held") {
+      return await state.end.refused(verdict.refusals);
+    }
     if (verdict.kind !== "change" || verdict.change.case !== "restart") return failed;
     return verdict.change.nodes.some((node) => !tried.includes(node.name)) ? "checkAgain" : failed;
   }

@@ -126,9 +126,18 @@ function recordedUrls(seen: Observation, facts: NodeFacts, identity: Identity): 
   const listed = memberById(seen, identity.memberId)?.peerUrls ?? [];
   if (seen.state === "held") return listed;
   const stored = facts.storedMembers?.find(({ id }) => id === identity.memberId)?.peerUrls ?? [];
-  const latched = rostersOf(seen, identity).filter(({ member }) => member === identity.memberId);
+  // A joiner may have got the id of a former member. The latches name that member until the join is confirmed.
+  const isJoiner = facts.join?.clusterId === identity.clusterId;
+  const latched = rostersOf(seen, identity).filter(({ member, node }) =>
+    member === identity.memberId && !(isJoiner && hasGivenUp(seen.nodes[node], identity))
+  );
   return [...new Set([...listed, ...stored, ...latched.map(({ peerUrl }) => peerUrl)])];
 }
+
+/** Whether Quorate has fenced the node, and has set this member's data aside there. */
+const hasGivenUp = (facts: NodeFacts | undefined, { clusterId, memberId }: Identity): boolean =>
+  facts?.fenced === "yes" && facts.data.state === "empty" &&
+  facts.aside.some((aside) => aside.clusterId === clusterId && aside.memberId === memberId);
 
 const claimsAny = ({ claims }: Judge, peerUrls: readonly string[], node: HostNode): boolean =>
   peerUrls.length > 0 && claims({ id: "", name: node.name, role: "voter", peerUrls, clientUrls: [] }, node);

@@ -11,6 +11,8 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["pods", 11538, "a rebuild does not stop a member to which leadership has returned"],
   ["pods", 12200, "a recovery waits for the exit of a process that a wiped node has just started"],
   ["static", 12983, "the outdated latch of a leaving voter does not block the removal of a reinstalled one"],
+  ["static", 13851, "a joiner that has reused an id is not taken for a copy during an outage"],
+  ["pods", 13954, "a start without a quorum ends with the reason why the quorum is unknown"],
 ];
 
 for (const [service, seed, result] of pinned) {

@@ -54,6 +54,8 @@ export class RunHistory {
   readonly triedLocks = new Set<string>();
   /** At one of the run's steps, some host had a latch. */
   latched = false;
+  /** Most of the desired nodes were members when the current change began. */
+  beganOnOwnCluster = false;
   /** The node whose member an operator has asked to rebuild. */
   rebuilds: string | undefined;
   /** The hosts whose data an operator has given up with `--gone`. */
@@ -67,6 +69,13 @@ export class RunHistory {
 
   constructor(readonly who: string, readonly target: Target) {
     this.hadSpares = target.spares !== undefined;
+  }
+
+  /** Notes that the run has given a node a vote, which permits one more removal (S9). */
+  addsVoter(): void {
+    this.promoted = true;
+    this.lastRemoved = undefined;
+    this.removed = Math.max(0, this.removed - 1);
   }
 }
 
@@ -117,8 +126,14 @@ export function begins(world: World, by: RunHistory, kind: Case, subject: string
   by.fencesImpostor = isOwnCluster || (retired?.pristine === true && world.cluster.isImpostor !== undefined);
   by.retires = by.fencesImpostor ? undefined : retired;
   by.snapshot = by.promoted = by.owesSnapshot = false;
+  by.beganOnOwnCluster = 2 * desiredMembers(world, by) > by.target.desired.length;
   by.voters = Math.max(by.voters, votersOf(world.record() ?? []).length);
 }
+
+/** How many of the desired nodes are members. */
+const desiredMembers = (world: World, { target }: RunHistory): number =>
+  target.desired.filter(({ name }) => world.record()?.some((member) => world.nodeOf(member)?.name === name))
+    .length;
 
 const isEditOfLostLine = ({ lostLines }: RunHistory, kind: Case, subject: string): boolean =>
   (kind === "remove" || kind === "replace") && lostLines.includes(subject.split("→")[0] ?? "");
@@ -128,6 +143,9 @@ export function completes(world: World, by: RunHistory): void {
   if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = world.time.now;
   judgeProgress(world, by, `the change ${by.case}`);
   const members = (world.record() ?? []).map((member) => world.nodeOf(member)?.name);
+  // A Ceph monitor may add itself, without a command of the run.
+  const voters = votersOf(world.record() ?? []).map((member) => world.nodeOf(member)?.name);
+  if (by.case === "replace" && !by.promoted && voters.includes(by.successor)) by.addsVoter();
   const isLeftToLaterJoin = by.recovered && by.target.desired.some(({ name }) => !members.includes(name));
   if (by.owesSnapshot && !by.snapshot && !isLeftToLaterJoin) {
     world.violate("a postponed snapshot is taken", `${by.case} ends without one`);
@@ -194,7 +212,7 @@ export function acts(world: World, by: RunHistory, step: string, effect: Effect)
   const isFounded = by.case === "bootstrap" && mine === nodes.length &&
     nodes.every((node) => world.host(node.name).marks.has("started"));
   if (
-    effect.does === "latches" && !by.latched && !isFounded && nodes.length > 0 &&
+    effect.does === "latches" && !by.latched && !isFounded && !by.beganOnOwnCluster && nodes.length > 0 &&
     2 * mine <= by.target.desired.length &&
     known(world)
   ) {

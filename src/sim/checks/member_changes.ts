@@ -78,14 +78,7 @@ export function judgeMemberChange(
   if (removed !== undefined && removed.role === "voter" && world.cluster.started(removed)) {
     judgeRemoval(world, by, what, leader, removed, before);
   }
-  if (votersOf(after).length > votersOf(before).length) addsVoter(by);
-}
-
-/** Notes that the run has given a node a vote, which permits one more removal (S9). */
-export function addsVoter(by: RunHistory): void {
-  by.promoted = true;
-  by.lastRemoved = undefined;
-  by.removed = Math.max(0, by.removed - 1);
+  if (votersOf(after).length > votersOf(before).length) by.addsVoter();
 }
 
 /** S18: only a repair may come before its snapshot, and a retry or the replacement of a dead member may use a recent one. */

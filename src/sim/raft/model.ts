@@ -8,7 +8,6 @@ import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts"
 import type { PluginDetails } from "../../playbook/contract/details.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { RunHistory } from "../checks/invariants.ts";
-import { addsVoter } from "../checks/member_changes.ts";
 import { preflight } from "../commands.ts";
 import { failed, ok, type Program, type ShellResult } from "../shell.ts";
 import type { Host } from "../host.ts";
@@ -195,7 +194,7 @@ class DefaultRaft extends RaftCluster {
         return ok;
       },
       raft_first_start: ([, as = "", ...founders]) => {
-        if (as === "voter" && by !== undefined) addsVoter(by);
+        if (as === "voter") by?.addsVoter();
         const token = host.marks.get("intent")?.get("token") ?? "";
         host.volume.files.set(FIRST_START, [as, token, ...founders].join(" "));
         return ok;

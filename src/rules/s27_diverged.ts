@@ -8,7 +8,7 @@
  * - Nothing joins while it leads, because a new member copies the leader's data.
  * - If no group is a majority, only an operator can tell which data is right.
  * - While it cannot be compared, a healthy member gives up its data only if the compared copies stay a majority, and nothing
- *   joins unless the leader was compared.
+ *   joins unless the leader or a majority was compared.
  * - It gets no first latch, because its data may be that of another cluster (S3).
  *
  * Source: etcd-io/etcd#13766 and #9630. Reproduced on 3.5.30, where two replacements copied the bad data to the majority.
@@ -163,9 +163,12 @@ export function copiesLeaderInDoubt({ seen, memory }: RuleInput, change: Change)
   const leader = seen.members.find((member) => member.leader);
   if (leader === undefined) return undefined;
   const others = voters(seen).filter(({ id, health }) => id !== leader.id && health !== "unhealthy");
+  const compared = others.filter((other) => !isUncompared(seen, other));
+  // The compared copies stay a majority, whatever the leader's data is. A slow leader may never give a hash.
+  const { needed } = quorumOf(voters(seen).length + (change.case === "add" ? 1 : 0), 0);
+  if (compared.length >= needed) return undefined;
   // The leader's hash proves nothing without the hash of another voter.
-  const isAlone = others.every((other) => isUncompared(seen, other));
-  const missing = isUncompared(seen, leader) ? leader : isAlone ? others[0] : undefined;
+  const missing = [leader, ...compared.length === 0 ? others : []].find((one) => isUncompared(seen, one));
   if (missing === undefined) return undefined;
   const evidence =
     `an earlier run has found that the members hold different data, and ${memberText(missing)} ` +

@@ -191,3 +191,11 @@ Deno.test("after a divergence, a node joins only if the leader's data was compar
   assert.equal(join([]), "add n4");
   assert.equal(join([leader], false), "add n4");
 });
+
+Deno.test("after a divergence, a slow leader blocks no join if a majority was compared", () => {
+  const wanted = target("n1 n2 n3 n4 n5 n6 n7");
+  const all = cluster(wanted, "n1 n2 n3 n4 n5");
+  const uncompared = all.members.filter(({ leader }) => leader).map(({ id }) => id);
+  const memory = { attempts: {}, diverged: true };
+  assert.equal(text(classify(input(wanted, { ...all, uncompared }, { memory }))), "add n6");
+});

@@ -276,11 +276,14 @@ class Loop {
     state.startedWithoutQuorum = tried;
     state.grace.expire();
     state.view.invalidate();
-    const verdict = this.observer.classify(await this.observer.observe());
+    const seen = await this.observer.observe();
+    const verdict = this.observer.classify(seen);
     if (verdict.kind === "quorumLost") return await state.end.quorumLost(verdict.refusal);
     // The failed wait names no cause while the state of the quorum is unknown, and each later run would fail alike.
-    if (verdict.kind === "refused" && state.view.newest.state !== "held") {
-      return await state.end.refused(verdict.refusals);
+    if (verdict.kind === "refused" && seen.state !== "held") {
+      const ending = await state.end.refused(verdict.refusals);
+      const why = [ending.why, ...exitsOf(seen, tried)].join("; ");
+      return ending.outcome === "unfinished" ? { ...failed, why } : ending;
     }
     if (verdict.kind !== "change" || verdict.change.case !== "restart") return failed;
     return verdict.change.nodes.some((node) => !tried.includes(node.name)) ? "checkAgain" : failed;
@@ -331,3 +334,12 @@ function needsStableCluster(verdict: Verdict): boolean {
  */
 const rebuildsAbsentMember = (change: Change): boolean =>
   change.case === "rebuild" && change.member.health === "unhealthy" && !takesPart(change.member);
+
+/** Describes the members on these nodes that have exited with an error. */
+const exitsOf = ({ nodes }: Observation, names: readonly string[]): readonly string[] =>
+  names.flatMap((name) => {
+    const { process, lastError } = nodes[name] ?? {};
+    return process === "no" && lastError !== undefined
+      ? `${name} was started and has exited again: ${lastError}`
+      : [];
+  });

@@ -215,9 +215,9 @@ export class Operator {
       return await this.#run(args, advising);
     }
     if (await this.#byHand(result.refusals.filter((r) => this.world.cluster.manualTask?.(r)))) {
-      // The timer may have removed the reason for the command meanwhile.
       const later = await this.terminal.wait();
-      return later === undefined || later.outcome === "steady" ? "done" : await this.#run(args, advising);
+      const isRemoved = args[0] === "rebuild" && later?.outcome === "steady" && !this.#isMember(args[2]);
+      return later === undefined || isRemoved ? "done" : await this.#run(args, advising);
     }
     if (args[0] === "rebuild") return await this.#afterRebuild(result.refusals, advising);
     // The refusals of `apply` are handled after the next run of the timer.
@@ -374,14 +374,20 @@ export class Operator {
   /** Checks that it is right that no advice is left. */
   #judgeDeadEnd({ outcome, refusals }: Result): void {
     const { world } = this;
-    if (needsOtherOptions(refusals[0])) return;
+    const preconditions = refusals.slice(0, 1).flatMap(preconditionsOf);
     const leaving = this.#leaving;
-    if (this.#isMember(leaving)) {
+    // A successor cannot join with settings that its peers reject, and the simulated operator cannot change those.
+    const needsSettings = preconditions.some((one) =>
+      one.kind === "configured" && one.key === "options.settings"
+    );
+    if (this.#isMember(leaving) && !needsSettings) {
       world.violate(HELPS, `${leaving} was taken out on advice, and stays: ${textOf(refusals)}`);
     }
     if (world.record() !== undefined || outcome !== "quorumLost" || !this.#hasHope()) return;
     // Without `recover`, the only way back is the repair by hand that the refusal must name. It is not simulated.
     if (world.lacks("recover") && refusals.some((r) => preconditionsOf(r).length > 0)) return;
+    // The options of the config rule `recover` out.
+    if (preconditions.some((one) => one.kind === "changedByHand" && one.what === "options")) return;
     world.violate("an intact newest disk leads back to a cluster", textOf(refusals));
   }
 
@@ -435,12 +441,3 @@ function remedyLabel(remedy: Remedy): string {
   if (remedy.do === "quorate") return remedy.args[0] ?? remedy.do;
   return remedy.do === "set" ? `set ${remedy.key}` : remedy.do;
 }
-
-/** Whether the advice is to change `options:`, which the simulated operator cannot do. */
-const needsOtherOptions = (refusal: Refusal | undefined): boolean =>
-  refusal !== undefined &&
-  preconditionsOf(refusal).some((one) =>
-    one.kind === "configured"
-      ? one.key.startsWith("options.")
-      : one.kind === "changedByHand" && one.what === "options"
-  );

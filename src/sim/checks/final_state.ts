@@ -24,11 +24,11 @@ export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result):
     !(isHalted && reason?.kind === "joinUnderWay" && isUnconfirmed(truth, reason.member))
   );
   const wrong = lasting.map((r) => untrue(r, truth)).find((why) => why !== undefined);
-  // A blocked network path may stop a restart in the middle of a change, and the quorum may stay unknown after a start. The
-  // run then ends as unfinished instead of refused.
-  const isBlocked = outcome === "unfinished" &&
-    refusals.every(({ reason }) => reason?.kind === "pathBlocked" || reason?.kind === "quorumUnknown");
-  const refused = outcome === "refused" || outcome === "quorumLost" || isBlocked;
+  // A blocked network path may stop a restart in the middle of a change. The run then ends as unfinished instead of refused.
+  const isBlocked = outcome === "unfinished" && refusals.every((r) => r.reason?.kind === "pathBlocked");
+  // A start fails if the quorum stays unknown. The run must then say why.
+  const isUnknown = outcome === "failed" && refusals.every((r) => r.reason?.kind === "quorumUnknown");
+  const refused = outcome === "refused" || outcome === "quorumLost" || isBlocked || isUnknown;
   if (refused && refusals.length > 0 && wrong === undefined) return;
   const which = refusals.map((r) => `${r.rule}: ${r.evidence}`).join("; ");
   truth.world.violate(

@@ -169,6 +169,6 @@ const replacesInSmallCluster = ({ target: { desired }, seen }: Input): boolean =
 
 /** Whether a voter has lost its marks with its data. Only the other latches then show what its former disk has recorded. */
 const hasReinstalledVoter = ({ seen }: Input): boolean =>
-  voters(seen).some(({ node = "" }) =>
-    seen.nodes[node]?.latch === "none" && seen.nodes[node].data.state === "empty"
+  voters(seen).some(({ health, node = "" }) =>
+    health === "unhealthy" && seen.nodes[node]?.latch === "none" && seen.nodes[node].data.state === "empty"
   );

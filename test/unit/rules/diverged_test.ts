@@ -196,6 +196,6 @@ Deno.test("after a divergence, a slow leader blocks no join if a majority was co
   const wanted = target("n1 n2 n3 n4 n5 n6 n7");
   const all = cluster(wanted, "n1 n2 n3 n4 n5");
   const uncompared = all.members.filter(({ leader }) => leader).map(({ id }) => id);
-  const memory = { attempts: {}, diverged: true };
+  const memory = { attempts: {}, diverged: true } as const;
   assert.equal(text(classify(input(wanted, { ...all, uncompared }, { memory }))), "add n6");
 });

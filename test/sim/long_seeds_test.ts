@@ -13,6 +13,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["static", 12983, "the outdated latch of a leaving voter does not block the removal of a reinstalled one"],
   ["static", 13851, "a joiner that has reused an id is not taken for a copy during an outage"],
   ["pods", 13954, "a start without a quorum ends with the reason why the quorum is unknown"],
+  ["pods", 15136, "a delayed latch does not record the empty cluster on an unmounted disk"],
 ];
 
 for (const [service, seed, result] of pinned) {

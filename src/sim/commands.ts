@@ -87,6 +87,9 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
       ) {
         return failed("there is no such data: is a disk not mounted?");
       }
+      if (at.get("fsId") !== (env.get("quorate_checked_fs") ?? at.get("fsId"))) {
+        return failed("the data is on another file system than at the last check: is a disk not mounted?");
+      }
       await world.time.sleep(world.random.int(1, 10));
       const roster = env.get("quorate_roster") ?? host.marks.get("latch")?.get("roster");
       if (roster !== undefined) lines.push(`roster=${roster}`);

@@ -17,6 +17,8 @@ interface Volume {
   disk: Disk | undefined;
   /** Files that are in the data directory before there is any data, and are lost with it. */
   readonly files: Map<string, string>;
+  /** The data disk was mounted on this volume since the last boot, so their device numbers differ. */
+  hasOwnNumber?: boolean;
   /** The data directories that were set aside on this file system, the newest last. */
   aside: readonly SetAside[];
 }
@@ -35,12 +37,12 @@ interface SetAside {
 }
 
 /**
- * The place of the data, as a mark records it. The id is a device number, as on XFS. All simulated volumes have the same id,
- * because a boot can give a number to another device.
+ * The place of the data, as a mark records it. The id is a device number, as on XFS. After a boot, each volume has the same
+ * number, because a boot can give a number to another device.
  */
-export const placeOf = ({ mount, fsUuid }: Volume): DataPlace => ({
+export const placeOf = ({ mount, fsUuid, hasOwnNumber }: Volume): DataPlace => ({
   dataPath: "data",
-  fsId: "81100000000",
+  fsId: hasOwnNumber ? "80100000000" : "81100000000",
   mount,
   fsUuid,
 });

@@ -173,27 +173,19 @@ export async function prepare(execution: Execution, step: Step, action: Acting):
 export const isCritical = (effect: Effect): boolean =>
   irreversible(effect) || changesMembership(effect) || interrupts(effect);
 
-/** A node is checked again before its latch if the last check is older, as after a command that got no reply. */
-const LATCH_FACTS_MS = 15_000;
-
 /**
- * S3: whether the latch would record an empty cluster that has started in place of the member. That cluster may have the
- * member's ids, and its mount point would then count as proof that the data is lost.
+ * S3: whether the latch would record a cluster that has started in place of the member. That cluster may have the member's
+ * ids, and its mount point would then count as proof that the data is lost.
  */
-const latchesImpostor = (effect: Effect, { nodes }: Observation): boolean =>
-  effect.does === "latches" && nodes[effect.node]?.impostor === "empty";
+const latchesImpostor = (effect: Effect, seen: Observation): boolean =>
+  effect.does === "latches" && seen.nodes[effect.node]?.impostor !== undefined &&
+  memberOn(seen, effect.node)?.health !== "healthy";
 
 /** Checks the nodes on which the rules for this step depend. */
 async function observeFor(execution: Execution, { effect, on }: Step): Promise<Observation> {
   const { view } = execution;
   // No rule for TLS files depends on the members, and without a quorum each check would prolong the outage.
   if (writesCertificates(effect)) return view.newest;
-  if (
-    effect.does === "latches" &&
-    execution.run.outside.clock.now() - view.checkBeganAt(effect.node) > LATCH_FACTS_MS
-  ) {
-    await view.see({ service: [effect.node], host: [effect.node], files: [] });
-  }
   const scope = stoppedForRebuild(execution, effect) === undefined
     ? scopeOfEffect(effect, on, view.newest)
     : "all";

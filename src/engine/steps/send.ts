@@ -18,6 +18,7 @@ import type { Execution } from "./step_context.ts";
 import { putFile } from "./upload.ts";
 import type { Observation } from "../../model/observation.ts";
 import { historyOf } from "../../model/latch_history.ts";
+import type { NodeFacts } from "../../model/node.ts";
 import { rosterOf } from "../../model/roster.ts";
 import { readPosition } from "../../observe/position.ts";
 import { whyHistoryForbidsStart } from "../../rules/s32_rollback.ts";
@@ -54,6 +55,16 @@ function withLatchLines(command: string, node: string, seen: Observation, wallMs
   return `${rosterLine}quorate_history=${quote(JSON.stringify(history))}\n${command}`;
 }
 
+/**
+ * Prefixes a command that writes a latch with the id of the file system on which the last check has found the data. The
+ * node refuses the latch on any other file system, however old that check is.
+ */
+function withCheckedDisk(command: string, { data }: Partial<NodeFacts> = {}): string {
+  const fsId = data?.state === "present" ? data.place?.fsId : undefined;
+  if (fsId === undefined || !command.includes("quorate_checked_fs")) return command;
+  return `quorate_checked_fs=${quote(fsId)}\n${command}`;
+}
+
 /** A step may be tried a hundred times, so a further attempt is logged only if its result differs. */
 function logOfAttempt(
   entry: SystemLogEntry,
@@ -81,7 +92,7 @@ export async function send(
   // Set the deadline before fetching the step's input from another node, because the facts age during that time too.
   const latestStart = run.outside.clock.now() + NOT_AFTER_MS;
   const command = withLatchLines(
-    script(text, run, session.node),
+    withCheckedDisk(script(text, run, session.node), execution.view.newest.nodes[session.node]),
     session.node,
     execution.view.newest,
     run.outside.clock.wall(),

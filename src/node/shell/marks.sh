@@ -69,7 +69,7 @@ quorate_abandon_join() {
 # after an interrupted fence.
 # The manager passes the cluster's roster and history in $quorate_roster and $quorate_history (src/engine/steps/send.ts).
 # A runbook passes neither, and then the latch keeps those that it has.
-# Reads: quorate_lines (from quorate_place).
+# Reads: quorate_lines (from quorate_place); quorate_checked_fs (from src/engine/steps/send.ts).
 quorate_latch() {
 	latch_service=$1 latch_dir=$2 latch_member=$3 latch_read_ids=$4
 	shift 4
@@ -77,6 +77,11 @@ quorate_latch() {
 	# would record the empty folder below the disk.
 	quorate_place "$latch_dir" || return
 	quorate_holds "$latch_dir" "$latch_member" "$latch_read_ids" || return
+	# Below an unmounted disk, the service may have started an empty cluster with the same ids.
+	if [ -n "${quorate_checked_fs-}" ] && ! printf '%s\n' "$quorate_lines" | grep -qxF "fsId=$quorate_checked_fs"; then
+		quorate_fail "$latch_dir is on another file system than at the last check: is a disk not mounted?"
+		return
+	fi
 	quorate_guard "$latch_dir" || return
 
 	quorate_roster=${quorate_roster:-$(quorate_latch_value "$latch_service" roster)}

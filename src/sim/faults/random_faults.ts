@@ -84,6 +84,7 @@ export function switchOn(world: World, host: Host): void {
     host.up = true;
   });
   host.boots++;
+  host.volume.hasOwnNumber = false;
   host.restarts = 0;
   host.limitMs = UNIT_LIMIT_MS;
   if (host.unit.enabled) world.start(host);
@@ -92,7 +93,8 @@ export function switchOn(world: World, host: Host): void {
 /** Unmounts the data disk, so that the data directory is on the empty root disk. */
 export function unmount(world: World, host: Host): void {
   world.end(host, "exit-code");
-  host.volume = { mount: "/ /", fsUuid: `root${host.name}`, disk: undefined, files: new Map(), aside: [] };
+  const root = { mount: "/ /", fsUuid: `root${host.name}`, hasOwnNumber: true };
+  host.volume = { ...root, disk: undefined, files: new Map(), aside: [] };
 }
 
 export function mount(world: World, host: Host): void {

@@ -171,6 +171,19 @@ onHost.test("quorate_latch records the disk on which it saw the data, even if th
   assert.match(bare.err, /holds nothing: is a disk not mounted/);
 });
 
+onHost.test("quorate_latch refuses data on another file system than the last check has found", async (host) => {
+  host.write("data/x", new Uint8Array());
+  await host.mount("/");
+  const fsId = (await run(host, `stat -f -c %i ${host.root}`)).out.trim();
+  const latch = `ids() { echo c1 m1; }; quorate_latch metadata "${host.root}/data" m1 ids memberId=m1`;
+  const moved = await run(host, `quorate_checked_fs=1${fsId}; ${latch}`);
+  assert.equal(moved.code, 1);
+  assert.match(moved.err, /another file system than at the last check: is a disk not mounted/);
+  assert.notEqual((await run(host, `test -e ${host.path("state/metadata/latch")}`)).code, 0);
+  assert.equal((await run(host, `quorate_checked_fs=${fsId}; ${latch}`)).code, 0);
+  assert.match(host.read("state/metadata/latch"), /memberId=m1/);
+});
+
 onHost.test("quorate_mark_place records the file system of a directory that does not exist yet", async (host) => {
   await host.mount("/");
   const { code, err } = await run(host, `quorate_mark_place metadata started "${host.root}/data/a b/c"`);

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hasMoved, isBetweenCrashes, movedText, ownErrorOf } from "../model/member_process.ts";
+import { exitedAgainText, hasMoved, isBetweenCrashes, movedText } from "../model/member_process.ts";
 import type { HostNode } from "../model/node.ts";
 import { quorumOf } from "../model/quorum.ts";
 import { furtherVoters } from "../rules/recovery/s19_further_voters.ts";
@@ -121,11 +121,7 @@ function stateOf(input: Input, node: HostNode): "running" | "startable" | { read
 
   if (wasStarted) {
     if (facts.process !== "no" && !isBetweenCrashes(facts)) return "running";
-    if (hasMoved(facts)) return { whyUnable: movedText(facts) };
-    const error = facts.lastError ?? ownErrorOf(facts);
-    return {
-      whyUnable: `${name} was started and has exited again${error === undefined ? "" : `: ${error}`}`,
-    };
+    return { whyUnable: hasMoved(facts) ? movedText(facts) : exitedAgainText(facts) };
   }
   // A member that may be serving is never restarted. Counting it as running only lets others start on their own data.
   if (seen.unseen?.includes(name) || facts.process === "unknown") return "running";

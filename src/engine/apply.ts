@@ -15,6 +15,7 @@ import { completedKey, SAME_CHANGE_LIMIT } from "../model/change_key.ts";
 import { waitingText } from "../model/deferral.ts";
 import type { Failure, Happening } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
+import { exitedAgainText } from "../model/member_process.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -282,7 +283,10 @@ class Loop {
     // The failed wait names no cause while the state of the quorum is unknown, and each later run would fail alike.
     if (verdict.kind === "refused" && seen.state !== "held") {
       const ending = await state.end.refused(verdict.refusals);
-      const why = [ending.why, ...exitsOf(seen, tried)].join("; ");
+      const exited = Object.values(seen.nodes).filter(({ node, process }) =>
+        tried.includes(node) && process === "no"
+      );
+      const why = [ending.why, ...exited.map(exitedAgainText)].join("; ");
       return ending.outcome === "unfinished" ? { ...failed, why } : ending;
     }
     if (verdict.kind !== "change" || verdict.change.case !== "restart") return failed;
@@ -334,12 +338,3 @@ function needsStableCluster(verdict: Verdict): boolean {
  */
 const rebuildsAbsentMember = (change: Change): boolean =>
   change.case === "rebuild" && change.member.health === "unhealthy" && !takesPart(change.member);
-
-/** Describes the members on these nodes that have exited with an error. */
-const exitsOf = ({ nodes }: Observation, names: readonly string[]): readonly string[] =>
-  names.flatMap((name) => {
-    const { process, lastError } = nodes[name] ?? {};
-    return process === "no" && lastError !== undefined
-      ? `${name} was started and has exited again: ${lastError}`
-      : [];
-  });

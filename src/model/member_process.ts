@@ -77,6 +77,12 @@ export const mayRunElsewhere = ({ process, unit, view, latch }: NodeFacts): bool
 /** Whether the member is configured with an address that its host no longer has. */
 export const hasMoved = (facts: NodeFacts | undefined): boolean => facts?.staleAddress !== undefined;
 
+/** Describes a member that Quorate has started, and whose process has ended since. */
+export function exitedAgainText(facts: NodeFacts): string {
+  const error = facts.lastError ?? ownErrorOf(facts);
+  return `${facts.node} was started and has exited again${error === undefined ? "" : `: ${error}`}`;
+}
+
 export const movedText = ({ node, staleAddress }: NodeFacts): string =>
   `the member on ${node} has the address ${staleAddress}, which its host no longer has`;
 

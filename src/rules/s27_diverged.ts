@@ -19,7 +19,15 @@ import type { AdviceText } from "../model/advice_text.ts";
 import { advise } from "../model/advise.ts";
 import { dataAside, followProcedure } from "../model/procedures.ts";
 import { caseTraits, type Change } from "../model/change.ts";
-import { type Member, memberById, memberText, type Observation, voters } from "../model/observation.ts";
+import {
+  type Member,
+  memberById,
+  memberOn,
+  memberText,
+  type Memory,
+  type Observation,
+  voters,
+} from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import { adviceOf, type Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
@@ -153,26 +161,48 @@ export function dropsCopyInDoubt({ seen, memory }: RuleInput, change: Change): R
   return notCompared(seen, missing, evidence);
 }
 
+/** Applies `leaderInDoubt` to a whole change, so that no member is removed for a join that would be refused. */
+export const copiesLeaderInDoubt = ({ seen, memory }: RuleInput, change: Change): Refusal | undefined =>
+  change.case === "add" || change.case === "replace" || change.case === "repairWiped"
+    ? leaderInDoubt(seen, memory, change.node.name, change.case === "add" ? 1 : 0)
+    : undefined;
+
+/** Applies `leaderInDoubt` to a step, because an election may have changed the leader since the change began. */
+export function stepCopiesLeaderInDoubt(
+  seen: Observation,
+  memory: Memory,
+  effect: Effect,
+): Refusal | undefined {
+  if (!copiesData(effect) || !("node" in effect)) return undefined;
+  return leaderInDoubt(seen, memory, effect.node, memberOn(seen, effect.node)?.role === "voter" ? 0 : 1);
+}
+
 /**
- * Refuses a join if an earlier run has found a difference, and the leader's data could not be compared now. The new member
- * would copy that data.
+ * Refuses a join if an earlier run has found a difference, and the leader's data could not be compared now. The joiner would
+ * copy that data. `growth`: how many more voters the cluster has afterwards.
  */
-export function copiesLeaderInDoubt({ seen, memory }: RuleInput, change: Change): Refusal | undefined {
+function leaderInDoubt(
+  seen: Observation,
+  memory: Memory,
+  joiner: string,
+  growth: number,
+): Refusal | undefined {
   if (memory.diverged !== true || seen.divergence !== undefined) return undefined;
-  if (change.case !== "add" && change.case !== "replace" && change.case !== "repairWiped") return undefined;
   const leader = seen.members.find((member) => member.leader);
   if (leader === undefined) return undefined;
-  const others = voters(seen).filter(({ id, health }) => id !== leader.id && health !== "unhealthy");
+  const others = voters(seen).filter(({ id, node, health }) =>
+    id !== leader.id && node !== joiner && health !== "unhealthy"
+  );
   const compared = others.filter((other) => !isUncompared(seen, other));
   // The compared copies stay a majority, whatever the leader's data is. A slow leader may never give a hash.
-  const { needed } = quorumOf(voters(seen).length + (change.case === "add" ? 1 : 0), 0);
+  const { needed } = quorumOf(voters(seen).length + growth, 0);
   if (compared.length >= needed) return undefined;
   // The leader's hash proves nothing without the hash of another voter.
   const missing = [leader, ...compared.length === 0 ? others : []].find((one) => isUncompared(seen, one));
   if (missing === undefined) return undefined;
   const evidence =
     `an earlier run has found that the members hold different data, and ${memberText(missing)} ` +
-    `cannot be compared now. So ${change.node.name} could copy wrong data from the leader`;
+    `cannot be compared now. So ${joiner} could copy wrong data from the leader`;
   return notCompared(seen, missing, evidence);
 }
 

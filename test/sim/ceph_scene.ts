@@ -15,6 +15,8 @@ export class Scene {
   readonly #manager = new SimulatedManager("manager");
   readonly world: World;
   readonly warnings: string[] = [];
+  /** The evidence and the advice of the latest refusals. */
+  refusals: readonly string[] = [];
   #runs = 0;
 
   constructor(seed = 5) {
@@ -50,6 +52,9 @@ export class Scene {
     const request = node === undefined ? undefined : { do: "rebuild", node } as const;
     const applied = applyIn(run, { service, target: aim, request }, (event) => {
       if (event.event === "changeStarted") said.push(`${event.case} ${event.subject}`);
+      if (event.event === "refused") {
+        this.refusals = event.refusals.map((one) => `${one.evidence}: ${one.unblock}`);
+      }
       if (event.event === "warned") this.warnings.push(event.text);
       if (event.event === "quorumLost") said.push(`${event.refusal.evidence}: ${event.refusal.unblock}`);
     });

@@ -3,18 +3,18 @@
  */
 import assert from "node:assert/strict";
 import { damage, diverge, setFirewall } from "../../src/sim/faults/lasting_faults.ts";
-import { wipe } from "../../src/sim/faults/random_faults.ts";
+import { cutBoth, wipe } from "../../src/sim/faults/random_faults.ts";
 import { Scene } from "./ceph_scene.ts";
 
 const three = ["n1", "n2", "n3"];
 
-/** Three monitors; n3 lacks writes. */
-async function diverged(): Promise<Scene> {
+/** Three monitors, of which n1 leads; `node` lacks writes. */
+async function diverged(node = "n3"): Promise<Scene> {
   const scene = await Scene.begin();
   assert.equal((await scene.apply(...three)).at(-1), "converged");
   await scene.rest(20_000);
   scene.world.write();
-  assert.ok(diverge(scene.world, scene.world.host("n3"), false));
+  assert.ok(diverge(scene.world, scene.world.host(node), false));
   await scene.rest(20_000);
   return scene;
 }
@@ -56,4 +56,19 @@ Deno.test("a node that accepts no connections joins once its firewall is open", 
   assert.deepEqual(await scene.apply("n1", "n2"), ["refused"]);
   setFirewall(scene.world, scene.world.host("n2"), false);
   assert.deepEqual(await scene.apply("n1", "n2"), ["add n2", "converged"]);
+});
+
+Deno.test("no node joins while the leader that differed cannot be reached, and the advice leads to the join", async () => {
+  const scene = await diverged("n1");
+  assert.deepEqual(await scene.apply(...three, "n4"), ["refused"]);
+  cutBoth(scene.world, "manager", "n1", true);
+  assert.deepEqual(await scene.apply(...three, "n4"), ["refused"]);
+  assert.match(scene.refusals.join("\n"), /n1 cannot be compared now\. So n4 could copy wrong data/);
+
+  cutBoth(scene.world, "manager", "n1", false);
+  assert.deepEqual(await scene.apply(...three, "n4"), ["refused"]);
+  assert.match(scene.refusals.join("\n"), /quorate rebuild kv n1/);
+  assert.equal((await scene.rebuild("n1", ...three, "n4")).at(-1), "converged");
+  assert.deepEqual(scene.world.record()?.length, 4);
+  for (const node of [...three, "n4"]) assert.equal(scene.world.host(node).own.disk?.gaps, undefined);
 });

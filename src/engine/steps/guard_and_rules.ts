@@ -21,6 +21,7 @@ import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
 import { forbidsEffect, forbidsWithoutQuorum } from "../../rules/effects.ts";
 import { keepsNobody } from "../../rules/s10_move_all.ts";
+import { stepCopiesLeaderInDoubt } from "../../rules/s27_diverged.ts";
 import { leaderLast } from "../../rules/s11_leader_last.ts";
 import { runsUnlikePeers } from "../../rules/s12_joiner_settings.ts";
 import { awaitsNewQuorum, forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
@@ -213,7 +214,8 @@ function doubtAbout(seen: Observation, effect: Effect): Objection | undefined {
 }
 
 function objectionTo(execution: Execution, effect: Effect, seen: Observation): Objection | undefined {
-  const objection = forbidsEffect(seen, effect) ?? unlikePeers(execution, effect, seen);
+  const objection = forbidsEffect(seen, effect) ?? unlikePeers(execution, effect, seen) ??
+    (execution.monitored && stepCopiesLeaderInDoubt(seen, execution.monitored, effect));
   if (objection !== undefined) return objection;
   if (effect.does === "setsAside" && effect.rebuilds) return awaitsNewQuorum(seen, effect.node);
   const node = stoppedForRebuild(execution, effect);

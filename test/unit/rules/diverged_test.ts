@@ -7,7 +7,7 @@ import { divergenceOf } from "../../../src/model/divergence.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { backupSource } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { diverged, joinsTooEarly } from "../../../src/rules/s27_diverged.ts";
+import { diverged, joinsTooEarly, stepCopiesLeaderInDoubt } from "../../../src/rules/s27_diverged.ts";
 import { text } from "../classify/judge.ts";
 import { cluster, idOf, input, target, view } from "../core_samples.ts";
 
@@ -198,4 +198,17 @@ Deno.test("after a divergence, a slow leader blocks no join if a majority was co
   const uncompared = all.members.filter(({ leader }) => leader).map(({ id }) => id);
   const memory = { attempts: {}, diverged: true } as const;
   assert.equal(text(classify(input(wanted, { ...all, uncompared }, { memory }))), "add n6");
+});
+
+Deno.test("after a divergence, no step copies from an uncompared voter that has become the leader", () => {
+  const all = cluster(target("n1 n2 n3 n4"), "n1 n2 n3");
+  const uncompared = [idOf(all, "n3")];
+  const ruleWith = (leader: string) => {
+    const members = all.members.map((member) => ({ ...member, leader: member.node === leader }));
+    const start = { does: "starts", node: "n4", as: "existing" } as const;
+    return stepCopiesLeaderInDoubt({ ...all, members, uncompared }, { attempts: {}, diverged: true }, start)
+      ?.rule;
+  };
+  assert.equal(ruleWith("n1"), undefined);
+  assert.equal(ruleWith("n3"), "S27");
 });

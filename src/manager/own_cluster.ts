@@ -5,7 +5,7 @@
  */
 import type { Happening } from "../model/event.ts";
 import type { Work } from "../features/job.ts";
-import { formerClusters, type Observation, originalClusters } from "../model/observation.ts";
+import { formerClusters, type Memory, type Observation, originalClusters } from "../model/observation.ts";
 import { servesThisService } from "../classify/ownership.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
@@ -37,7 +37,7 @@ export const alertKeyOf = ({ stateDir = "", target }: Composition): string | und
   clusterKeyIn(stateDir, target.service) ?? target.recordedCopyName;
 
 /**
- * Wraps `work` so that it records the cluster and its hosts afterwards. `wallMs` must be a time before
+ * Wraps `work` so that it records the cluster and its hosts afterwards, and in a first run also before the memory. `wallMs` must be a time before
  * `withFormerHosts` was called.
  */
 export function recordingCluster(work: Work, wallMs: number, warn: (text: string) => void): Work {
@@ -47,19 +47,37 @@ export function recordingCluster(work: Work, wallMs: number, warn: (text: string
       if (seen.state === "held") lastHeld = seen;
       run.outside.onObserved?.(seen);
     };
-    const code = await work({ ...run, outside: { ...run.outside, onObserved } }, emit);
-    const { origin, service: { name } } = run;
-    if (lastHeld === undefined || origin === undefined) return code;
-    const { dir } = origin.state;
-    try {
-      if (hasAppearedMeanwhile(origin.state, lastHeld) || await isReplaced(run, lastHeld)) return code;
-      await recordOwner(run, lastHeld);
-      await recordHosts(run, dir, lastHeld, wallMs);
-    } catch (error) {
-      warn(`the hosts of ${name} could not be recorded in ${dir}: ${reasonOf(error)}`);
-    }
+    let first: Promise<void> | undefined;
+    const { store } = run.outside;
+    // A run may be killed. Without an owner, its memory would then be applied to any cluster with the same id.
+    const writeMemory = async (memory: Memory): Promise<void> => {
+      if (lastHeld !== undefined) await (first ??= recordCluster(run, lastHeld, wallMs, warn));
+      await store.writeMemory(memory);
+    };
+    const isFirstRun = run.origin !== undefined && run.origin.state.owner === undefined;
+    const outside = { ...run.outside, onObserved, ...isFirstRun && { store: { ...store, writeMemory } } };
+    const code = await work({ ...run, outside }, emit);
+    if (lastHeld !== undefined) await recordCluster(run, lastHeld, wallMs, warn);
     return code;
   };
+}
+
+async function recordCluster(
+  run: Composition,
+  seen: Observation,
+  wallMs: number,
+  warn: (text: string) => void,
+): Promise<void> {
+  const { origin, service: { name } } = run;
+  if (origin === undefined) return;
+  const { dir } = origin.state;
+  try {
+    if (hasAppearedMeanwhile(origin.state, seen) || await isReplaced(run, seen)) return;
+    await recordOwner(run, seen);
+    await recordHosts(run, dir, seen, wallMs);
+  } catch (error) {
+    warn(`the hosts of ${name} could not be recorded in ${dir}: ${reasonOf(error)}`);
+  }
 }
 
 /**

@@ -30,6 +30,10 @@ Deno.test("a recovery of clones is finished after a kill just before the first s
   await allHold(playBeside, subjects.static(), [10770]);
 });
 
+Deno.test("the memory of a killed first run is not applied to another cluster with the same id", async () => {
+  await allHold(playBeside, subjects["kafka-kraft"](), [11175]);
+});
+
 Deno.test("a snapshot of an earlier try is not reused for a member that has failed again", async () => {
   await allHold(playSpares, subjects.zookeeper(), [12205]);
 });

@@ -62,7 +62,14 @@ export class Process {
   async #recording(run: Composition, wallMs: number, work: EngineWork): Promise<ApplyResult> {
     let result: ApplyResult | undefined;
     const applying = async (observed: Composition): Promise<number> => {
-      result = await work(observed);
+      // The first write of the memory also writes the real files that record the cluster.
+      const { outside, outside: { store } } = observed;
+      const writeMemory: Store["writeMemory"] = (memory) => {
+        const written = store.writeMemory(memory);
+        this.site.world.time.hold(written);
+        return written;
+      };
+      result = await work({ ...observed, outside: { ...outside, store: { ...store, writeMemory } } });
       this.#connections.judgeLocks();
       this.#holdTime();
       return 0;

@@ -49,6 +49,7 @@ export class Observer {
     const { clock } = state.end;
     const startedAt = clock.now();
     const checked = await this.#afterElection(await this.#checkNodes());
+    await state.run.outside.beforeStoring?.(checked);
     const tracked = await this.#positions.track(checked, state.stored.now);
     let seen = withConfigured(state.view, tracked.seen, state.stored.now);
     if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);

@@ -67,6 +67,8 @@ export interface Outside {
   ask?(service: Service, node: HostNode, text: string, timeoutMs: number): Promise<Asks | undefined>;
   /** Called with each observation on which the loop bases a decision. */
   onObserved?(seen: Observation): void;
+  /** The loop awaits this after each check, before it stores anything from that check. */
+  beforeStoring?(seen: Observation): Promise<void>;
   /**
    * Called after each check of all members, even during a change. `outage` is set if the quorum is proven lost. It must
    * not throw.

@@ -5,7 +5,7 @@
  */
 import type { Happening } from "../model/event.ts";
 import type { Work } from "../features/job.ts";
-import { formerClusters, type Memory, type Observation, originalClusters } from "../model/observation.ts";
+import { formerClusters, type Observation, originalClusters } from "../model/observation.ts";
 import { servesThisService } from "../classify/ownership.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
@@ -37,8 +37,8 @@ export const alertKeyOf = ({ stateDir = "", target }: Composition): string | und
   clusterKeyIn(stateDir, target.service) ?? target.recordedCopyName;
 
 /**
- * Wraps `work` so that it records the cluster and its hosts afterwards, and in a first run also before the memory. `wallMs` must be a time before
- * `withFormerHosts` was called.
+ * Wraps `work` so that it records the cluster and its hosts afterwards. A directory without an owner also gets them at the
+ * first quorum. `wallMs` must be a time before `withFormerHosts` was called.
  */
 export function recordingCluster(work: Work, wallMs: number, warn: (text: string) => void): Work {
   return async (run: Composition, emit: (happening: Happening) => void) => {
@@ -47,16 +47,14 @@ export function recordingCluster(work: Work, wallMs: number, warn: (text: string
       if (seen.state === "held") lastHeld = seen;
       run.outside.onObserved?.(seen);
     };
-    let first: Promise<void> | undefined;
-    const { store } = run.outside;
     // A run may be killed. Without an owner, its memory would then be applied to any cluster with the same id.
-    const writeMemory = async (memory: Memory): Promise<void> => {
-      if (lastHeld !== undefined) await (first ??= recordCluster(run, lastHeld, wallMs, warn));
-      await store.writeMemory(memory);
+    let lacksOwner = run.origin?.state.owner?.clusterId === undefined;
+    const beforeStoring = async (seen: Observation): Promise<void> => {
+      if (!lacksOwner || seen.state !== "held" || !servesThisService(run.target, seen)) return;
+      lacksOwner = false;
+      await recordCluster(run, seen, wallMs, warn);
     };
-    const isFirstRun = run.origin !== undefined && run.origin.state.owner === undefined;
-    const outside = { ...run.outside, onObserved, ...isFirstRun && { store: { ...store, writeMemory } } };
-    const code = await work({ ...run, outside }, emit);
+    const code = await work({ ...run, outside: { ...run.outside, onObserved, beforeStoring } }, emit);
     if (lastHeld !== undefined) await recordCluster(run, lastHeld, wallMs, warn);
     return code;
   };

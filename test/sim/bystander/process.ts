@@ -62,14 +62,14 @@ export class Process {
   async #recording(run: Composition, wallMs: number, work: EngineWork): Promise<ApplyResult> {
     let result: ApplyResult | undefined;
     const applying = async (observed: Composition): Promise<number> => {
-      // The first write of the memory also writes the real files that record the cluster.
-      const { outside, outside: { store } } = observed;
-      const writeMemory: Store["writeMemory"] = (memory) => {
-        const written = store.writeMemory(memory);
-        this.site.world.time.hold(written);
-        return written;
+      const { outside } = observed;
+      // It may write real files.
+      const beforeStoring: typeof outside.beforeStoring = (seen) => {
+        const recorded = outside.beforeStoring?.(seen) ?? Promise.resolve();
+        this.site.world.time.hold(recorded);
+        return recorded;
       };
-      result = await work({ ...observed, outside: { ...outside, store: { ...store, writeMemory } } });
+      result = await work({ ...observed, outside: { ...outside, beforeStoring } });
       this.#connections.judgeLocks();
       this.#holdTime();
       return 0;

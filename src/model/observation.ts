@@ -43,7 +43,7 @@ export interface Observation {
   readonly conflicts: readonly Refusal[];
   /** Set if the members' data differs (S27). */
   readonly divergence?: Divergence;
-  /** The ids of the voters that may serve, and that the last comparison of the data could not include (S27). */
+  /** The ids of the voters that the last comparison of the data could not include (S27). */
   readonly uncompared?: readonly string[];
   /** Set if the cluster is known to have lost committed writes (S32). `hasBackups`: the plugin can restore a backup. */
   readonly rollback?: Rollback & { readonly hasBackups: boolean };

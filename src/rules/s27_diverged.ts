@@ -162,10 +162,12 @@ export function dropsCopyInDoubt({ seen, memory }: RuleInput, change: Change): R
 }
 
 /** Applies `leaderInDoubt` to a whole change, so that no member is removed for a join that would be refused. */
-export const copiesLeaderInDoubt = ({ seen, memory }: RuleInput, change: Change): Refusal | undefined =>
-  change.case === "add" || change.case === "replace" || change.case === "repairWiped"
-    ? leaderInDoubt(seen, memory, change.node.name, change.case === "add" ? 1 : 0)
-    : undefined;
+export function copiesLeaderInDoubt({ seen, memory }: RuleInput, change: Change): Refusal | undefined {
+  if (change.case !== "add" && change.case !== "replace" && change.case !== "repairWiped") return undefined;
+  // A healthy member leaves only after its successor has joined.
+  const grows = change.case === "add" || (change.case === "replace" && !change.dead);
+  return leaderInDoubt(seen, memory, change.node.name, grows ? 1 : 0);
+}
 
 /** Applies `leaderInDoubt` to a step, because an election may have changed the leader since the change began. */
 export function stepCopiesLeaderInDoubt(
@@ -208,7 +210,7 @@ function leaderInDoubt(
 
 /** Whether the voter may serve, and the last comparison has not included its data. */
 const isUncompared = ({ uncompared, nodes }: Observation, { id, health, node = "" }: Member): boolean =>
-  uncompared?.includes(id) === true || (health !== "unhealthy" && nodes[node]?.reached !== true);
+  health !== "unhealthy" && (uncompared?.includes(id) === true || nodes[node]?.reached !== true);
 
 function notCompared({ nodes }: Observation, member: Member, evidence: string): Refusal {
   const problem = { rule: "S27", evidence } as const;

@@ -113,10 +113,13 @@ function completenessOf(run: ServiceRun, seen: Observation, compared: readonly S
   const omitted = voters(seen).filter(({ id }) => compared.every(({ member }) => member.id !== id));
   if (omitted.length === 0) return { complete: true };
   const missed = omitted.filter(({ health }) => health !== "unhealthy");
-  if (run.service.comparison === undefined || missed.length === 0) return {};
+  if (run.service.comparison === undefined) return {};
+  // An unhealthy voter may return before the next comparison.
+  const uncompared = omitted.map(({ id }) => id);
+  if (missed.length === 0) return { uncompared };
   const names = missed.map(memberText).join(", ");
   const text = `the data of ${names} could not be compared with the data of the other members`;
-  return { uncompared: missed.map(({ id }) => id), notices: [{ code: "alarm", certainty: "unknown", text }] };
+  return { uncompared, notices: [{ code: "alarm", certainty: "unknown", text }] };
 }
 
 function unproven({ service }: ServiceRun, nodes: readonly string[], hashes: Fingerprints): Notice {

@@ -182,19 +182,20 @@ class CommandStep {
   }
 
   /** Sends the commands to all nodes of the step at once. Returns the first reply with an error, or else the step's own. */
-  async #send(text: string, { on, source, alongside }: Ready, sessions: Sessions): Promise<Reply> {
+  async #send(text: string, { on, source, alongside, seen }: Ready, sessions: Sessions): Promise<Reply> {
     const { execution, step, action } = this;
     const progress = progressOf(execution, this.name);
     using _running = execution.monitor?.runs(step.effect, [on, ...alongside.map((other) => other.on)]);
     using _fresh = execution.checkAhead?.during(step);
     const previousCode = this.#exited?.on === on ? this.#exited.code : undefined;
     const replies = await Promise.all([
-      send(execution, step, action, { session: sessions.own, text, source, progress, previousCode }),
+      send(execution, step, action, { session: sessions.own, text, seen, source, progress, previousCode }),
       ...sessions.alongside.map(async ([session, other]): Promise<Reply> => {
         const stepThere = { ...step, effect: { ...step.effect, node: other.on } };
         const reply = await send(execution, stepThere, action, {
           session,
           text: other.text,
+          seen,
           source: "none",
           progress,
         });

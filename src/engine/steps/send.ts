@@ -31,6 +31,8 @@ interface Delivery {
   /** The session that holds the node's lock. Undefined if the command runs on the management node. */
   readonly session: Session | undefined;
   readonly text: string;
+  /** The observation on which the rules have allowed the command. */
+  readonly seen: Observation;
   /** The command on another node whose output is this command's input. */
   readonly source: InputCommand | "none";
   readonly progress: Progress;
@@ -79,7 +81,7 @@ export async function send(
   execution: Execution,
   step: Step,
   action: Acting,
-  { session, text, source, progress, previousCode }: Delivery,
+  { session, text, seen, source, progress, previousCode }: Delivery,
 ): Promise<Reply> {
   const { run } = execution;
   const { effect, timeoutMs } = step;
@@ -92,7 +94,7 @@ export async function send(
   // Set the deadline before fetching the step's input from another node, because the facts age during that time too.
   const latestStart = run.outside.clock.now() + NOT_AFTER_MS;
   const command = withLatchLines(
-    withCheckedDisk(script(text, run, session.node), execution.view.newest.nodes[session.node]),
+    withCheckedDisk(script(text, run, session.node), seen.nodes[session.node]),
     session.node,
     execution.view.newest,
     run.outside.clock.wall(),

@@ -79,7 +79,7 @@ quorate_latch() {
 	quorate_holds "$latch_dir" "$latch_member" "$latch_read_ids" || return
 	# Below an unmounted disk, the service may have started an empty cluster with the same ids.
 	if [ -n "${quorate_checked_fs-}" ] && ! printf '%s\n' "$quorate_lines" | grep -qxF "fsId=$quorate_checked_fs"; then
-		quorate_fail "$latch_dir is on another file system than at the last check: is a disk not mounted?"
+		quorate_fail "$latch_dir is on another file system than at the last check: is a disk not mounted? If it is mounted, run Quorate again"
 		return
 	fi
 	quorate_guard "$latch_dir" || return

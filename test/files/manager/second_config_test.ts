@@ -4,7 +4,7 @@ import { viewOf } from "../../../src/engine/view/view.ts";
 import { givenUpEarlier, withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
 import { ownershipState } from "../../../src/manager/former_hosts/protection.ts";
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";
-import { alertKeyOf, inOwnState } from "../../../src/manager/own_cluster.ts";
+import { alertKeyOf, inOwnState, recordingCluster } from "../../../src/manager/own_cluster.ts";
 import { ownerRecord } from "../../../src/manager/own_state/owner.ts";
 import { isUnconfirmedCopy, withCopyName } from "../../../src/model/unconfirmed_copy.ts";
 import { bootstrapObjections } from "../../../src/rules/s01_bootstrap.ts";
@@ -217,3 +217,22 @@ besideProduction("a watch that moves to a copy's directory no longer counts as p
   for (const dir of dirs) presence.announce(dir, "kv");
   assert.deepEqual(dirs.map((dir) => runningWatch(dir, "kv")?.intervalMs), [undefined, 5]);
 });
+
+besideProduction(
+  "a further cluster is recorded at its first quorum, even if that run never ends",
+  async (site) => {
+    site.hosts[STAGING] = serving("staging", STAGING);
+    const run = await inOwnState(site.runOf("/staging.yaml", STAGING), true);
+    const killed = recordingCluster(
+      async (observed) => {
+        await observed.outside.beforeStoring?.(await viewOf(observed).observe());
+        throw new Error("killed");
+      },
+      0,
+      assert.fail,
+    );
+    await assert.rejects(killed(run, () => {}), /killed/);
+    assert.equal(ownerRecord(run.stateDir ?? "", "kv").read().value?.clusterId, "staging");
+    assert.equal(ownerRecord(site.root, "kv").read().value?.clusterId, "production");
+  },
+);

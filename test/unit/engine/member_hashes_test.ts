@@ -8,7 +8,7 @@ import { world } from "./world.ts";
 const HASH: Fingerprint = { at: "revision 1", is: "hash 1" };
 
 /** Runs a comparison of the members' hashes. After the first round, no member returns a member list. */
-async function compared({ bytes = 0, hashMs = 0, hashes = [HASH] }) {
+async function compared({ bytes = 0, hashMs = 0, hashes = [HASH], down = "" }) {
   const base = world("n1 n2 n3").runWith({});
   const calls: string[] = [];
   const fingerprints = async (): Promise<readonly Fingerprint[]> => {
@@ -28,9 +28,18 @@ async function compared({ bytes = 0, hashMs = 0, hashes = [HASH] }) {
   const { n1 } = seen.nodes;
   assert.ok(n1?.view);
   const nodes = { ...seen.nodes, n1: { ...n1, view: { ...n1.view, database: { bytes } } } };
-  const { complete, notices } = await compareData(run, view, { ...seen, nodes });
-  return { calls: calls.join(" "), complete, warning: notices?.[0]?.text ?? "" };
+  const members = seen.members.map((one) =>
+    one.node === down ? { ...one, health: "unhealthy" as const } : one
+  );
+  const { complete, notices, uncompared } = await compareData(run, view, { ...seen, nodes, members });
+  const omitted = members.filter(({ id }) => uncompared?.includes(id)).map(({ node }) => node).join();
+  return { calls: calls.join(" "), complete, warning: notices?.[0]?.text ?? "", ...down && { omitted } };
 }
+
+Deno.test("compareData() records a voter that is down as uncompared, because it may return", async () => {
+  const { omitted, warning } = await compared({ down: "n3" });
+  assert.deepEqual([omitted, warning], ["n3", ""]);
+});
 
 Deno.test("compareData() asks the members of a small database at once, and those of a large one in turn", async () => {
   assert.equal((await compared({ bytes: 6e8 })).calls, "begin begin begin end end end");

@@ -6,6 +6,7 @@
 import type { Happening } from "../model/event.ts";
 import type { Work } from "../features/job.ts";
 import { formerClusters, type Observation, originalClusters } from "../model/observation.ts";
+import type { Store } from "../model/store.ts";
 import { servesThisService } from "../classify/ownership.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
@@ -49,12 +50,20 @@ export function recordingCluster(work: Work, wallMs: number, warn: (text: string
     };
     // A run may be killed. Without an owner, its memory would then be applied to any cluster with the same id.
     let lacksOwner = run.origin?.state.owner?.clusterId === undefined;
+    // The next run gives such a cluster its own directory, so this run's memory of it would only spoil the owner's.
+    let isForeign = false;
+    const { store } = run.outside;
+    const writeMemory: Store["writeMemory"] = (memory) =>
+      isForeign ? Promise.resolve() : store.writeMemory(memory);
     const beforeStoring = async (seen: Observation): Promise<void> => {
-      if (!lacksOwner || seen.state !== "held" || !servesThisService(run.target, seen)) return;
+      if (seen.state !== "held" || run.origin === undefined) return;
+      isForeign ||= belongsToAnother(run.origin.state, seen);
+      if (!lacksOwner || !servesThisService(run.target, seen)) return;
       lacksOwner = false;
       await recordCluster(run, seen, wallMs, warn);
     };
-    const code = await work({ ...run, outside: { ...run.outside, onObserved, beforeStoring } }, emit);
+    const outside = { ...run.outside, store: { ...store, writeMemory }, onObserved, beforeStoring };
+    const code = await work({ ...run, outside }, emit);
     if (lastHeld !== undefined) await recordCluster(run, lastHeld, wallMs, warn);
     return code;
   };
@@ -82,8 +91,11 @@ async function recordCluster(
  * Whether the directory was chosen before the nodes showed this cluster, as while they were booting. The cluster must not
  * take over another one's records, so the next run decides.
  */
-function hasAppearedMeanwhile({ owner, isProven, servesElsewhere }: OwnedState, seen: Observation): boolean {
-  if (servesElsewhere !== undefined) return true;
+const hasAppearedMeanwhile = (state: OwnedState, seen: Observation): boolean =>
+  state.servesElsewhere !== undefined || belongsToAnother(state, seen);
+
+/** Whether the directory was only presumed, and its owner is neither the serving cluster nor one that it has replaced. */
+function belongsToAnother({ owner, isProven }: OwnedState, seen: Observation): boolean {
   if (isProven || owner?.clusterId === undefined || owner.clusterId === seen.clusterId) return false;
   return !formerClusters(seen.nodes).has(owner.clusterId) ||
     originalClusters(seen.nodes).includes(owner.clusterId);

@@ -34,6 +34,10 @@ Deno.test("the memory of a killed first run is not applied to another cluster wi
   await allHold(playBeside, subjects["kafka-kraft"](), [11175]);
 });
 
+Deno.test("a copy that answers late stores nothing in the memory of its original", async () => {
+  await allHold(playBeside, subjects.static(), [11310]);
+});
+
 Deno.test("a snapshot of an earlier try is not reused for a member that has failed again", async () => {
   await allHold(playSpares, subjects.zookeeper(), [12205]);
 });

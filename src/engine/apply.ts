@@ -273,9 +273,7 @@ class Loop {
    */
   async #afterStartWithoutQuorum(started: readonly HostNode[], failed: Ending): Promise<Next> {
     const { state } = this;
-    const tried = [...state.startedWithoutQuorum ?? [], ...started.map((node) => node.name)];
-    state.startedWithoutQuorum = tried;
-    state.grace.expire();
+    const tried = state.noteStartWithoutQuorum(started);
     state.view.invalidate();
     const seen = await this.observer.observe();
     const verdict = this.observer.classify(seen);

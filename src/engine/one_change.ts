@@ -130,6 +130,7 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
   if (finding !== undefined) return await recordUnproven(state, change, finding);
   switch (end.kind) {
     case "outdated":
+      if (change.case === "restart" && end.acted) state.noteInterruptedStart(change.nodes);
       return "checkAgain";
     case "refused":
       return await afterRefusedStep(state, change, seen, end.refusal);

@@ -4,6 +4,8 @@
  *
  * @module
  */
+import { SAME_CHANGE_LIMIT } from "../model/change_key.ts";
+import type { HostNode } from "../model/node.ts";
 import { type Happening, outageAfter, type SideEffect } from "../model/event.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import { isExclusive, type Request } from "../model/request.ts";
@@ -37,6 +39,7 @@ export class RunState {
   owedSnapshot: readonly Step[] = [];
   /** The nodes whose members this run has started, after which the quorum did not return. */
   startedWithoutQuorum: readonly string[] | undefined;
+  #interruptedStarts = 0;
   readonly grace: GracePeriod;
   readonly emit: (event: Happening) => void;
   readonly locks: Locks;
@@ -80,6 +83,20 @@ export class RunState {
   get execution(): Execution {
     const { run, view, locks, emit, end: { lease, stop, deadlineAt } } = this;
     return { run, view, locks, lease, emit, stop, deadlineAt, monitored: this.stored.now };
+  }
+
+  /** Notes that starting these nodes has not restored the quorum. Returns all such nodes of this run. */
+  noteStartWithoutQuorum(nodes: readonly HostNode[]): readonly string[] {
+    this.grace.expire();
+    return this.startedWithoutQuorum = [...this.startedWithoutQuorum ?? [], ...nodes.map(({ name }) => name)];
+  }
+
+  /**
+   * Notes that a new fault has ended the wait for a quorum after this start. A member that keeps exiting ends every such
+   * wait, so after a few of them the start counts as failed.
+   */
+  noteInterruptedStart(nodes: readonly HostNode[]): void {
+    if (++this.#interruptedStarts >= SAME_CHANGE_LIMIT) this.noteStartWithoutQuorum(nodes);
   }
 
   /** Whether clients may be sent to the cluster in `seen`, by `publish:` or by a hook. */

@@ -14,6 +14,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["static", 13851, "a joiner that has reused an id is not taken for a copy during an outage"],
   ["pods", 13954, "a start without a quorum ends with the reason why the quorum is unknown"],
   ["pods", 15136, "a delayed latch does not record the empty cluster on an unmounted disk"],
+  ["etcd", 17816, "a member that keeps exiting does not keep a run from reporting why the quorum is lost"],
 ];
 
 for (const [service, seed, result] of pinned) {

@@ -313,6 +313,8 @@ function setAside(world: World, host: Host, by: RunHistory): ShellResult {
 function keepOwnCluster(world: World, host: Host): ShellResult {
   const { disk } = host.volume;
   if (host.process) return failed("the unit is not stopped");
+  // The empty cluster that a kubelet has started is a cluster of the node's own too.
+  if (disk?.pristine) host.ownCluster = { disk, clusterId: disk.clusterId };
   if (disk !== undefined && disk !== host.ownCluster?.disk) {
     world.violate(
       "data of a current member stays",

@@ -137,7 +137,10 @@ export const prune = (node: HostNode, paths: readonly string[], layout: ServiceL
     idempotent: true,
   });
 
-/** S17: keeps a removed member from coming back. An unreachable node, and data with another member id, are left to `retire`. */
+/**
+ * S17: keeps a removed member from coming back. An unreachable node, and data that may not show this member's id, are left to
+ * `retire`, because a failure here would also stop the join of a successor.
+ */
 export function decommission(
   node: HostNode | undefined,
   member: Member,
@@ -145,8 +148,9 @@ export function decommission(
   layout: ServiceLayout,
 ) {
   if (node === undefined || seen.nodes[node.name]?.reached !== true) return [];
-  const identity = seen.nodes[node.name]?.data.identity;
-  const isOwnData = typeof identity !== "object" || identity.memberId === member.id;
+  const { identity, state, suspected } = seen.nodes[node.name]?.data ?? {};
+  const mayLackItsId = state === "unknown" || suspected === true;
+  const isOwnData = !mayLackItsId && (typeof identity !== "object" || identity.memberId === member.id);
   return [fenceForGood(node, seen, layout), ...given(isOwnData, () => [setAside(node, member.id, layout)])];
 }
 

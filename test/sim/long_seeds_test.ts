@@ -16,6 +16,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["pods", 15136, "a delayed latch does not record the empty cluster on an unmounted disk"],
   ["etcd", 17816, "a member that keeps exiting does not keep a run from reporting why the quorum is lost"],
   ["pods", 17469, "unreadable data of a removed member does not stop the join of its successor"],
+  ["tls", 15824, "a restart whose reply was lost is repeated only after a new preflight"],
 ];
 
 for (const [service, seed, result] of pinned) {

@@ -45,7 +45,7 @@ export interface Renewal {
   /** How long the repeated preflights have taken. That time does not count as the step's. */
   readonly spentMs: number;
   /** Repeats the preflights if they are stale. Returns the end of one that no longer passes. */
-  renew(): Promise<StepEnd | undefined>;
+  renew(lostReplies: number): Promise<StepEnd | undefined>;
 }
 
 type AttemptEnd = StepEnd | "tryAgain";
@@ -116,7 +116,7 @@ class CommandStep {
     if ("kind" in sessions) return sessions;
     const withoutLease = step.effect.does === "nothing" ? undefined : await leaseForbids(execution);
     if (withoutLease !== undefined) return withoutLease;
-    const failedPreflight = await this.renewal?.renew();
+    const failedPreflight = await this.renewal?.renew(this.#lostReplies);
     if (failedPreflight !== undefined) return failedPreflight;
 
     // The locks, the lease or the preflights took time, and a voter may have failed meanwhile. So the rules are asked again.

@@ -33,8 +33,9 @@ export class PreflightRenewal {
    * The renewal for a step with this effect, if it needs one. It repeats the preflights at most once: the rules are
    * checked again afterwards, and on slow hosts that check would make each further result stale too.
    */
-  renewalBefore({ does }: Effect): Renewal | undefined {
-    if (does !== "removes" && does !== "registersLearner") return undefined;
+  renewalBefore(effect: Effect): Renewal | undefined {
+    if (effect.does === "restarts") return this.#renewalOfRestart(effect.node);
+    if (effect.does !== "removes" && effect.does !== "registersLearner") return undefined;
     let hasRenewed = false;
     const renewal = {
       spentMs: 0,
@@ -51,6 +52,20 @@ export class PreflightRenewal {
       },
     };
     return renewal;
+  }
+
+  /** A restart is sent again if its reply is lost. That may be a minute later, so the node's preflight is repeated first. */
+  #renewalOfRestart(node: string): Renewal {
+    let renewedAfter = 0;
+    return {
+      spentMs: 0,
+      renew: async (lostReplies): Promise<StepEnd | undefined> => {
+        const passed = this.#passed.get(node);
+        if (passed === undefined || lostReplies === renewedAfter) return undefined;
+        renewedAfter = lostReplies;
+        return await this.#repeat(passed.preflight);
+      },
+    };
   }
 
   /** Whether the node has a healthy voter. The change then does not depend on a first start there. */

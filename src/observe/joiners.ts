@@ -24,8 +24,11 @@ export function withOwnClusters(
 /** The record of a join may remain on a node that has since become the first member of another cluster. */
 function withoutVoidRecord(facts: NodeFacts): NodeFacts {
   const { join, ...others } = facts;
-  const isOfOtherCluster = typeof facts.latch === "object" && facts.latch.clusterId !== join?.clusterId;
-  return isOfOtherCluster || typeof facts.intent === "object" ? others : facts;
+  // Beside a latch, an intent is left over from the bootstrap of that latch's cluster.
+  const isOfOtherCluster = typeof facts.latch === "object"
+    ? facts.latch.clusterId !== join?.clusterId
+    : typeof facts.intent === "object";
+  return isOfOtherCluster ? others : facts;
 }
 
 /** The node then counts like one that has lost its data. Its ids and positions may equal those of the real member. */

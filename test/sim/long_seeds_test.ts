@@ -17,6 +17,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["etcd", 17816, "a member that keeps exiting does not keep a run from reporting why the quorum is lost"],
   ["pods", 17469, "unreadable data of a removed member does not stop the join of its successor"],
   ["tls", 15824, "a restart whose reply was lost is repeated only after a new preflight"],
+  ["zookeeper", 17906, "the rest of an interrupted bootstrap does not hide an unconfirmed join"],
 ];
 
 for (const [service, seed, result] of pinned) {

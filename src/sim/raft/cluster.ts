@@ -79,7 +79,7 @@ export abstract class RaftCluster extends Cluster implements RaftMedium {
       role,
       term: BigInt(disk.term),
       index: BigInt(disk.commit.index),
-      ...leader && { committed: { index: String(leader.disk.commit.index) } },
+      ...leader && knowsCommit(leader.disk) && { committed: { index: String(leader.disk.commit.index) } },
       fingerprints: [{ at: `index ${disk.commit.index}`, is: `revision ${countOf(disk)}` }],
       version: this.programs.of(peer),
     };
@@ -121,3 +121,6 @@ export function successorOf(log: Entry, url: string, token: string): Disk {
   const memberId = idOf(`${url} ${token}`);
   return diskWith(following(log, log.term + 1, [newVoter(memberId, url)]), idOf(memberId), memberId);
 }
+
+/** A new leader learns what is committed only once it has committed an entry itself. Until then, it reports no position. */
+const knowsCommit = ({ commit, log, term }: Disk): boolean => commit === log || commit.term === term;

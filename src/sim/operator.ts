@@ -208,6 +208,9 @@ export class Operator {
       return await this.#run([...others, "--from", loaded], advising);
     }
     this.#hasFailed ||= result?.outcome === "failed" || result?.outcome === "unfinished";
+    // A rebuild may find a blocked path only after its first change.
+    const isCutShort = result?.outcome === "unfinished" && args[0] === "rebuild";
+    if (isCutShort && await this.#openPaths(result?.refusals ?? [])) return "leadsOn";
     if (result?.outcome !== "refused") return "done";
     this.#isLimited ||= result.refusals.some(isLimit);
     if (this.#isLimited) return "done";
@@ -234,7 +237,7 @@ export class Operator {
     // If `rebuild` has found diverged data, the timer reports that from now on.
     if (
       (isDiverged(refusals) && !isDiverged(advising)) ||
-      await this.#byHand(refusals.filter((r) => r.reason?.kind === "pathBlocked"))
+      await this.#openPaths(refusals)
     ) return "leadsOn";
     const unnamed = refusals.filter(({ reason }) =>
       reason?.kind === "unsupported" && reason.what === "unnamed"
@@ -242,6 +245,10 @@ export class Operator {
     if (await this.#follow(unnamed, ["apply"])) return "leadsOn";
     this.world.violate(HELPS, `rebuild was advised, and is refused: ${textOf(refusals)}`);
     return "done";
+  }
+
+  #openPaths(refusals: readonly Refusal[]): Promise<boolean> {
+    return this.#byHand(refusals.filter((r) => r.reason?.kind === "pathBlocked"));
   }
 
   /** Meets a precondition, or does other work by hand that a refusal asks for. */

@@ -12,6 +12,7 @@ import { quorate, type Remedy } from "../model/remedy.ts";
 import { simulatedCommands, valuesOf } from "./command_line.ts";
 import type { EditedConfig } from "./faults/config_edits.ts";
 import type { Host } from "./host.ts";
+import { endOnAdvice, isMember, manualWorkFor } from "./manual_work.ts";
 import type { ManualTask } from "./model.ts";
 import { type Disk, newer } from "./peer.ts";
 import { taskToMeet } from "./preconditions.ts";
@@ -173,7 +174,7 @@ export class Operator {
         return "done";
       case "unit":
         if (remedy.verb === "restart") this.#restart(world.host(remedy.node));
-        else if (remedy.verb === "stop") this.#end(world.host(remedy.node), "success");
+        else if (remedy.verb === "stop") endOnAdvice(this.world, world.host(remedy.node), "success");
         else world.host(remedy.node).unit.enabled = true;
         return "done";
       case "run":
@@ -184,7 +185,7 @@ export class Operator {
 
   /** Kills a process. Its unit or the timer then starts it again. */
   #restart(host: Host): void {
-    if (host.process) this.#end(host, "signal");
+    if (host.process) endOnAdvice(this.world, host, "signal");
     else this.world.start(host);
   }
 
@@ -219,7 +220,8 @@ export class Operator {
     }
     if (await this.#byHand(result.refusals.filter((r) => this.world.cluster.manualTask?.(r)))) {
       const later = await this.terminal.wait();
-      const isRemoved = args[0] === "rebuild" && later?.outcome === "steady" && !this.#isMember(args[2]);
+      const isRemoved = args[0] === "rebuild" && later?.outcome === "steady" &&
+        !isMember(this.world, args[2]);
       return later === undefined || isRemoved ? "done" : await this.#run(args, advising);
     }
     if (args[0] === "rebuild") return await this.#afterRebuild(result.refusals, advising);
@@ -275,77 +277,13 @@ export class Operator {
   #taskFor(refusal: Refusal): ManualTask | undefined {
     const { world } = this;
     if (refusal.reason?.kind === "undeclaredEffect") return { name: "reviews a step", work: () => {} };
-    const task = world.cluster.manualTask?.(refusal) ?? this.#installation(refusal) ?? this.#stop(refusal) ??
-      this.#declaredWork(refusal);
+    const task = manualWorkFor(world, refusal, this.#leaving);
     if (task !== undefined) return task;
     const preconditions = preconditionsOf(refusal);
     if (preconditions.some((one) => one.kind === "changedByHand" && one.what === "chooseData")) {
       return { name: "chooses the right data", work: () => this.#chooseData() };
     }
     return preconditions.map((one) => taskToMeet(world, one)).find((one) => one !== undefined);
-  }
-
-  /** The operator trusts the advice, and stops the members without any check of Quorate. */
-  #declaredWork({ effect }: Refusal): ManualTask | undefined {
-    if (effect === undefined || effect.isPermitted === false) return undefined;
-    const { world } = this;
-    const hosts = [...world.hosts.values()].filter(({ name, process }) =>
-      process && (effect.nodes?.includes(name) ?? this.#isMember(name))
-    );
-    const work = async (): Promise<void> => {
-      for (const host of hosts) {
-        this.#end(host, "success");
-        if (effect.does === "restarts") world.start(host);
-        await world.settle(30_000);
-      }
-    };
-    return hosts.length === 0 ? undefined : { name: `${effect.does} members by hand`, work };
-  }
-
-  /** Ends a process on advice. If the cluster serves, a majority of its voters must keep running. */
-  #end(host: Host, result: "success" | "signal"): void {
-    const { world } = this;
-    const voters = world.record()?.filter(({ role }) => role === "voter") ?? [];
-    const hasMajority = (): boolean =>
-      2 * voters.filter(({ id }) => [...world.hosts.values()].some(({ peer }) => peer?.id === id)).length >
-        voters.length;
-    const hadMajority = hasMajority();
-    world.end(host, result);
-    if (hadMajority && !hasMajority()) {
-      world.violate("advice never costs the quorum", `${host.name} was stopped on advice`);
-    }
-  }
-
-  /** A member that cannot be queried blocks a recovery. The operator stops that member only if clients get no service. */
-  #stop({ reason }: Refusal): ManualTask | undefined {
-    const { world } = this;
-    if (reason?.kind !== "unqueried" || world.record() !== undefined) return undefined;
-    const work = (): void => {
-      for (const host of reason.nodes.map((node) => world.host(node))) {
-        world.end(host, "success");
-        host.unit.enabled = false;
-      }
-    };
-    return { name: "stops the members that cannot be queried", work };
-  }
-
-  /** The node that is advised as a replacement has a version that cannot join. The operator installs a member's version there. */
-  #installation({ reason }: Refusal): ManualTask | undefined {
-    const { world } = this;
-    const { programs } = world.cluster;
-    const host = reason?.kind === "unsupported" ? world.hosts.get(reason.node ?? "") : undefined;
-    if (host === undefined || !this.#isMember(this.#leaving) || this.#isMember(host.name)) return undefined;
-    const suits = (version: string): boolean => world.cluster.unsuited?.(host, version) === undefined;
-    const version = [...world.hosts.values()].flatMap(({ name, peer }) =>
-      peer && this.#isMember(name) ? programs.of(peer) : []
-    ).find(suits);
-    if (version === undefined || suits(programs.on(host.name))) return undefined;
-    return { name: "installs the version of the members", work: () => programs.install(host.name, version) };
-  }
-
-  #isMember(node: string | undefined): boolean {
-    return node !== undefined &&
-      this.world.record()?.some((member) => this.world.nodeOf(member)?.name === node) === true;
   }
 
   /** S27 without a majority: all members are stopped, and the service starts again from the one with the right data. */
@@ -387,7 +325,7 @@ export class Operator {
     const needsSettings = preconditions.some((one) =>
       one.kind === "configured" && one.key === "options.settings"
     );
-    if (this.#isMember(leaving) && !needsSettings) {
+    if (isMember(this.world, leaving) && !needsSettings) {
       world.violate(HELPS, `${leaving} was taken out on advice, and stays: ${textOf(refusals)}`);
     }
     if (world.record() !== undefined || outcome !== "quorumLost" || !this.#hasHope()) return;

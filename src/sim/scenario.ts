@@ -29,6 +29,7 @@ import { Random } from "./random.ts";
 import type { Truth } from "./checks/true_state.ts";
 import { RunJudge } from "./checks/single_run.ts";
 import { dataIn, leadersIn } from "./rest.ts";
+import { RunEvents } from "./run_events.ts";
 import type { Model } from "./model.ts";
 import { World } from "./world.ts";
 import { failDuringStep, killAndEdit } from "./faults/worst_moment.ts";
@@ -355,41 +356,10 @@ class Played {
       if (random.percent(30)) run.diesAt = random.int(1, random.percent(50) ? 60 : 600);
     }
     const before = new Set(world.registered);
-    let undone = false;
-    let stalled = false;
-    let isHalted = false;
-    let refusals: readonly Refusal[] = [];
-    let change = "";
-    // Failures are counted as they happen, because a manager that is killed right after a failure may have recorded it.
-    let failed = false;
-    let failedOn: string | undefined;
-    const loaded: string[] = [];
-    const fails = (): void => {
-      if (!failed) more(manager.failed, change);
-      failed = true;
-    };
+    const events = new RunEvents((change) => more(manager.failed, change));
     const emit = (happening: Happening): void => {
-      if (happening.event === "refused") refusals = happening.refusals;
-      if (happening.event === "quorumLost") refusals = [happening.refusal];
-      if (happening.event === "changeStarted") {
-        change = happening.case === "replace"
-          ? `add:${happening.subject.split("→")[1]}`
-          : `${happening.case}:${happening.subject}`;
-        // A run may go on after a failed change, and fail at the next one too.
-        failed = false;
-      }
-      // The undo of a start only stops the process. It does not remove the learner, so it does not count.
-      undone ||= happening.event === "undone" && (!happening.ok || !happening.step.startsWith("start-"));
-      stalled ||= happening.event === "stepFailed" && happening.failure.stalled === true;
-      isHalted ||= happening.event === "stepFailed" && happening.failure.cause === "undeclaredEffect";
-      if (happening.event === "stepDone") {
-        this.#judge.sync(happening.step.id);
-        loaded.push(...happening.step.id.match(/(?<=^load:).+/) ?? []);
-      }
-      if (happening.event === "stepFailed") failedOn = happening.failure.on;
-      if (
-        happening.event === "stepFailed" || (happening.event === "runEnded" && happening.outcome === "failed")
-      ) fails();
+      events.note(happening);
+      if (happening.event === "stepDone") this.#judge.sync(happening.step.id);
       run.follow(happening);
       if (!run.dead) this.#aimed = this.#aimed.filter((fault) => !fault(happening, () => run.kill()));
     };
@@ -399,6 +369,7 @@ class Played {
       work({ service: this.subject.service, target, outside: run.outside() });
     const end = await Promise.race([applied, run.death]);
     if (end === undefined) return more(this.#ends, "killed");
+    const { refusals, failedOn, loaded, change, undone, stalled, isHalted } = events;
     this.#changes += end.changed;
     this.#last = { outcome: end.outcome, refusals, failedOn, loaded };
     this.#target = target;

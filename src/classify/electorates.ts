@@ -27,6 +27,12 @@ export function electorates(input: Input): readonly [Electorate, ...Electorate[]
   return first === undefined ? [{ nodes: desired, size: desired.length }] : [first, ...others];
 }
 
+/** The likeliest electorate, and the one that would take its place if no member were running. */
+export const likeliestElectorates = (input: Input): readonly Electorate[] => [
+  electorates(input)[0],
+  ...fromLatches(input).slice(0, 1).filter(({ nodes }) => nodes.length > 0),
+];
+
 /** The voters in a running member's own list. That list is outdated if the member was cut off while others were removed. */
 function fromMemberList({ target, seen }: Input): readonly Electorate[] {
   const listed = voters(seen);

@@ -25,7 +25,7 @@ import { unknownQuorum } from "../rules/s24_unknown_quorum.ts";
 import { startOrder } from "../rules/s27_start_order.ts";
 import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
 import { signsOfEarlierCluster } from "./bootstrap.ts";
-import { electorates } from "./electorates.ts";
+import { likeliestElectorates } from "./electorates.ts";
 import type { Input } from "./input.ts";
 import { neverHadQuorum, notFormed } from "./never_formed.ts";
 import { hasLatch, isRemembered, isThisService } from "./ownership.ts";
@@ -53,7 +53,8 @@ export function restartOrLost(input: Input): Verdict {
 
 function restartOwnMembers(input: Input): Verdict {
   const verdict = secondOrLost(input) ?? startOrLost(input, countVoters(input));
-  if (isThisService(input, electorates(input)[0])) return verdict;
+  // A removed member may still run with an outdated list, which must not hide what the latches prove.
+  if (likeliestElectorates(input).some((electorate) => isThisService(input, electorate))) return verdict;
   // The manager's memory is enough to report a lost quorum, but not to start members (S4), because the cluster may have
   // been replaced since.
   if (verdict.kind !== "change" && isRemembered(input)) return verdict;

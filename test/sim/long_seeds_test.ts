@@ -42,6 +42,10 @@ Deno.test("a copy that answers late stores nothing in the memory of its original
   await allHold(playBeside, subjects.static(), [11310]);
 });
 
+Deno.test("the outdated list of a removed member does not keep the voters from being started", async () => {
+  await allHold(playBeside, subjects["kafka-kraft"](), [11944]);
+});
+
 Deno.test("a snapshot of an earlier try is not reused for a member that has failed again", async () => {
   await allHold(playSpares, subjects.zookeeper(), [12205]);
 });

@@ -127,3 +127,6 @@ export function restartPreflightCommand(
   ];
   return checks.reduce((all, next) => sh`${all} && ${next}`);
 }
+
+/** Whether this step is the test that a member would come back after a restart. */
+export const isRestartPreflight = ({ id }: Step): boolean => id.startsWith("can-return:");

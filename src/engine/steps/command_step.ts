@@ -117,6 +117,9 @@ class CommandStep {
     const withoutLease = step.effect.does === "nothing" ? undefined : await leaseForbids(execution);
     if (withoutLease !== undefined) return withoutLease;
     const failedPreflight = await this.renewal?.renew(this.#lostReplies);
+    if (failedPreflight?.kind === "refused" && this.#sent !== undefined) {
+      return { ...failedPreflight, sent: true };
+    }
     if (failedPreflight !== undefined) return failedPreflight;
 
     // The locks, the lease or the preflights took time, and a voter may have failed meanwhile. So the rules are asked again.

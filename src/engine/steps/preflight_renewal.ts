@@ -5,6 +5,7 @@
  * @module
  */
 import { memberOn } from "../../model/observation.ts";
+import { isRestartPreflight } from "../../plan/restart_preflight.ts";
 import { type Effect, preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing } from "../../playbook/dsl/step.ts";
 import { type Renewal, runCommandStep } from "./command_step.ts";
@@ -16,6 +17,8 @@ const MAX_AGE_MS = 5_000;
 
 export class PreflightRenewal {
   readonly #passed = new Map<string, { readonly preflight: NamedStep; readonly at: number }>();
+  /** By node: the test that its member would come back after a restart. Later preflights test other things. */
+  readonly #beforeRestart = new Map<string, NamedStep>();
 
   constructor(readonly execution: Execution) {}
 
@@ -24,6 +27,7 @@ export class PreflightRenewal {
     const { effect } = named.step;
     const node = effect.does === "nothing" && effect.once ? undefined : preflightNodeOf(effect);
     if (node !== undefined) this.#passed.set(node, { preflight: named, at: this.#now() });
+    if (node !== undefined && isRestartPreflight(named.step)) this.#beforeRestart.set(node, named);
     // Once the learner is registered, its real start shows whether the service works, so the preflight is no longer
     // renewed.
     if (effect.does === "registersLearner") this.#passed.delete(effect.node);
@@ -60,10 +64,11 @@ export class PreflightRenewal {
     return {
       spentMs: 0,
       renew: async (lostReplies): Promise<StepEnd | undefined> => {
-        const passed = this.#passed.get(node);
-        if (passed === undefined || lostReplies === renewedAfter) return undefined;
+        const preflight = this.#beforeRestart.get(node);
+        // A member that is down loses nothing by a restart, whose failure then leads to the undo.
+        if (preflight === undefined || lostReplies === renewedAfter || !this.#votes(node)) return undefined;
         renewedAfter = lostReplies;
-        return await this.#repeat(passed.preflight);
+        return await this.#repeat(preflight);
       },
     };
   }

@@ -274,6 +274,7 @@ class Loop {
   async #afterStartWithoutQuorum(started: readonly HostNode[], failed: Ending): Promise<Next> {
     const { state } = this;
     const tried = state.noteStartWithoutQuorum(started);
+    state.grace.expire();
     state.view.invalidate();
     const seen = await this.observer.observe();
     const verdict = this.observer.classify(seen);

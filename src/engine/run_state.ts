@@ -39,7 +39,8 @@ export class RunState {
   owedSnapshot: readonly Step[] = [];
   /** The nodes whose members this run has started, after which the quorum did not return. */
   startedWithoutQuorum: readonly string[] | undefined;
-  #interruptedStarts = 0;
+  /** The nodes whose start a new fault has interrupted, once for each such start. */
+  readonly #interruptedStarts: string[] = [];
   readonly grace: GracePeriod;
   readonly emit: (event: Happening) => void;
   readonly locks: Locks;
@@ -87,16 +88,19 @@ export class RunState {
 
   /** Notes that starting these nodes has not restored the quorum. Returns all such nodes of this run. */
   noteStartWithoutQuorum(nodes: readonly HostNode[]): readonly string[] {
-    this.grace.expire();
     return this.startedWithoutQuorum = [...this.startedWithoutQuorum ?? [], ...nodes.map(({ name }) => name)];
   }
 
   /**
    * Notes that a new fault has ended the wait for a quorum after this start. A member that keeps exiting ends every such
-   * wait, so after a few of them the start counts as failed.
+   * wait, so a node's start counts as failed after a few of them.
    */
   noteInterruptedStart(nodes: readonly HostNode[]): void {
-    if (++this.#interruptedStarts >= SAME_CHANGE_LIMIT) this.noteStartWithoutQuorum(nodes);
+    this.#interruptedStarts.push(...nodes.map(({ name }) => name));
+    const inVain = nodes.filter(({ name }) =>
+      this.#interruptedStarts.filter((one) => one === name).length >= SAME_CHANGE_LIMIT
+    );
+    if (inVain.length > 0) this.noteStartWithoutQuorum(inVain);
   }
 
   /** Whether clients may be sent to the cluster in `seen`, by `publish:` or by a hook. */

@@ -148,8 +148,8 @@ export function decommission(
   layout: ServiceLayout,
 ) {
   if (node === undefined || seen.nodes[node.name]?.reached !== true) return [];
-  const { identity, state, suspected } = seen.nodes[node.name]?.data ?? {};
-  const mayLackItsId = state === "unknown" || suspected === true;
+  const { identity, suspected } = seen.nodes[node.name]?.data ?? {};
+  const mayLackItsId = identity === "unknown" || suspected === true;
   const isOwnData = !mayLackItsId && (typeof identity !== "object" || identity.memberId === member.id);
   return [fenceForGood(node, seen, layout), ...given(isOwnData, () => [setAside(node, member.id, layout)])];
 }

@@ -314,7 +314,7 @@ function keepOwnCluster(world: World, host: Host): ShellResult {
   const { disk } = host.volume;
   if (host.process) return failed("the unit is not stopped");
   // The empty cluster that a kubelet has started is a cluster of the node's own too.
-  if (disk?.pristine) host.ownCluster = { disk, clusterId: disk.clusterId };
+  if (disk?.pristine && host.marks.has("witnesses")) host.ownCluster = { disk, clusterId: disk.clusterId };
   if (disk !== undefined && disk !== host.ownCluster?.disk) {
     world.violate(
       "data of a current member stays",

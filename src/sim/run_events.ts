@@ -12,8 +12,8 @@ export class RunEvents {
   change = "";
   /** The host on which a step has failed. */
   failedOn: string | undefined;
-  /** The nodes whose data a recovery has loaded in a test. */
-  readonly loaded: string[] = [];
+  /** By the number of the step: the nodes whose data a recovery has loaded in a test. */
+  readonly #loaded: string[][] = [];
   /** The run has tried to undo a change of the members. */
   undone = false;
   /** A step has failed because its member made no progress. */
@@ -24,6 +24,11 @@ export class RunEvents {
 
   /** `onFailure` is called at once, because a manager that is killed right after a failure may have recorded it. */
   constructor(readonly onFailure: (change: string) => void) {}
+
+  /** The nodes whose data has loaded, in the order in which the message offers them. */
+  get loaded(): readonly string[] {
+    return this.#loaded.flat();
+  }
 
   note(happening: Happening): void {
     switch (happening.event) {
@@ -45,7 +50,9 @@ export class RunEvents {
         this.undone ||= !happening.ok || !happening.step.startsWith("start-");
         break;
       case "stepDone":
-        this.loaded.push(...happening.step.id.match(/(?<=^load:).+/) ?? []);
+        if (happening.step.id.startsWith("load:")) {
+          this.#loaded[happening.step.index] = [happening.step.id.slice("load:".length)];
+        }
         break;
       case "stepFailed":
         this.stalled ||= happening.failure.stalled === true;

@@ -15,7 +15,10 @@ export interface Statements {
   readonly quorum?: Observation["state"] | undefined;
   readonly tolerates?: number;
   readonly refusals?: readonly Refusal[];
-  readonly ways?: readonly Pick<Way, "rung" | "node" | "loses" | "remedies" | "text">[];
+  readonly ways?: readonly (
+    & Pick<Way, "rung" | "node" | "loses" | "remedies" | "text">
+    & Partial<Pick<Way, "preconditions">>
+  )[];
   readonly copies?: readonly DataCopy[];
 }
 
@@ -174,6 +177,10 @@ function skippedRestart({ ways }: Statements, truth: Truth): string | undefined 
   const [first] = ways;
   // Stopped members may be started first.
   if (first?.rung === "start" && inState(truth, "stopped").length > 0) return undefined;
+  // The advice to run `apply` asks for the restarts first.
+  const isAskedFor = ({ node }: TrueVoter): boolean =>
+    first?.preconditions?.some((one) => one.kind === "serviceWorks" && one.node === node) === true;
+  if (first?.rung === "start" && frozen.every(isAskedFor)) return undefined;
   return first?.remedies.some((remedy) => remedy.do === "unit" && remedy.verb === "restart")
     ? undefined
     : `${namesOf(frozen)} are frozen, and the first advice is: ${first?.text}`;

@@ -93,7 +93,9 @@ export function switchOn(world: World, host: Host): void {
 /** Unmounts the data disk, so that the data directory is on the empty root disk. */
 export function unmount(world: World, host: Host): void {
   world.end(host, "exit-code");
-  const root = { mount: "/ /", fsUuid: `root${host.name}`, hasOwnNumber: true };
+  // On half of the hosts, the root disk has the data disk's device number, as after a boot without that disk.
+  const hasOwnNumber = [...world.hosts.values()].indexOf(host) % 2 === 0;
+  const root = { mount: "/ /", fsUuid: `root${host.name}`, hasOwnNumber };
   host.volume = { ...root, disk: undefined, files: new Map(), aside: [] };
 }
 

@@ -17,7 +17,7 @@ interface Volume {
   disk: Disk | undefined;
   /** Files that are in the data directory before there is any data, and are lost with it. */
   readonly files: Map<string, string>;
-  /** The data disk was mounted on this volume since the last boot, so their device numbers differ. */
+  /** This root disk has another device number than the unmounted data disk. A boot ends that. */
   hasOwnNumber?: boolean;
   /** The data directories that were set aside on this file system, the newest last. */
   aside: readonly SetAside[];

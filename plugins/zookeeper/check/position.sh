@@ -44,10 +44,8 @@ zk_files_around() {
 zk_first_from() (
 	file=$1 zxid=$2
 	[ -f "$file" ] && [ -r "$file" ] || exit
-	# First search for the bytes of the zxid, which is much faster than a scan of all records. To avoid chance matches, the
-	# pattern includes the first three bytes of the timestamp that follows the zxid.
-	pattern=$(printf %016x0000 "$zxid" | sed 's/../\\x&/g')
-	if LC_ALL=C grep -qaP -e "${pattern}[\\x01-\\x03]" -- "$file"; then echo "$zxid"; exit; fi
+	# This search is much faster than a scan of all records.
+	if zk_has_zxid_bytes "$file" "$zxid"; then echo "$zxid"; exit; fi
 
 	# shellcheck disable=SC2046
 	set -- $(zk_log_scan "$file" "$((zxid - 1))" "$zxid")
@@ -61,6 +59,20 @@ zk_first_from() (
 		# The log ends before ZXID. It is damaged if more records follow that end.
 		! zk_last_record_after "$file" "$1" >/dev/null
 	fi
+)
+
+# FILE ZXID: the log has the bytes of this zxid. To avoid chance matches, the pattern includes the first three bytes of the timestamp
+# that follows the zxid.
+zk_has_zxid_bytes() (
+	export LC_ALL=C
+	pattern=$(printf %016x0000 "$2" | sed 's/../\\x&/g')'[\x01-\x03]'
+	case $pattern in *x0a*) ;; *) exec grep -qaP -e "$pattern" -- "$1" ;; esac
+	# grep matches no line break (0x0a), which every zxid of the tenth epoch contains. So swap that byte with a digit (0x30 to 0x38)
+	# that is not among the eight bytes of the zxid.
+	for digit in 0 1 2 3 4 5 6 7 8; do
+		case $pattern in *"x3$digit"*) ;; *) break ;; esac
+	done
+	tr "\\n$digit" "$digit\\n" <"$1" | grep -qaP -e "$(printf '%s\n' "$pattern" | sed "s/x0a/x3$digit/g")"
 )
 
 # DIR: prints the headers of the last transactions in the newest log that open or close a session, as hexadecimal digits.

@@ -59,11 +59,10 @@ const older = { "snapshot.0": SNAPSHOT };
 const untilNine = { "log.100000008": log(record(8), record(9)) };
 const nextEpoch = { "log.200000001": log(record(1, 2)) };
 const rolledBack = { ...older, ...untilNine, ...nextEpoch };
-// The zxid 0x10000000a contains a newline, so only the scan finds it.
 const searches: readonly { history: string; files: Files; answer: string; zxid?: number }[] = [
   { history: "has the zxid", files: rolledBack, zxid: 0x100000009, answer: "logged" },
   {
-    history: "has a zxid that grep cannot find",
+    history: "has a zxid that contains a line break",
     files: { "log.100000009": log(record(9), record(10), record(1, 2)) },
     answer: "logged",
   },
@@ -96,8 +95,13 @@ const searches: readonly { history: string; files: Files; answer: string; zxid?:
   },
   {
     history: "has a damaged log",
-    files: { ...rolledBack, "log.100000008": log(record(8), hole, record(10), record(11)) },
+    files: { ...rolledBack, "log.100000008": log(record(8), record(9), hole, record(11), record(12)) },
     answer: "",
+  },
+  {
+    history: "has the zxid after a damaged record",
+    files: { ...rolledBack, "log.100000008": log(record(8), hole, record(10), record(11)) },
+    answer: "logged",
   },
 ];
 for (const { history, files, answer, zxid = 0x10000000a } of searches) {
@@ -106,6 +110,24 @@ for (const { history, files, answer, zxid = 0x10000000a } of searches) {
     assert.equal((await run(host, `zk_find_transaction ${host.path("data")} ${zxid}`)).out.trim(), answer);
   });
 }
+
+Deno.test("the fast search finds a zxid with line breaks, and mistakes no other byte for them", async () => {
+  const DIGITS = 0x30313233;
+  const searched: readonly (readonly [epoch: number, counter: number])[] = [[10, 10], [10, DIGITS], [
+    1,
+    0x0a30,
+  ]];
+  const present = [...searched, [1, 0x30], [1, 0x3131], [0x34, 1]];
+  await using host = hostWith({ log: log(...present.map(([epoch, counter]) => record(counter, epoch))) });
+  const isFound = async ([epoch, counter]: readonly [number, number]) => {
+    const zxid = BigInt(epoch) << 32n | BigInt(counter);
+    return (await run(host, `zk_has_zxid_bytes ${host.path("data/version-2/log")} ${zxid}`)).code === 0;
+  };
+  for (const zxid of searched) assert.equal(await isFound(zxid), true, `${zxid}`);
+  for (const zxid of [[1, 10], [1, 0x0a0a], [1, 0x300a], [10, 1]] as const) {
+    assert.equal(await isFound(zxid), false, `${zxid}`);
+  }
+});
 
 Deno.test("a log counts up to a hole, a bad length or a missing file, and the survey says what is lost", async () => {
   const later = { "log.100000005": log(record(5)) };

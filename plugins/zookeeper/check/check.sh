@@ -492,6 +492,13 @@ zk_look() {
 		done <config.out
 		! zk_is_bound || zk_reader=$(zk_listener "$2")
 		zk_check_server "$zk_reader" "$2" "$4" "$7" && return
+		if [ -s srvr.out ] && zk_await_election "$zk_reader" "$2" "$5"; then
+			# Ask everything again, because a new leader brings a new log, and may bring another list.
+			rm -f follower.* follower-read.*
+			look_awaits_election=no
+			zk_look "$@"
+			return
+		fi
 		[ -s srvr.out ] || ! zk_check_elsewhere "$zk_reader" "$2" "$4" "$7" || return 0
 		look_errors
 		ask syncs 0 zk_follows "$4"

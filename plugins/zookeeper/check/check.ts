@@ -12,12 +12,13 @@ import { hostIn } from "../address.ts";
 import text from "./check.sh" with { type: "text" };
 import dedicatedLeader from "./dedicated_leader.sh" with { type: "text" };
 import { LEADER_SERVES, turnsClientsAway } from "./dedicated_leader.ts";
+import election from "./election.sh" with { type: "text" };
 import logins from "./logins.sh" with { type: "text" };
 import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
 import { askSample } from "./package_default.ts";
 
 /** The shell functions of the node check. Steps call some of them too. */
-export const checkShell: string = `${text}\n${dedicatedLeader}\n${logins}`;
+export const checkShell: string = `${text}\n${dedicatedLeader}\n${election}\n${logins}`;
 
 /** Overrides the default port of `zk_own_quorum_port`. */
 export const quorumPortShell = ({ quorumPort }: ZooKeeperOptions): string =>
@@ -47,6 +48,7 @@ export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): strin
 /** The functions that the check of a healthy server does not call with these options. */
 export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   // These are needed only if the server is stopped, or does not serve.
+  "zk_await_election",
   "zk_check_elsewhere",
   "zk_check_failure",
   "zk_data_without_ids",
@@ -60,6 +62,7 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   // This is needed only during an upgrade.
   "zk_age",
   ...turnsClientsAway(options.settings[LEADER_SERVES]) ? [] : ["zk_check_unserving_leader"],
+  ...options.dataLogDir === undefined ? ["zk_split_id"] : [],
   ...options.clientTls ? [] : ["zk_patience", "zk_reach_tls"],
   ...options.clientPortBound ? [] : ["zk_listener"],
 ];

@@ -494,7 +494,7 @@ zk_look() {
 		zk_check_server "$zk_reader" "$2" "$4" "$7" && return
 		if [ -s srvr.out ] && zk_await_election "$zk_reader" "$2" "$5"; then
 			# Ask everything again, because a new leader brings a new log, and may bring another list.
-			rm -f follower.* follower-read.*
+			rm -f srvr.* follower* leader-* logs.*
 			look_awaits_election=no
 			zk_look "$@"
 			return

@@ -1,12 +1,12 @@
-# Lets the check wait for an election. The check of a server without a leader reads its logs, and would be repeated until the election
-# has ended. That work competes with the election, during which no client can write.
+# Lets the check wait for an election. The check of a server without a leader reads its logs, and is repeated until the election has
+# ended. That work competes with the election, during which no client can write.
 
-# HOST PORT ELECTIONPORT: after zk_check_server, waits up to 2 s until the server serves. 1: it has not waited, because no election
-# is about to end. That holds for a server that has logged nothing since its start, and for one that reaches no majority.
+# HOST PORT ELECTIONPORT: after zk_check_server, waits up to 2 s for the server to serve again. It returns 1 if it has not waited.
 # Reads: look_awaits_election (from src/node/check.ts).
 zk_await_election() (
-	[ "${look_awaits_election-}" != no ] && [ -s used.out ] && grep -q 'not currently serving' srvr.out || exit 1
-	# Each pair of running servers keeps one connection to an election port, in either direction. The state 01 is "established".
+	[ "${look_awaits_election-}" != no ] && zk_has_just_stopped_serving || exit 1
+	# Without a majority of running servers, the repair is urgent. Each pair of them keeps one connection to an election port, in
+	# either direction. The state 01 is "established".
 	peers=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -cE ":$(printf %04X "$3")( [0-9A-F:]+)? 01 ")
 	[ $((2 * (peers + 1))) -gt "$(grep -vc :observer list.out)" ] || exit 1
 
@@ -17,3 +17,13 @@ zk_await_election() (
 		case $(zk_word "$1" "$2" srvr) in *'not currently serving'*) ;; *) break ;; esac
 	done
 )
+
+# The server does not serve, but has written its log within two seconds. A lasting fault must not make every check wait, because the
+# facts of the other nodes expire meanwhile.
+# Reads: zk_open (from zk_open_log).
+zk_has_just_stopped_serving() {
+	grep -q 'not currently serving' srvr.out || return
+	# A leader with leaderServes=no writes its log and never serves. zk_find_follower returns 1 only if it has no follower.
+	[ ! -e follower.code ] || grep -qx 1 follower.code || return
+	case $(zk_file_age "$zk_open") in [012]) ;; *) return 1 ;; esac
+}

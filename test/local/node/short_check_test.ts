@@ -34,7 +34,7 @@ const short = (services: readonly Service[], node = n1): string =>
  */
 const BUDGETS = [
   { plugin: "etcd", example: "both", first: 47_250, later: 109_500, full: 115_500 },
-  { plugin: "zookeeper", example: "both", first: 47_250, later: 106_250, full: 107_250 },
+  { plugin: "zookeeper", example: "both", first: 47_250, later: 106_500, full: 107_500 },
   { plugin: "ceph-mon", example: "ceph", first: 39_250, later: 76_750, full: 83_000 },
   { plugin: "kafka-kraft", example: "kafka", first: 96_000, later: 96_000, full: 105_750 },
 ] as const;

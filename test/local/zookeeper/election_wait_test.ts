@@ -10,13 +10,14 @@ interface Server {
   readonly servesAt?: number;
   /** How many other servers are connected to its election port, out of four. */
   readonly peers?: number;
-  readonly hasLogged?: boolean;
+  /** Shell text that writes the file `log`, which the server has open. */
+  readonly writeLog?: string;
   /** Shell text that runs before the check. */
   readonly before?: string;
 }
 
 /** Checks a mock server of an ensemble of five. Returns the number of `srvr` queries, and the names of the answers. */
-async function checked({ servesAt = 1_000, peers = 2, hasLogged = true, before = "" }: Server) {
+async function checked({ servesAt = 1_000, peers = 2, writeLog = "touch log", before = "" }: Server) {
   await using host = new Host();
   await using sockets = new AsyncDisposableStack();
   const { port } = sockets.use(Deno.listen({ hostname: "127.0.0.1", port: 0 })).addr;
@@ -31,9 +32,10 @@ async function checked({ servesAt = 1_000, peers = 2, hasLogged = true, before =
     ask() { name=$1; shift 2; "$@" >"$name.out" 2>/dev/null; asked=$?; echo $asked >"$name.code"; }
     ask_beside() { :; }; look_errors() { :; }; quorate_listening() { :; }; zk_has_logged() { :; }
     zk_check_elsewhere() { false; }; zk_read() { echo session; }
-    zk_check_dedicated_leader() { ask follower 0 false; false; }
+    zk_find_follower() { return 1; }
+    zk_check_dedicated_leader() { ${writeLog}; ask follower 0 zk_find_follower; false; }
     zk_list_of() { printf 'server.%s=a:1:2\\n' 1 2 3 4 5; echo server.6=a:1:2:observer; }
-    zk_used() { ${hasLogged ? "echo /data" : "false"}; }
+    zk_used() { zk_open=log; }
     zk_word() {
       echo >>queries
       if [ "$(wc -l <queries)" -ge ${servesAt} ]; then echo Mode: follower; else echo not currently serving; fi
@@ -59,9 +61,20 @@ Deno.test("if the election lasts, the check waits once, and then reads the logs"
   assert.doesNotMatch(answers, /\bread\.code/);
 });
 
+Deno.test("if the port closes during the wait, the check has no answer from before it", async () => {
+  const { answers } = await checked({
+    servesAt: 2,
+    before: `quorate_listening() { [ "$1" != ${options.clientPort} ] || [ ! -e queries ]; }`,
+  });
+  assert.doesNotMatch(answers, /srvr\.code/);
+});
+
 const unawaited: Readonly<Record<string, Server>> = {
   "a server that reaches no majority": { peers: 0 },
-  "a server that has not served since its start": { hasLogged: false },
+  "a server that has not served since its start": { writeLog: ":" },
+  "a server that has long been without a leader": { writeLog: "touch -d '-5 seconds' log" },
+  "a server whose clock was set back": { writeLog: "touch -d '+1 hour' log" },
+  "a leader without clients, whose followers are silent": { before: "zk_find_follower() { return 2; }" },
   "any server, if it is made for a report": { before: "look_awaits_election=no" },
 };
 for (const [what, server] of Object.entries(unawaited)) {

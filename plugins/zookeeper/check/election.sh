@@ -20,10 +20,12 @@ zk_await_election() (
 
 # The server does not serve, but has written its log within two seconds. A lasting fault must not make every check wait, because the
 # facts of the other nodes expire meanwhile.
-# Reads: zk_open (from zk_open_log).
+# Reads: pid (from look_process); zk_open (from zk_open_log).
 zk_has_just_stopped_serving() {
 	grep -q 'not currently serving' srvr.out || return
-	# A leader with leaderServes=no writes its log and never serves. zk_find_follower returns 1 only if it has no follower.
+	# A leader with leaderServes=no writes its log and never serves, and its check is too slow to be made twice. If the setting is
+	# elsewhere, its followers show it: zk_find_follower returns 1 only if none of them serves or is silent.
+	! grep -qsE 'leaderServes[[:blank:]=:]+no' config.out "/proc/$pid/cmdline" || return
 	[ ! -e follower.code ] || grep -qx 1 follower.code || return
 	case $(zk_file_age "$zk_open") in [012]) ;; *) return 1 ;; esac
 }

@@ -25,7 +25,7 @@ zk_has_just_stopped_serving() {
 	grep -q 'not currently serving' srvr.out || return
 	# A leader with leaderServes=no writes its log and never serves, and its check is too slow to be made twice. If the setting is
 	# elsewhere, its followers show it: zk_find_follower returns 1 only if none of them serves or is silent.
-	! grep -qsE 'leaderServes[[:blank:]=:]+no' config.out "/proc/$pid/cmdline" || return
+	! grep -qsE 'leaderServes[[:blank:]=:]+no' config.out && ! quorate_process_mentions "$pid" leaderServes=no || return
 	[ ! -e follower.code ] || grep -qx 1 follower.code || return
 	case $(zk_file_age "$zk_open") in [012]) ;; *) return 1 ;; esac
 }

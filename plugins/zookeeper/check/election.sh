@@ -6,7 +6,8 @@
 zk_await_election() (
 	[ "${look_awaits_election-}" != no ] && zk_has_just_stopped_serving || exit 1
 	# Without a majority of running servers, the repair is urgent. Each pair of them keeps one connection to an election port, in
-	# either direction. The state 01 is "established".
+	# either direction. The state 01 is "established". This count may include observers and lost hosts, so it only decides whether
+	# to wait, and is no evidence of a quorum.
 	peers=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -cE ":$(printf %04X "$3")( [0-9A-F:]+)? 01 ")
 	[ $((2 * (peers + 1))) -gt "$(grep -vc :observer list.out)" ] || exit 1
 

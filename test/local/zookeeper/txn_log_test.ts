@@ -112,11 +112,8 @@ for (const { history, files, answer, zxid = 0x10000000a } of searches) {
 }
 
 Deno.test("the fast search finds a zxid with line breaks, and mistakes no other byte for them", async () => {
-  const DIGITS = 0x30313233;
-  const searched: readonly (readonly [epoch: number, counter: number])[] = [[10, 10], [10, DIGITS], [
-    1,
-    0x0a30,
-  ]];
+  // Each pair is an epoch and a counter. The bytes 0x30 to 0x33 are digits.
+  const searched = [[10, 10], [10, 0x30313233], [1, 0x0a30]] as const;
   const present = [...searched, [1, 0x30], [1, 0x3131], [0x34, 1]];
   await using host = hostWith({ log: log(...present.map(([epoch, counter]) => record(counter, epoch))) });
   const isFound = async ([epoch, counter]: readonly [number, number]) => {

@@ -62,6 +62,22 @@ zk_last_record_after() {
 		LC_ALL=C grep -oE '4200000000.{8}0.{31}[0-7].{15}00000[1-3]' | tail -n 1 | cut -c 51-66 | grep .
 }
 
+# FILE OFFSET: like zk_last_record_after, for a log that may be damaged at this offset. Damage can erase the `B` before the last
+# record. So this first looks for a record whose length leads exactly to the last byte that is not zero.
+zk_record_after_damage() {
+	# 4 MiB of digits hold a record of twice the default limit (jute.maxbuffer).
+	quorate_od "$1" "$2" -tx8 --endian=big -w4096 2>/dev/null | tr -d ' *\n' | tail -c 4194304 | awk '{
+		end = length($0)
+		while (end > 0 && substr($0, end - 1, 2) == "00") end -= 2
+		if (substr($0, end - 1, 2) != "42") exit
+		# `at` is the first digit of the length. The checksum is before it, the zxid 32 digits after it, and the time 48.
+		for (size = 32; (at = end - 2 * size - 9) > 16; size++) {
+			if (substr($0, at, 8) != sprintf("%08x", size) || substr($0, at - 16, 8) != "00000000") continue
+			if (substr($0, at + 32, 1) ~ /[0-7]/ && substr($0, at + 48, 6) ~ /00000[1-3]/) { print substr($0, at + 32, 16); exit }
+		}
+	}' | grep . || zk_last_record_after "$1" "$2"
+}
+
 # DIR: finds the first place where transactions after the snapshot are missing although later ones exist. Prints the name of the log,
 # the offset there, the last zxid before the gap, and one after it. 1: there is no gap. For zk_bridged, see zk_next_snapshot.
 # Reads: zk_bridged (from zk_next_snapshot).
@@ -80,7 +96,7 @@ zk_log_gap() (
 		set -- $(zk_log_scan "$logs/$file" "$last" "${zk_bridged-}")
 		# Now $1 is the offset at which the scan ended, $2 the last zxid before it, and $3 the zxid after a gap, if there is one.
 		[ $# = 1 ] || [ "$((0x$2))" -le "$last" ] || last=$((0x$2))
-		later=${3:-$(zk_last_record_after "$logs/$file" "$1")}
+		later=${3:-$(zk_record_after_damage "$logs/$file" "$1")}
 		[ -n "$later" ] && [ "$((0x$later))" -gt "$last" ] || continue
 		echo "${file#*/} $1 $last $((0x$later))"
 		exit

@@ -16,11 +16,11 @@ import { nodes, options } from "../../unit/zookeeper/options.ts";
 
 const SIZE = 73;
 /** The record of transaction `counter` in `epoch`. */
-function record(counter: number, epoch = 1): number[] {
-  const bytes = new Uint8Array(SIZE).fill(7);
+function record(counter: number, epoch = 1, size = SIZE): number[] {
+  const bytes = new Uint8Array(size).fill(7);
   const view = new DataView(bytes.buffer);
   view.setBigUint64(0, 0x1234n);
-  view.setUint32(8, SIZE - 13);
+  view.setUint32(8, size - 13);
   view.setUint32(24, epoch);
   view.setUint32(28, counter);
   view.setBigUint64(32, 1_700_000_000_000n);
@@ -99,6 +99,16 @@ const searches: readonly { history: string; files: Files; answer: string; zxid?:
     answer: "",
   },
   {
+    history: "has only one record after a hole",
+    files: { ...rolledBack, "log.100000008": log(record(8), record(9), hole, record(11)) },
+    answer: "",
+  },
+  {
+    history: "continues in a new log after a torn write",
+    files: { ...rolledBack, "log.100000008": log(record(8), record(9), record(10).slice(0, 20)) },
+    answer: "skipped",
+  },
+  {
     history: "has the zxid after a damaged record",
     files: { ...rolledBack, "log.100000008": log(record(8), hole, record(10), record(11)) },
     answer: "logged",
@@ -133,6 +143,10 @@ Deno.test("a log counts up to a hole, a bad length or a missing file, and the su
       [{ "log.100000001": log(record(1), hole, record(3), record(4)) }, "4"],
       [{ "log.100000001": log(record(1), record(2).with(10, 9), record(3)), ...later }, "3"],
       [{ "log.100000001": log(record(1), zeros(30_000), record(3), record(4)) }, "4"],
+      [{ "log.100000001": log(record(1), hole, record(3)) }, "3"],
+      [{ "log.100000001": log(record(1), zeros(30_000), record(3, 1, 5_000)) }, "3"],
+      [{ "log.100000001": log(record(1), hole, record(3), record(4), hole, record(6)) }, "6"],
+      [{ "log.100000001": log(record(1), hole, record(3), record(4).slice(0, 50)) }, "4"],
       [{ "log.100000001": log(record(1)), ...later }, "5"],
     ] as const
   ) {
@@ -172,6 +186,13 @@ Deno.test("a torn last write, a new epoch and a hole that the snapshot covers ar
       },
     ]
   ) assert.deepEqual(await surveyed(files), { last: "200000001", gap: undefined });
+});
+
+Deno.test("znode data that resembles a header after a hole is not taken for a record", async () => {
+  const lookalike = [...hole, ...record(9).slice(0, 50), ...ascii("B")];
+  const torn = [...record(2, 1, 1_000).slice(0, 50), ...lookalike];
+  const files = { "log.100000001": log(record(1), torn), "log.200000001": log(record(1, 2)) };
+  assert.deepEqual(await surveyed(files), { last: "200000001", gap: undefined });
 });
 
 Deno.test("the survey reports the list that the server would start with", () => {

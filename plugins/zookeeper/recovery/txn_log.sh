@@ -96,6 +96,9 @@ zk_log_gap() (
 		set -- $(zk_log_scan "$logs/$file" "$last" "${zk_bridged-}")
 		# Now $1 is the offset at which the scan ended, $2 the last zxid before it, and $3 the zxid after a gap, if there is one.
 		[ $# = 1 ] || [ "$((0x$2))" -le "$last" ] || last=$((0x$2))
+		# A power loss can leave a hole among unsynced records. The server then fetches them again, and writes them to a new log.
+		resumed=version-2/log.$(printf %x "$((last + 1))")
+		if [ $# != 3 ] && [ "$resumed" != "$file" ] && [ -f "$logs/$resumed" ]; then continue; fi
 		later=${3:-$(zk_record_after_damage "$logs/$file" "$1")}
 		[ -n "$later" ] && [ "$((0x$later))" -gt "$last" ] || continue
 		echo "${file#*/} $1 $last $((0x$later))"

@@ -147,6 +147,7 @@ Deno.test("a log counts up to a hole, a bad length or a missing file, and the su
       [{ "log.100000001": log(record(1), zeros(30_000), record(3, 1, 5_000)) }, "3"],
       [{ "log.100000001": log(record(1), hole, record(3), record(4), hole, record(6)) }, "6"],
       [{ "log.100000001": log(record(1), hole, record(3), record(4).slice(0, 50)) }, "4"],
+      [{ "log.100000001": log(record(1)), "log.100000002": log(hole, record(3)) }, "3"],
       [{ "log.100000001": log(record(1)), ...later }, "5"],
     ] as const
   ) {
@@ -186,6 +187,14 @@ Deno.test("a torn last write, a new epoch and a hole that the snapshot covers ar
       },
     ]
   ) assert.deepEqual(await surveyed(files), { last: "200000001", gap: undefined });
+});
+
+Deno.test("a hole is no gap if the next log has its transactions", async () => {
+  const files = {
+    "log.100000001": log(record(1), hole, record(3), record(4)),
+    "log.100000002": log(record(2), record(3), record(4), record(5)),
+  };
+  assert.deepEqual(await surveyed(files), { last: "100000005", gap: undefined });
 });
 
 Deno.test("znode data that resembles a header after a hole is not taken for a record", async () => {

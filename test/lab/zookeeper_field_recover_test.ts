@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { zkServe, zkShell } from "../hosts/mod.ts";
 import { furtherTest } from "./scope.ts";
 import { editLog, OPTIONS, startAndFail, THREE } from "./zookeeper_field_kit.ts";
-import { Ensemble } from "./zookeeper_kit.ts";
+import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 const policy = { deadAfter: "0s" };
 
@@ -77,3 +77,23 @@ for (const membership of ["dynamic", "static"] as const) {
     },
   );
 }
+
+furtherTest("recover keeps the writes after a hole that the server has fetched again", async () => {
+  await using site = await Ensemble.up("zfr-hole", 3, "static", "3.8", OPTIONS);
+  const { lab } = site;
+  const config = await site.formed(THREE, { policy });
+  const leader = await site.leader(THREE);
+  const [survivor = "", other = ""] = THREE.filter((host) => host !== leader);
+  await site.shell([survivor], "create /hole x", "create /behind x");
+  await editLog(lab, survivor, "zero", "/hole");
+  await lab.must(survivor, "systemctl start zookeeper");
+  await zkServe(lab, survivor);
+  await site.shell([survivor], "create /later x");
+  const copies = await lab.must(survivor, `grep -la /behind ${DATA}/version-2/* | sed 's|.*/||'`);
+  assert.match(copies, /^log\.\w+\nlog\.\w+$/, "two logs overlap, and no snapshot covers the hole");
+
+  await lab.each([leader, other], `systemctl stop zookeeper; rm -rf ${DATA}/*`);
+  assert.doesNotMatch(await recovers(site, config), /transactions are missing/);
+  await site.mustBe(...THREE);
+  assert.match(await site.shell([other], "ls /"), /^\[behind, hole, later, quorate, zookeeper\]$/m);
+});

@@ -62,21 +62,24 @@ zk_last_record_after() {
 		LC_ALL=C grep -oE '4200000000.{8}0.{31}[0-7].{15}00000[1-3]' | tail -n 1 | cut -c 51-66 | grep .
 }
 
-# FILE OFFSET: like zk_last_record_after, for a log that may be damaged at this offset. Damage can erase the `B` before the last
-# record. So this first looks for a record whose length leads exactly to the last byte that is not zero.
-zk_record_after_damage() {
-	# 4 MiB of digits hold a record of twice the default limit (jute.maxbuffer).
-	quorate_od "$1" "$2" -tx8 --endian=big -w4096 2>/dev/null | tr -d ' *\n' | tail -c 4194304 | awk '{
-		end = length($0)
-		while (end > 0 && substr($0, end - 1, 2) == "00") end -= 2
-		if (substr($0, end - 1, 2) != "42") exit
-		# `at` is the first digit of the length. The checksum is before it, the zxid 32 digits after it, and the time 48.
-		for (size = 32; (at = end - 2 * size - 9) > 16; size++) {
-			if (substr($0, at, 8) != sprintf("%08x", size) || substr($0, at - 16, 8) != "00000000") continue
-			if (substr($0, at + 32, 1) ~ /[0-7]/ && substr($0, at + 48, 6) ~ /00000[1-3]/) { print substr($0, at + 32, 16); exit }
-		}
-	}' | grep . || zk_last_record_after "$1" "$2"
-}
+# FILE OFFSET: prints the zxid of a record after the broken one at this offset, as hexadecimal digits. 1: there is none.
+zk_record_after_damage() (
+	file=$1 offset=$2
+	zk_last_record_after "$file" "$offset" && exit
+	# A hole erases the `B` before the next record, so search for a header after zeros too. The data of a torn write could match
+	# that looser pattern, so skip the broken record. The pattern begins with the checksum, which has up to five leading zeros.
+	length=$(quorate_od "$file" "$((offset + 8))" -N 4 -tu4 --endian=big 2>/dev/null)
+	quorate_od "$file" "$((offset + 13 + ${length:-0}))" -tx8 --endian=big -w4096 2>/dev/null | tr -d ' *\n' |
+		LC_ALL=C grep -oE '00000000[^0].{2,7}0.{31}[0-7].{15}00000[1-3]' | head -n 1 | tail -c 23 | cut -c -16 | grep .
+)
+
+# LOGS FIRST ZXID: the log after the one that is named after FIRST has an intact record, and begins with ZXID or an earlier one.
+# Reads: zk_zxid_after (from zk_files_around).
+zk_next_log_overlaps() (
+	cd -- "$1/version-2" || exit
+	zk_files_around log "$2"
+	[ -n "$zk_zxid_after" ] && [ "$zk_zxid_after" -le "$3" ] && zk_log_scan "$(printf log.%x "$zk_zxid_after")" | grep -q ' .'
+)
 
 # DIR: finds the first place where transactions after the snapshot are missing although later ones exist. Prints the name of the log,
 # the offset there, the last zxid before the gap, and one after it. 1: there is no gap. For zk_bridged, see zk_next_snapshot.
@@ -96,11 +99,11 @@ zk_log_gap() (
 		set -- $(zk_log_scan "$logs/$file" "$last" "${zk_bridged-}")
 		# Now $1 is the offset at which the scan ended, $2 the last zxid before it, and $3 the zxid after a gap, if there is one.
 		[ $# = 1 ] || [ "$((0x$2))" -le "$last" ] || last=$((0x$2))
-		# A power loss can leave a hole among unsynced records. The server then fetches them again, and writes them to a new log.
-		resumed=version-2/log.$(printf %x "$((last + 1))")
-		if [ $# != 3 ] && [ "$resumed" != "$file" ] && [ -f "$logs/$resumed" ]; then continue; fi
 		later=${3:-$(zk_record_after_damage "$logs/$file" "$1")}
 		[ -n "$later" ] && [ "$((0x$later))" -gt "$last" ] || continue
+		# After a restart, the server fetches the records from a hole onwards again, and writes them to a new log. Without that
+		# overlap, the hole counts as a gap: the files do not show whether its transactions were committed.
+		if [ $# != 3 ] && zk_next_log_overlaps "$logs" "$first" "$((0x$later))"; then continue; fi
 		echo "${file#*/} $1 $last $((0x$later))"
 		exit
 	done

@@ -144,8 +144,11 @@ Deno.test("a log counts up to a hole, a bad length or a missing file, and the su
       [{ "log.100000001": log(record(1), record(2).with(10, 9), record(3)), ...later }, "3"],
       [{ "log.100000001": log(record(1), zeros(30_000), record(3), record(4)) }, "4"],
       [{ "log.100000001": log(record(1), hole, record(3)) }, "3"],
-      [{ "log.100000001": log(record(1), zeros(30_000), record(3, 1, 5_000)) }, "3"],
-      [{ "log.100000001": log(record(1), hole, record(3), record(4), hole, record(6)) }, "6"],
+      [{ "log.100000001": log(record(1), zeros(30_000), record(3, 1, 20_000)) }, "3"],
+      [{ "log.100000001": log(record(1), record(2).fill(0, 40), record(3)) }, "3"],
+      [{ "log.100000001": log(record(1), hole, record(3), record(4).slice(0, 20)) }, "3"],
+      [{ "log.100000001": log(record(1), hole, record(3)), "log.100000002": log() }, "3"],
+      [{ "log.100000001": log(record(1), hole, record(3)), ...nextEpoch }, "3"],
       [{ "log.100000001": log(record(1), hole, record(3), record(4).slice(0, 50)) }, "4"],
       [{ "log.100000001": log(record(1)), "log.100000002": log(hole, record(3)) }, "3"],
       [{ "log.100000001": log(record(1)), ...later }, "5"],
@@ -195,6 +198,25 @@ Deno.test("a hole is no gap if the next log has its transactions", async () => {
     "log.100000002": log(record(2), record(3), record(4), record(5)),
   };
   assert.deepEqual(await surveyed(files), { last: "100000005", gap: undefined });
+});
+
+Deno.test("a hole at the start of an epoch is no gap if the next log has its transactions", async () => {
+  const files = {
+    "log.100000001": log(record(1), hole, record(2, 2)),
+    "log.200000001": log(record(1, 2), record(2, 2), record(3, 2)),
+  };
+  assert.deepEqual(await surveyed(files), { last: "200000003", gap: undefined });
+});
+
+Deno.test("an older log with a torn write does not fill a hole", async () => {
+  const { last, gap } = await surveyed({
+    "log.100000001": log(record(1)),
+    "log.100000002": log(record(2).slice(0, 50)),
+    "log.200000001": log(hole, record(2, 2), record(3, 2)),
+    "log.300000001": log(record(1, 3)),
+  });
+  assert.equal(last, "100000001");
+  assert.match(gap ?? "", /up to zxid 0x200000003 /);
 });
 
 Deno.test("znode data that resembles a header after a hole is not taken for a record", async () => {

@@ -5,6 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { adler32 } from "../adler32.ts";
 import { type Lab, SMALL_JVM } from "../hosts/mod.ts";
 import { DATA } from "./zookeeper_kit.ts";
 
@@ -22,12 +23,6 @@ function recordWith(log: Uint8Array, text: string): { readonly from: number; rea
     if (new TextDecoder().decode(log.subarray(from, to)).includes(text)) return { from, to };
   }
   return assert.fail(`no transaction has ${text}`);
-}
-
-function adler32(bytes: Uint8Array): number {
-  let [a, b] = [1, 0];
-  for (const byte of bytes) b = (b + (a = (a + byte) % 65521)) % 65521;
-  return b * 65536 + a;
 }
 
 /** Edits of the transaction that contains a text. */

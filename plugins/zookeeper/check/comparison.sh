@@ -79,22 +79,7 @@ zk_log_heads() (
 		first=$(zk_zxid "$file")
 		[ -f "$file" ] && [ "$((first >> 32))" -ge "$epoch" ] || break
 		epoch=$((first >> 32))
-		# awk gets the 16 KiB after the file header as decimal bytes. The offsets in a record are: 4 checksum, 8 length,
-		# 12 session, 24 zxid, 32 time. The byte 66 (B) ends it. `a` and `b` are the two sums of Adler-32.
-		timeout 1 od -An -v -tu1 -j 16 -N 16384 -- "$file" | awk '
-		function pair(at) { return byte[at] * 256 + byte[at + 1] }
-		function hex(at) { return sprintf("%04x%04x%04x%04x", pair(at), pair(at + 2), pair(at + 4), pair(at + 6)) }
-		{ for (i = 1; i <= NF; i++) byte[n++] = $i }
-		END {
-			for (at = 0; count++ < 32; at = end + 1) {
-				end = at + 12 + pair(at + 10)
-				if (pair(at + 8) || end < at + 44 || byte[end] != 66) exit
-				a = 1; b = 0
-				for (i = at + 12; i < end; i++) { a = (a + byte[i]) % 65521; b = (b + a) % 65521 }
-				if (b != pair(at + 4) || a != pair(at + 6)) exit
-				print hex(at + 24), hex(at + 12), hex(at + 32)
-			}
-		}'
+		timeout 1 od -An -v -tu1 -j 16 -N 16384 -- "$file" | zk_verified_records 32
 	done
 )
 

@@ -57,7 +57,7 @@ zk_first_from() (
 		echo "$((0x$3))"
 	else
 		# The log ends before ZXID. It is damaged if more records follow that end.
-		! zk_record_after_damage "$file" "$1" >/dev/null
+		! { zk_last_record_after "$file" "$1" || zk_record_after_hole "$file" "$1"; } >/dev/null
 	fi
 )
 

@@ -62,23 +62,50 @@ zk_last_record_after() {
 		LC_ALL=C grep -oE '4200000000.{8}0.{31}[0-7].{15}00000[1-3]' | tail -n 1 | cut -c 51-66 | grep .
 }
 
-# FILE OFFSET: prints the zxid of a record after the broken one at this offset, as hexadecimal digits. 1: there is none.
-zk_record_after_damage() (
+# COUNT: reads records as decimal bytes, and prints the zxid, session and time of up to COUNT of them, as hexadecimal digits. It
+# stops at a record whose Adler-32 is wrong, or that has 64 KiB or more.
+zk_verified_records() {
+	# The offsets in a record are: 4 checksum, 8 length, 12 session, 24 zxid, 32 time. The byte 66 (B) ends it. `a` and `b` are
+	# the two sums of Adler-32.
+	awk -v wanted="$1" '
+	function pair(at) { return byte[at] * 256 + byte[at + 1] }
+	function hex(at) { return sprintf("%04x%04x%04x%04x", pair(at), pair(at + 2), pair(at + 4), pair(at + 6)) }
+	{ for (i = 1; i <= NF; i++) byte[n++] = $i }
+	END {
+		for (at = 0; count++ < wanted; at = end + 1) {
+			end = at + 12 + pair(at + 10)
+			if (pair(at + 8) || end < at + 44 || byte[end] != 66) exit
+			a = 1; b = 0
+			for (i = at + 12; i < end; i++) { a = (a + byte[i]) % 65521; b = (b + a) % 65521 }
+			if (b != pair(at + 4) || a != pair(at + 6)) exit
+			print hex(at + 24), hex(at + 12), hex(at + 32)
+		}
+	}'
+}
+
+# FILE OFFSET: prints the zxid of the first verified record within 1 MiB after this offset, as hexadecimal digits. 1: there is none.
+# It also finds a record whose preceding `B` a hole has erased. Znode data can match its pattern, so it tries several matches.
+zk_record_after_hole() (
 	file=$1 offset=$2
-	zk_last_record_after "$file" "$offset" && exit
-	# A hole erases the `B` before the next record, so search for a header after zeros too. The data of a torn write could match
-	# that looser pattern, so skip the broken record. The pattern begins with the checksum, which has up to five leading zeros.
-	length=$(quorate_od "$file" "$((offset + 8))" -N 4 -tu4 --endian=big 2>/dev/null)
-	quorate_od "$file" "$((offset + 13 + ${length:-0}))" -tx8 --endian=big -w4096 2>/dev/null | tr -d ' *\n' |
-		LC_ALL=C grep -oE '00000000[^0].{2,7}0.{31}[0-7].{15}00000[1-3]' | head -n 1 | tail -c 23 | cut -c -16 | grep .
+	# The pattern allows a checksum with up to five leading zero digits. It ends 70 digits after the start of the record.
+	starts=$(quorate_od "$file" "$offset" -N 1048576 -v -tx8 --endian=big -w4096 2>/dev/null | tr -d ' \n' |
+		LC_ALL=C grep -obE '00000000[^0].{2,7}0000.{28}[0-7].{15}00000[1-3]' |
+		awk -F : 'NR <= 32 { print int(($1 + length($2) - 70) / 2) }')
+	for start in $starts; do
+		quorate_od "$file" "$((offset + start))" -N 65548 -v -tu1 | zk_verified_records 1 | cut -d ' ' -f 1 | grep . && exit
+	done
+	exit 1
 )
 
-# LOGS FIRST ZXID: the log after the one that is named after FIRST has an intact record, and begins with ZXID or an earlier one.
+# FILE LAST AFTER: the log that follows FILE fills a hole between these decimal zxids. A server stops reading a log at a hole,
+# fetches the later records again, and writes them to a new log. If the hole began an epoch, that log does not begin with LAST + 1.
 # Reads: zk_zxid_after (from zk_files_around).
-zk_next_log_overlaps() (
-	cd -- "$1/version-2" || exit
-	zk_files_around log "$2"
-	[ -n "$zk_zxid_after" ] && [ "$zk_zxid_after" -le "$3" ] && zk_log_scan "$(printf log.%x "$zk_zxid_after")" | grep -q ' .'
+zk_next_log_fills_hole() (
+	cd -- "${1%/*}" || exit
+	zk_files_around log "$(zk_zxid "$1")"
+	[ -n "$zk_zxid_after" ] || exit
+	[ "$zk_zxid_after" -le "$(($2 + 1))" ] || [ "$zk_zxid_after" -le "$3" ] || exit
+	zk_log_scan "$(printf log.%x "$zk_zxid_after")" | grep -q ' .'
 )
 
 # DIR: finds the first place where transactions after the snapshot are missing although later ones exist. Prints the name of the log,
@@ -99,11 +126,11 @@ zk_log_gap() (
 		set -- $(zk_log_scan "$logs/$file" "$last" "${zk_bridged-}")
 		# Now $1 is the offset at which the scan ended, $2 the last zxid before it, and $3 the zxid after a gap, if there is one.
 		[ $# = 1 ] || [ "$((0x$2))" -le "$last" ] || last=$((0x$2))
-		later=${3:-$(zk_record_after_damage "$logs/$file" "$1")}
+		after_hole=$(zk_record_after_hole "$logs/$file" "$1")
+		later=${3:-$(zk_last_record_after "$logs/$file" "$1" || echo "$after_hole")}
 		[ -n "$later" ] && [ "$((0x$later))" -gt "$last" ] || continue
-		# After a restart, the server fetches the records from a hole onwards again, and writes them to a new log. Without that
-		# overlap, the hole counts as a gap: the files do not show whether its transactions were committed.
-		if [ $# != 3 ] && zk_next_log_overlaps "$logs" "$first" "$((0x$later))"; then continue; fi
+		# Any other hole counts as a gap, because the files do not show whether its transactions were committed.
+		if [ $# != 3 ] && zk_next_log_fills_hole "$logs/$file" "$last" "$((0x0$after_hole))"; then continue; fi
 		echo "${file#*/} $1 $last $((0x$later))"
 		exit
 	done

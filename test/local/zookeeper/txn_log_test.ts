@@ -8,6 +8,7 @@ import { zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
 import { unverifiedForbids } from "../../../plugins/zookeeper/recovery/verified_releases.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
+import { adler32 } from "../../adler32.ts";
 import { answered, Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 import { list, target, withNode } from "../../unit/zookeeper/lists.ts";
@@ -19,11 +20,11 @@ const SIZE = 73;
 function record(counter: number, epoch = 1, size = SIZE): number[] {
   const bytes = new Uint8Array(size).fill(7);
   const view = new DataView(bytes.buffer);
-  view.setBigUint64(0, 0x1234n);
   view.setUint32(8, size - 13);
   view.setUint32(24, epoch);
   view.setUint32(28, counter);
   view.setBigUint64(32, 1_700_000_000_000n);
+  view.setBigUint64(0, BigInt(adler32(bytes.subarray(12, -1))));
   return [...bytes.with(-1, 66)];
 }
 const ascii = (text: string): number[] => [...new TextEncoder().encode(text)];
@@ -219,11 +220,30 @@ Deno.test("an older log with a torn write does not fill a hole", async () => {
   assert.match(gap ?? "", /up to zxid 0x200000003 /);
 });
 
-Deno.test("znode data that resembles a header after a hole is not taken for a record", async () => {
-  const lookalike = [...hole, ...record(9).slice(0, 50), ...ascii("B")];
-  const torn = [...record(2, 1, 1_000).slice(0, 50), ...lookalike];
-  const files = { "log.100000001": log(record(1), torn), "log.200000001": log(record(1, 2)) };
+/** Znode data that resembles the record of this transaction, except for its checksum. */
+const lookalike = (counter: number, epoch = 1): number[] => record(counter, epoch).with(50, 8);
+
+Deno.test("a torn write that has lost its header is no gap, even if its data resembles a record", async () => {
+  const files = { "log.100000001": log(record(1), hole, lookalike(9)), ...nextEpoch };
   assert.deepEqual(await surveyed(files), { last: "200000001", gap: undefined });
+});
+
+Deno.test("data that resembles a later record does not make the next log fill a hole", async () => {
+  const { last, gap } = await surveyed({
+    "log.100000001": log(record(1), hole, lookalike(1, 7), record(3), lookalike(2, 7)),
+    ...nextEpoch,
+  });
+  assert.equal(last, "100000001");
+  assert.match(gap ?? "", /missing after zxid 0x100000001 /);
+});
+
+Deno.test("a hole is no gap if the next log continues a snapshot that was taken after it", async () => {
+  const files = {
+    "log.100000001": log(record(1), hole, record(3), record(4), record(5)),
+    "snapshot.100000004": SNAPSHOT,
+    "log.100000005": log(record(5), record(6)),
+  };
+  assert.deepEqual(await surveyed(files), { last: "100000006", gap: undefined });
 });
 
 Deno.test("the survey reports the list that the server would start with", () => {

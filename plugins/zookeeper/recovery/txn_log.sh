@@ -84,7 +84,7 @@ zk_verified_records() {
 }
 
 # FILE OFFSET: prints the zxid of the first verified record within 1 MiB after this offset, as hexadecimal digits. 1: there is none.
-# It also finds a record whose preceding `B` a hole has erased. Znode data can match its pattern, so it tries several matches.
+# It also finds a record whose preceding `B` a hole has erased. Znode data can match the pattern, so up to 32 matches are verified.
 zk_record_after_hole() (
 	file=$1 offset=$2
 	# The pattern allows a checksum with up to five leading zero digits. It ends 70 digits after the start of the record.
@@ -97,8 +97,9 @@ zk_record_after_hole() (
 	exit 1
 )
 
-# FILE LAST AFTER: the log that follows FILE fills a hole between these decimal zxids. A server stops reading a log at a hole,
-# fetches the later records again, and writes them to a new log. If the hole began an epoch, that log does not begin with LAST + 1.
+# FILE LAST AFTER: the log that follows FILE has an intact record, and begins early enough to fill a hole between these decimal zxids.
+# AFTER is 0 if it is unknown. A server stops reading a log at a hole, fetches the later records again, and writes them to a new log.
+# If the hole began an epoch, that log does not begin with LAST + 1.
 # Reads: zk_zxid_after (from zk_files_around).
 zk_next_log_fills_hole() (
 	cd -- "${1%/*}" || exit
@@ -126,11 +127,13 @@ zk_log_gap() (
 		set -- $(zk_log_scan "$logs/$file" "$last" "${zk_bridged-}")
 		# Now $1 is the offset at which the scan ended, $2 the last zxid before it, and $3 the zxid after a gap, if there is one.
 		[ $# = 1 ] || [ "$((0x$2))" -le "$last" ] || last=$((0x$2))
-		after_hole=$(zk_record_after_hole "$logs/$file" "$1")
-		later=${3:-$(zk_last_record_after "$logs/$file" "$1" || echo "$after_hole")}
-		[ -n "$later" ] && [ "$((0x$later))" -gt "$last" ] || continue
-		# Any other hole counts as a gap, because the files do not show whether its transactions were committed.
-		if [ $# != 3 ] && zk_next_log_fills_hole "$logs/$file" "$last" "$((0x0$after_hole))"; then continue; fi
+		verified=$(zk_record_after_hole "$logs/$file" "$1") || verified=0
+		later=${3:-$(zk_last_record_after "$logs/$file" "$1")}
+		# That search can match znode data, which must not hide a verified record.
+		[ "$((0x${later:-0}))" -gt "$((0x$verified))" ] || [ $# = 3 ] || later=$verified
+		[ "$later" != 0 ] && [ "$((0x$later))" -gt "$last" ] || continue
+		# A hole that the next log does not fill counts as a gap, because the files do not show whether its transactions were committed.
+		if [ $# != 3 ] && zk_next_log_fills_hole "$logs/$file" "$last" "$((0x$verified))"; then continue; fi
 		echo "${file#*/} $1 $last $((0x$later))"
 		exit
 	done

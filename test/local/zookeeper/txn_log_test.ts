@@ -237,13 +237,18 @@ Deno.test("data that resembles a later record does not make the next log fill a 
   assert.match(gap ?? "", /missing after zxid 0x100000001 /);
 });
 
-Deno.test("a hole is no gap if the next log continues a snapshot that was taken after it", async () => {
+Deno.test("data that resembles an earlier record does not hide a gap", async () => {
+  const { gap } = await surveyed({ "log.100000001": log(record(1), hole, record(3), lookalike(1)) });
+  assert.match(gap ?? "", /up to zxid 0x100000003 /);
+});
+
+Deno.test("a hole before records that are too large to verify is no gap if the next log fills it", async () => {
+  const large = [record(3, 1, 70_000), record(4, 1, 70_000)];
   const files = {
-    "log.100000001": log(record(1), hole, record(3), record(4), record(5)),
-    "snapshot.100000004": SNAPSHOT,
-    "log.100000005": log(record(5), record(6)),
+    "log.100000001": log(record(1), hole, ...large),
+    "log.100000002": log(record(2), ...large),
   };
-  assert.deepEqual(await surveyed(files), { last: "100000006", gap: undefined });
+  assert.deepEqual(await surveyed(files), { last: "100000004", gap: undefined });
 });
 
 Deno.test("the survey reports the list that the server would start with", () => {

@@ -313,6 +313,17 @@ Deno.test("after a fallback to an older snapshot, the log counts only as far as 
   }
 });
 
+Deno.test("the next log fills no gap between adjacent records, because ZooKeeper would replay both", async () => {
+  await using host = hostWith({
+    "snapshot.100000000": SNAPSHOT,
+    "log.100000001": log(record(1), record(4)),
+    "log.100000002": log(record(2), record(3)),
+  });
+  const data = host.path("data");
+  const { out } = await run(host, `zk_bridged=${0x1_00000003n}; zk_cut_at_gap ${data} && zk_log_end ${data}`);
+  assert.equal(out, `1 ${0x1_00000001n}\n`);
+});
+
 Deno.test("sessions end if their timeout is at most the age of the data, and all do if the age is unknown", async () => {
   const session = (id: number, timeout: number) => [255, ...zeros(6), id, 0, 0, timeout >> 8, timeout & 255];
   const snapshot = [

@@ -13,6 +13,7 @@
  */
 import type { HostNode } from "./node.ts";
 import { type Observation, voters } from "./observation.ts";
+import type { Objection } from "./refusal.ts";
 import { type GivenSetting, type GivenSettings, isSecret, type Settings } from "./settings.ts";
 import { defaultOf, type SettingsTable } from "./settings_table.ts";
 
@@ -29,6 +30,8 @@ export interface Joiner {
   readonly unwritable?: string | undefined;
   /** The version with which it would start. */
   readonly version?: string | undefined;
+  /** Its differences from the peers that no row can express, such as another key in a file. They refuse a new member, but no repair. */
+  readonly mismatch?: Objection | undefined;
 }
 
 /** A healthy voter whose settings were read. */

@@ -16,16 +16,23 @@ export interface GivenSetting {
   readonly source: string;
   /** Quorate cannot override the value, or may not. */
   readonly isFixed?: true;
+  /**
+   * What the source seems to say, if the service does something else, as when it ignores a key. Operators are rarely aware of such a
+   * difference, so it restarts no member without their approval, and refuses no repair.
+   */
+  readonly apparent?: string;
 }
 
 /** By the names of the plugin's table. A setting that has its default is omitted, and a secret is hidden. */
 export type GivenSettings = Readonly<Record<string, GivenSetting>>;
 
+const withoutApparent = ({ apparent: _, ...setting }: GivenSetting): GivenSetting => setting;
+
 export const withoutSecrets = (given: GivenSettings): GivenSettings =>
   Object.fromEntries(
     Object.entries(given).map(([name, setting]) => [
       name,
-      isSecret(name, setting.value) ? { ...setting, value: HIDDEN_VALUE } : setting,
+      isSecret(name, setting.value) ? { ...withoutApparent(setting), value: HIDDEN_VALUE } : setting,
     ]),
   );
 

@@ -18,8 +18,11 @@ type SettingKind =
   | { readonly kind: "harmless" }
   /** It belongs to one member, as an identity, a path, a secret, or a setting for a first start does. */
   | { readonly kind: "own" }
-  /** It must equal the peers' value, and a joiner gets that value. `default` is empty if the service has none. */
-  | { readonly kind: "equal"; readonly default: string }
+  /**
+   * It must equal the peers' value, and a joiner gets that value. `default` is empty if the service has none. With `yieldsToRepair`,
+   * a difference is less harmful than a missing voter: it refuses a new member, but no repair.
+   */
+  | { readonly kind: "equal"; readonly default: string; readonly yieldsToRepair?: true }
   /** The plugin deals with it. `test` is the path of the test that shows this. */
   | { readonly kind: "handled"; readonly test: string }
   /** The plugin's `forbids` refuses `changes`, which are named in words. */

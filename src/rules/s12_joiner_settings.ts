@@ -2,6 +2,9 @@
  * S12: a node gets a vote only if it equals its peers on the `equal` rows of the service's table. As the leader, it would apply its
  * own values to everybody's data. docs/design/membership.md has the argument.
  *
+ * Some differences do less harm than a missing voter: those on a row with `yieldsToRepair`, and those between settings that seem
+ * equal (`GivenSetting.apparent`). They refuse only a new member, and only before its first step. `status` reports them afterwards.
+ *
  * @module
  */
 import { advise } from "../model/advise.ts";
@@ -25,27 +28,45 @@ import { settingsTestsOf } from "../playbook/contract/node_tests.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { RuleInput } from "./rule.ts";
 import { joinersOf } from "./s28_network.ts";
+import { kindsOf } from "./work_kinds.ts";
 
 type Judge = Pick<Service, "settingsTable" | "joiner" | "nodeTests">;
 
 /** Refuses a join before its first step, if the peers disagree, or if the joiner has a value that Quorate cannot correct. */
-export function joinsUnlikePeers({ judge, seen }: RuleInput, change: Change): Objection | undefined {
+export function joinsUnlikePeers(input: RuleInput, change: Change): Objection | undefined {
+  const { judge, seen } = input;
   const { settingsTable: table } = judge;
   const [node] = change.case === "bootstrap" ? [] : joinersOf(change);
   const joiner = node && judge.joiner?.(node, seen);
   if (table === undefined || joiner === undefined || keepsOwnSettings(joiner, seen)) return undefined;
   // A reinstalled host may have got its file back from another tool. That file then decides between the peers.
   const decidesItself = joiner.hasOwnFile && memberOn(seen, joiner.node.name)?.role === "voter";
-  return allObjections(
-    requirementsOf(table, joiner, joiner.found, seen).map((requirement) => {
-      if (requirement.accepted.length === 0) {
-        return decidesItself ? undefined : disputed({ judge, seen }, table, joiner, requirement);
-      }
-      const fixed = unalterable(joiner, requirement.name);
-      return fixed && differs(table, joiner, requirement, fixed, "next start");
-    }),
-  );
+  const isRepair = kindsOf(input, change).flat().some((kind) => kind === "rejoin" || kind === "spare");
+  const refusals = requirementsOf(table, joiner, joiner.found, seen).map((requirement) => {
+    const fixed = unalterable(joiner, requirement.name);
+    if (isRepair && yieldsToRepair(table, requirement, fixed)) return undefined;
+    if (requirement.accepted.length === 0) {
+      return decidesItself ? undefined : disputed({ judge, seen }, table, joiner, requirement);
+    }
+    return fixed && differs(table, joiner, requirement, fixed, "next start");
+  });
+  return allObjections([...refusals, isRepair ? undefined : joiner.mismatch]);
 }
+
+/** Whether a difference on this setting does less harm than a missing voter. `own` is the value that the joiner is bound to. */
+function yieldsToRepair(
+  table: SettingsTable,
+  { name, groups }: Requirement,
+  own: GivenSetting | undefined,
+): boolean {
+  const row = table.rowOf(name);
+  if (row?.kind === "equal" && row.yieldsToRepair) return true;
+  const all = [...groups.flat().map(({ running }) => running[name]), ...own === undefined ? [] : [own]];
+  const values = all.map((given) => given?.apparent ?? given?.value);
+  return values.every((value) => table.isSame(name, value, values[0]));
+}
+
+const UNSET: GivenSetting = { value: "", source: "" };
 
 /** Refuses the vote of a learner whose process runs with other values than its peers. */
 export function runsUnlikePeers(judge: Judge, node: HostNode, seen: Observation): Refusal | undefined {
@@ -55,6 +76,7 @@ export function runsUnlikePeers(judge: Judge, node: HostNode, seen: Observation)
   if (!table || !running || !joiner || keepsOwnSettings(joiner, seen)) return undefined;
   return requirementsOf(table, joiner, running, seen)
     .filter(({ accepted }) => accepted.length > 0)
+    .filter((requirement) => !yieldsToRepair(table, requirement, running[requirement.name] ?? UNSET))
     .map((requirement) => differs(table, joiner, requirement, running[requirement.name], "process"))
     .find((refusal) => refusal !== undefined);
 }

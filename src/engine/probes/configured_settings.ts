@@ -45,10 +45,28 @@ function nextRecord(
   const nodes = [...desired, ...spares.filter(({ name }) => memberOn(seen, name) !== undefined)];
   const forEach = (next: (node: HostNode) => NodeRecord): ConfiguredSettings =>
     Object.fromEntries(nodes.map((node) => [node.name, next(node)]));
-  const edited = forEach((node) => afterEdits(run, node, before?.[node.name]));
+  const edited = forEach((node) => afterEdits(run, node, withoutApparentEffects(run, node, seen, before)));
   const approved = forEach((node) => afterApproval(run, node, { ...seen, configured: edited }));
   const record = forEach((node) => afterCheck(run, node, { ...seen, configured: approved }));
   return JSON.stringify(record) === JSON.stringify(before) ? before : record;
+}
+
+/** A key that only seems to be in effect is not enforced: its correction would restart a member that nobody has changed. */
+function withoutApparentEffects(
+  { service: { settingsTable: table } }: Run,
+  node: HostNode,
+  seen: Observation,
+  before: ConfiguredSettings | undefined,
+): NodeRecord | undefined {
+  const record = before?.[node.name];
+  if (record === undefined || table === undefined) return record;
+  const entries = Object.entries(record).map(([name, { value, state }]) => {
+    const given = seen.nodes[node.name]?.running?.[name];
+    const isOnlyApparent = given?.apparent !== undefined && table.isSame(name, value, given.apparent) &&
+      !table.isSame(name, value, given.value);
+    return [name, { value, state: state === "inEffect" && isOnlyApparent ? "found" : state }];
+  });
+  return Object.fromEntries(entries);
 }
 
 function afterEdits({ service }: Run, node: HostNode, before: NodeRecord | undefined): NodeRecord {

@@ -58,9 +58,7 @@ function notInEffect(input: RuleInput, table: SettingsTable, node: HostNode): re
   const toApply = differing.length === 0 ? [] : namesToApply(input, node);
   return differing.filter(([name]) => !toApply.includes(name)).map(([name, value]) => {
     const given = running[name];
-    const actual = given === undefined
-      ? "does not set it"
-      : `has ${shown(name, given.value)} from ${given.source}`;
+    const actual = given?.value ? `has ${shown(name, given.value)} from ${given.source}` : "does not set it";
     return {
       code: "notInEffect",
       about: name,

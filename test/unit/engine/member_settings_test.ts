@@ -1,6 +1,8 @@
 /** What `apply` and `status` do with a plugin's table of settings, on scripted hosts. */
 import assert from "node:assert/strict";
 import {
+  advise,
+  type Change,
   type GivenSettings,
   isOrdered,
   type Joiner,
@@ -33,6 +35,7 @@ const table = settingsTable([
     why: "the lowest quota stops all writes",
   },
   { names: ["peer.token"], kind: "equal", default: "", why: "peers reject another token" },
+  { names: ["guard"], kind: "equal", default: "", yieldsToRepair: true, why: "it protects data" },
   { names: ["heap"], kind: "own", why: "it depends on the host" },
   { names: ["log.*"], kind: "harmless", why: "it only affects the log" },
 ]);
@@ -55,6 +58,8 @@ class Hosts extends World {
   readonly flags: Record<string, Values> = {};
   /** Settings that a process gets from a place which the plugin does not predict. */
   readonly hidden: Record<string, Values> = {};
+  /** The nodes on which the service ignores its quota, until Quorate restarts it. */
+  readonly ignoringQuota = new Set<string>();
   readonly unreadable = new Set<string>();
   desired = "n1 n2 n3";
   policy: Partial<Policy> = {};
@@ -68,6 +73,7 @@ class Hosts extends World {
       const [word, node = ""] = command.split(" ");
       if (word === "stage" || word === "restart") {
         this.files[node] = { ...this.files[node], ...this.#toWrite };
+        this.ignoringQuota.delete(node);
       }
     };
   }
@@ -151,7 +157,12 @@ class Hosts extends World {
   }
 
   #nextStart(node: string) {
-    return { ...given(this.files[node]), ...given(this.flags[node], "kv.service", true) };
+    const ignored = { value: "2", source: "the default", apparent: this.files[node]?.quota ?? "" };
+    return {
+      ...given(this.files[node]),
+      ...given(this.flags[node], "kv.service", true),
+      ...this.ignoringQuota.has(node) && { quota: ignored },
+    };
   }
 }
 
@@ -470,4 +481,54 @@ Deno.test("a secret counts as ordered once it is edited, and not because the mem
   };
   assert.equal(await stateWith("first"), "found");
   assert.equal(await stateWith("second"), "ordered");
+});
+
+Deno.test("a key that only seemed to be in effect restarts no member without --allow settings", async () => {
+  const world = await adopted();
+  world.configures = "ordered";
+  for (const node of ["n1", "n2", "n3"]) world.ignoringQuota.add(node);
+  await ends(world, "steady");
+  assert.equal(world.ignoringQuota.size, 3);
+  assert.match((await world.warnings())[0]?.unblock ?? "", /--allow settings/);
+
+  world.policy = { approved: ["settings"] };
+  await ends(world, "converged");
+  assert.equal(world.ignoringQuota.size, 0);
+});
+
+/** What refuses n3's repair and the join of n4, if n1 and n2 run with these settings. */
+function refusalsWith(n1: GivenSettings, n2: GivenSettings, own: Partial<Joiner> = {}) {
+  const joiner = (node: HostNode): Joiner => ({ node, configured: {}, found: {}, hasOwnFile: false, ...own });
+  const judge = { ...fakeService, settingsTable: table, joiner };
+  const config = target("n1 n2 n3 n4");
+  const seen = cluster(config, "n1 n2 n3", {
+    nodes: { n1: { running: n1 }, n2: { running: n2 }, n3: { ...empty, latch: "none" } },
+  });
+  const member = { ...seen.members[2] ?? assert.fail(), ...sick };
+  const isRefused = (change: Change, spares: readonly HostNode[] = []): boolean =>
+    joinsUnlikePeers(input({ ...config, spares }, seen, { judge }), change) !== undefined;
+  const replace = { case: "replace", member, node: host("n4"), dead: true } as const;
+  return {
+    repair: isRefused({ case: "repairWiped", member, node: host("n3") }) || isRefused(replace, [host("n4")]),
+    newMember: isRefused({ case: "add", node: host("n4") }) && isRefused(replace),
+  };
+}
+
+Deno.test("a difference that does less harm than a missing voter refuses a new member, but no repair", () => {
+  const onlyNewMember = { repair: false, newMember: true };
+  const guard = given({ guard: "on" });
+  assert.deepEqual(refusalsWith(guard, {}), onlyNewMember);
+  assert.deepEqual(refusalsWith(guard, guard, { unwritable: "kv.conf" }), onlyNewMember);
+  const ignored = { quota: { value: "2", source: "kv.conf", apparent: "8" } };
+  assert.deepEqual(refusalsWith(given({ quota: "8" }), ignored), onlyNewMember);
+  const mismatch = { rule: "S12", evidence: "another key", unblock: advise({ correct: "the key" }) } as const;
+  assert.deepEqual(refusalsWith({}, {}, { mismatch }), onlyNewMember);
+  assert.deepEqual(refusalsWith(given({ quota: "4" }), ignored), { repair: true, newMember: true });
+});
+
+Deno.test("a learner gets its vote in spite of such a difference, which is reported afterwards", async () => {
+  const world = new Hosts({ guard: "on" });
+  world.hidden.n4 = { guard: "off" };
+  await world.addN4();
+  assert.match((await world.warnings())[0]?.evidence ?? "", /the members disagree on guard/);
 });

@@ -11,9 +11,9 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import type { Settings } from "../../../src/model/settings.ts";
 import { recount } from "../../../src/playbook/projection.ts";
-import type { RuleInput } from "../../../src/rules/rule.ts";
 import { joinsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
-import { add, commandsOf, memberOf, node, seenOf, stepsOf, unwell, withNode } from "./lists.ts";
+import { input } from "../core_samples.ts";
+import { add, commandsOf, memberOf, node, seenOf, stepsOf, target, unwell, withNode } from "./lists.ts";
 import { nodes, options as dynamic } from "./options.ts";
 
 const TIMING = { tickTime: "2000", initLimit: "10", syncLimit: "5" };
@@ -48,8 +48,7 @@ function written(seen: Observation, more: Partial<ZooKeeperOptions> = {}, name =
 
 function refusal(seen: Observation): string | undefined {
   const judge = zookeeper.bind({ name: "kv", options: dynamic, nodes });
-  const input: Pick<RuleInput, "judge" | "seen"> = { judge, seen };
-  return joinsUnlikePeers(input as RuleInput, add("n4"))?.evidence;
+  return joinsUnlikePeers(input(target, seen, { judge }), add("n4"))?.evidence;
 }
 
 Deno.test("a joiner logs as an observer, and is not restarted for that later", () => {

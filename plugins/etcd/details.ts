@@ -1,4 +1,4 @@
-import type { DetailsOf, PluginDetails } from "quorate";
+import type { DetailsOf, PluginDetails, Settings } from "quorate";
 import type { PodDetails } from "./kubeadm/pod_details.ts";
 
 /** The facts that the node check reads about etcd, besides its settings. */
@@ -9,6 +9,8 @@ interface Own {
   readonly stored: string;
   /** The member requires a user and a password. */
   readonly passwords: true;
+  /** By a value of `auth-token`, the method and the key that it stands for on this node (settings/token_key.ts). */
+  readonly tokenKeys: Settings;
   /** The node has no etcd. */
   readonly noProgram: true;
   /** The running member has no HTTP gateway (settings/learner_auth.ts). */

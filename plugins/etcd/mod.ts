@@ -18,6 +18,8 @@ import { etcdNewClient } from "./check/new_client.ts";
 import { namedMembers } from "./adopt/named_members.ts";
 import { etcdEffective, etcdSettingsTest } from "./settings/inspection.ts";
 import { nextStartOf } from "./settings/member_settings.ts";
+import { withMode } from "./settings/config_file/defaults.ts";
+import { otherTokenKey } from "./settings/token_key.ts";
 import { configuredSettings } from "./settings/given.ts";
 import { etcdJoiner, keepingLikePeers } from "./settings/like_peers.ts";
 import { etcdSettings } from "./settings/table.ts";
@@ -155,19 +157,21 @@ export const etcd = definePlugin({
         configured: () => configuredSettings(options),
         joiner: (node, seen) => {
           const cluster = { seen, nodes, options: inTransition(options, seen) };
-          return etcdJoiner(nextStartOf(node, cluster, versionToStart(node, cluster)), seen, options);
+          const start = nextStartOf(node, cluster, versionToStart(node, cluster));
+          return { ...etcdJoiner(start, seen, options), mismatch: otherTokenKey(node, cluster) };
         },
         ...options.manifest === undefined &&
           { settingsFile: { path: options.envFile, variable: "etcd_config" } },
         drift: (facts, node, member, seen) => {
           const now = inTransition(options, seen);
-          const drift = beforeDecision(
+          const differing = beforeDecision(
             now,
             member,
             seen,
             (options) =>
               keepingLikePeers(memberDrift(facts, node, member, { seen, nodes, options }), node, seen),
           );
+          const drift = { ...differing, settings: withMode(differing.settings, facts.settings) };
           const left = leftover(facts, member, seen);
           return Object.keys(left).length === 0
             ? drift

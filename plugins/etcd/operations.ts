@@ -11,6 +11,7 @@ import { endpoints, etcdctl } from "./etcdctl.ts";
 import { NAMED } from "./late_values.ts";
 import { startLearner } from "./learner_start.ts";
 import { memberName, peerUrl } from "./options.ts";
+import { createLogFolders } from "./preflight/log_files.ts";
 import { preflight } from "./preflight/preflight.ts";
 import { recoveryPhases } from "./recovery/steps.ts";
 import { updateOwnAddress } from "./settings/address_change.ts";
@@ -66,7 +67,7 @@ export const operations = {
         : q.clearLatch(node, context.seen, layout(context)),
       ...q.discardPackageData(node, context.seen, layout(context)),
       // In a join, the preflight has already written the unit.
-      ...isNew ? writeUnit(node, context) : [],
+      ...isNew ? [...writeUnit(node, context), ...createLogFolders(node, context)] : [],
       q.stageNode(node, layout(context), sh`etcd_stage ${context.service} ${unit} ${dataDir} ${binary}`),
     ];
   },

@@ -14,6 +14,8 @@ import { configFileShell } from "./settings/config_file/shell.ts";
 import joinWrapper from "./settings/join_wrapper.sh" with { type: "text" };
 import sources from "./settings/sources.sh" with { type: "text" };
 import knownObstacles from "./preflight/known_obstacles.sh" with { type: "text" };
+import tokenKey from "./settings/token_key.sh" with { type: "text" };
+import logFiles from "./preflight/log_files.sh" with { type: "text" };
 import peerTrust from "./certs/peer_trust.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
@@ -40,11 +42,13 @@ export const etcdShell: string = [
   listeners,
   readSettings,
   crl,
+  tokenKey,
   diskIdShell,
   sources,
   configFileShell,
   joinWrapper,
   knownObstacles,
+  logFiles,
   peerTrust,
   preflight,
   restartPreflight,

@@ -35,9 +35,12 @@ export function etcdCheck(options: EtcdOptions, node: HostNode, version = "", ca
   const tlsVariable = enablesTls ? "etcd_turns_on=yes " : "";
   const quotedArguments = checkArguments.map((word) => quote(String(word))).join(" ");
   const checkRevocationLists = crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`;
+  // A node that joins gets this value from the config.
+  const tokens = `"$etcd_auth_token" ${quote(options.env.ETCD_AUTH_TOKEN ?? "")}`;
   return `${askingShell(options)}
 ${tlsVariable}${call} ${quotedArguments}
 [ -n "$etcd_urls" ] || look_unconfigured=yes
+etcd_check_tokens ${tokens}
 etcd_check_later ${quote(options.envFile)}
 quorate_mask_answers ${quote(comparedPattern)} env.out told.out next.out later-files.out config.out
 ${checkRevocationLists}${askCertificates(options)}`;

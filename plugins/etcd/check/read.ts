@@ -41,7 +41,7 @@ import { hasKnownFormat } from "../recovery/verified_releases.ts";
 import { readSpace } from "../tasks/space.ts";
 import { versionInOutput } from "../versions/version.ts";
 import { readDetails, readTold } from "./read_settings.ts";
-import { unreadFileNotices } from "./unread_file.ts";
+import { retentionNotices, unreadFileNotices } from "./unread_file.ts";
 import { plainClientsNotice } from "../settings/tls_transition.ts";
 import { lacksLogin, toQueryOf } from "./access.ts";
 import { leaderlessOf } from "./leader.ts";
@@ -73,6 +73,7 @@ export function readEtcd(
   const usedPath = outputOf(asks.used);
   const isSample = disk === "none" && hasUnusedSample(asks, configured);
   const installed = versionInOutput(outputOf(asks.version)) ?? textOf(status?.version);
+  const running = readRunning(asks, settings, options, view?.version ?? installed);
   return {
     view,
     disk,
@@ -91,7 +92,7 @@ export function readEtcd(
     dataPath: usedPath?.startsWith("/") && !isSample ? usedPath : undefined,
     ...(options.walDir === undefined ? {} : { logPath: logInUse(settings ?? {}, view, options) }),
     settings,
-    running: readRunning(asks, settings, options, view?.version ?? installed),
+    running,
     details,
     installed,
     notices: [
@@ -100,6 +101,7 @@ export function readEtcd(
       ...quotaNotices(view ?? {}),
       ...certificateNotices(asks, options),
       ...unreadFileNotices(asks, settings ?? {}, node, options),
+      ...retentionNotices(running, options),
       ...plainClientsNotice(options, settings),
       ...gatewayNotices(given, view),
     ],

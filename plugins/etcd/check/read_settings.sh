@@ -17,7 +17,7 @@ etcd_told_both() {
 # Reads lines of KEY=VALUE, and sets the settings that the check itself needs.
 etcd_effective() {
 	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log='' etcd_advertised=''
-	etcd_metrics_urls='' etcd_peer_urls='' etcd_http_urls='' etcd_whitelist=''
+	etcd_metrics_urls='' etcd_peer_urls='' etcd_http_urls='' etcd_whitelist='' etcd_auth_token=''
 	while IFS='=' read -r key value; do
 		case $key in
 		ETCD_DATA_DIR) used=$value ;;
@@ -34,6 +34,7 @@ etcd_effective() {
 		ETCD_INITIAL_CLUSTER) etcd_cluster=$value ;;
 		ETCD_PEER_CRL_FILE) etcd_peer_crl=$value ;;
 		ETCD_CLIENT_CRL_FILE) etcd_client_crl=$value ;;
+		ETCD_AUTH_TOKEN) etcd_auth_token=$value ;;
 		ETCD_LOG_OUTPUTS) etcd_log=${value%%,*} ;;
 		esac
 	done

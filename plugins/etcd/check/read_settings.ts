@@ -8,6 +8,7 @@ import { certificates } from "./check.ts";
 import { printedSettings } from "../settings/config_file/read.ts";
 import { readEnvFile } from "../settings/envfile.ts";
 import { etcdSettings, hasTrait } from "../settings/table.ts";
+import { tokenKeysIn } from "../settings/token_key.ts";
 import { listOf, objectOf, parseJson, textOf } from "./json.ts";
 import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
@@ -134,6 +135,7 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
   noGateway: /\b404\b/.test(asks.gateway?.err ?? "") || undefined,
   advertisesElsewhere: asks["advertises-elsewhere"] !== undefined || undefined,
   passwords: hasPasswords(asks) || undefined,
+  tokenKeys: tokenKeysIn(asks.verifiers),
 });
 
 /** Settings that some rule judges or compares, wherever they are set. */

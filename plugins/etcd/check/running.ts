@@ -5,6 +5,7 @@
  */
 import { type Asked, type Asks, type GivenSettings, outputOf, parseVersion } from "quorate";
 import type { EtcdOptions } from "../options.ts";
+import { asApplied } from "../settings/config_file/defaults.ts";
 import { configValues } from "../settings/config_file/read.ts";
 import { givenSettings, type Variable } from "../settings/given.ts";
 import { lacksPreVote, PRE_VOTE } from "../settings/pre_vote.ts";
@@ -30,7 +31,8 @@ export function readRunning(
   const defaults: readonly Variable[] = hasOtherDefault
     ? [[PRE_VOTE, { value: "false", source: "etcd's default" }]]
     : [];
-  return givenSettings([...defaults, ...variables], parseVersion(program));
+  const version = parseVersion(program);
+  return givenSettings([...defaults, ...asApplied(variables, settings, version)], version);
 }
 
 function ofProcess(

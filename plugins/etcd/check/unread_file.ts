@@ -1,12 +1,13 @@
 /**
  * Warns about settings that Quorate cannot give to etcd:
  * - The unit does not read the environment file. A unit that passes all settings of the config itself needs no such file.
- * - A running member's config file cannot be read, or does not have the TLS settings of the config.
+ * - A running member's config file cannot be read, does not have the TLS settings of the config, or has a retention without effect.
  *
  * @module
  */
-import { type Asks, type HostNode, lastErrorOf, type Notice, outputOf } from "quorate";
+import { type Asks, type GivenSettings, type HostNode, lastErrorOf, type Notice, outputOf } from "quorate";
 import type { EtcdOptions } from "../options.ts";
+import { RETENTION } from "../settings/config_file/defaults.ts";
 import { pathOf } from "../settings/config_file/keys.ts";
 import { configValues } from "../settings/config_file/read.ts";
 import { LISTEN_CLIENT, LISTEN_PEER, ownSettings } from "../settings/desired_settings.ts";
@@ -61,6 +62,21 @@ function configFileNotices(
         keys.length === 1 ? "differs" : "differ"
       }, and Quorate does not change the TLS settings of a member there. ` +
       "Edit that file, and then run `quorate restart`, or correct the config",
+  }];
+}
+
+/** A retention that the config has too is reported as any other key that is not in effect. */
+export function retentionNotices(
+  running: GivenSettings | undefined,
+  { env }: EtcdOptions,
+): readonly Notice[] {
+  const { apparent, source } = running?.[RETENTION] ?? {};
+  return apparent === undefined || RETENTION in env ? [] : [{
+    code: "notInEffect",
+    about: RETENTION,
+    certainty: "proven",
+    text: `etcd compacts nothing, because auto-compaction-retention is ${apparent} in ${source}. ` +
+      "Add `auto-compaction-mode: periodic` to that file, and then run `quorate restart`",
   }];
 }
 

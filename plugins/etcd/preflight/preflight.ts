@@ -13,7 +13,7 @@
  * The test comes before the snapshot, because each run repeats the test for as long as it fails.
  *
  * The test start differs from the real one only in the settings that make it a cluster of one, with fast elections and
- * its log on standard error. If etcd's error names one of these, the test proves nothing, and the join continues.
+ * its log on standard error (log_files.ts). If etcd's error names one of these, the test proves nothing, and the join continues.
  *
  * @module
  */
@@ -50,6 +50,7 @@ import {
   writableConfigFile,
 } from "../settings/member_settings.ts";
 import { versionToStart } from "../upgrade/version_to_install.ts";
+import { canLogAgain, createLogFolders } from "./log_files.ts";
 
 const clusterOfOne = (node: HostNode, cluster: SettingsContext): string =>
   peerUrlsToJoin(node, cluster).map((url) => `${nameToJoin(node, cluster)}=${url}`).join(",");
@@ -99,7 +100,12 @@ export function preflight(node: HostNode, context: Context, change: Change) {
       ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(node) }),
     }),
   ]);
-  return [...writeUnit(node, context), ...readdress(node, seen, options), ...test];
+  return [
+    ...writeUnit(node, context),
+    ...createLogFolders(node, context),
+    ...readdress(node, seen, options),
+    ...test,
+  ];
 }
 
 /**
@@ -116,5 +122,6 @@ export const restartPreflightOf = (options: EtcdOptions): TestOn<"restart"> => (
   const identity = [memberName(node.name, options), peerUrl(node, current), clientUrl(node, current)];
   const changes = hasTestStart ? settingWords(settings) : [];
   const edits = testStartEdits(editableConfigFile(seen.nodes[node.name]?.settings, options), settings);
-  return sh`${edits}etcd_can_return ${binary} ${options.envFile} ${identity} ${changes}`;
+  const logs = canLogAgain(settings, seen.nodes[node.name], options);
+  return sh`${logs}${edits}etcd_can_return ${binary} ${options.envFile} ${identity} ${changes}`;
 };

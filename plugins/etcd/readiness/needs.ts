@@ -9,6 +9,7 @@ import { sharedAdvice } from "../certs/shared.ts";
 import { ownEndpoint } from "../etcdctl.ts";
 import { clientUrl, type EtcdOptions, tlsFor, TRANSITION } from "../options.ts";
 import foreign from "../preflight/foreign_files.sh" with { type: "text" };
+import { logFileTests } from "../preflight/log_files.ts";
 import { settingsAtStart } from "../preflight/preflight.ts";
 import { clientText } from "../tasks/client.ts";
 import { allowedNameNeeds, tokenNeeds } from "./learner_access.ts";
@@ -144,6 +145,10 @@ export function joinNeeds(
   addForEveryStart("log-room", sh`quorate_needs_room ${options.walDir ?? options.dataDir} 0 62500 /dev/null`);
   const runsOnHost = !options.container && options.manifest === undefined;
   if (runsOnHost) addForEveryStart("data-dir", sh`quorate_needs_data_dir ${options.user}`);
+  if (runsOnHost && options.walDir !== undefined) {
+    addForEveryStart("wal-parent", sh`etcd_needs_wal_parent ${options.user}`);
+  }
+  for (const { id, test } of logFileTests(node, { seen, nodes, options })) addForEveryStart(id, test);
   addForEveryStart("ports", sh`etcd_needs_ports ${client} ${peer}`);
   if (others.length > 0) {
     const variables = callerVariables(node, { seen, nodes, options }, start);

@@ -15,9 +15,9 @@ export const givenSettings = (
   version: Version | undefined,
 ): GivenSettings =>
   Object.fromEntries(
-    variables.filter(([, { value }]) => value !== "").flatMap(([key, given]) =>
-      settingsOfVariable(key, given.value, version).map(([name, value]) => [name, { ...given, value }])
-    ),
+    variables.filter(([, { value, apparent }]) => value !== "" || apparent !== undefined).flatMap((
+      [key, given],
+    ) => settingsOfVariable(key, given.value, version).map(([name, value]) => [name, { ...given, value }])),
   );
 
 /** What `options.env` orders. The check translates a container's paths to those of the host, so they cannot be compared. */

@@ -20,6 +20,7 @@ import {
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { namedForVersion } from "../versions/settings.ts";
+import { asApplied, ONLY_IN_FILE } from "./config_file/defaults.ts";
 import { pathOf } from "./config_file/keys.ts";
 import { inEffect, placeOf } from "./effective.ts";
 import { givenSettings, type Variable } from "./given.ts";
@@ -73,7 +74,7 @@ function foundOn(
   seen: Observation,
   options: EtcdOptions,
 ): GivenSettings {
-  const variables = variablesOf(start.settings, options);
+  const variables = asApplied(variablesOf(start.settings, options), start.settings, version);
   const implied: Record<string, GivenSetting> = {};
   // Quorate cannot add a gate to a flag.
   const gates = new Map(variables).get(FEATURE_GATES);
@@ -87,6 +88,14 @@ function foundOn(
   if (file !== undefined && pathOf(SKIP_SAN, version) === undefined) {
     implied[SKIP_SAN] = { value: "false", source: file, isFixed: true };
   }
+  const uncorrectable: Record<string, GivenSetting> = {};
+  if (file === undefined || pathOf(ONLY_IN_FILE, version) === undefined) {
+    uncorrectable[ONLY_IN_FILE] = {
+      value: "",
+      source: "a config file of etcd 3.5.14 or later",
+      isFixed: true,
+    };
+  }
   // The table has the default of 3.5 and later, so that members without the setting agree during an upgrade.
   const peers = peersOf(start.node, seen);
   const hasExplicitPreVote = peers.some(({ running }) => running?.[PRE_VOTE] !== undefined);
@@ -97,7 +106,7 @@ function foundOn(
     const value = isFilledByShell(setting) ? peers[0]?.running?.[name]?.value ?? "" : setting.value;
     return [name, { ...setting, value }];
   });
-  return { ...implied, ...Object.fromEntries(given) };
+  return { ...implied, ...Object.fromEntries(given), ...uncorrectable };
 }
 
 /** Describes a joining node for the comparison with its peers. Quorate writes no variables for a static pod. */

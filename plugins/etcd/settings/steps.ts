@@ -29,6 +29,7 @@ import { FORMER, removeLeftovers } from "../upgrade/leftovers.ts";
 import { rollBackFrom } from "../upgrade/rollback.ts";
 import { otherName } from "../versions/settings.ts";
 import { updateOwnAddress } from "./address_change.ts";
+import { MODE, withMode } from "./config_file/defaults.ts";
 import { editableConfigFile, editCommand } from "./config_file/edit.ts";
 import { joinEdits } from "./config_file/join.ts";
 import { configValues } from "./config_file/read.ts";
@@ -77,7 +78,7 @@ function undoSettings(
 ): Pick<Step, "undo"> {
   const present = seen.nodes[node.name]?.settings ?? {};
   const keys = Object.keys(change.settings).filter((key) =>
-    key in options.env || (otherName(key) ?? "") in options.env
+    key in options.env || (otherName(key) ?? "") in options.env || key === MODE
   );
   // An upgrade has a rollback of its own.
   const isUpgrading = detailsOf(seen.nodes[node.name]).former !== undefined;
@@ -147,7 +148,7 @@ export function etcdWrites(change: Change, node: HostNode, cluster: SettingsCont
   }
   if (configFileOf(present) !== undefined) {
     return change.case === "repairCrashed"
-      ? lostSettings(node, cluster)
+      ? withMode(lostSettings(node, cluster), present)
       : joinEdits(node, cluster, installed);
   }
   const desired = change.case === "repairCrashed"
@@ -166,7 +167,7 @@ export function repairSettings({ node: host }: Changes["repairCrashed"], context
   const { seen, options } = context;
   const facts = seen.nodes[host.name];
   // A host that was reinstalled may have kept the data and lost the settings.
-  const lost = lostSettings(host, context);
+  const lost = withMode(lostSettings(host, context), facts?.settings);
   const file = editableConfigFile(facts?.settings, options);
   const restore = file === undefined
     ? sh`etcd_set_keys ${options.unit} ${options.envFile} ${settingWords(lost)}`

@@ -154,7 +154,36 @@ export function rejectedBy(version: Version, settings: EtcdSettings): readonly S
       unblock: now,
     }];
   });
-  return [...flags, ...values, ...(minorOf(version) === 306 ? rejectedBy36(name, settings) : [])];
+  const of36 = minorOf(version) === 306 ? rejectedBy36(name, settings) : [];
+  return [...flags, ...values, ...of36, ...rejectedOutputs(version, settings)];
+}
+
+/** The test start replaces the outputs of the log, so it does not show these errors of `setupLogging`. */
+function rejectedOutputs(version: Version, settings: EtcdSettings): readonly SettingProblem[] {
+  const effective = inEffect(settings, "ETCD_LOG_OUTPUTS");
+  // A value that a shell fills in is unknown.
+  if (effective === undefined || effective.value.includes("$")) return [];
+  const outputs = [...new Set(effective.value.split(","))];
+  const files = outputs.filter((output) => !["default", "stderr", "stdout"].includes(output));
+  const problem = (why: string, unblock: AdviceText): readonly SettingProblem[] => [{
+    setting: `${effective.name}=${effective.value}`,
+    by: effective.by,
+    evidence: `etcd ${versionText(version)} exits, because ${why}`,
+    unblock,
+  }];
+  const usesCapnslog = minorOf(version) < 305 &&
+    (inEffect(settings, "ETCD_LOGGER")?.value ?? "capnslog") === "capnslog";
+  if (usesCapnslog && (files.length > 0 || outputs.length > 1)) {
+    return problem("its default logger has only one output, and no file", advise({ set: "ETCD_LOGGER=zap" }));
+  }
+  if (outputs.length > 1 && (outputs.includes("default") || outputs.includes("systemd/journal"))) {
+    return problem("`default` and `systemd/journal` cannot be combined", advise({ correct: effective.name }));
+  }
+  const rotates = minorOf(version) >= 305 && isOn(inEffect(settings, "ETCD_ENABLE_LOG_ROTATION")?.value);
+  const isRotatable = files.length === 1 || (files.length === 0 && outputs.length > 1);
+  return rotates && !isRotatable
+    ? problem("log rotation needs exactly one file", advise({ correct: effective.name }))
+    : [];
 }
 
 /** Only 3.6 has both names of a setting, and accepts only one of them. It also lacks the feature gates of 3.7. */

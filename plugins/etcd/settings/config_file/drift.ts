@@ -21,6 +21,7 @@ import { ownSettings } from "../desired_settings.ts";
 import { CONFIG_READ } from "../sources.ts";
 import { etcdSettings } from "../table.ts";
 import { asVariables, byTableName, orderedBy } from "../table_names.ts";
+import { appliedValues } from "./defaults.ts";
 import { editableConfigFile, missingInFile } from "./edit.ts";
 import { configValues } from "./read.ts";
 
@@ -37,7 +38,7 @@ export function orderedChanges(
 ): Settings {
   const version = parseVersion(program);
   const inFile = configValues(facts?.settings ?? {});
-  const present = byTableName(inFile, version);
+  const present = byTableName(appliedValues(facts?.settings ?? {}, program), version);
   // The check hides the secrets of the process, but keeps those of the file that the config has too.
   const valueOf = (name: string): string | undefined => present[name] ?? facts?.running?.[name]?.value;
   const configured = Object.entries(ownSettings(options, node)).filter(([key]) => key in options.env);
@@ -60,6 +61,6 @@ export function configFileDrift(
   const program = facts.view?.version ?? facts.installed;
   return {
     settings: isManaged ? orderedChanges(options, facts, node, seen, program) : {},
-    found: configValues(present),
+    found: appliedValues(present, program),
   };
 }

@@ -15,8 +15,8 @@ import { type Command, type NodeFacts, parseVersion, type Settings, sh } from "q
 import type { EtcdOptions } from "../../options.ts";
 import { otherName } from "../../versions/settings.ts";
 import { CONFIG_MISSING, CONFIG_READ, type EtcdSettings } from "../sources.ts";
+import { appliedValues } from "./defaults.ts";
 import { jsonValue, pathOf } from "./keys.ts";
-import { configValues } from "./read.ts";
 
 /** The path of the node's config file, if Quorate is able to edit or create it. */
 export function editableConfigFile(
@@ -39,7 +39,7 @@ export function missingInFile(
   facts: Pick<NodeFacts, "settings"> | undefined,
   version: string | undefined,
 ): Settings {
-  const present = configValues(facts?.settings ?? {});
+  const present = appliedValues(facts?.settings ?? {}, version);
   return Object.fromEntries(
     Object.entries(wanted).filter(([key, value]) => {
       const current = present[key] ?? "";

@@ -5,10 +5,19 @@
  */
 import { mayBeSecret, type Peer, type Settings } from "quorate";
 import { configFileOf } from "../sources.ts";
+import { appliedValues, RETENTION } from "./defaults.ts";
 import { configValues } from "./read.ts";
 
 /** An absolute path, alone, in a list, or after `=`. */
 const PATH = /(^|[,=])\//;
+
+/** A retention that the peer ignores would take effect on the node. */
+function valuesToShare({ settings, member }: Peer): Settings {
+  const { [RETENTION]: retention, ...others } = configValues(settings);
+  const isApplied = retention !== undefined &&
+    appliedValues(settings, member.version)[RETENTION] === retention;
+  return isApplied ? { ...others, [RETENTION]: retention } : others;
+}
 
 /**
  * The settings on which the files agree, without secrets, paths, and values that name a peer. The caller leaves out the
@@ -16,7 +25,7 @@ const PATH = /(^|[,=])\//;
  */
 export function sharedByConfigFiles(peers: readonly Peer[]): Settings {
   const withFile = peers.filter(({ settings }) => configFileOf(settings) !== undefined);
-  const [first = {}, ...others] = withFile.map(({ settings }) => configValues(settings));
+  const [first = {}, ...others] = withFile.map(valuesToShare);
   // One file alone does not show which of its values belong to its member.
   const namesOnlyPeer = (value: string): boolean =>
     others.length === 0 &&

@@ -111,6 +111,16 @@ export const EQUAL: readonly EtcdRow[] = [
   { names: ["ETCD_TLS_MIN_VERSION"], kind: "equal", default: "TLS1.2", why: NO_COMMON_TLS },
   { names: ["ETCD_TLS_MAX_VERSION"], kind: "equal", default: "", why: NO_COMMON_TLS },
   {
+    // Only a config file has this key (config_file/defaults.ts).
+    names: ["ETCD_CLIENT_CERT_ALLOWED_CN"],
+    kind: "equal",
+    default: "",
+    type: "set",
+    traits: ["notAdopted"],
+    yieldsToRepair: true,
+    why: "a member without it admits clients that the others reject",
+  },
+  {
     names: ["ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION"],
     ...OFF,
     traits: ["renamed"],

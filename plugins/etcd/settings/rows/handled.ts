@@ -84,7 +84,8 @@ export const FORBIDS: readonly EtcdRow[] = [
   {
     names: ["ETCD_AUTH_TOKEN"],
     kind: "forbids",
-    changes: "with passwords, the join of a node that would have another kind of token than the voters",
+    changes:
+      "with passwords, the join of a node with another kind of token than the voters, or a new one with another key",
     why: "it would reject the voters' tokens, and Quorate copies no keys",
     test: JOIN_TEST,
   },
@@ -113,6 +114,14 @@ export const HANDLED: readonly EtcdRow[] = [
       "etcd closes the connection of a client that pings more often, as etcdctl would during a defragmentation",
     type: duration,
     test: "test/unit/etcd/defrag_test.ts",
+  },
+  {
+    names: ["ETCD_LOG_OUTPUTS"],
+    kind: "handled",
+    why:
+      "etcd exits if it cannot open a log file, and the test start writes none, so Quorate tests its folder",
+    type: "set",
+    test: "test/local/etcd/log_files_test.ts",
   },
   {
     names: ["ETCD_ENABLE_LOG_ROTATION"],

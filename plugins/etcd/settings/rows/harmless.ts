@@ -28,7 +28,6 @@ const RENAMED: Details = { traits: ["renamed"] };
 
 export const HARMLESS: readonly EtcdRow[] = [
   logs(["ETCD_LOG_LEVEL", "ETCD_LOG_ROTATION_CONFIG_JSON", "ETCD_METRICS"]),
-  logs(["ETCD_LOG_OUTPUTS"], { type: "set" }),
   logs(["ETCD_LOG_FORMAT"], { since: "3.6.0" }),
   logs(["ETCD_ENABLE_PPROF"], { type: boolean }),
   logs(["ETCD_DEBUG"], { type: boolean, removedIn: "3.5.0", instead: "ETCD_LOG_LEVEL=debug" }),
@@ -73,8 +72,7 @@ export const HARMLESS: readonly EtcdRow[] = [
   timing(["ETCD_INITIAL_ELECTION_TICK_ADVANCE"], { type: onByDefault, traits: ["firstStart"] }),
 
   clients(["ETCD_CORS"], { type: "set" }),
-  // Only a config file has these two keys. A joining node tests in any case that a voter accepts its certificate.
-  clients(["ETCD_CLIENT_CERT_ALLOWED_CN"], { type: "set", traits: ["notAdopted"] }),
+  // Only a config file has this key.
   clients(["ETCD_CLIENT_SKIP_CLIENT_SAN_VERIFICATION"], { type: boolean, traits: ["notAdopted"] }),
   clients(["ETCD_AUTH_TOKEN_TTL", "ETCD_BCRYPT_COST", "ETCD_MAX_CONCURRENT_STREAMS"], { type: integer }),
   clients(["ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL"], { ...RENAMED, type: duration }),

@@ -108,4 +108,12 @@ export const equalRows: readonly SettingRow<OptionTrait>[] = [
     asNumber,
     "the leader's value decides how many copies of its data a new pool keeps, and needs for a write",
   ),
+  {
+    names: ["mon_fake_pool_delete", "osd_pool_default_flag_nodelete"],
+    kind: "equal",
+    default: "false",
+    type: asSwitch,
+    yieldsToRepair: true,
+    why: "a leader without it lets a pool be deleted that the others would only rename, or would protect",
+  },
 ];

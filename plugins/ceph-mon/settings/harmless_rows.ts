@@ -87,7 +87,7 @@ export const harmlessRows: readonly SettingRow<never>[] = [
   ),
   harmless(
     "it permits, limits or completes a command, whose result the operator sees",
-    `mon_allow_pool_delete mon_allow_pool_size_one mon_fake_pool_delete mon_auth_allow_insecure_key
+    `mon_allow_pool_delete mon_allow_pool_size_one mon_auth_allow_insecure_key
     mon_auth_validate_all_caps mon_config_key_max_entry_size mon_max_osd mon_max_pg_per_osd
     mon_max_pool_pg_num mon_osd_crush_smoke_test mon_osd_max_initial_pgs mon_reweight_*
     mon_stretch_max_bucket_weight_delta mon_stretch_pool_min_size mon_stretch_pool_size`,

@@ -77,6 +77,11 @@ const cases: readonly (readonly [string, Site, string | RegExp | undefined])[] =
   ],
   ["gets a value from the others' ceph.conf", { peers: LONG_LEASE }, "--default-mon-lease=30"],
   [
+    "gets the protection of pools against their deletion",
+    { peers: ["file.mon_fake_pool_delete=true", "file.osd_pool_default_flag_nodelete=true"] },
+    "--default-mon-fake-pool-delete=true --default-osd-pool-default-flag-nodelete=true",
+  ],
+  [
     "gets the minimum size of new pools with their size",
     { peers: ["file.osd_pool_default_size=2", "file.osd_pool_default_min_size=2"] },
     "--default-osd-pool-default-min-size=2 --default-osd-pool-default-size=2",

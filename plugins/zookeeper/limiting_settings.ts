@@ -7,11 +7,13 @@ import {
   type AdviceText,
   advise,
   allObjections,
+  below,
   type Change,
   type Member,
   type NodeFacts,
   type Objection,
   type Observation,
+  parseVersion,
   type Refusal,
   type Settings,
   voters,
@@ -32,7 +34,7 @@ export const limitingSettingsForbid = (
   seen: Observation,
 ): Objection | undefined =>
   allObjections(
-    [lastServerForbids, unknownLeadersListForbids, digestForbids]
+    [lastServerForbids, unknownLeadersListForbids, digestForbids, unifiedPortForbids]
       .map((forbids) => forbids(options, change, seen)),
   );
 
@@ -173,5 +175,44 @@ function digestForbids(options: ZooKeeperOptions, change: Change, seen: Observat
     DIGEST_LOGIN,
     `${node} has ${DIGEST_LOGIN}=false, so it rejects the digest login with which Quorate changes the members`,
     setOnMembers(options, DIGEST_LOGIN, "true"),
+  );
+}
+
+const UNIFIED_PORT = "client.portUnification";
+const KEY_STORE = "ssl.keyStore.location";
+
+/**
+ * From 3.9 on, Netty sets up TLS for each connection to a unified port, and fails without a key store (`ClientX509Util`). The server
+ * then accepts no client, even without TLS. The test start has no clients, so it does not show that.
+ */
+function unifiedPortForbids(
+  options: ZooKeeperOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  const restartsWithIt = change.case === "repairConfig" && UNIFIED_PORT in change.settings;
+  if (!joins(change) && change.case !== "repairWiped" && !restartsWithIt) return undefined;
+  const { name } = change.node;
+  const facts = seen.nodes[name];
+  const valueOf = (key: string): string | undefined => valueForNewServer(options, facts, key);
+  const version = parseVersion(facts?.installed);
+  const needsKey = version !== undefined && !below(version, [3, 9, 0]) && isTrue(valueOf(UNIFIED_PORT)) &&
+    valueOf("serverCnxnFactory")?.endsWith(".NettyServerCnxnFactory") && !valueOf("ssl.authProvider");
+  // If the servers get their key store as a flag, a script may compute it on this node too.
+  const isSetByFlag = runningVoters(seen).some((peer) =>
+    !peer.settings?.[KEY_STORE] && valueOn(peer, KEY_STORE)
+  );
+  if (!needsKey || valueOf(KEY_STORE) || isSetByFlag) return undefined;
+  return settingRefusal(
+    name,
+    UNIFIED_PORT,
+    `with ${UNIFIED_PORT}=true and without ${KEY_STORE}, ${name} would accept no client`,
+    {
+      unblock: advise(
+        { set: `${KEY_STORE} and its password`, in: options.config, on: name },
+        "or",
+        { removeKey: UNIFIED_PORT },
+      ),
+    },
   );
 }

@@ -163,7 +163,9 @@ function superUserOf(setting: FoundServer["property"]): FoundServer["superUser"]
 function loginsOf(setting: (key: string) => string | undefined): readonly string[] {
   if (isTrue(setting("sessionRequireClientSASLAuth"))) return ["sasl"];
   const schemes = setting("enforce.auth.schemes") ?? setting("enforce.auth.scheme") ?? "";
-  return isTrue(setting("enforce.auth.enabled")) ? schemes.split(",").map((one) => one.trim()) : [];
+  const logins = schemes.split(",").map((one) => one.trim());
+  // One of the schemes is enough, and every connection has an id of the scheme `ip`.
+  return isTrue(setting("enforce.auth.enabled")) && !logins.includes("ip") ? logins : [];
 }
 
 function jaasOf([path, ...sections]: readonly string[]): FoundServer["jaas"] {

@@ -85,12 +85,19 @@ zk_session_of() {
 	[ -z "$zk_tls" ] || [ ! -s "file.$1.out" ] || read -r zk_tls <"file.$1.out"
 	# If clients must log in, use the server's own JAAS file, which is Java's file of users and passwords.
 	zk_jaas=''
-	! grep -qiE "(sessionRequireClientSASLAuth|enforce\.auth\.enabled)[[:space:]]*[=:][[:space:]]*true" "started.$1.out" "config.$1.out" ||
-		read -r zk_jaas <"jaas.$1.out"
+	! zk_requires_login "started.$1.out" "config.$1.out" || read -r zk_jaas <"jaas.$1.out"
 	zk_local=''
 	! grep -qiE '^[[:space:]]*localSessionsEnabled[[:space:]=:]+true' "config.$1.out" || zk_local=yes
 	zk_read_member "$(zk_listener "$port")" "$port"
 }
+
+# FILE…: with these flags and keys, a client has to log in. The scheme `ip` admits every client.
+zk_requires_login() {
+	! grep -qiE 'sessionRequireClientSASLAuth[[:space:]]*[=:][[:space:]]*true' -- "$@" || return 0
+	grep -qiE 'enforce\.auth\.enabled[[:space:]]*[=:][[:space:]]*true' -- "$@" &&
+		! grep -qE '^[^#]*enforce\.auth\.schemes?[[:space:]]*[=:](.*,)?[[:space:]]*ip[[:space:]]*(,|$)' -- "$@"
+}
+
 # These replace the functions of the check, which depend on a config that does not exist yet.
 # Reads: zk_tls (from the caller).
 zk_by_tls() {

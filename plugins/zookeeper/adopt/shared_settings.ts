@@ -12,7 +12,7 @@ import { type FoundServer, onlyByTls } from "./server.ts";
 
 const ALLOWED_KEY = new RegExp(zookeeperOptions.settings.keys);
 /** These keys need files on the host, so new servers get them only if clients have no other port. */
-const CLIENT_TLS_KEY = /^(ssl\.(?!quorum\.)|secureClientPort)/;
+const CLIENT_TLS_KEY = /^(ssl\.(?!quorum\.)|secureClientPort|client\.portUnification$)/;
 
 const hint = (evidence: string, unblock: string): SetupProblem => ({
   kind: "note",

@@ -213,3 +213,18 @@ Deno.test("a plan knows the list of a leader that it restarts with leaderServes=
     running: lists.list(1, 2, 3),
   });
 });
+
+Deno.test("a server of 3.9 does not get a unified client port without a key store", () => {
+  const settings = {
+    serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
+    "client.portUnification": "true",
+  };
+  const keyStore = { "ssl.keyStore.location": "/etc/own.pem" };
+  const refusedOn = (installed: string, own: Settings = {}) => {
+    const seen = withNode(dynamicWith({ ...settings, ...keyStore }), "n4", { installed, settings: own });
+    return named(add("n4"), seen, { ...dynamic, settings });
+  };
+  assert.deepEqual(refusedOn("3.9.3"), ["client.portUnification"]);
+  assert.deepEqual(refusedOn("3.9.3", keyStore), []);
+  assert.deepEqual(refusedOn("3.8.4"), []);
+});

@@ -37,6 +37,8 @@ interface Own {
    * start guard.
    */
   readonly format: Format | "none";
+  /** The principal of the node's certificate, if the controllers know each other by that, and have an authorizer. */
+  readonly principal: string;
   /** Kafka is installed in Confluent's layout. */
   readonly confluent: true;
   /** The node has the mark `joining`. */

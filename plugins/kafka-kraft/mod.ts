@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { definePlugin, type Observation, quote, sh, voters } from "quorate";
+import { allObjections, definePlugin, type Observation, quote, sh, voters } from "quorate";
 import { listedEndpoints } from "./advertised.ts";
 import { adoptControllers } from "./adopt/adopt.ts";
 import { namedControllers } from "./adopt/named_controllers.ts";
@@ -51,6 +51,8 @@ import { protocolIn, securityShell } from "./security/security.ts";
 import { completeId, isStatic } from "./static/ids.ts";
 import stepsShell from "./steps.sh" with { type: "text" };
 import featuresShell from "./upgrade/features.sh" with { type: "text" };
+import { unlistedPrincipal } from "./security/cold_start.ts";
+import { otherClasses } from "./settings/required.ts";
 import { readsMetadata } from "./upgrade/features.ts";
 import installShell from "./upgrade/install.sh" with { type: "text" };
 import { upgradeOf } from "./upgrade/steps.ts";
@@ -181,7 +183,11 @@ export const kafkaKraft = definePlugin({
       drift: (facts, _node, member, seen) => controllerDrift(facts, member, seen, options),
       settingsTable: kafkaKraftSettings,
       configured: () => options.settings,
-      joiner: (node, seen) => joinerOn(node, seen, options),
+      joiner: (node, seen) => {
+        const cluster = { seen, nodes, options };
+        const mismatch = allObjections([otherClasses(node, cluster), unlistedPrincipal(node, cluster)]);
+        return { ...joinerOn(node, seen, options), mismatch };
+      },
       neededFirst: restartBeforeRemoval,
       forecast: afterStart,
       writes: (change, node, seen) => controllerWrites(change, node, { seen, nodes, options }),

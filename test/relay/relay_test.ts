@@ -71,6 +71,18 @@ Deno.test("TLS needs the passwords of both JKS stores, a trusted certificate and
   assert.deepEqual(kafka.requests, [REQUEST, REQUEST]);
 });
 
+Deno.test("a node's principal is the subject of its certificate, unless rules map it, or no certificate is asked for", async () => {
+  async function userWith(...lines: readonly string[]): Promise<string> {
+    const properties = ["listener.security.protocol.map=CONTROLLER:SSL", ...STORES, ...lines].join("\n");
+    using folder = tempFolder({ properties });
+    return (await onNode("kafka_own_user", `${folder.path}/properties`)).out.trim();
+  }
+  const required = "listener.name.controller.ssl.client.auth=required";
+  assert.equal(await userWith(required), "CN=own");
+  assert.equal(await userWith(required, "ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/"), "");
+  assert.equal(await userWith(), "ANONYMOUS");
+});
+
 /** The user name contains both characters that SCRAM must escape. */
 const USER = "no=de,1";
 const PASSWORD = "the secret";

@@ -113,7 +113,7 @@ kafka_check() {
 	[ -s quorum.out ] || [ ! -e "$2" ] || ask credentials 0 kafka_credentials
 	grep -qs '^[[:space:]]*authorizer\.class\.name' -- "$2" || return 0
 	ask authorizer 0 kafka_settings "$2" 'authorizer\.class\.name|super\.users|([[:alnum:]_.-]+\.)?principal\.builder\.class'
-	ask user 0 kafka_sasl_user
+	ask user 0 kafka_own_user
 }
 
 # HOST:PORT REQUEST: queries the controller there, or else where it really listens. If its leader does not answer, tests the path to it.

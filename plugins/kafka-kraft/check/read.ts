@@ -23,7 +23,7 @@ import { shutdownNotices } from "../broker/shutdown.ts";
 import type { ControllerDetails } from "../details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 import { logOf, votersOf } from "../recovery/survey.ts";
-import { coldStartNotices } from "../security/cold_start.ts";
+import { certificatePrincipal, coldStartNotices } from "../security/cold_start.ts";
 import { givenIn, runningIn } from "../settings/running.ts";
 import { sampleIn, withoutSample } from "../settings/sample.ts";
 import { listedVotersIn, otherListThanLeader } from "../static/differing_lists.ts";
@@ -110,6 +110,7 @@ export function readController(allAsks: Asks, node: HostNode, options: KafkaKraf
       observers: quorum && fetchingObservers(quorum),
       format: formatIn(asks) ?? (asks.command?.code === 0 ? "none" : undefined),
       confluent,
+      principal: settings && certificatePrincipal(asks, settings, options),
       joining: joining || undefined,
       staticQuorum: isStatic,
       metadataLevel: features.metadataLevel,

@@ -8,8 +8,10 @@ import {
   type AdviceText,
   advise,
   type Asks,
+  type HostNode,
   lastErrorOf,
   type Notice,
+  type Objection,
   outputOf,
   type Problem,
 } from "quorate";
@@ -17,7 +19,10 @@ import { overridesIn } from "../adopt/start.ts";
 import { listIn } from "../broker/broker.ts";
 import { answersIn } from "../check/answers.ts";
 import { settingsIn } from "../check/settings.ts";
+import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
+import { runningPeers } from "../settings/joiner.ts";
+import type { PeersContext } from "../settings/like_peers.ts";
 import { ERRORS } from "../wire/errors.ts";
 import { protocolIn, scramIn } from "./security.ts";
 
@@ -98,11 +103,10 @@ function authorizerProblems(
     return [];
   }
   const isActive = answersIn(asks.quorum).own?.error === ERRORS.UNKNOWN_SERVER_ERROR;
-  const hasBuilder = Object.keys(authorizerSettings).some((key) => key.endsWith("principal.builder.class"));
-  const principal = hasBuilder ? undefined : principalOf(asks, protocolIn(settings, options));
+  const principal = principalOf(asks, protocolIn(settings, options));
   // If the principal is unknown, only a refused request shows the problem.
   if (principal === undefined && !isActive) return [];
-  if (users.split(";").some((user) => user.trim() === principal)) return [];
+  if (isAmong(users, principal)) return [];
 
   const list = users === "" ? "super.users" : `super.users=${users}`;
   const finding = principal === undefined
@@ -125,14 +129,47 @@ function authorizerProblems(
   }];
 }
 
+const isAmong = (users: string | undefined, principal: string | undefined): boolean =>
+  users?.split(";").some((user) => user.trim() === principal) === true;
+
 const ANONYMOUS = "User:ANONYMOUS";
 
-/**
- * The principal with which the node logs in. Undefined for a certificate, because Kafka's mapping rules
- * decide its principal.
- */
-function principalOf({ user }: Asks, protocol: string): string | undefined {
+/** The principal with which the node logs in. Undefined if a builder or mapping rules decide it. */
+function principalOf({ user, authorizer }: Asks, protocol: string): string | undefined {
+  const keys = Object.keys((authorizer && settingsIn({ settings: authorizer })) ?? {});
+  if (keys.some((key) => key.endsWith("principal.builder.class"))) return undefined;
   if (protocol === "PLAINTEXT") return ANONYMOUS;
   const name = /^([ -~]+)\n$/.exec(outputOf(user) ?? "")?.[1];
   return name && `User:${name}`;
+}
+
+/** The principal of the node's certificate, if the node has an authorizer and no SASL. */
+export const certificatePrincipal = (
+  asks: Asks,
+  settings: Settings,
+  options: KafkaKraftOptions,
+): string | undefined => protocolIn(settings, options) === "SSL" ? principalOf(asks, "SSL") : undefined;
+
+/**
+ * With a certificate for each host, ACLs can admit a new controller that the voters do not list as a super user. After a few
+ * replacements, no majority would then accept each other at a cold start. A voter that does not list itself has a notice already.
+ */
+export function unlistedPrincipal(node: HostNode, { seen, options }: PeersContext): Objection | undefined {
+  const { principal } = detailsOf(seen.nodes[node.name]);
+  if (principal === undefined || isAmong(options.settings["super.users"], principal)) return undefined;
+  const lacking = runningPeers(node, seen).filter((peer) => {
+    const users = peer.running?.["super.users"]?.value;
+    return peer.running?.["authorizer.class.name"]?.value.endsWith(".StandardAuthorizer") &&
+      isAmong(users, detailsOf(peer).principal) && !isAmong(users, principal);
+  }).map((peer) => peer.node).join(", ");
+  return lacking === "" ? undefined : {
+    rule: "S12",
+    evidence: `${node.name} logs in as ${principal}, which is not in super.users on ${lacking}. ` +
+      "After a stop of all controllers, only super users can take part in the election",
+    unblock: advise({ add: [principal, "super.users"], on: "each controller" }, "andThen", {
+      run: "quorate restart",
+    }),
+    reason: { kind: "unsupported", what: "listenerSecurity", node: node.name, setting: "super.users" },
+    preconditions: [{ kind: "hostSetting", setting: "super.users" }],
+  };
 }

@@ -2,7 +2,7 @@
 
 FILE relay               answers each line `connect HOST:PORT LISTENER` or `call HEX` with `ok [HEX]` or `failed REASON`
 FILE check LISTENER      fails if the credentials cannot be loaded
-FILE user LISTENER       prints the name of the SASL user, if there is one
+FILE user LISTENER       prints the name under which the others know this node, if that can be told
 """
 import binascii
 import hashlib
@@ -174,6 +174,20 @@ def login_of(client):
     return client["sasl.mechanism"], options["username"], options["password"]
 
 
+def certificate_name(client):
+    """The name that Kafka gives to a node without SASL. Java and OpenSSL write the same subject only if it is this plain."""
+    if client.get("ssl.client.auth", "none").lower() == "none":
+        return "ANONYMOUS"
+    if client.get("ssl.principal.mapping.rules", "DEFAULT") != "DEFAULT":
+        return ""
+    import subprocess
+    own = store(client, "keystore", "key", "certificate.chain").encode()
+    command = ["openssl", "x509", "-noout", "-subject", "-nameopt", "RFC2253"]
+    printed = subprocess.run(command, input=own, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL).stdout.decode("latin-1")
+    subject = printed.partition("=")[2].strip()
+    return subject if all(re.fullmatch(r"(CN|OU|O|L|ST|C|DC|UID)=[\w .*@-]+", part) for part in subject.split(",")) else ""
+
+
 def call(stream, request, longest=60000):
     stream.write(struct.pack(">i", len(request)) + request)
     stream.flush()
@@ -281,6 +295,8 @@ def main(path, mode, listener=None):
     client = client_of(server, listener)
     if mode == "check":
         return tls_of(client), login_of(client)
+    if client["security.protocol"] == "SSL":
+        return print(certificate_name(client))
     login = login_of(client)
     print(login[1] if login else "")
 

@@ -6,8 +6,8 @@ kafka_credentials() {
 	kafka_bash 7 '! secured "$kafka_listener" || python check "$kafka_listener"'
 }
 
-# Prints the SASL user of the controller listener, if it has one.
-kafka_sasl_user() {
+# Prints the name of this node's principal on the controller listener: its SASL user, or the subject of its certificate.
+kafka_own_user() {
 	kafka_bash 7 '! secured "$kafka_listener" || python user "$kafka_listener"'
 }
 

@@ -4,7 +4,14 @@
  *
  * @module
  */
-import { advise, allObjections, type GivenSettings, type HostNode, type Objection } from "quorate";
+import {
+  advise,
+  allObjections,
+  type GivenSettings,
+  type HostNode,
+  type Objection,
+  type Settings,
+} from "quorate";
 import { detailsOf } from "../details.ts";
 import { runningPeers } from "./joiner.ts";
 import type { PeersContext } from "./like_peers.ts";
@@ -44,3 +51,41 @@ export function missingRequired(node: HostNode, cluster: PeersContext): Objectio
     preconditions: [{ kind: "hostSetting", node: name, setting: key, file: config }],
   })));
 }
+
+const BUILDER = "principal.builder.class";
+const CLASSES = namesWith("required").filter((name) => /\.class(\.name)?$/.test(name));
+
+/** Refuses a node that would use another class than the one that all healthy voters have. */
+export function otherClasses(node: HostNode, { seen, options }: PeersContext): Objection | undefined {
+  // A builder for the controller's listener overrides the general one (`ChannelBuilders`).
+  const ofListener = `listener.name.${options.listener.toLowerCase()}.${BUILDER}`;
+  const keyIn = (settings: Settings, name: string): string =>
+    name === BUILDER && settings[ofListener] ? ofListener : name;
+  const classIn = (settings: Settings, name: string): string =>
+    (settings[keyIn(settings, name)] ?? "").trim().replace(NO_EFFECT, "");
+  const peers = runningPeers(node, seen);
+  const theirs = peers.map(({ running }) => valuesOf(running));
+  const own = { ...valuesOf(detailsOf(seen.nodes[node.name]).given), ...options.settings };
+  return allObjections(CLASSES.map((name): Objection | undefined => {
+    const [first = {}] = theirs;
+    const [wanted, found, key] = [classIn(first, name), classIn(own, name), keyIn(first, name)];
+    // The config is an order for all controllers, and `${…}` is known only to a config provider.
+    const isDecidedElsewhere = Object.hasOwn(options.settings, keyIn(own, name)) ||
+      `${wanted}${found}`.includes("${");
+    const isShared = wanted !== "" && theirs.every((settings) => classIn(settings, name) === wanted);
+    // `missingRequired` reports that one.
+    const isMissing = found === "" && theirs.every((settings) => keyIn(settings, name) === name);
+    if (!isShared || found === wanted || isDecidedElsewhere || isMissing) return undefined;
+    return {
+      rule: "S12",
+      evidence: `${key} is ${wanted} on ${peers.map((peer) => peer.node).join(", ")}, ` +
+        `but ${found || "not set"} on ${node.name}, and ${table.rowOf(name)?.why}`,
+      unblock: advise({ set: `${key} to ${wanted}`, in: options.config, on: node.name }),
+      reason: { kind: "unsupported", what: "unequalSetting", node: node.name, setting: key },
+      preconditions: [{ kind: "hostSetting", node: node.name, setting: key, file: options.config }],
+    };
+  }));
+}
+
+const valuesOf = (given: GivenSettings = {}): Settings =>
+  Object.fromEntries(Object.entries(given).map(([name, { value }]) => [name, value]));

@@ -23,21 +23,36 @@ const LEVEL_WITH_REGISTRATION = 15;
 /** The level of metadata.version 4.4-IV2. */
 const LEVEL_WITH_UNREGISTRATION = 33;
 
-/** The highest level of metadata.version that each release supports. */
-const HIGHEST_LEVELS: Readonly<Record<string, number>> = {
-  "3.9": 21,
-  "4.0": 25,
-  "4.1": 27,
-  "4.2": 29,
-  "4.3": 30,
+/**
+ * The highest level of each feature in the releases 3.9, 4.0, 4.1, 4.2 and 4.3: `LATEST_PRODUCTION` of its class in Kafka's
+ * server-common. All of them support kraft.version 1.
+ */
+const RELEASES = ["3.9", "4.0", "4.1", "4.2", "4.3"];
+const HIGHEST_LEVELS: Readonly<Record<string, readonly number[]>> = {
+  "metadata.version": [21, 25, 27, 29, 30],
+  "eligible.leader.replicas.version": [0, 1, 1, 1, 1],
+  "group.version": [0, 1, 1, 1, 1],
+  "share.version": [0, 0, 1, 1, 1],
+  "streams.version": [0, 0, 0, 1, 1],
+  "transaction.version": [0, 2, 2, 2, 2],
 };
 
-/** The log has the format of metadata.version, whichever release wrote it. A controller exits if it does not know that level. */
+/**
+ * The log has the levels of the features, whichever release wrote it. A controller exits if it does not support one of them, even if
+ * only brokers use that feature (`FeatureControlManager.replay`).
+ */
 export function readsMetadata([major, minor]: q.Version, seen: q.Observation): q.Tri {
-  const highest = HIGHEST_LEVELS[`${major}.${minor}`];
-  const inForce = Object.values(seen.nodes).flatMap((facts) => detailsOf(facts).metadataLevel ?? []);
-  if (highest === undefined || inForce.length === 0) return "unknown";
-  return Math.max(...inForce) <= highest ? "yes" : "no";
+  const release = RELEASES.indexOf(`${major}.${minor}`);
+  const leaders = Object.values(seen.nodes).filter((facts) => detailsOf(facts).metadataLevel !== undefined);
+  if (release < 0 || leaders.length === 0) return "unknown";
+  const levelOn = (facts: q.NodeFacts, feature: string): number =>
+    feature === "metadata.version"
+      ? detailsOf(facts).metadataLevel ?? 0
+      : Number(facts.running?.[`feature.${feature}`]?.value ?? 0);
+  const isSupported = Object.entries(HIGHEST_LEVELS).every(([feature, highest]) =>
+    leaders.every((facts) => levelOn(facts, feature) <= (highest[release] ?? 0))
+  );
+  return isSupported ? "yes" : "no";
 }
 
 /** ApiVersionsResponse v4: the levels of the features that are supported at most, and in force. */

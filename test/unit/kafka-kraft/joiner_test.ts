@@ -166,3 +166,34 @@ Deno.test("a node does not join without a class or a secret that all healthy vot
     "",
   );
 });
+
+Deno.test("a new controller is refused if it has another class than all voters, also for one listener", () => {
+  const refusalOf = (theirs: Settings, own: Settings) =>
+    unlikePeers(clusterOf({ running: given(theirs) }, withFile(own)));
+  const policy = "create.topic.policy.class.name";
+  assert.match(refusalOf({ [policy]: "a.B" }, { [policy]: "a.C" }) ?? "", /is a.B on n1, n2, but a.C on n4/);
+  assert.equal(refusalOf({ [policy]: "a.B" }, { [policy]: "a.B" }), undefined);
+  const builder = "principal.builder.class";
+  const ofListener = `listener.name.controller.${builder}`;
+  assert.match(refusalOf({ [ofListener]: "a.D" }, {}) ?? "", /^listener.name.controller.* but not set on n4/);
+  assert.match(
+    refusalOf({ [builder]: "a.D" }, { [builder]: "a.D", [ofListener]: "a.E" }) ?? "",
+    /but a.E on n4/,
+  );
+  assert.equal(refusalOf({ [ofListener]: "a.D" }, { [builder]: "a.D" }), undefined);
+  assert.equal(refusalOf({ [`listener.name.clients.${builder}`]: "a.D" }, {}), undefined);
+});
+
+Deno.test("a new controller is refused if the voters' super.users lacks the principal of its certificate", () => {
+  const refusalWith = (users: string) => {
+    const running = given({ "authorizer.class.name": "a.StandardAuthorizer", "super.users": users });
+    const joiner = withFile({ "authorizer.class.name": "a.StandardAuthorizer" }, { principal: "User:CN=n4" });
+    return unlikePeers(clusterOf({ running, details: { principal: "User:CN=old" } }, joiner));
+  };
+  assert.match(
+    refusalWith("User:CN=old") ?? "",
+    /n4 logs in as User:CN=n4, which is not in super.users on n1, n2/,
+  );
+  assert.equal(refusalWith("User:CN=old; User:CN=n4"), undefined);
+  assert.equal(refusalWith("${file:/etc/users:all}"), undefined);
+});

@@ -19,9 +19,12 @@ function refused(
   installed: string,
   running: readonly string[],
   metadataLevel?: number,
+  features: Readonly<Record<string, number>> = {},
 ): readonly string[] {
+  const levels = Object.entries(features)
+    .map(([name, level]) => [`feature.${name}`, { value: String(level), source: "the cluster's features" }]);
   const seen = cluster(target, "n1 n2 n3", {
-    nodes: { n1: { details: { metadataLevel } }, n4: { installed } },
+    nodes: { n1: { details: { metadataLevel }, running: Object.fromEntries(levels) }, n4: { installed } },
   });
   const members = seen.members.map((member, at) => ({ ...member, version: running[at] ?? running[0] }));
   return joinNeeds(service, target.nodes[3] ?? assert.fail(), { ...seen, members })
@@ -43,6 +46,15 @@ Deno.test("an older Kafka joins only if it supports the metadata.version in forc
   assert.deepEqual(refused(kafka, "3.9.2", ["4.4.0"], 22), ["replace", "repair"]);
   assert.deepEqual(refused(kafka, "3.9.2", ["4.4.0"], 21), []);
   assert.deepEqual(refused(kafka, "3.9.2", ["4.4.0"]), ["replace"]);
+});
+
+Deno.test("an older Kafka must support the level of every other feature too", () => {
+  const both = ["replace", "repair"];
+  assert.deepEqual(refused(kafka, "3.9.2", ["4.4.0"], 21, { "kraft.version": 1, "group.version": 0 }), []);
+  assert.deepEqual(refused(kafka, "3.9.2", ["4.4.0"], 21, { "group.version": 1 }), both);
+  assert.deepEqual(refused(kafka, "4.1.0", ["4.4.0"], 27, { "share.version": 1 }), []);
+  assert.deepEqual(refused(kafka, "4.1.0", ["4.4.0"], 27, { "streams.version": 1 }), both);
+  assert.deepEqual(refused(kafka, "4.3.0", ["4.4.0"], 30, { "share.version": 2 }), both);
 });
 
 Deno.test("ZooKeeper 3.8 joins an ensemble of 3.9, and 3.4 does not", () => {

@@ -151,10 +151,17 @@ export const quorumRows: readonly KafkaRow[] = [
     why: "it only changes which requests the node offers, or how long it tries to start",
   },
   {
-    names: ["feature.metadata.version"],
+    names: [
+      "feature.metadata.version",
+      "feature.eligible.leader.replicas.version",
+      "feature.group.version",
+      "feature.share.version",
+      "feature.streams.version",
+      "feature.transaction.version",
+    ],
     kind: "forbids",
     changes: "the join of a release that cannot read this level",
-    test: READ_TEST,
+    test: "test/unit/plan/joiner_release_test.ts",
     why: "a controller exits if the log has a level that it does not know",
   },
   {
@@ -164,16 +171,8 @@ export const quorumRows: readonly KafkaRow[] = [
     why: "level 0 is a static quorum, which Quorate can convert",
   },
   {
-    names: [
-      "feature.eligible.leader.replicas.version",
-      "feature.group.version",
-      "feature.share.version",
-      "feature.streams.version",
-      "feature.transaction.version",
-      "feature.test.feature.version",
-      "feature.unit.test.*",
-    ],
+    names: ["feature.test.feature.version", "feature.unit.test.*"],
     kind: "harmless",
-    why: "the log stores it for all nodes, and it only concerns the brokers and their partitions",
+    why: "only Kafka's own tests can give it a level",
   },
 ];

@@ -4,16 +4,15 @@
  * connection.
  *
  * A host needs the system's `ssh` for user certificates, security keys, Kerberos, a `@cert-authority` line,
- * `KnownHostsCommand`, `RevokedHostKeys`, `VerifyHostKeyDNS`, `CanonicalizeHostname`, `PKCS11Provider`,
+ * `KnownHostsCommand`, `RevokedHostKeys`, `VerifyHostKeyDNS`, `PKCS11Provider`,
  * `ProxyUseFdpass`, or algorithms that the built-in client lacks.
  *
  * @module
  */
-import { isIP } from "node:net";
 import { type AgentKey, agentKeys } from "./builtin/agent.ts";
 import { passesConnection, type SshEndpoint, variable } from "./config/endpoint.ts";
 import type { HostKeys } from "./builtin/host_keys.ts";
-import { isSet } from "./config/ssh_config.ts";
+import { isOn, isSet } from "./config/ssh_config.ts";
 import { NO_COMMON_ALGORITHM } from "./trouble.ts";
 import type { Trouble } from "../model/fleet.ts";
 
@@ -82,13 +81,10 @@ export class Chooser {
 
   /** A way to verify this host's key that only OpenSSH supports. */
   #hostKeyFeature(endpoint: SshEndpoint): string | undefined {
-    const { canonicalizehostname, knownhostscommand, verifyhostkeydns } = endpoint.options;
+    const { knownhostscommand, verifyhostkeydns } = endpoint.options;
     const authority = this.#hosts.authority(endpoint);
     if (authority !== undefined) return `${authority} has a @cert-authority line for this host`;
     if (isSet(knownhostscommand)) return "ssh_config sets KnownHostsCommand";
-    if (isOn(canonicalizehostname) && isIP(endpoint.host) === 0) {
-      return "ssh_config sets CanonicalizeHostname";
-    }
     return isOn(verifyhostkeydns) ? "ssh_config sets VerifyHostKeyDNS" : undefined;
   }
 
@@ -158,9 +154,6 @@ function onlyOpenSsh({ options }: SshEndpoint): string | undefined {
   // The built-in client would accept a revoked key.
   return isSet(options.revokedhostkeys) ? "ssh_config sets RevokedHostKeys" : undefined;
 }
-
-const isOn = (args: readonly string[] | undefined): boolean =>
-  isSet(args) && !["no", "false"].includes(args[0]?.toLowerCase() ?? "");
 
 const isCertificate = (type: string): boolean => type.includes("-cert-");
 const needsOpenSsh = (type: string): boolean => type.startsWith("sk-") || isCertificate(type);

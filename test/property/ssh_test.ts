@@ -4,7 +4,13 @@ import fc from "../fast_check.ts";
 import { AnswerReader } from "../../src/ssh/session/reply_frames.ts";
 import { parseHop } from "../../src/ssh/config/endpoint.ts";
 import { keyTypeOf, knownHosts, matchesPattern, parseKnownHosts } from "../../src/ssh/builtin/known_hosts.ts";
-import { needsSsh, parseSshConfig, parseSshG, sshOptions } from "../../src/ssh/config/ssh_config.ts";
+import {
+  mayDiffer,
+  needsSsh,
+  parseSshConfig,
+  parseSshG,
+  sshOptions,
+} from "../../src/ssh/config/ssh_config.ts";
 import { shellWord } from "../../src/ssh/trouble.ts";
 import { forAll } from "./for_all.ts";
 
@@ -39,7 +45,7 @@ Deno.test("ssh_config of any text never throws", () => {
   const text = nearly("Host ", "Match ", "Include ", "User ", "IdentityFile ", "all", ..."=\"'\\\n*!#");
   forAll(500, [text, fc.string()], (text, host) => {
     const config = parseSshConfig(text, () => [parseSshConfig(text, () => [])]);
-    sshOptions([config], host);
+    mayDiffer([config], host, sshOptions([config], host));
     needsSsh([config]);
     parseSshG(text);
   });

@@ -1,13 +1,10 @@
 /**
- * Reads ssh_config files with their includes, or lets `ssh -G` evaluate them.
+ * Reads ssh_config files with their includes.
  *
  * @module
  */
-import { userInfo } from "node:os";
-import type { Trouble } from "../../model/fleet.ts";
 import { matchesPattern } from "../builtin/known_hosts.ts";
-import { messageOf } from "../trouble.ts";
-import { parseSshConfig, parseSshG, type SshConfig, type SshOptions } from "./ssh_config.ts";
+import { parseSshConfig, type SshConfig } from "./ssh_config.ts";
 
 /** OpenSSH's own bound on nested `Include` (readconf.c, READCONF_MAX_DEPTH). */
 const MAX_INCLUDE_DEPTH = 16;
@@ -59,40 +56,5 @@ function namesIn(directory: string): readonly string[] {
     return [...Deno.readDirSync(directory)].map((entry) => entry.name).sort();
   } catch {
     return [];
-  }
-}
-
-/**
- * Without -F, `ssh` takes the home directory from passwd, and ignores HOME. The config must be a file and not a pipe,
- * because `ssh` reads it twice for `Match final`.
- */
-async function runSshG(host: string, home: string): Promise<Deno.CommandOutput> {
-  const run = (...flags: readonly string[]): Promise<Deno.CommandOutput> =>
-    new Deno.Command("ssh", { args: ["-G", ...flags, "--", host], stdin: "null" }).output();
-  if (home === userInfo().homedir) return await run();
-  const config = await Deno.makeTempFile({ prefix: "quorate-ssh-config-" });
-  try {
-    await Deno.writeTextFile(config, `Include "${home}/.ssh/config"\nInclude /etc/ssh/ssh_config\n`);
-    return await run("-F", config);
-  } finally {
-    await Deno.remove(config);
-  }
-}
-
-export async function querySshG(host: string, home: string): Promise<SshOptions | Trouble> {
-  try {
-    const { success, stdout, stderr } = await runSshG(host, home);
-    if (success) return parseSshG(new TextDecoder().decode(stdout));
-    throw new Error(new TextDecoder().decode(stderr).trim());
-  } catch (thrown) {
-    return {
-      code: "unreachable",
-      detail:
-        `ssh_config has a Match or Include that only OpenSSH can evaluate, and "ssh -G ${host}" failed: ${
-          messageOf(thrown)
-        }`,
-      unblock:
-        "install the OpenSSH client on this machine, or set user, port, identityFiles and jump in the Quorate config",
-    };
   }
 }

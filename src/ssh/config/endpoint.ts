@@ -4,12 +4,13 @@
  * @module
  */
 import { homedir, hostname, userInfo } from "node:os";
-import { querySshG, readConfig } from "./config_files.ts";
+import { readConfig } from "./config_files.ts";
+import { type LoginArguments, opensshOptions } from "./openssh_options.ts";
 import { proxyCommand } from "./proxy_command.ts";
 import {
-  hintsOf,
   isSet,
   isYes,
+  mayDiffer,
   needsSsh,
   type SshConfig,
   type SshOptions,
@@ -61,7 +62,7 @@ export interface SshEndpoint {
 /** The local environment that endpoints are resolved in. The ssh_config files are read once. */
 export interface LocalEnvironment {
   /** The ssh_config options of a host. A problem is returned, not thrown. */
-  options(host: string): Promise<SshOptions | Trouble>;
+  options(host: string, login?: LoginArguments): Promise<SshOptions | Trouble>;
   readonly home: string;
   readonly localUser: string;
   readonly agent: string | undefined;
@@ -75,21 +76,22 @@ const DEFAULT_CONNECT_TIMEOUT_MS = 10_000;
 /** Reads the environment now, and the user's and the system's ssh_config on first use. */
 export function readSurroundings(home = Deno.env.get("HOME") ?? homedir()): LocalEnvironment {
   let configs: readonly SshConfig[] | undefined;
+  const askOpenssh = opensshOptions(home);
   return {
     home,
     localUser: Deno.env.get("USER") ?? Deno.env.get("LOGNAME") ?? userInfo().username,
     agent: Deno.env.get("SSH_AUTH_SOCK") || undefined,
-    async options(host) {
+    async options(host, login = {}) {
       configs ??= [
         readConfig(`${home}/.ssh/config`, `${home}/.ssh`, home),
         readConfig("/etc/ssh/ssh_config", "/etc/ssh", home),
       ];
-      if (needsSsh(configs)) return await querySshG(host, home);
+      if (needsSsh(configs)) return await askOpenssh(host, login);
       const options = sshOptions(configs, host);
-      if (!needsSsh(configs, true)) return options;
-      // Only the hints are used: `ssh -G` also prints defaults, which would count as explicit settings.
-      const asked = await querySshG(host, home);
-      return "code" in asked ? options : { ...options, ...hintsOf(asked) };
+      if (!mayDiffer(configs, host, options)) return options;
+      // Without OpenSSH, these options are still worth a try.
+      const asked = await askOpenssh(host, login);
+      return "code" in asked ? options : asked;
     },
   };
 }
@@ -100,7 +102,7 @@ export async function findEndpoint(
   settings: SshSettings,
   local: LocalEnvironment,
 ): Promise<SshEndpoint | Trouble> {
-  const options = await local.options(host);
+  const options = await local.options(host, settings);
   if ("code" in options) return options;
   const direct = hop(host, settings, options, local);
   const through = settings.jump === undefined ? options.proxyjump : [settings.jump];
@@ -151,21 +153,16 @@ async function findJump(
         unblock: "write jump (or ProxyJump) as [user@]host[:port], several joined by commas",
       };
     }
-    const options = await local.options(named.host);
-    if ("code" in options) return options;
     // The node's user and port do not apply to a hop, but its key files and known_hosts files do.
     const { user: _user, port: _port, become: _become, jump: _jump, ...shared } = settings;
-    const resolved = hop(
-      named.host,
-      {
-        ...shared,
-        ...(named.user === undefined ? {} : { user: named.user }),
-        ...(named.port === undefined ? {} : { port: named.port }),
-      },
-      options,
-      local,
-      settings.user,
-    );
+    const own = {
+      ...shared,
+      ...(named.user === undefined ? {} : { user: named.user }),
+      ...(named.port === undefined ? {} : { port: named.port }),
+    };
+    const options = await local.options(named.host, { ...own, userElse: settings.user });
+    if ("code" in options) return options;
+    const resolved = hop(named.host, own, options, local, settings.user);
     if (before !== undefined) before = { ...resolved, jump: before };
     else if (isSet(options.proxyjump)) {
       const first = await findJump(hopsTo(resolved, options.proxyjump), settings, local, depth + 1);

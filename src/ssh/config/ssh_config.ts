@@ -1,7 +1,7 @@
 /**
  * Parses the options of ssh_config(5) that set a host's address and login. It does no I/O: the caller supplies included files.
- * `Match` lines other than `all` are not evaluated. If such a block has a relevant keyword, `needsSsh` returns true, and the
- * caller runs `ssh -G` instead.
+ * It spares the usual ssh_config a process for each host. It evaluates no `Match` but `all`, and makes one pass. Where that
+ * may differ from OpenSSH, `needsSsh` and `mayDiffer` say so, and the caller runs `ssh -G` instead.
  *
  * The package `ssh-config` 5.3 is not used: it ignores `Include`, keeps single quotes, and cuts a path at `#`.
  *
@@ -9,7 +9,7 @@
  */
 import { matchesPattern } from "../builtin/known_hosts.ts";
 
-/** Keywords that only indicate that a host needs the system's `ssh`. */
+/** Keywords without which the built-in client can still try to log in. Most indicate that a host needs the system's `ssh`. */
 const HINTS = [
   "canonicalizehostname",
   "certificatefile",
@@ -47,7 +47,7 @@ export type SshOptions = Readonly<Partial<Record<SshKeyword, readonly string[]>>
 type Item =
   | { readonly kind: "option"; readonly keyword: SshKeyword; readonly args: readonly string[] }
   | { readonly kind: "host"; readonly patterns: readonly string[] }
-  | { readonly kind: "match"; readonly all: boolean; readonly final: boolean }
+  | { readonly kind: "match"; readonly criteria: string }
   | { readonly kind: "include"; readonly files: readonly SshConfig[]; readonly isUnread: boolean };
 
 /** One file, with the files it includes. */
@@ -77,10 +77,8 @@ export function parseSshConfig(text: string, include: Include): SshConfig {
     if (word === undefined) continue;
     const keyword = word.toLowerCase();
     if (keyword === "host") items.push({ kind: "host", patterns: args });
-    else if (keyword === "match") {
-      const criteria = args.join(" ").toLowerCase();
-      items.push({ kind: "match", all: criteria === "all", final: criteria === "final all" });
-    } else if (keyword === "include") {
+    else if (keyword === "match") items.push({ kind: "match", criteria: args.join(" ").toLowerCase() });
+    else if (keyword === "include") {
       const files = args.flatMap((pattern) => include(pattern));
       items.push({
         kind: "include",
@@ -110,7 +108,7 @@ export function sshOptions(configs: readonly SshConfig[], host: string): SshOpti
     let active = outer;
     for (const item of config.items) {
       if (item.kind === "host") active = outer && matchesHost(host, item.patterns);
-      else if (item.kind === "match") active = outer && (item.all || item.final);
+      else if (item.kind === "match") active = outer && blockOf(item.criteria) !== "other";
       else if (item.kind === "include") item.files.forEach((file) => walk(file, active));
       else if (active) take(item.keyword, item.args);
     }
@@ -119,33 +117,48 @@ export function sshOptions(configs: readonly SshConfig[], host: string): SshOpti
   return found;
 }
 
+/** Whether a `Match` block that was not evaluated, or an `Include` that was not read, may decide the address or the login. */
+export const needsSsh = (configs: readonly SshConfig[]): boolean =>
+  configs.flatMap((config) => placedItems(config)).some(({ item, match }) =>
+    item.kind === "include"
+      ? item.isUnread
+      : item.kind === "option" && match !== "none" && !isHint(item.keyword)
+  );
+
 /**
- * Whether a `Match` block has a relevant keyword, or an `Include` was not read. Only `ssh -G` can resolve those.
- * With `hints`, only the keywords in `HINTS` are relevant; without it, only the others. Red Hat's ssh_config
- * has a hint under `Match final all`, which applies to every host.
+ * Whether OpenSSH may find other options for the host than these, which `sshOptions` has found. With `Match final` or
+ * `CanonicalizeHostname`, it reads the files a second time, for the host's real name in lower case (ssh.c). Red Hat's
+ * ssh_config has a hint under `Match final all`, which applies to every host.
  */
-export function needsSsh(configs: readonly SshConfig[], hints = false): boolean {
-  const isUnread = (item: Item) => item.kind === "include" && item.isUnread;
-  const matters = (item: Item) =>
-    isUnread(item) || (item.kind === "option" && isHint(item.keyword) === hints);
-  const holdsOption = (config: SshConfig): boolean =>
-    config.items.some((i) => matters(i) || (i.kind === "include" && i.files.some(holdsOption)));
-  const walk = (config: SshConfig): boolean => {
-    let inMatch = false;
-    for (const item of config.items) {
-      if (item.kind === "host") inMatch = false;
-      else if (item.kind === "match") inMatch = !item.all && !(hints && item.final);
-      else if (isUnread(item) || (inMatch && matters(item))) return true;
-      else if (item.kind === "include" && item.files.some(inMatch ? holdsOption : walk)) return true;
-    }
-    return false;
-  };
-  return configs.some(walk);
+export function mayDiffer(configs: readonly SshConfig[], host: string, options: SshOptions): boolean {
+  if (isOn(options.canonicalizehostname)) return true;
+  const isRenamed = (options.hostname?.[0] ?? host).toLowerCase() !== host;
+  return configs.flatMap((config) => placedItems(config)).some(({ item, match }) =>
+    item.kind === "match"
+      ? isRenamed && item.criteria.includes("final")
+      : item.kind === "option" && match === "other"
+  );
 }
 
-/** The options that decide whether the built-in client or the system's `ssh` is used. */
-export const hintsOf = (options: SshOptions): SshOptions =>
-  Object.fromEntries(HINTS.flatMap((hint) => options[hint] === undefined ? [] : [[hint, options[hint]]]));
+/** The `Match` block around an item. `Match all` counts as none. */
+type Block = "none" | "finalAll" | "other";
+
+/** The items of a file, and of the files that it includes. */
+function placedItems({ items }: SshConfig, outer: Block = "none"): readonly { item: Item; match: Block }[] {
+  let own: Block = "none";
+  return items.flatMap((item) => {
+    if (item.kind === "host") own = "none";
+    else if (item.kind === "match") own = blockOf(item.criteria);
+    const match = outer === "other" || own === "none" ? outer : own;
+    const included = item.kind === "include" ? item.files.flatMap((file) => placedItems(file, match)) : [];
+    return [{ item, match }, ...included];
+  });
+}
+
+function blockOf(criteria: string): Block {
+  if (criteria === "all") return "none";
+  return criteria === "final all" ? "finalAll" : "other";
+}
 
 /** Reads what `ssh -G HOST` prints. */
 export function parseSshG(text: string): SshOptions {
@@ -155,6 +168,8 @@ export function parseSshG(text: string): SshOptions {
     if (keyword === undefined || !isKeyword(keyword)) continue;
     if (keyword === "identityfile") found[keyword] = [...(found[keyword] ?? []), args.join(" ")];
     else if (keyword === "proxycommand") found[keyword] = [args.join(" ")];
+    // The files are not quoted, and a path may contain a blank.
+    else if (keyword.endsWith("knownhostsfile")) found[keyword] = args.join(" ").split(/ (?=[/~%$])/);
     else found[keyword] ??= args;
   }
   return found;
@@ -167,6 +182,13 @@ export const isSet = (args: readonly string[] | undefined): args is readonly str
 /** Whether a switch is on. OpenSSH accepts `true` for `yes`. */
 export const isYes = (args: readonly string[] | undefined): boolean =>
   ["yes", "true"].includes(args?.[0]?.toLowerCase() ?? "");
+
+/** Whether an option with more values than `yes` is on. */
+export const isOn = (args: readonly string[] | undefined): boolean =>
+  isSet(args) && !["no", "false"].includes(args[0]?.toLowerCase() ?? "");
+
+/** Quotes a value for ssh_config, which expands `%` tokens and splits at blanks. */
+export const quoted = (value: string): string => `"${value.replaceAll("%", "%%").replace(/["\\]/g, "\\$&")}"`;
 
 const isHint = (keyword: SshKeyword): boolean => HINTS.some((hint) => hint === keyword);
 

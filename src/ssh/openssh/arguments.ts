@@ -5,6 +5,7 @@
  * @module
  */
 import type { SshEndpoint } from "../config/endpoint.ts";
+import { quoted } from "../config/ssh_config.ts";
 import { shellWord } from "../trouble.ts";
 
 /** The control socket and the options file of a shared connection. */
@@ -62,9 +63,12 @@ export function masterConfig(
     "Host *",
     // With AES instructions this takes a third of the CPU time of the default, ChaCha20. `^` needs OpenSSH 8.2.
     ...(endpoint.isForTransfer ? ["Ciphers ^aes128-gcm@openssh.com"] : []),
-    ...(endpoint.userElse === undefined ? [] : [`User ${quoted(endpoint.userElse)}`]),
+    // A default here would win over a value that `ssh` finds in the second pass of `Match final`, so it repeats that value.
+    ...(endpoint.userElse === undefined ? [] : [`User ${quoted(endpoint.user)}`]),
     ...defaults.map((path) => `IdentityFile ${quoted(path)}`),
-    `UserKnownHostsFile ${quoted(`${home}/.ssh/known_hosts`)} ${quoted(`${home}/.ssh/known_hosts2`)}`,
+    ...(endpoint.options.userknownhostsfile === undefined
+      ? [`UserKnownHostsFile ${quoted(`${home}/.ssh/known_hosts`)} ${quoted(`${home}/.ssh/known_hosts2`)}`]
+      : []),
     `IdentityAgent ${endpoint.agent === undefined ? "none" : quoted(endpoint.agent)}`,
     "",
   ].join("\n");
@@ -118,6 +122,3 @@ export const commandArgs = (
   place: MasterFiles,
   command: string,
 ): readonly string[] => [...sharingArgs(place), "--", "node", command];
-
-/** Quotes a path for ssh_config, which expands `%` tokens and splits at blanks. */
-const quoted = (path: string): string => `"${path.replaceAll("%", "%%").replace(/["\\]/g, "\\$&")}"`;

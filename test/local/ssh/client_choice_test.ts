@@ -36,7 +36,6 @@ Deno.test("a host without special SSH settings uses the built-in client", async 
   const off = ["no"];
   assert.deepEqual(
     await choiceFor(plain, {
-      canonicalizehostname: off,
       gssapiauthentication: off,
       verifyhostkeydns: ["false"],
       knownhostscommand: ["none"],
@@ -67,7 +66,6 @@ Deno.test("SSH settings that the built-in client cannot honour select OpenSSH", 
 Deno.test("other sources of host keys select OpenSSH at once for an unknown host, and otherwise after a refusal", async () => {
   const cases: readonly (readonly [SshOptions, string])[] = [
     [{ knownhostscommand: ["/usr/bin/keys", "%H"] }, "ssh_config sets KnownHostsCommand"],
-    [{ canonicalizehostname: ["yes"] }, "ssh_config sets CanonicalizeHostname"],
     [{ verifyhostkeydns: ["yes"] }, "ssh_config sets VerifyHostKeyDNS"],
   ];
   for (const [options, why] of cases) {

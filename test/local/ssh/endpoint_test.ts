@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { userInfo } from "node:os";
 import {
   findEndpoint,
   type LocalEnvironment,
@@ -242,4 +243,44 @@ Deno.test("the tokens of ProxyJump describe the destination, also for a hop's ow
     2200,
     "outer.10.0.0.9",
   ]);
+});
+
+/** The endpoint of a host, with this text as the user's ssh_config. */
+async function resolved(config: string, host: string, settings: SshSettings = {}) {
+  using home = tempFolder({ config }, ".ssh");
+  const endpoint = await findEndpoint(host, settings, readSurroundings(home.path));
+  assert.ok(!isTrouble(endpoint), JSON.stringify(endpoint));
+  const keys = endpoint.identities.filter(({ from }) => from === "sshConfig").map(({ path }) => path);
+  return { ...endpoint, keys, home: home.path };
+}
+
+Deno.test("Match and the tokens of ssh_config see the user and the port of the config", async () => {
+  const config = 'Match user ops\n IdentityFile /k/ops\n UserKnownHostsFile "/known hosts/%r-%p" /other\n';
+  const { keys, knownHosts } = await resolved(config, "db", { user: "ops", port: 2222 });
+  assert.deepEqual([keys, knownHosts.slice(0, 2)], [["/k/ops"], ["/known hosts/ops-2222", "/other"]]);
+  assert.deepEqual((await resolved(config, "db", { user: "other" })).keys, []);
+});
+
+for (
+  const cause of [
+    "Match final all\n GSSAPIAuthentication no",
+    "Match final\n SendEnv A",
+    "CanonicalizeHostname yes",
+  ]
+) {
+  Deno.test(`a block for the HostName applies after ${cause.split("\n")[0]}`, async () => {
+    const config =
+      `Host db\n HostName 127.0.0.9\nHost *\n${cause}\nHost 127.0.0.*\n IdentityFile /k/net\n User net\n`;
+    const { host, user, keys } = await resolved(config, "db");
+    assert.deepEqual([host, user, keys], ["127.0.0.9", "net", ["/k/net"]]);
+    assert.equal((await resolved(config, "127.0.1.1", { user: "ops", jump: "db" })).jump?.user, "net");
+  });
+}
+
+Deno.test("an unrelated Match block changes neither the login on a jump host nor the default files", async () => {
+  const local = userInfo().username;
+  const config = `Match host other\n Port 1\nHost own\n User ${local}\n`;
+  const { jump, keys, knownHosts, home } = await resolved(config, "db", { user: "ops", jump: "own,gate" });
+  assert.deepEqual([jump?.user, jump?.jump?.user], ["ops", local]);
+  assert.deepEqual([keys, knownHosts[0]], [[], `${home}/.ssh/known_hosts`]);
 });

@@ -87,3 +87,8 @@ Deno.test("OpenSSH reaches a jump host by its own connection, and `jump: none` d
     "none",
   ]);
 });
+
+Deno.test("Quorate's defaults do not hide the known_hosts file that ssh finds in its second pass", async () => {
+  const config = "Host db\n HostName 10.0.0.1\nMatch final all\nHost 10.0.0.*\n UserKnownHostsFile /k/net\n";
+  assert.equal((await optionsOf(config, "db", {}))("userknownhostsfile"), "/k/net");
+});

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import {
   isSet,
+  mayDiffer,
   needsSsh,
   parseSshConfig,
   parseSshG,
@@ -102,7 +103,7 @@ Deno.test("Red Hat's own ssh_config needs no OpenSSH client, and says that Kerbe
     parseSshConfig(`Match final all\n Include crypto\n GSSAPIAuthentication yes\n${more}`, () => [
       parseSshConfig("Ciphers aes256-gcm@openssh.com\n", () => []),
     ]);
-  assert.deepEqual([needsSsh([config()]), needsSsh([config()], true)], [false, false]);
+  assert.deepEqual([needsSsh([config()]), mayDiffer([config()], "db", {})], [false, false]);
   assert.deepEqual(sshOptions([config()], "db"), { gssapiauthentication: ["yes"] });
   assert.equal(needsSsh([config(" User y\n")]), true);
 });

@@ -116,7 +116,7 @@ export function updated(
 
 /** The samples with the state of one config file. */
 export function withBrokenConfig(before: Samples, path: string, isBroken: boolean): Samples {
-  const key = keyOf("quorate_config_broken", { config: escaped(path) });
+  const key = keyOf("quorate_config_broken", { config: path });
   const others = [...before].filter(([other]) => other !== key);
   return new Map(isBroken ? [...others, [key, 1]] : others);
 }
@@ -222,7 +222,7 @@ function addCheck(samples: Map<string, number>, own: readonly string[], summary:
     set("quorate_unstable", seen.troubles.some(({ reason }) => reason?.kind === "unstable") ? 1 : 0);
   }
   for (const [member, isHealthy] of Object.entries(seen.health ?? {})) {
-    set("quorate_member_healthy", isHealthy ? 1 : 0, { member: escaped(member) });
+    set("quorate_member_healthy", isHealthy ? 1 : 0, { member });
   }
   for (const [node, isManageable] of Object.entries(seen.manageable)) {
     set("quorate_node_manageable", isManageable ? 1 : 0, { node });
@@ -262,12 +262,9 @@ function quorumHeld(
 }
 
 type Labels = Readonly<Record<string, string>>;
-/**
- * The key of a sample. Labels are not escaped, because the names of services, nodes and rules have no special
- * characters.
- */
+/** The key of a sample. */
 const keyOf = (family: Family, labels: Labels): string =>
-  `${family}{${Object.entries(labels).map(([name, value]) => `${name}="${value}"`).join(",")}}`;
+  `${family}{${Object.entries(labels).map(([name, value]) => `${name}="${escaped(value)}"`).join(",")}}`;
 
 /** Escapes the value of a label. */
 const escaped = (text: string): string =>
@@ -278,7 +275,7 @@ const escaped = (text: string): string =>
  * Otherwise two such files on a machine would define the same series, which fails every scrape.
  */
 export function metricsText(samples: Samples, version: string, file: string): string {
-  const all = [[keyOf("quorate_build_info", { version, file: escaped(file) }), 1] as const, ...samples];
+  const all = [[keyOf("quorate_build_info", { version, file }), 1] as const, ...samples];
   return Object.entries(metricFamilies).flatMap(([family, [type, help]]) => {
     const own = all.filter(([key]) => key.startsWith(`${family}{`));
     return own.length === 0 ? [] : [

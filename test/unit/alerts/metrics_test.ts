@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import type { RunSummary } from "../../../src/alerts/run_summary.ts";
-import { metricsText, type Samples, samplesIn, updated } from "../../../src/alerts/metrics.ts";
+import { metricsText, type Samples, samplesIn, updated, withBackups } from "../../../src/alerts/metrics.ts";
 import { world } from "../engine/world.ts";
 import { runs } from "../report/samples.ts";
 import { summaryOf } from "./receiver.ts";
@@ -145,4 +145,13 @@ Deno.test("each member has its health, and completed changes are counted by thei
   for (const node of ["n1", "n2", "n3", "n4", "n5"]) hosts.silent.add(node);
   await hosts.apply();
   assert.ok(!health(after(samples)).includes(1));
+});
+
+Deno.test("every label is escaped once, also after the file is read again", () => {
+  const copies = [{ url: String.raw`/mnt/"nas"\a`, takenMs: 1_000 }];
+  const samples = withBackups(none, new Map([["a", { newestMs: 0, verifiedMs: 0, copies, problems: [] }]]));
+  const text = metricsText(samples, "1", '/"q".prom');
+  assert.ok(text.includes(String.raw`{service="a",target="/mnt/\"nas\"\\a"} 1`), text);
+  assert.ok(text.includes(String.raw`file="/\"q\".prom"}`), text);
+  assert.equal(metricsText(updated(samplesIn(text), [], ["a"]), "1", '/"q".prom'), text);
 });

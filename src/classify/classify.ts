@@ -20,7 +20,13 @@ import { findAll } from "./finders.ts";
 import { findImpostors } from "./impostors.ts";
 import { due, type Input, lacks } from "./input.ts";
 import { restartOrLost, unreadMemberList } from "./lost_quorum.ts";
-import { explainMaintenance, findUnmark, isBystander, isMaintained } from "./maintenance.ts";
+import {
+  explainMaintenance,
+  findUnmark,
+  isBystander,
+  isMaintained,
+  overdueMaintenances,
+} from "./maintenance.ts";
 import { clusterObjections, pauseObjections } from "./objections.ts";
 import { withOutdatedConfig } from "./outdated_config.ts";
 import { withoutQuorum } from "./requests.ts";
@@ -125,7 +131,12 @@ function underPolicy(input: Input, verdict: Verdict): Verdict {
 
 /** Adds the alarms to a verdict. A service with an alarm is repaired like any other, but it is never reported as steady. */
 function withAlarms(input: Input, verdict: Verdict): Verdict {
-  const raised = [servesOldData(input.seen), undeclaredEffect(input) ?? [], alarms(input.seen)].flat();
+  const raised = [
+    servesOldData(input.seen),
+    undeclaredEffect(input) ?? [],
+    alarms(input.seen),
+    overdueMaintenances(input),
+  ].flat();
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: [...raised, ...verdict.deferred ?? []] };
 

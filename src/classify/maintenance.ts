@@ -66,6 +66,7 @@ export function findMaintain(input: Input, request: Request<"maintain">): readon
     why,
     cluster: seen.clusterId ?? "",
     untilMs: Math.round(nodesTime(input) + request.forMs),
+    ...request.isOpenEnded && { isOpenEnded: request.isOpenEnded },
   };
   return [writeMark(input, node, "maintain", why || `requested by ${by}`, stops ? "stop" : "mark", hold)];
 }
@@ -122,8 +123,9 @@ export const findExpired = (input: Input): readonly Finding[] =>
     const isReplaced = input.target.nodes.some(({ formerName, formerId = "" }) =>
       formerName === name && memberById(input.seen, formerId) !== undefined
     );
-    if (node === undefined || hold === undefined || !(expired || isReplaced)) return [];
-    const why = expired ? "the maintenance has expired" : "the config has replaced the host";
+    const hasEnded = expired && !hold?.isOpenEnded;
+    if (node === undefined || hold === undefined || !(hasEnded || isReplaced)) return [];
+    const why = hasEnded ? "the maintenance has expired" : "the config has replaced the host";
     const found = writeMark(
       input,
       node,
@@ -136,6 +138,10 @@ export const findExpired = (input: Input): readonly Finding[] =>
       ? []
       : [found];
   });
+
+/** The maintenances that an operator may have forgotten. Each needs that operator, but holds back no other work. */
+export const overdueMaintenances = ({ seen }: Input): readonly Refusal[] =>
+  Object.values(seen.nodes).flatMap(({ node, hold }) => hold?.isOverdue ? alreadyMarked(node, hold) : []);
 
 /** The change that stores a new maintenance entry on the nodes. Without `hold`, the entry ends the maintenance. */
 function writeMark(
@@ -214,7 +220,7 @@ const alreadyMarked = (node: string, hold: Hold): Refusal => ({
   unblock: advise(
     { to: "end the maintenance", run: `quorate maintain ${node} --done` },
     ";",
-    { to: "set a new end time", run: `quorate maintain ${node} --extend` },
+    { to: "extend it", run: `quorate maintain ${node} --extend` },
   ),
   reason: { kind: "inMaintenance", node },
   remedies: [quorate("maintain", node, "--done"), quorate("maintain", node, "--extend")],

@@ -10,7 +10,7 @@ import type { HostNode, Identity } from "./node.ts";
 
 interface Requests {
   /** Stops the member on `node`, and marks it as in maintenance. `extend`: takes over the mark of an earlier request. */
-  readonly maintain: Omit<Hold, "untilMs" | "cluster"> & {
+  readonly maintain: Omit<Hold, "untilMs" | "cluster" | "isOverdue"> & {
     readonly node: string;
     readonly forMs: number;
     readonly extend?: boolean;

@@ -6,7 +6,7 @@
  */
 import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, type Observation } from "../model/observation.ts";
-import type { Maintenance, MaintenanceEntry } from "../model/maintenance.ts";
+import type { Hold, Maintenance, MaintenanceEntry } from "../model/maintenance.ts";
 import { quorumOver } from "../model/network.ts";
 
 /**
@@ -16,7 +16,7 @@ import { quorumOver } from "../model/network.ts";
 export function withMaintenance(seen: Observation): Observation {
   if (Object.values(seen.nodes).every((facts) => facts.maintenanceMark === undefined)) return seen;
   const maintenance = newestEntries(holdersIn(seen), formerClusters(seen.nodes));
-  const holdOf = (node = "") => maintenance[node]?.expired ? undefined : maintenance[node]?.hold;
+  const holdOf = (node = ""): Hold | undefined => activeHold(maintenance[node]);
   const members = seen.members.map((member) =>
     holdOf(member.node) === undefined
       ? member
@@ -30,6 +30,11 @@ export function withMaintenance(seen: Observation): Observation {
   );
   const quorum = seen.state === "held" ? quorumOver(members, seen.blocked) : seen.quorum;
   return { ...seen, members, nodes, quorum, maintenance };
+}
+
+function activeHold(entry: MaintenanceEntry | undefined): Hold | undefined {
+  if (!entry?.expired) return entry?.hold;
+  return entry.hold?.isOpenEnded ? { ...entry.hold, isOverdue: true } : undefined;
 }
 
 /** The nodes whose copies of the mark count. A former member is excluded, because its copy may be outdated. */

@@ -58,6 +58,17 @@ furtherTest(
       await site.reaches(config, ...THREE);
     });
 
+    await test.step("a maintenance without --for becomes overdue, and its member stays stopped", async () => {
+      await must(0, "maintain", "n3");
+      await site.mustBeSteady(config);
+      // Moves the time of the alert into the past.
+      await site.lab.each(THREE, "sed -i -E 's/@[0-9]+ /@1 /' /var/lib/quorate/metadata/maintenance");
+      assert.match(await must(3, "apply"), /n3 is still in maintenance/);
+      assert.deepEqual(await running(), ["n1", "n2"]);
+      await must(0, "maintain", "n3", "--done");
+      await site.mustBeSteady(config);
+    });
+
     await test.step("a command runs in between, and may reboot the host or fail", async () => {
       assert.match(await must(0, "maintain", "n1", "--", "systemctl is-active etcd || :"), /^inactive$/m);
       const before = await site.bootId("n1");

@@ -37,14 +37,15 @@ export default command<MaintainFlags, string[]>("maintain", maintain, {
     done: toggle("End the maintenance: start the members, and wait until they are healthy"),
     for: {
       ...time,
-      brief: "After this time the maintenance ends automatically, with an alert [default: 2h]",
+      brief:
+        "End the maintenance automatically after this time, with an alert [default: 2h with a command; otherwise no end, and an alert after 2h]",
     },
     reason: {
       ...anyText,
       placeholder: "TEXT",
       brief: "The reason for the maintenance, shown in status and in refusals",
     },
-    extend: toggle("Set a new end time for a node that is already in maintenance"),
+    extend: toggle("Set a new time for the end or the alert, for a node that is already in maintenance"),
     ...riskyFlags,
   },
   positional: { kind: "array", minimum: 1, parameter: nodeArgument },
@@ -72,16 +73,26 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
     const command = words.length === 1 ? words.join("") : words.map(quote).join(" ");
     const work = { do: "runOnHost", command, timeoutMs: forMs } as const;
     const token = newToken();
-    const request = { token, by: operatorOf(cli), why, forMs, extend, work: boot && work };
+    const isOpenEnded = flags.for === undefined && words.length === 0;
+    const request = {
+      token,
+      by: operatorOf(cli),
+      why,
+      forMs,
+      extend,
+      work: boot && work,
+      ...isOpenEnded && { isOpenEnded },
+    };
     if (flags.dryRun) return await showRuns(cli, flags, selection.services, host.maintenanceRuns(request));
     const code = await host.maintain(request);
     if (code !== 0) return code;
     if (boot !== undefined) {
       return await runDuringMaintenance(cli, flags, host, work, { boot: boot.id, token });
     }
-    requester.note(
-      `${name} is in maintenance for ${duration(forMs)}. To end it: quorate maintain ${name} --done`,
-    );
+    const period = isOpenEnded
+      ? `until you end it, with an alert after ${duration(forMs)}`
+      : `for ${duration(forMs)}`;
+    requester.note(`${name} is in maintenance ${period}. To end it: quorate maintain ${name} --done`);
     return EXIT.ok;
   });
 }

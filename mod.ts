@@ -46,6 +46,7 @@ export {
   broughtVersions,
   checksumLine,
   howToInstall,
+  isProgram,
   type ProgramFile,
   programFiles,
   programFolder,

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import type { HostNode } from "../model/node.ts";
 import { checksumLine } from "../playbook/standard/install_source.ts";
 import type { ServiceConfig } from "./config.ts";
-import { hideSecrets } from "./secrets.ts";
+import { hideEvidentSecrets } from "./secrets.ts";
 import { isMap } from "./unknown_keys.ts";
 
 /** The keys that name a file or a program on the management node, each with the key above it. */
@@ -27,7 +27,7 @@ const LOCAL_PATHS = [
 export function digestOf(service: ServiceConfig): string {
   const { name, plugin, own, playbook, members, spares = [], provision, brokenPlaybook: _, ...rest } =
     service;
-  const effective = hideSecrets({
+  const effective = hideEvidentSecrets({
     ...rest,
     name,
     plugin: plugin.name,

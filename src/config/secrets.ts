@@ -7,7 +7,8 @@ import { INNER_KEY, isSecret, isSecretName, isUsualPath } from "../model/secret.
 import { isMap } from "./unknown_keys.ts";
 
 /** `KEY: VALUE` in one line. A value in a flow map ends at a comma with a space. A URL is masked in parts. */
-const SETTING = /(([\w.-]+)["']?: +)(?!["']?https?:)("[^"\n]*"|'[^'\n]*'|[^\s{[#](?:(?!, | }| #|}$).)*)/gm;
+const SETTING =
+  /(?<![\w.-])(([\w.-]+)["']?: +)(?!["']?https?:)("[^"\n]*"|'[^'\n]*'|[^\s{[#](?:(?!, | }| #|}$).)*)/gm;
 
 /**
  * Masks each URL except for its scheme, host and port, a webhook or a heartbeat that is not a URL, and the value of a secret setting. The stars keep the length,
@@ -35,24 +36,33 @@ const HIDDEN = "HIDDEN";
 const FILE_KEYS = ["key", "credentials"];
 const ASSIGNMENT = new RegExp(`(${INNER_KEY} *= *)(?:"[^"]*"|'[^']*'|\\S+)`, "gi");
 
+/** Whether the key has an operator's command. A command may contain a secret in any form, such as `curl -u me:PASSWORD`. */
+export const isCommandKey = (path: string): boolean => /(?:^|\.)(?:command$|installCommands\.)/.test(path);
+
 /**
- * The value of a config without its secrets, and still valid. Hidden are the path of the webhook, the arguments of programs, the
- * login and the query of other URLs, and values whose names end in a word such as "password".
+ * The value of a config without its secrets, and still valid. Hidden are the path of the webhook, shell commands, the arguments of
+ * programs, the login and the query of other URLs, and values whose names end in a word such as "password".
  */
-export function hideSecrets(value: unknown, key = "", parent = ""): unknown {
+export const hideSecrets = (value: unknown, key = ""): unknown => hidden(value, key, "", true);
+
+/** The same, but a shell command loses only the secrets that their name or form reveals. So any other edit of it shows. */
+export const hideEvidentSecrets = (value: unknown): unknown => hidden(value, "", "", false);
+
+function hidden(value: unknown, key: string, parent: string, hidesCommands: boolean): unknown {
   if (Array.isArray(value)) {
-    return value.map((one, at) => key === "command" && at > 0 ? HIDDEN : hideSecrets(one));
+    return value.map((one, at) => key === "command" && at > 0 ? HIDDEN : hidden(one, "", "", hidesCommands));
   }
   if (isMap(value)) {
     return Object.fromEntries(
-      Object.entries(value).map(([name, one]) => [name, hideSecrets(one, name, key)]),
+      Object.entries(value).map(([name, one]) => [name, hidden(one, name, key, hidesCommands)]),
     );
   }
   if (typeof value !== "string") return value;
+  if (hidesCommands && isCommandKey(`${parent}.${key}`)) return HIDDEN;
   if (isSecretUrl(key)) return `${URL.parse(value)?.origin ?? "https://invalid"}/${HIDDEN}`;
   const isFile = isUsualPath(value) || (FILE_KEYS.includes(key) && parent !== "settings");
   if (isSecretName(key) && !isFile) return HIDDEN;
   return value.replaceAll(ASSIGNMENT, `$1${HIDDEN}`)
     .replaceAll(/(https?:\/\/|:\/\/(?=[^\s/@]*:))[^\s/?#"'@]*@/gi, `$1${HIDDEN}@`)
-    .replaceAll(/(https?:\/\/[^\s?"']*\?)[^\s"']*/gi, `$1${HIDDEN}`);
+    .replaceAll(/https?:\/\/[^\s"']*/gi, (url) => url.replace(/\?.*/, `?${HIDDEN}`));
 }

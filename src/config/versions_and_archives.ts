@@ -20,6 +20,9 @@ const textsOf = (option: Options[string]): readonly (readonly [string, string])[
   return all.every((entry): entry is [string, string] => typeof entry[1] === "string") ? all : undefined;
 };
 
+export const installCommandsOf = ({ installCommands }: Options): Readonly<Record<string, string>> =>
+  Object.fromEntries(textsOf(installCommands) ?? []);
+
 /** The options with plain versions, and with archives by their absolute paths. Relative ones start at `folder`. */
 export function withSources(options: Options, folder: string): Options {
   const placed = (line: string): string => {

@@ -8,6 +8,7 @@ import { cephMonOptions } from "../../plugins/ceph-mon/options_spec.ts";
 import * as etcd from "../../plugins/etcd/mod.ts";
 import { kafkaKraftOptions } from "../../plugins/kafka-kraft/options_spec.ts";
 import { zookeeperOptions } from "../../plugins/zookeeper/options_spec.ts";
+import { installCommandsOf } from "../config/versions_and_archives.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import type { ConfigFormat } from "../config/format.ts";
 import { targetIn } from "../config/targets.ts";
@@ -91,6 +92,7 @@ export function bind(
   const guarded = own?.guard(described) ?? described;
   const service = {
     ...playbook?.guard(guarded) ?? guarded,
+    installCommands: installCommandsOf(serviceConfig.options),
     ...serviceConfig.provision && { provision: serviceConfig.provision },
   };
   const nextLeader = request?.do === "moveLeader" ? request.to : undefined;

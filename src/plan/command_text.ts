@@ -43,7 +43,7 @@ export function inputText({ input }: Running, seen: Observation, service: Servic
 
 /** The command as it will run. A value that is not known yet appears as a placeholder, such as `<id of n4>`. */
 function exactText(command: Command, seen: Observation, service: Service, target: Target): string {
-  return renderCommand(withoutSecretSettings(command), (late) => {
+  return renderCommand(withoutSecretSettings(command, service), (late) => {
     const value = knownValue(late, seen, service, target);
     return value === undefined ? `<${lateName(late)}>` : quote(value);
   });
@@ -99,7 +99,7 @@ export function runbookText(
     const question = `Check this yourself: ${command.judged.byHand}\nType yes if it holds: `;
     return `printf %s ${quote(question)} >&2 && read -r answer </dev/tty && [ "$answer" = yes ]`;
   }
-  const text = renderCommand(withoutSecretSettings(command), (late) => {
+  const text = renderCommand(withoutSecretSettings(command, service), (late) => {
     const value = knownValue(late, seen, service, target);
     return value === undefined ? `"$(${service.lateShell(late, seen, target.desired)})"` : quote(value);
   });

@@ -8,11 +8,11 @@ import {
   broughtVersions,
   compareVersions,
   type HostNode,
+  isProgram,
   type Member,
   minorOf,
   type Observation,
   parseVersion,
-  programId,
   type Refusal,
   sourceOf,
   type Upgrade,
@@ -83,7 +83,7 @@ export function upgradesOf(
     if (to === undefined) return nextVersionMissing(node, stage, installed);
     if (missing !== undefined) return laterVersionMissing(node, missing, wanted, stage);
     const failed = Object.values(seen.nodes).find((facts) =>
-      detailsOf(facts).failed === programId(options, versionText(to))
+      isProgram(detailsOf(facts).failed, options, versionText(to))
     );
     if (failed !== undefined) return failedBefore(failed.node, versionText(to), options);
     if (!canReinstallFormer(options, installed, versionText(version), versionText(to))) {

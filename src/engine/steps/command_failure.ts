@@ -12,7 +12,6 @@ import { FROM_CURRENT_STATE, toReach } from "../../model/usual_advice.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
-import { quote } from "../../playbook/dsl/render.ts";
 import type { InputCommand } from "./piped_input.ts";
 import { lastLines } from "./step_context.ts";
 
@@ -66,7 +65,7 @@ export function excerptOf(service: Service, effect: Effect, output: string): str
   return (fatal ?? output).split("\n").map(shortened).join("\n");
 }
 
-/** Shows the provision command as the config has it, without the script around it. */
+/** Names the provision command in place of the script around it. Its text may contain a secret. */
 export function provisionFailure({ provision }: Service, failure: Failure): Failure {
   if (provision === undefined) return failure;
   const next = advise(
@@ -76,5 +75,5 @@ export function provisionFailure({ provision }: Service, failure: Failure): Fail
     "and",
     { run: "quorate apply --retry" },
   );
-  return { ...failure, command: provision.command.map(quote).join(" "), next };
+  return { ...failure, command: "provision.command of the config", next };
 }

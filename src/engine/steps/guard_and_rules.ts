@@ -267,7 +267,9 @@ function commandsOf(
   const keys = new Map([...values?.keys() ?? []].map((key) => [key, `<${key}>`]));
   // An operator's own command may contain secrets in any form.
   const isOperators = effect.does === "maintains" && !effect.reboots;
-  const text = isOperators ? "sh -c …" : filledIn(withoutSecretSettings(action.command), seen, run, keys);
+  const text = isOperators
+    ? "sh -c …"
+    : filledIn(withoutSecretSettings(action.command, run.service), seen, run, keys);
   const filled = filledIn(action.command, seen, run, values);
   const alongside = (action.alongside ?? []).map(({ node, command }) => ({
     on: node,

@@ -132,7 +132,7 @@ async function prepareUndo(
     execution.locks.lost(execution.run.target, seen, alive);
   if (objection !== undefined) return { ok: false, detail: objection.evidence };
   const on = resolveWhere(step.on, seen);
-  const text = filledIn(withoutSecretSettings(reversal.command), seen, execution.run);
+  const text = filledIn(withoutSecretSettings(reversal.command, execution.run.service), seen, execution.run);
   const filled = filledIn(reversal.command, seen, execution.run);
   if (on === undefined || text === undefined || filled === undefined) {
     return { ok: false, detail: "there is no node to run the step on" };

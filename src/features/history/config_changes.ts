@@ -4,7 +4,7 @@
  * @module
  */
 import type { Config } from "../../config/config.ts";
-import { hideSecrets } from "../../config/secrets.ts";
+import { hideSecrets, isCommandKey } from "../../config/secrets.ts";
 import { isMap } from "../../config/unknown_keys.ts";
 import { withChecksum } from "../../model/secret.ts";
 import { HIDDEN_VALUE, isSecret, type SettingChange, type Settings } from "../../model/settings.ts";
@@ -31,7 +31,7 @@ function flattened(path: string, value: unknown): readonly (readonly [string, st
   }
   const key = path.slice(path.lastIndexOf(".") + 1);
   const text = textOf(value);
-  const isHidden = key === "command" || isSecret(path, text) || textOf(hideSecrets(value, key)) !== text;
+  const isHidden = isCommandKey(path) || isSecret(path, text) || textOf(hideSecrets(value, key)) !== text;
   return [[path, isHidden ? withChecksum(text) : text]];
 }
 
@@ -45,10 +45,14 @@ export function configChanges(from: Settings, to: Settings): readonly SettingCha
   const hosts = Object.keys({ ...from, ...to }).filter((key) => /^nodes\..+\.host$/.test(key));
   const moved = hosts.filter((key) => !(key in from && key in to)).map((key) => key.slice(0, -"host".length));
   return Object.keys({ ...from, ...to })
-    .filter((key) => from[key] !== to[key] && !moved.some((prefix) => key.startsWith(prefix)))
+    .filter((key) => !isSame(from[key], to[key]) && !moved.some((prefix) => key.startsWith(prefix)))
     .map((key) =>
-      [from[key], to[key]].some((value) => value?.startsWith(HIDDEN_VALUE))
+      isCommandKey(key) || [from[key], to[key]].some((value) => value?.startsWith(HIDDEN_VALUE))
         ? { key, secret: true }
         : { key, ...key in from && { from: from[key] }, ...key in to && { to: to[key] } }
     );
 }
+
+/** An earlier release may have recorded a value that is hidden now. */
+const isSame = (recorded: string | undefined, present: string | undefined): boolean =>
+  recorded === present || (recorded !== undefined && withChecksum(recorded) === present);

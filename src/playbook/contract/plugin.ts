@@ -154,6 +154,8 @@ export interface Service
   readonly hasNodeOptions?: boolean;
   /** `provision:` of the config. */
   readonly provision?: Provision;
+  /** `options.installCommands` of the config, which plans and the journal hide. */
+  readonly installCommands?: Readonly<Record<string, string>>;
   /** The file or directory whose size a backup of this member has at most. If omitted, the plugin has no backups. */
   backupData?(source: Omit<SourceFacts<never>, "options">): string | undefined;
   /** The plugin cannot verify a backup; see `BackupCommands`. */

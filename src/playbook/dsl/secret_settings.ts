@@ -1,8 +1,9 @@
 /**
- * Keeps the secret values of settings out of the commands that plans, runbooks and the journal show.
+ * Keeps the secret values of settings, and the config's own commands, out of the commands that plans, runbooks and the journal show.
  *
  * @module
  */
+import type { Provision } from "../../model/inventory.ts";
 import { isSecret, isSecretName } from "../../model/secret.ts";
 import { type Arg, type Command, sh } from "./command.ts";
 
@@ -14,20 +15,31 @@ const PROPERTY = /(?<=(?:^|\s)-D([\w.-]+)=)\S+/g;
 const isSecretAssignment = (key: string, value: string): boolean =>
   isSecret(key, value) && key !== "token" && !/initial[_-]cluster[_-]token/i.test(key);
 
+/** The commands that an operator has written into the config. They may contain a secret in any form. */
+interface OperatorCommands {
+  /** `options.installCommands`, by version. */
+  readonly installCommands?: Readonly<Record<string, string>>;
+  readonly provision?: Provision;
+}
+
 /**
- * The command with a shell variable in place of each secret value. An operator who runs it by hand has to set that variable, so
- * the mask itself is never written into a file.
+ * The command with a shell variable in place of each secret value, and of each of the operator's commands. An operator who runs it
+ * by hand has to set that variable, so the mask itself is never written into a file.
  */
-export const withoutSecretSettings = (command: Command): Command => ({
+export const withoutSecretSettings = (command: Command, own: OperatorCommands): Command => ({
   ...command,
-  args: command.args.map(hiddenIn),
+  args: command.args.map((arg) => hiddenIn(arg, own)),
 });
 
-function hiddenIn(arg: Arg): Arg {
-  if (typeof arg === "string") return hiddenInWord(arg) ?? arg;
+function hiddenIn(arg: Arg, own: OperatorCommands): Arg {
+  if (typeof arg === "string") {
+    const [version] = Object.entries(own.installCommands ?? {}).find(([, command]) => command === arg) ?? [];
+    return version === undefined ? hiddenInWord(arg) ?? arg : variableFor(`install_command_${version}`);
+  }
   if (typeof arg === "number" || "late" in arg) return arg;
-  if ("sh" in arg) return withoutSecretSettings(arg);
-  if (!("plain" in arg)) return arg.map(hiddenIn);
+  if ("sh" in arg) return withoutSecretSettings(arg, own);
+  if (arg === own.provision?.command) return sh`sh -ec ${variableFor("provision_command")}`;
+  if (!("plain" in arg)) return arg.map((one) => hiddenIn(one, own));
   const isConstant = arg.with.every((piece) => typeof piece !== "object");
   return (isConstant ? hiddenInWord(String.raw({ raw: arg.plain }, ...arg.with)) : undefined) ?? arg;
 }

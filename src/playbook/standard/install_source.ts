@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { createHash } from "node:crypto";
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { sh } from "../dsl/command.ts";
@@ -76,13 +77,23 @@ export function programFiles(sources: ProgramSources, version: string): readonly
   return source?.by === "packages" ? source.files : [];
 }
 
-/** Identifies a program by its version and its source, because two builds can have the same version. */
+/**
+ * Identifies a program by its version and its source, because two builds can have the same version. Nodes store this id, so
+ * it has only a hash of a command, which may contain a secret.
+ */
 export function programId(sources: ProgramSources, version: string): string {
   const source = sourceOf(sources, version);
-  const from = source?.by === "command"
-    ? source.command
-    : programFiles(sources, version).map((f) => f.sha256.slice(0, 12)).join("-");
-  return `${version} ${from}`.trim();
+  const hashes = source?.by === "command"
+    ? [createHash("sha256").update(source.command).digest("hex")]
+    : programFiles(sources, version).map((file) => file.sha256);
+  return `${version} ${hashes.map((hash) => hash.slice(0, 12)).join("-")}`.trim();
+}
+
+/** Whether an id that a node has stored is that of this program. Up to 0.9.0, an id had the command itself. */
+export function isProgram(stored: string | undefined, sources: ProgramSources, version: string): boolean {
+  const source = sourceOf(sources, version);
+  return stored === programId(sources, version) ||
+    (source?.by === "command" && stored === `${version} ${source.command}`.trim());
 }
 
 /** The service whose program is installed. */

@@ -9,7 +9,7 @@ import type { HostNode } from "../../model/node.ts";
 import { type Member, memberText, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Upgrade } from "../contract/plugin.ts";
-import { broughtVersions, programId, type ProgramSources, sourceOf } from "./install_source.ts";
+import { broughtVersions, isProgram, type ProgramSources, sourceOf } from "./install_source.ts";
 import {
   below,
   compareVersions,
@@ -247,7 +247,7 @@ function earlierFailure(version: string, { upgrades, seen }: UpgradeContext): Re
   const { called, sources, failed: settingKey, ifFailed } = upgrades;
   const failedOn = Object.values(seen.nodes).find((facts) => {
     const failedBuild = settingKey === undefined ? marksOf(facts).failed : facts.settings?.[settingKey];
-    return failedBuild === programId(sources, version);
+    return isProgram(failedBuild, sources, version);
   })?.node;
   if (failedOn === undefined) return undefined;
   const evidence = `${called} ${version} did not work on ${failedOn}, but the previous version works`;

@@ -30,7 +30,8 @@ quorate_install() (
 		(umask 077 && quorate_read "$file" >"$work/kept") || exit
 	fi
 	printf '%s\n' "$file" >"$work/file" || exit
-	quorate_install_begins >"$work/run" || exit
+	# The command may contain a secret.
+	(umask 077 && quorate_install_begins >"$work/run") || exit
 	quorate_install_ends >"$work/over" || exit
 	printf '%s\n' '[Unit]' 'CollectMode=inactive-or-failed' '[Service]' 'Type=oneshot' 'TimeoutStartSec=900' \
 		"ExecStart=/bin/sh $(quorate_unit_word "$work/run")" \

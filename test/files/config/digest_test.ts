@@ -44,6 +44,10 @@ Deno.test("the digest of a service differs after each edit of what Quorate does"
     digestOf({ policy: { window: "02:00-05:00" } }),
     digestOf({ provision: { command: "./prepare" } }),
     digestOf({ provision: { command: "./prepare --all" } }),
+    digestOf({ provision: { command: ["./prepare", "--some"] } }),
+    digestOf({ options: { installCommands: { "3.6.17": "curl -u me:one https://example.org/a" } } }),
+    digestOf({ options: { installCommands: { "3.6.17": "curl -u me:two https://example.org/a" } } }),
+    digestOf({ options: { installCommands: { "3.6.17": "curl -u me:two https://example.org/b" } } }),
   ];
   assert.equal(new Set(digests).size, digests.length);
 });

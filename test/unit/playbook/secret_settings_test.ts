@@ -6,7 +6,7 @@ import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { secretValuesIn, withoutSecretSettings } from "../../../src/playbook/dsl/secret_settings.ts";
 
 const rendered = (command: Command): string => renderCommand(command, () => "");
-const shown = (command: Command): string => rendered(withoutSecretSettings(command));
+const shown = (command: Command): string => rendered(withoutSecretSettings(command, {}));
 
 Deno.test("a shown command has a variable in place of each secret setting", () => {
   const words = [

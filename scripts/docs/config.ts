@@ -25,7 +25,7 @@ export function configPage(): string {
     "`quorate validate` contacts no host. It prints what Quorate will do without an operator, and warns of settings without effect " +
     "and of missing files. A mistake that breaks only one feature, such as a mistyped age key, is an error for `validate` " +
     "(exit code 78) and a warning for `plan` and `edit`, and does not stop repairs. `--effective` prints all defaults, and hides " +
-    "the webhook's path, the arguments of programs, and values whose names end in a word such as `password`.",
+    "the webhook's path, shell commands, the arguments of programs, and values whose names end in a word such as `password`.",
     "A duration is a whole number with a unit: `500ms`, `5s`, `10m`, `1h`, `7d`. A name consists of letters, digits, `.`, " +
     "`_` and `-`, and starts with a letter or digit. A version may start with `v`. Unknown keys are errors, except top-level " +
     "keys that start with `x-`, for YAML anchors.",

@@ -4,6 +4,7 @@
  * @module
  */
 import { HTTP_URL } from "../config/alerts.ts";
+import { unexpandedIn } from "../config/misread_values.ts";
 import type { Receiver } from "../config/receivers.ts";
 import { readSecret } from "../config/secret_sources.ts";
 import { secretBehind } from "../config/secret_url.ts";
@@ -34,10 +35,13 @@ export async function withUrl(
   request: (url: string) => Promise<string | undefined>,
 ): Promise<string | undefined> {
   const secret = secretBehind(configured);
-  if (secret === undefined) return await request(configured);
-  const { value, error } = await readSecret(secret.source, secret.folder);
+  const { value, error } = secret === undefined
+    ? { value: configured }
+    : await readSecret(secret.source, secret.folder);
   if (value === undefined) return error;
   const url = value.trim();
+  const mistake = unexpandedIn(url);
+  if (mistake !== undefined) return `nothing was sent to ${hostOf(configured)}, because the URL ${mistake}`;
   return HTTP_URL.test(url) ? await request(url) : `${hostOf(configured)} is not an http or https URL`;
 }
 

@@ -13,7 +13,7 @@ import { commandWords, duration, file, flag, path, setting, text } from "./value
 const optional = v.exactOptional;
 
 /** The events that can send an alert. */
-const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
+export const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
 
 /** The formats of a webhook's request body. */
 const FORMATS = ["json", "slack", "mattermost", "pagerduty", "alertmanager"] as const;
@@ -48,7 +48,7 @@ const events = v.array(v.picklist(ALERTS, `one of ${ALERTS.join(", ")}`), `a lis
 
 const receiverSchema = v.strictObject({
   ...destination,
-  on: setting(events, "Which events this receiver gets. Default: `alerts.on`."),
+  on: setting(events, "Which events this receiver gets. Default: all.", [...ALERTS]),
   tasks: setting(flag, "Whether it gets completed routine tasks. Default: `alerts.tasks`."),
 }, "a map with the keys webhook, format, routingKeyFile, command, on, tasks");
 
@@ -66,7 +66,7 @@ export const alertsSchema = v.strictObject({
     url,
     "A URL that each completed run requests with GET, for a monitor such as Healthchecks.io or Uptime Kuma. Quorate prints only its host.",
   ),
-  on: setting(events, "Which events send an alert. Default: all.", [...ALERTS]),
+  on: setting(events, "Which events go to `alerts.webhook` and `alerts.command`. Default: all.", [...ALERTS]),
   tasks: setting(flag, "Send a change alert for completed routine tasks, such as backups. Default: false."),
   timeout: optional(
     duration("How long each receiver and the heartbeat may take; at most 60s.", 1, 60_000),

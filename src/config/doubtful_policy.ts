@@ -4,7 +4,7 @@
  * @module
  */
 import { durationText } from "../model/duration.ts";
-import { receiverBlocks, type WrittenAlerts } from "./alerts.ts";
+import { ALERTS, receiverBlocks, type WrittenAlerts } from "./alerts.ts";
 import type { ServiceConfig } from "./config.ts";
 import type { ConfigFinding, Place } from "./source_positions.ts";
 import { isMap } from "./unknown_keys.ts";
@@ -53,8 +53,14 @@ export function* policyWarnings(
 }
 
 export function* alertWarnings(alerts: WrittenAlerts | undefined): Generator<ConfigFinding> {
-  for (const [{ on, routingKeyFile, format }, place] of receiverBlocks(alerts)) {
-    if (on?.length === 0) {
+  for (const [{ webhook, command, on, routingKeyFile, format }, place] of receiverBlocks(alerts)) {
+    if ((webhook ?? command) === undefined && ALERTS.some((kind) => !on.includes(kind))) {
+      yield warn(
+        [...place, "on"],
+        "on has no effect, because there is no webhook or command beside it",
+        "each receiver under receivers: gets all alerts, unless it has its own on",
+      );
+    } else if (on.length === 0) {
       yield warn([...place, "on"], "no event sends an alert", "remove this key to get all alerts");
     }
     if (routingKeyFile !== undefined && format !== "pagerduty") {

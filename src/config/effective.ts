@@ -4,7 +4,8 @@
  * @module
  */
 import type * as v from "valibot";
-import { stringify } from "yaml";
+import { Document, isCollection } from "yaml";
+import { type BackupPolicy, RETENTION_DEFAULTS, wantsDefaultBackups } from "../model/backup_policy.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import type { ConfigFormat, PolicySection } from "./format.ts";
 import { fileSchema, nodeSchema, serviceSchema } from "./schema.ts";
@@ -28,10 +29,27 @@ export function effectiveText(config: Config, text: string, { sections }: Config
       config.services.map((one) => [one.name, effectiveService(sections, one, mapOf(services[one.name]))]),
     ),
   };
+  const document = new Document(hideSecrets(effective), { aliasDuplicateObjects: false });
+  for (const { name, policy } of config.services.filter(hasDefaultBackups)) {
+    const backup = document.getIn(["services", name, "policy", "backup"]);
+    if (isCollection(backup)) backup.commentBefore = defaultBackupsComment(policy.backup || {});
+  }
   return `# ${JSON.stringify(config.path)} with its defaults. Secrets are replaced with HIDDEN.\n` +
     "# Relative paths start at the folder of that file. SSH settings that are left out come from ssh_config.\n" +
-    stringify(hideSecrets(effective), { lineWidth: 0, aliasDuplicateObjects: false });
+    document.toString({ lineWidth: 0 });
 }
+
+/** These defaults are a comment, because no value of `every` or `retain` has the same effect as leaving that key out. */
+function defaultBackupsComment({ retain }: Pick<BackupPolicy, "retain">): string {
+  const schedule =
+    " every: by default, one backup a day, on this machine, which is neither verified nor copied";
+  if (retain !== undefined) return schedule;
+  const { last, daily, weekly } = RETENTION_DEFAULTS;
+  return `${schedule}\n retain: by default, { last: ${last}, daily: ${daily}, weekly: ${weekly} }, or fewer if the disk is short`;
+}
+
+const hasDefaultBackups = ({ plugin, policy }: ServiceConfig): boolean =>
+  plugin.backup !== undefined && wantsDefaultBackups(policy);
 
 function effectiveService(
   sections: readonly PolicySection[],

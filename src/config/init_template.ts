@@ -38,7 +38,7 @@ ${maintenanceLines(plugin)}
 `;
 }
 
-const maintenanceLines = ({ backup, defragments }: Plugin): string =>
+const maintenanceLines = ({ backup }: Plugin): string =>
   [
     "backup:",
     "  keep: 10                 # snapshots before changes",
@@ -46,9 +46,6 @@ const maintenanceLines = ({ backup, defragments }: Plugin): string =>
       "  every: 6h                # each backup is restored on a follower as a test",
       "  # copyTo: [/mnt/backups, ssh://backup.example.org/srv/quorate, s3://bucket/prefix]",
     ]),
-    ...(defragments
-      ? ["defrag: { compact: true }  # compact: discard old revisions when the database is full"]
-      : []),
   ].map((line) => `      ${line}`).join("\n");
 
 const sampleOf = (option: OptionSpec): unknown => option.kind === "map" ? option.sample : undefined;

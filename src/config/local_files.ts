@@ -9,7 +9,7 @@ import { checksumLine } from "../playbook/standard/install_source.ts";
 import { isOptions } from "../playbook/contract/options.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import { reasonOf } from "./find_file.ts";
-import { receiversOf } from "./receivers.ts";
+import { receiversOf, urlsOf } from "./receivers.ts";
 import { readStoredSecret } from "./secret_sources.ts";
 import { secretBehind } from "./secret_url.ts";
 import type { ConfigFinding, Place } from "./source_positions.ts";
@@ -43,8 +43,7 @@ export async function missingFiles(
 
 /** A scheduler does not inherit the operator's variables, so only the files count. */
 async function* missingUrls({ alerts }: Config): AsyncGenerator<ConfigFinding> {
-  const urls = receiversOf(alerts).map(({ webhook, place }) => [webhook, [...place, "webhook"]] as const);
-  for (const [url, place] of [...urls, [alerts?.heartbeat, ["alerts", "heartbeat"]] as const]) {
+  for (const { url, place } of urlsOf(alerts)) {
     const secret = secretBehind(url);
     const { error } = secret === undefined ? {} : await readStoredSecret(secret.source, secret.folder);
     const hint = "write the URL into that file on the management node, with mode 600";

@@ -152,6 +152,16 @@ export class Tree {
     return found;
   }
 
+  /** Whether the entry at this place is one part of a value in braces that a comma has split, as in `{ days: Sat,Sun }`. */
+  isSplitAtComma(place: readonly (string | number)[]): boolean {
+    const map = this.resolve(this.find(place.slice(0, -1))?.value);
+    if (!isMap(map) || !map.flow) return false;
+    const key = this.find(place)?.key;
+    const at = map.items.findIndex((pair) => pair.key === key);
+    // An entry without a colon has no value node.
+    return at >= 0 && map.items.slice(Math.max(1, at), at + 2).some(({ value }) => value === null);
+  }
+
   #findDuplicates({ items }: YAMLMap): void {
     const seen = new Set<unknown>();
     for (const { key } of items) {

@@ -47,6 +47,7 @@ import { limited, type Place, readSource, type Said, type Source } from "./sourc
 import { versionsTwice, withoutV, withSources } from "./versions_and_archives.ts";
 import { installerProblems, installerSettings } from "./inventory.ts";
 import { publishProblems } from "./publish.ts";
+import { readOnlyReason } from "./misread_values.ts";
 import { nodeOptionProblems } from "./node_options.ts";
 import { WrittenConfig } from "./written.ts";
 
@@ -343,7 +344,7 @@ const policyOf = (written: WrittenPolicy, sections: readonly PolicySection[], fo
   paused: written.paused,
   ...(written.allow && { allow: written.allow }),
   ...(written.window && { window: written.window }),
-  ...(written.readOnly === undefined ? {} : { readOnly: written.readOnly }),
+  ...(written.readOnly === undefined ? {} : { readOnly: readOnlyReason(written.readOnly) }),
   removalWindowMs: written.removalWindow,
   replaceAfterMs: written.replaceAfter,
   replaceLimit: written.replaceLimit,

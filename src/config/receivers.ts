@@ -38,6 +38,16 @@ export function receiversOf(alerts: Receivers | undefined): readonly Receiver[] 
 export const receiverNamed = (alerts: Receivers | undefined, name: string): Receiver | undefined =>
   receiversOf(alerts).find((receiver) => receiver.name === name);
 
+/** The URLs of the webhooks and the heartbeat, each with the keys that lead to it. */
+export const urlsOf = (
+  alerts: Receivers | undefined,
+): readonly { readonly url: string; readonly place: readonly string[] }[] => [
+  ...receiversOf(alerts).flatMap(({ webhook, place }) =>
+    webhook === undefined ? [] : { url: webhook, place: [...place, "webhook"] }
+  ),
+  ...alerts?.heartbeat === undefined ? [] : [{ url: alerts.heartbeat, place: ["alerts", "heartbeat"] }],
+];
+
 /** The same for the receivers of different configs that deliver to one destination. */
 export const destinationOf = ({ webhook, command, format = "json", routingKeyFile }: Receiver): string =>
   JSON.stringify([webhook, command, format, routingKeyFile]);

@@ -107,7 +107,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
         ),
       ),
       readOnly: setting(
-        text("the reason, as text"),
+        text("the reason, as text; to allow changes, remove this key"),
         "Only check the service and take backups. Set the value to your reason, which Quorate quotes whenever it refuses a change.",
       ),
       removalWindow: optional(

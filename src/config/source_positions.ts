@@ -125,7 +125,8 @@ export function readSource(
             ? found.value
             : found.key ?? found.value;
           if (node === undefined) continue;
-          const hint = said.hint ?? (isScalar(node) ? pastedHint(text.slice(...rangeOf(node))) : undefined);
+          const pasted = isScalar(node) ? pastedHint(text.slice(...rangeOf(node))) : undefined;
+          const hint = said.hint ?? (tree.isSplitAtComma(above) ? COMMA : pasted);
           return mark(severity, rangeOf(node), { ...said, hint });
         }
         return mark(severity, [0, 0], said);
@@ -180,4 +181,5 @@ const noAnchor = (name: string): Said => ({
   hint: "text that starts with * must be in quotes",
 });
 
+const COMMA = "inside { }, a comma ends a value: put the whole value in quotes";
 const TAG = "text that starts with ! must be in quotes";

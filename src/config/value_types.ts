@@ -5,7 +5,7 @@
  */
 import * as v from "valibot";
 import { A_DURATION, DURATION, durationText, LONGEST_MS, millis } from "../model/duration.ts";
-import { hasKnownZone, WINDOW } from "../model/time_window.ts";
+import { hasKnownZone, mayEndInAfternoon, WINDOW } from "../model/time_window.ts";
 import { AS_WRITTEN } from "./pasted_characters.ts";
 
 const CONTROL = "\\x00-\\x1f\\x7f";
@@ -90,11 +90,26 @@ const A_WINDOW =
   "two different times of day, with optional weekdays and time zone, such as 02:00-05:00 (UTC), " +
   "Sat,Sun 02:00-05:00 or Mon-Fri 22:00-02:00 Europe/Berlin";
 
-/** A recurring window of time. The JSON Schema cannot express the last check, so a transformation hides that check from it. */
+const A_24_HOUR_CLOCK = "times on the 24-hour clock, such as 02:00-05:00 or 09:00-17:00";
+
+/** What is expected in place of a text that is not a window. */
+function expectedWindow(written: string): string {
+  if (/\d ?[ap]\.?m\b/i.test(written)) return `${A_24_HOUR_CLOCK}, without am and pm`;
+  if (/\b(?:weekend|weekday|daily|nightly)/i.test(written)) {
+    return "the names of the days, such as Sat,Sun 02:00-05:00 or Mon-Fri 22:00-02:00; no names for every day";
+  }
+  return WINDOW.test(written.replace(/ [A-Za-z+-][^\s/]*$/, ""))
+    ? "a time zone by its region, such as Europe/Berlin, or UTC; an abbreviation or an offset does not say when the clocks change"
+    : A_WINDOW;
+}
+
+/** A recurring window of time. The JSON Schema cannot express the last checks, so a transformation hides them from it. */
 export const timeWindow = (doc: string) =>
   v.pipe(
-    text(A_WINDOW, WINDOW),
+    v.string(A_WINDOW),
+    v.regex(WINDOW, ({ input }) => expectedWindow(input)),
     v.description(doc),
     v.transform(String),
+    v.check((window) => !mayEndInAfternoon(window), `${A_24_HOUR_CLOCK}; this end could be am or pm`),
     v.check(hasKnownZone, "a time zone that `timedatectl list-timezones` lists, such as Europe/Berlin"),
   );

@@ -9,6 +9,7 @@ import { wrongOptions } from "../features/certs/work_refusals.ts";
 import { CertificateError } from "../features/certs/error.ts";
 import { signerOf } from "../features/certs/signer.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
+import { misreadValues } from "../config/misread_values.ts";
 import type { ConfigFinding } from "../config/source_positions.ts";
 import { durationText } from "../model/duration.ts";
 import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
@@ -26,7 +27,7 @@ const tlsOf = ({ name }: ServiceConfig): ConfigFinding["place"] => ["services", 
 
 /** The mistakes that show in the config alone. */
 export async function mistakesIn(config: Config): Promise<readonly ConfigFinding[]> {
-  const found: ConfigFinding[] = [];
+  const found = [...misreadValues(config)];
   for (const service of config.services) {
     found.push(
       ...unsupportedOptions(config, service),

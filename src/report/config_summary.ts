@@ -25,13 +25,14 @@ export const configSummary = (config: Config): readonly Line[] => [
 ];
 
 function serviceSummary(service: ServiceConfig): readonly Line[] {
-  const { paused, readOnly } = service.policy;
+  const { paused, readOnly, window } = service.policy;
   const features = featuresOf(service);
   const off = features.filter(([, text]) => text === undefined).map(([name]) => name);
   const rows: readonly Feature[] = [
     ["paused", paused ? "nothing is changed or repaired" : undefined],
     ["read-only", readOnly],
     ["allowed", service.policy.allow && (service.policy.allow.join(", ") || "nothing")],
+    ["window", window && `planned changes begin only in ${windowText(window)}`],
     ["version", service.version],
     ...features,
     ["off", off.join(", ") || undefined],

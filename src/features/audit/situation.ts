@@ -138,7 +138,10 @@ function unalerted({ management }: AuditInput, kind: Alerts["on"][number]): Gap 
   const { alertsOn, broken, scheduler } = management;
   if (alertsOn === undefined) return { evidence: "the config has no alerts", unblock: ALERTS };
   if (!alertsOn.includes(kind)) {
-    return { evidence: `alerts.on lacks ${kind}`, unblock: `add ${kind} to alerts.on` };
+    return {
+      evidence: `no receiver gets alerts of the kind ${kind}`,
+      unblock: `add ${kind} to a receiver's \`on\``,
+    };
   }
   return broken.alerts ?? scheduler;
 }

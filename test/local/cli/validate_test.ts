@@ -185,3 +185,18 @@ emptyFolder.test("the effective config hides secrets, and still loads", async ({
   assert.match(out, /HIDDEN -Xmx1g[^]*webhook: https:\/\/example\.org\/HIDDEN\n/);
   assert.deepEqual(parseConfig(out, "quorate.yaml", configFormat).problems, []);
 });
+
+emptyFolder.test("the effective config names the daily backup and its retention, unless there is none", async ({ run, write }) => {
+  await write("quorate.yaml", unreachable);
+  const daily = /one backup a day.*\n.*retain: .*last: 4, daily: 7, weekly: 4/;
+  assert.match((await run("validate", "--effective")).out, daily);
+  for (const policy of [backup("every: false"), backup("every: 6h"), "policy: { allow: [] }"]) {
+    await write("quorate.yaml", configWith(policy));
+    assert.doesNotMatch((await run("validate", "--effective")).out, /one backup a day/);
+  }
+});
+
+emptyFolder.test("the config that init writes does not defragment, or discard history", async ({ run }) => {
+  await run("init");
+  assert.match((await run("validate")).out, /\n +off .*defrag/);
+});

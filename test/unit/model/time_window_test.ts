@@ -4,6 +4,7 @@ import {
   inTimeWindow,
   nextOpeningMs,
   WINDOW,
+  windowLengthMs,
   windowText,
 } from "../../../src/model/time_window.ts";
 
@@ -70,4 +71,21 @@ Deno.test("empty windows, abbreviations and unknown time zones are rejected", ()
     false,
     true,
   ]);
+});
+
+Deno.test("a window is read the same with a dash, blanks, whole weekdays, and hours of one digit", () => {
+  const spellings = {
+    "Sat 02:00-05:00": ["Sat 02:00–05:00", "Sat 2:00-5:00", "Sat 02:00 - 05:00", "Saturday 02:00-05:00"],
+    "Fri-Mon 22:00-00:30 Etc/GMT-1": ["friday – Monday 22:00—0:30 Etc/GMT-1"],
+    "09:00-10:00": ["9:00-10:00"],
+  };
+  const meaningOf = (window: string) => [
+    periods(window, "2026-03-25"),
+    nextOpeningMs(window, Date.parse("2026-03-25")),
+    windowLengthMs(window),
+  ];
+  for (const [usual, others] of Object.entries(spellings)) {
+    for (const other of others) assert.deepEqual(meaningOf(other), meaningOf(usual), other);
+  }
+  for (const empty of ["2:00-02:00", "02:00 - 2:00", "00:30-0:30"]) assert.doesNotMatch(empty, WINDOW);
 });

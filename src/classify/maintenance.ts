@@ -141,7 +141,16 @@ export const findExpired = (input: Input): readonly Finding[] =>
 
 /** The maintenances that an operator may have forgotten. Each needs that operator, but holds back no other work. */
 export const overdueMaintenances = ({ seen }: Input): readonly Refusal[] =>
-  Object.values(seen.nodes).flatMap(({ node, hold }) => hold?.isOverdue ? alreadyMarked(node, hold) : []);
+  Object.values(seen.nodes).flatMap(({ node, hold }) => hold?.isOverdue ? overdue(node, hold) : []);
+
+const overdue = (node: string, hold: Hold): Refusal => ({
+  ...alreadyMarked(node, hold),
+  unblock: advise(
+    { if: "the work needs more time", run: `quorate maintain ${node} --extend` },
+    "otherwise",
+    { check: `that ${node} is ready for its members` },
+  ),
+});
 
 /** The change that stores a new maintenance entry on the nodes. Without `hold`, the entry ends the maintenance. */
 function writeMark(

@@ -56,6 +56,10 @@ export const journalFields: readonly HelpRow[] = [
   ],
   ["configChanges", "In `runStarted`: how the service's config differs from that of the previous run."],
   ["case, subject", "In `changeStarted` and `changeDone`: the [case](cases.md), and what it changes."],
+  [
+    "path, reason",
+    "In `deleting`: the snapshot, backup or copy, and `expired`, `diskSpace`, `incomplete` or `damaged`.",
+  ],
   ["outcome, changed", "In `runEnded`: how the run has ended, and the number of changes."],
 ];
 

@@ -37,7 +37,7 @@ const DONE_ONCE: readonly Case[] = ["add", "remove", "replace", "upgrade", "down
 
 /** Records a try of the change. Returns the steps that it can skip, because an earlier try has taken a recent snapshot. */
 export async function snapshotOfEarlierTry(
-  { run: { outside: { store, clock } }, stored }: Pick<RunState, "run" | "stored">,
+  { run: { outside: { store, clock } }, stored, emit }: Pick<RunState, "run" | "stored" | "emit">,
   change: Change,
   seen: Observation,
   steps: readonly Step[],
@@ -55,7 +55,11 @@ export async function snapshotOfEarlierTry(
     await stored.write({ ...stored.now, snapshotsOf: { change: key, afterMs: takenMs } });
     return undefined;
   }
-  await store.thinSnapshots?.(download.kind, earlier.afterMs);
+  await store.thinSnapshots?.(
+    download.kind,
+    earlier.afterMs,
+    (path) => emit({ event: "deleting", path, reason: "expired" }),
+  );
   if (takenMs <= earlier.afterMs || !isRecent(takenMs, clock.wall())) return undefined;
   // A voter may have returned since the earlier try, and failed again.
   if (voters(seen).some(({ node = "" }) => (down?.[node]?.sinceMs ?? 0) > takenMs)) return undefined;

@@ -45,6 +45,21 @@ export interface StepName {
   readonly total: number;
 }
 
+/**
+ * A snapshot, a backup or a copy is about to be deleted. The event comes first, so that the journal has the deletion even
+ * if the run is killed.
+ */
+export interface Deleting {
+  readonly event: "deleting";
+  /** A path on the management node, or the URL of a copy. */
+  readonly path: string;
+  readonly reason: "expired" | "diskSpace" | "incomplete" | "damaged";
+}
+
+/** Whether a deletion takes nothing that the retention would keep. */
+export const isRoutineDeletion = ({ reason }: Deleting): boolean =>
+  reason === "expired" || reason === "incomplete";
+
 export type Happening =
   | {
     readonly event: "runStarted";
@@ -130,6 +145,7 @@ export type Happening =
     /** The operator has accepted this risk. */
     readonly accepted?: Risk;
   }
+  | Deleting
   | { readonly event: "stabilizing"; readonly ms: number }
   | { readonly event: "refused"; readonly refusals: readonly Refusal[] }
   | { readonly event: "quorumLost"; readonly refusal: Refusal }

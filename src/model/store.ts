@@ -26,13 +26,13 @@ export interface Store {
   trouble(): Promise<string | undefined>;
   /**
    * Opens a temporary file for a snapshot. Once its hash is verified, the method `keep` gives it its final name, and
-   * deletes the older snapshots beyond the number `keep`. `drop` deletes it.
+   * deletes the older snapshots beyond the number `keep`. `drop` deletes it. `bytes` is its size, if that is known.
    */
-  snapshot(kind: string): Promise<SnapshotFile>;
+  snapshot(kind: string, bytes?: number): Promise<SnapshotFile>;
   /** The wall-clock time of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
   newestSnapshot?(kind: string): Promise<number | undefined>;
   /** Of the snapshots of this kind that are newer than `afterMs`, keeps only the newest. Never throws. */
-  thinSnapshots?(kind: string, afterMs: number): Promise<void>;
+  thinSnapshots?(kind: string, afterMs: number, onDelete?: (path: string) => void): Promise<void>;
   /** Opens a file on the management node for reading. Throws if that fails. */
   open(path: string): Promise<SnapshotBytes & Disposable>;
 }
@@ -49,7 +49,8 @@ export interface SnapshotFile {
   write(piece: Uint8Array): Promise<void>;
   /** Lower-case hex SHA-256 of all pieces so far. */
   sha256(): string;
-  keep(count: number): Promise<void>;
+  /** Stores the snapshot, and deletes the older ones beyond `count`. `onDelete` is called before each deletion. */
+  keep(count: number, onDelete?: (path: string) => void): Promise<void>;
   drop(): Promise<void>;
 }
 

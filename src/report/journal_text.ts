@@ -5,7 +5,7 @@
  */
 import { changeTitle } from "../model/change.ts";
 import type { JournalRun } from "../state/journal_reader.ts";
-import type { Event } from "../model/event.ts";
+import { type Event, isRoutineDeletion } from "../model/event.ts";
 import { lasting } from "./format.ts";
 import { labelOf } from "./headline.ts";
 import { needsOperator } from "../model/refusal.ts";
@@ -67,7 +67,7 @@ export function gistOfRun(events: readonly Event[]): string | undefined {
     : lasting(`${end.outcome} ${summaryOf(events)}`);
 }
 
-/** Whether the run only took and copied a backup, without a warning. */
+/** Whether the run only took and copied a backup, without a warning or an early deletion. */
 function isRoutineBackup(events: readonly Event[]): boolean {
   const tasks = events.flatMap((event) =>
     event.event === "changeStarted" ? `${event.case} ${event.subject}` : []
@@ -75,7 +75,8 @@ function isRoutineBackup(events: readonly Event[]): boolean {
   const isBackup = (task: string): boolean => task.startsWith(`task ${BACKUP} on `);
   return tasks.some(isBackup) && tasks.every((task) => isBackup(task) || task.startsWith("task copy to ")) &&
     events.every((event) =>
-      event.event !== "warned" && (event.event !== "runEnded" || event.outcome === "converged")
+      event.event !== "warned" && (event.event !== "deleting" || isRoutineDeletion(event)) &&
+      (event.event !== "runEnded" || event.outcome === "converged")
     );
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 import { changeTitle, type NamedChange } from "../model/change.ts";
-import type { Event, StepName } from "../model/event.ts";
+import { type Deleting, type Event, isRoutineDeletion, type StepName } from "../model/event.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { headlineOf, isRecovery, problemText } from "./headline.ts";
 import { type Course, lastLine } from "./last_line.ts";
@@ -26,6 +26,13 @@ interface Loudness {
 
 /** A log gets the progress of a step only at this interval. */
 const PROGRESS_MS = 15_000;
+
+const WHY_DELETED: Readonly<Record<Deleting["reason"], string>> = {
+  expired: "it has expired",
+  diskSpace: "the next backup needs its disk space",
+  incomplete: "it is incomplete",
+  damaged: "its snapshot is damaged",
+};
 
 /** The progress of one run. */
 interface At {
@@ -161,6 +168,10 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         return normal([`${event.service}: ${changeLabel(event)} … done in ${duration(event.ms)}`]);
       case "warned":
         return [[["yellow", `${event.service}: warning: `], event.text]];
+      case "deleting": {
+        const line = [`${event.service}: deleting ${event.path}, because ${WHY_DELETED[event.reason]}`];
+        return isRoutineDeletion(event) ? loud(line) : normal(line);
+      }
       case "stabilizing":
         return loud([
           `${event.service}: waiting until all members have been healthy for ${duration(event.ms)}`,

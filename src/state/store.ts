@@ -57,9 +57,12 @@ export function fileStore(
       return await snapshotFile(snapshots, safeKind(kind), keepsAll ? () => Promise.resolve([]) : surplus);
     },
     newestSnapshot: async (kind) => (await snapshotsOf(kind))[0]?.takenMs,
-    async thinSnapshots(kind, afterMs) {
+    async thinSnapshots(kind, afterMs, onDelete) {
       const [_newest, ...older] = (await snapshotsOf(kind)).filter(({ takenMs }) => takenMs > afterMs);
-      for (const { path } of older) await Deno.remove(path).catch(() => {});
+      for (const { path } of older) {
+        onDelete?.(path);
+        await Deno.remove(path).catch(() => {});
+      }
     },
   };
 }
@@ -162,13 +165,16 @@ async function snapshotFile(dir: string, kind: string, surplus: Surplus): Promis
       await writing;
     },
     sha256: () => hash.copy().digest("hex"),
-    async keep(count) {
+    async keep(count, onDelete) {
       await file.sync();
       close();
       await Deno.rename(aside, path);
       await syncDir(path);
       const all = (await namesEndingIn(KEPT)).toReversed().map((name) => join(dir, name));
-      for (const old of await surplus(all, Math.max(count, 1))) await Deno.remove(old);
+      for (const old of await surplus(all, Math.max(count, 1))) {
+        onDelete?.(old);
+        await Deno.remove(old);
+      }
     },
     async drop() {
       close();

@@ -4,7 +4,7 @@ import { extend, management, node, nothing, run, sh, step } from "../../mod.ts";
 import { etcd, etcdPlaybook } from "../../plugins/etcd/mod.ts";
 import { planBackup } from "../../src/features/backup/dry_run.ts";
 import { type Backups, localBackups } from "../../src/features/backup/records.ts";
-import { takeBackup } from "../../src/features/backup/take.ts";
+import { type DownloadHooks, takeBackup } from "../../src/features/backup/take.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { Run, SimulatedManager } from "../../src/sim/manager.ts";
@@ -13,6 +13,7 @@ import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { etcdOnFive, etcdOptions, monitorsOnFive, zookeeperOnFive } from "./subject.ts";
 
+const SIZE = 1_234;
 const STEPS = ["snapshot", "follower", "verify", "fetch-snapshot", "read-contents", "clean-up"];
 
 /** Three members, and a manager that takes their backups. */
@@ -39,10 +40,11 @@ async function cluster({ service, target, model }: SimulatedService, version = "
     locks.push(`${node} ${path}`);
     return fleet.lock(node, path);
   };
+  const sizeOf = (node: string) => Promise.resolve(world.host(node).files.size > 0 ? SIZE : undefined);
   const serviceRun: ServiceRun = {
     service,
     target,
-    outside: { ...outside, fleet: { ...fleet, lock } },
+    outside: { ...outside, fleet: { ...fleet, lock, sizeOf } },
     request: { do: "backup" },
   };
 
@@ -60,12 +62,18 @@ async function cluster({ service, target, model }: SimulatedService, version = "
     locks,
     plan: () => simulated(planBackup(serviceRun, backups)),
     /** Takes a backup. `afterSnapshot` is called when the node has written the snapshot. */
-    take(afterSnapshot: (stop: AbortController) => void = () => {}) {
+    take(afterSnapshot: (stop: AbortController) => void = () => {}, hooks: DownloadHooks = {}) {
       const stop = new AbortController();
-      return simulated(takeBackup(serviceRun, backups, (happening) => {
-        events.push(happening);
-        if (happening.event === "stepDone" && happening.step.id === "snapshot") afterSnapshot(stop);
-      }, stop.signal));
+      return simulated(takeBackup(
+        serviceRun,
+        backups,
+        (happening) => {
+          events.push(happening);
+          if (happening.event === "stepDone" && happening.step.id === "snapshot") afterSnapshot(stop);
+        },
+        stop.signal,
+        hooks,
+      ));
     },
     done: () => events.flatMap((h) => h.event === "stepDone" ? h.step.id : []),
     filesOnNodes: () => [...world.hosts.values()].flatMap(({ files }) => [...files.keys()]),
@@ -100,6 +108,16 @@ Deno.test("after a failed step, the clean-up runs as a step, and no backup is st
   const last = c.events.at(-1);
   assert.deepEqual(last?.event === "stepDone" && [last.step.index, last.step.total], [6, 6]);
   assert.deepEqual([...Deno.readDirSync(c.backups.folder)], []);
+});
+
+Deno.test("room for a backup is made only when its snapshot waits on the node, and with its size", async () => {
+  const sizes: unknown[] = [];
+  const hooks: DownloadHooks = { beforeDownload: (next) => Promise.resolve(void sizes.push(next)) };
+  using c = await cluster(etcdOnFive());
+  await c.take(() => c.world.hosts.forEach(({ files }) => files.clear()), hooks);
+  assert.deepEqual(sizes, []);
+  const manifest = await c.take(undefined, hooks);
+  assert.deepEqual(sizes, [{ bytes: SIZE, clusterId: "name" in manifest && manifest.clusterId }]);
 });
 
 Deno.test("a backup that is stopped removes its snapshot from the node", async () => {

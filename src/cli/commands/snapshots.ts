@@ -13,8 +13,9 @@ import {
   snapshotsText,
 } from "../../features/backup/report.ts";
 import type { Copy } from "../../features/backup/copies.ts";
-import { takenMs } from "../../features/backup/manifest.ts";
+import { type Manifest, takenMs } from "../../features/backup/manifest.ts";
 import { localBackups, snapshotPath } from "../../features/backup/records.ts";
+import { keptForMassDeletions } from "../../features/backup/retention.ts";
 import { backupsOf } from "../../features/backup/paths_of_service.ts";
 import { type Cli, errorLine, EXIT, printDocument, say, stateDir } from "../cli.ts";
 import { selectServices, withBroken } from "../config.ts";
@@ -33,25 +34,42 @@ async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Pr
     const { service } = chosen;
     const { dir } = findState(root, chosen);
     const backups = backupsOf(chosen, dir, cli.ssh);
-    const verified = new Map(
-      backups && localBackups(backups).map((one) => [snapshotPath(backups, one.name), one.verified]),
+    const local = backups === undefined ? [] : localBackups(backups);
+    const kept = keptForMassDeletions({ stored: local });
+    const notes = new Map(
+      backups && local.map(({ name, verified }) => [
+        snapshotPath(backups, name),
+        { verified, isBeforeMassDeletion: kept.has(name) },
+      ]),
     );
     const listing = backups?.policy.copyTo &&
       await (await import("../../features/backup/copies.ts")).listCopies(backups);
     errors.push(...listing?.errors.map((text) => `${service.name}: ${text}`) ?? []);
-    const copies = listing?.copies.map(listedCopy).toSorted((a, b) => b.takenMs - a.takenMs);
+    const copies = listing && listedCopies(listing.copies, local);
     const { backup } = service.policy;
     const { own, others } = await allSnapshots(dir, service.name, backup === false ? undefined : backup.dir);
     const all: ListedSnapshot[] = [];
     // Read the snapshots one at a time, because each is read to its end.
     for (const one of [...own, ...others]) {
-      all.push({ ...await describeSnapshot(service, one), verified: verified.get(one.path) });
+      all.push({ ...await describeSnapshot(service, one), ...notes.get(one.path) });
     }
     listed.push({ name: service.name, plugin: service.plugin.name, snapshots: all, copies });
   }
   await printDocument(cli, flags, snapshotsDocument(listed), () => snapshotsText(listed, Date.now()));
   say(cli, flags, errors.map((text) => errorLine(text)));
   return withBroken(read, errors.length > 0 ? EXIT.failed : EXIT.ok);
+}
+
+/** The copies at all targets, the newest first. */
+function listedCopies(copies: readonly Copy[], local: readonly Manifest[]): readonly ListedSnapshot[] {
+  return [...Map.groupBy(copies, ({ target }) => target.url).values()].flatMap((atTarget) => {
+    const stored = atTarget.filter(({ damage }) => damage === undefined).map(({ manifest }) => manifest);
+    const kept = keptForMassDeletions({ stored, elsewhere: local });
+    return atTarget.map((copy) => ({
+      ...listedCopy(copy),
+      isBeforeMassDeletion: kept.has(copy.manifest.name),
+    }));
+  }).toSorted((a, b) => b.takenMs - a.takenMs);
 }
 
 /** Describes a copy from its manifest, without downloading it. */

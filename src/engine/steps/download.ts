@@ -9,14 +9,14 @@ import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
-import type { ServiceRun } from "../outside.ts";
 import type { SnapshotFile } from "../../model/store.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { Progress } from "./progress.ts";
+import type { Execution } from "./step_context.ts";
 
 /** Downloads the file, keeps it only if the checksums match, and then deletes it on the node. */
 export async function fetchFile(
-  { target, outside }: ServiceRun,
+  { run: { target, outside }, emit }: Pick<Execution, "run" | "emit">,
   session: Session,
   action: Extract<Acting, { do: "fetch" }>,
   timeoutMs: number,
@@ -34,7 +34,7 @@ export async function fetchFile(
     ...entry && { log: { ...entry, unfinishedCode: 0 } },
   });
   try {
-    const destination = await outside.store.snapshot(action.kind);
+    const destination = await outside.store.snapshot(action.kind, size);
     file = destination;
     const onChunk = (chunk: Uint8Array): Promise<void> => {
       bytes += chunk.length;
@@ -52,7 +52,10 @@ export async function fetchFile(
     if (ours !== theirs) {
       return localReply(1, "", `${file.path}: SHA-256 is ${ours}, but on the node it was ${theirs}`);
     }
-    await file.keep(target.policy.backup === false ? 1 : target.policy.backup.keep);
+    await file.keep(
+      target.policy.backup === false ? 1 : target.policy.backup.keep,
+      (path) => emit({ event: "deleting", path, reason: "expired" }),
+    );
     kept = true;
     await session.run(`rm -f -- ${quote(action.from)}`, {
       timeoutMs,

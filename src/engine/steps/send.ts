@@ -87,7 +87,7 @@ export async function send(
   const { effect, timeoutMs } = step;
   if (session === undefined) return await run.outside.here(text, { timeoutMs });
   const entry = logEntryOf(run, step.id);
-  if (action.do === "fetch") return await fetchFile(run, session, action, timeoutMs, progress, entry);
+  if (action.do === "fetch") return await fetchFile(execution, session, action, timeoutMs, progress, entry);
   if (action.do === "put") return await putFile(run, session, action, timeoutMs, progress, entry);
   if (action.command.judged !== undefined) return await runJudged(execution, step, session, action.command);
 

@@ -5,11 +5,12 @@
  */
 import pTimeout from "p-timeout";
 import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { Deleting } from "../../model/event.ts";
 import { type HashedPrefix, runningHash } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { type Chunks, measured, pulled } from "./chunks.ts";
 import { compressed, decompressed } from "./compression.ts";
-import { type Destination, openDestination } from "./copy_target.ts";
+import { type Destination, ListingDenied, openDestination } from "./copy_target.ts";
 import { decrypted, encrypted } from "./encryption.ts";
 import { fileWriter } from "./file_writer.ts";
 import {
@@ -21,8 +22,8 @@ import {
   parseManifest,
   takenMs,
 } from "./manifest.ts";
-import type { BackupProgress, Backups } from "./records.ts";
-import { DAY_MS, expired } from "./retention.ts";
+import { type BackupProgress, type Backups, localBackups } from "./records.ts";
+import { DAY_MS, expiryAt } from "./retention.ts";
 import type { SnapshotSource } from "./snapshot_source.ts";
 
 export interface Copy {
@@ -33,13 +34,18 @@ export interface Copy {
   readonly damage?: string;
 }
 
+interface CopyReports {
+  warn(text: string): void;
+  emit(deleting: Deleting): void;
+}
+
 /** Uploads the backup, then its manifest. Only then are older copies deleted; if that fails, it is a warning. */
 export async function storeCopy(
   backups: Backups,
   target: CopyTarget,
   source: SnapshotSource,
   nowMs: number,
-  warn: (text: string) => void,
+  { warn, emit }: CopyReports,
   stop: AbortSignal,
 ): Promise<Pick<BackupProgress, "mount">> {
   await using destination = await openDestination(backups, target, stop);
@@ -47,23 +53,38 @@ export async function storeCopy(
   if (warning !== undefined) warn(warning);
   // On a shared disk, wait for the snapshot first: there may not be room for both the snapshot and the copy.
   if (await destination.sharesDiskWith?.(backups.folder)) await source.accepted(stop);
-  const files = await destination.list();
+  // A key that may only write cannot list the target. It still gets its copy.
+  const listing = await destination.list().catch((error) => {
+    if (error instanceof ListingDenied) return error;
+    throw error;
+  });
+  const files = listing instanceof ListingDenied ? [] : listing;
   const isStored = [".json", suffixOf(backups)].every((end) => files.includes(source.name + end));
   if (!isStored) await upload(backups, destination, source, stop);
   const backup = await source.accepted(stop);
   // Recent files are kept, because another manager may still be uploading them.
   const isStale = (file: string): boolean => nowMs - takenMs(file) > DAY_MS && nameIn(file) !== backup.name;
+  const announce = (file: string, reason: Deleting["reason"]): void =>
+    emit({ event: "deleting", path: `${target.url}/${backups.service}/${file}`, reason });
   try {
+    if (listing instanceof ListingDenied) throw listing;
     const present = (await manifestsIn(destination, files))
       .filter(({ name, copy }) => name !== backup.name && files.includes(`${name}${copy?.suffix}`));
-    const candidates = backups.keepsAll?.() ? [] : [backup, ...present];
-    for (const { name, copy } of expired(candidates, backup, nowMs, backups.policy.retain)) {
+    const place = {
+      stored: [backup, ...backups.keepsAll?.() ? [] : present],
+      elsewhere: localBackups(backups),
+    };
+    const { marked, expired } = expiryAt(place, backup, nowMs, backups.policy.retain);
+    for (const manifest of marked) await storeManifest(destination, manifest);
+    for (const { name, copy } of expired) {
+      announce(`${name}${copy?.suffix}`, "expired");
       await destination.remove(`${name}.json`);
       await destination.remove(`${name}${copy?.suffix}`);
     }
     const isUnfinished = (file: string): boolean =>
       file.endsWith(".part") || (!isManual(file) && !files.includes(`${nameIn(file)}.json`));
     for (const file of files.filter((one) => isStale(one) && isUnfinished(one))) {
+      announce(file, "incomplete");
       await destination.remove(file);
     }
   } catch (error) {
@@ -93,10 +114,11 @@ async function upload(
   let copy: Manifest["copy"];
   const stored = encryptTo === undefined ? packed : encrypted(packed, encryptTo);
   await destination.write(source.name + suffix, measured(stored, (digest) => copy = { suffix, ...digest }));
-  await destination.write(`${source.name}.json`, [
-    new TextEncoder().encode(manifestText({ ...await source.accepted(stop), copy })),
-  ]);
+  await storeManifest(destination, { ...await source.accepted(stop), copy });
 }
+
+const storeManifest = (destination: Destination, manifest: Manifest): Promise<void> =>
+  destination.write(`${manifest.name}.json`, [new TextEncoder().encode(manifestText(manifest))]);
 
 async function manifestsIn(destination: Destination, files: readonly string[]): Promise<readonly Manifest[]> {
   const found: Manifest[] = [];

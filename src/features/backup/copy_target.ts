@@ -8,11 +8,17 @@ import type { Chunks, Sink } from "./chunks.ts";
 import type { Backups } from "./records.ts";
 import type { Share } from "./unmounted_share.ts";
 
+/** The target answers, but does not permit this listing. It may still accept copies. */
+export class ListingDenied extends Error {}
+
 /** A place that stores copies. Each method throws an error that says what failed, and that contains no secret. */
 export interface Destination extends AsyncDisposable {
   /** The names of the files; none if nothing was ever stored. */
   list(): Promise<readonly string[]>;
-  /** Writes a file atomically: it appears complete or not at all, even if `chunks` throws. */
+  /**
+   * Writes a file atomically: it appears complete or not at all, even if `chunks` throws. Resolves only after the target
+   * has confirmed the file, because older copies are deleted next. The confirmation must need no permission to read.
+   */
   write(file: string, chunks: Chunks): Promise<void>;
   read(file: string, sink: Sink): Promise<void>;
   remove(file: string): Promise<void>;

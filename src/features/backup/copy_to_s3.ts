@@ -5,7 +5,7 @@
  */
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import { blocks } from "./chunks.ts";
-import type { Destination } from "./copy_target.ts";
+import { type Destination, ListingDenied } from "./copy_target.ts";
 import { isManifest } from "./manifest.ts";
 import { CLEAN_UP_MS } from "./time_limit.ts";
 import {
@@ -17,6 +17,7 @@ import {
   type S3Query,
   STALL_MS,
 } from "./s3_client.ts";
+import type { S3Answer } from "./s3_xml.ts";
 
 const IN_FLIGHT = 4;
 /**
@@ -31,16 +32,20 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
   return {
     async list() {
       const keys: string[] = [];
+      const asked = new Set<string>();
       for (let page: S3Query | undefined = {}; page !== undefined;) {
-        const { answer } = await request({
-          method: "GET",
-          key: "",
-          query: { "list-type": "2", prefix, ...page },
-        });
-        if (answer.root !== "ListBucketResult") throw new Error(`${host} does not answer like an S3 server`);
+        // A part of the list must not pass for all of it, because `restore` would miss the newest copies.
+        if (asked.has(JSON.stringify(page))) throw new Error(`${host} lists only a part of the copies`);
+        asked.add(JSON.stringify(page));
+        const query = { "list-type": "2", prefix, ...page };
+        const { answer } = await request({ method: "GET", key: "", query, confirmedBy: "ListBucketResult" })
+          .catch((error) => {
+            throw error instanceof Rejected && error.status === 403
+              ? new ListingDenied(error.message)
+              : error;
+          });
         keys.push(...answer.Contents.map(({ Key }) => Key.slice(prefix.length)));
-        const next = answer.NextContinuationToken;
-        page = next ? { "continuation-token": next } : undefined;
+        page = pageAfter(answer);
       }
       return keys;
     },
@@ -53,7 +58,14 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
         await using parts = inFlight<string>(stop);
         const put = async (query: S3Query, body: S3Body): Promise<string> => {
           const began = performance.now();
-          const { headers } = await request({ method: "PUT", key, query, body, signal: parts.signal });
+          const { headers } = await request({
+            method: "PUT",
+            key,
+            query,
+            body,
+            confirmedBy: "ETag",
+            signal: parts.signal,
+          });
           concurrency = performance.now() - began < QUICK_MS ? IN_FLIGHT : 1;
           return `<Part><PartNumber>${query.partNumber}</PartNumber><ETag>${
             headers.get("etag")
@@ -61,9 +73,14 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
         };
         for await (const { bytes, isLast } of blocks(chunks, PART_BYTES, IN_FLIGHT)) {
           if (uploadId === undefined && isLast) {
-            return void await request({ method: "PUT", key, body: bytes });
+            return void await request({ method: "PUT", key, body: bytes, confirmedBy: "ETag" });
           }
-          uploadId ??= (await request({ method: "POST", key, query: { uploads: "" } }))
+          uploadId ??= (await request({
+            method: "POST",
+            key,
+            query: { uploads: "" },
+            confirmedBy: "InitiateMultipartUploadResult",
+          }))
             .answer.UploadId;
           parts.add(put({ partNumber: `${sent.length + parts.count() + 1}`, uploadId }, bytes));
           // Wait for the oldest parts to finish. That also frees the buffer for the next block.
@@ -72,7 +89,13 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
         const body = new TextEncoder().encode(
           `<CompleteMultipartUpload>${sent.join("")}</CompleteMultipartUpload>`,
         );
-        await request({ method: "POST", key, query: { uploadId: uploadId ?? "" }, body });
+        await request({
+          method: "POST",
+          key,
+          query: { uploadId: uploadId ?? "" },
+          body,
+          confirmedBy: "CompleteMultipartUploadResult",
+        });
       } catch (error) {
         if (uploadId !== undefined) {
           // Use a separate signal, so that the upload is aborted on the server even after the run was stopped.
@@ -111,6 +134,13 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
     },
     [Symbol.asyncDispose]: () => Promise.resolve(close()),
   };
+}
+
+/** The query for the next page of a listing, or undefined after the last page. */
+function pageAfter({ NextContinuationToken, IsTruncated, Contents }: S3Answer): S3Query | undefined {
+  if (NextContinuationToken !== "") return { "continuation-token": NextContinuationToken };
+  // A server that knows only version 1 of the request sends no token. It continues after the key `marker`.
+  return IsTruncated.trim() === "true" ? { marker: Contents.at(-1)?.Key ?? "" } : undefined;
 }
 
 /** Tracks requests that run in parallel. The first failure cancels the others, and so does disposing the result. */

@@ -15,15 +15,28 @@ const RESERVE_SHARE = 0.05;
 /** What is kept on a disk that has no room for a further backup. Otherwise the old backups would block every new one. */
 export const SHORT_RETENTION: Retention = { last: 2, daily: 0, weekly: 0 };
 
-/** The largest default backup that fits now. It leaves the reserve, and as much again for the snapshot of a repair. */
-export function roomIn({ folder }: Backups): number {
+function spaceOf({ folder, diskSpace }: Backups): ReturnType<NonNullable<Backups["diskSpace"]>> {
+  if (diskSpace !== undefined) return diskSpace();
   const { bavail, blocks, bsize } = statfsSync(folder);
-  return (bavail * bsize - Math.max(RESERVE_BYTES, blocks * bsize * RESERVE_SHARE)) / 2;
+  return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }
 
-export function noRoomText({ folder }: Backups): string {
-  const { bavail, bsize } = statfsSync(folder);
-  return `it would leave too little disk space for repairs in ${folder}, where ${
-    bytes(bavail * bsize)
-  } are free`;
+/**
+ * The largest default backup that fits now, or after `freedBytes` are deleted. It leaves the reserve, and as much again
+ * for the snapshot of a repair.
+ */
+export function roomIn(backups: Backups, freedBytes = 0): number {
+  const { freeBytes, totalBytes } = spaceOf(backups);
+  return (freeBytes + freedBytes - Math.max(RESERVE_BYTES, totalBytes * RESERVE_SHARE)) / 2;
 }
+
+/** The space that the deletion of a file frees. A compressed file frees less than its size, and a hard link nothing. */
+export function bytesFreedBy(path: string): number {
+  const { blocks, nlink } = Deno.statSync(path);
+  return nlink === 1 ? (blocks ?? 0) * 512 : 0;
+}
+
+export const noRoomText = (backups: Backups): string =>
+  `it would leave too little disk space for repairs in ${backups.folder}, where ${
+    bytes(spaceOf(backups).freeBytes)
+  } are free`;

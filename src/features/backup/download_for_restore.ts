@@ -36,9 +36,12 @@ type Retrieved = {
   readonly encrypted?: Copy;
 };
 
+const whoWrote = ({ target }: Copy): string =>
+  `Unless it is older than that setting, find out who wrote it to ${target.url}`;
+
 /**
  * Downloads the selected copy; undefined if none is selected. If a copy is unusable, tries the same backup at the other
- * targets, but never an older backup.
+ * targets, but never an older backup. With `encryptTo`, an unencrypted copy is used only if the operator has named it.
  */
 export async function retrieve(
   backups: Backups,
@@ -61,11 +64,20 @@ export async function retrieve(
         `the manifest ${damagedManifest} of a newer backup is damaged. To use an older backup, select it with --snapshot; \`quorate snapshots\` lists them`,
     };
   }
-  const wanted = newestFirst.filter(({ url, manifest: { name }, ms }) =>
+  const selected = newestFirst.filter(({ url, manifest: { name }, ms }) =>
     snapshot === undefined
       ? isNewer && ms === newest.ms
       : [url, basename(url), name, `${name}.snapshot`].includes(snapshot)
   );
+  const expectsEncryption = backups.policy.encryptTo !== undefined;
+  const wanted = expectsEncryption && selected.some(isEncrypted) ? selected.filter(isEncrypted) : selected;
+  const [first] = wanted;
+  if (expectsEncryption && snapshot === undefined && first !== undefined && !isEncrypted(first)) {
+    return {
+      why: `the newest copy is not encrypted, although policy.backup.encryptTo is set. ${whoWrote(first)}. ` +
+        `To use it, add --snapshot ${first.url}. \`quorate snapshots\` lists the other snapshots`,
+    };
+  }
   const failures: string[] = [];
   for (const copy of wanted) {
     try {
@@ -74,10 +86,9 @@ export async function retrieve(
       const downloadPath = join(folder, `downloaded-${copy.manifest.name}`);
       const prefix = await downloadCopy(backups, copy, selection.identities, downloadPath);
       [...failures, `using the copy ${copy.url}`].forEach(selection.warn);
-      if (backups.policy.encryptTo !== undefined && !copy.url.endsWith(".age")) {
+      if (expectsEncryption && !isEncrypted(copy)) {
         selection.warn(
-          "this copy is not encrypted, although policy.backup.encryptTo is set. " +
-            `Unless it is older than that setting, find out who wrote it to ${copy.target.url}`,
+          `this copy is not encrypted, although policy.backup.encryptTo is set. ${whoWrote(copy)}`,
         );
       }
       return { path: downloadPath, url: copy.url, takenMs: copy.ms, prefix };

@@ -42,8 +42,8 @@ export const backupWork = (stop: AbortSignal): Work => async (run: BackupRun, em
     request: run.request,
     stop,
     emit,
-    take: (onDownload) =>
-      takeBackup(run, backups, emit, stop, onDownload, (seen) => isRolledBack = seen.rollback !== undefined),
+    take: (hooks) =>
+      takeBackup(run, backups, emit, stop, hooks, (seen) => isRolledBack = seen.rollback !== undefined),
   });
 };
 

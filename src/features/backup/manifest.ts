@@ -33,6 +33,12 @@ const schema = v.object({
   verified: v.boolean(),
   /** Set if the backup was taken by default, without a schedule in the config. */
   isDefault: v.optional(v.boolean()),
+  /** Set if the time in the name is not later than the order of an earlier backup; see `orderOf`. */
+  order: v.optional(v.number()),
+  /** Set afterwards, on the last backup at this place from before a mass deletion. */
+  isBeforeMassDeletion: v.optional(v.boolean()),
+  /** Set afterwards, on the last backup at this place from before a rebuild or a rollback. */
+  isLastOfHistory: v.optional(v.boolean()),
   /** The size and hash of the snapshot itself. */
   ...digest,
   /** The size and hash of the stored file, which is named `name` + `suffix`. Only in the manifest of a copy. */
@@ -63,3 +69,10 @@ export const isManual = (name: string): boolean => name.startsWith("manual-");
 /** When the backup with this name was taken, in milliseconds since 1970. */
 export const takenMs = (name: string): number =>
   Date.parse((nameIn(name) ?? "").replace(NAME, "$1-$2-$3T$4:$5:$6.$7Z"));
+
+/** A number that rises with each backup, even if the clock is set back. It is usually the time in the name. */
+export const orderOf = ({ order, name }: Manifest): number => order ?? takenMs(name);
+
+/** Sorts backups by the order in which they were taken, whatever their dates are. */
+export const lastTakenFirst = (backups: readonly Manifest[]): readonly Manifest[] =>
+  backups.toSorted((a, b) => orderOf(b) - orderOf(a));

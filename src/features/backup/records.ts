@@ -11,8 +11,9 @@ import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import type { SnapshotBytes } from "../../model/store.ts";
 import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import type { SshSettings } from "../../ssh/config/settings.ts";
+import { writeAside } from "../../state/atomic_write.ts";
 import { storedRecord } from "../../state/record.ts";
-import { isManifest, type Manifest, parseManifest } from "./manifest.ts";
+import { isManifest, type Manifest, manifestText, orderOf, parseManifest } from "./manifest.ts";
 
 /** The backups of one service. */
 export interface Backups {
@@ -38,6 +39,8 @@ export interface Backups {
   readonly surroundings?: LocalEnvironment | undefined;
   /** Whether no backup may expire now, because the cluster's data was rolled back (S32). */
   keepsAll?(): boolean;
+  /** Replaces the file system's figures for `folder`, in tests. */
+  diskSpace?(): { readonly freeBytes: number; readonly totalBytes: number };
   readSnapshot(file: SnapshotBytes): Promise<SnapshotSight>;
 }
 
@@ -64,6 +67,17 @@ export const writeRecord = ({ recordFile }: Backups, record: BackupRecord): Prom
 
 export const snapshotPath = ({ folder }: Backups, name: string): string => join(folder, `${name}.snapshot`);
 export const manifestPath = ({ folder }: Backups, name: string): string => join(folder, `${name}.json`);
+
+export const writeManifest = (backups: Backups, manifest: Manifest): Promise<void> =>
+  writeAside(manifestPath(backups, manifest.name), manifestText(manifest));
+
+/** Writes the manifest of a new backup, which orders it after all others in the folder. Returns that manifest. */
+export async function addBackup(backups: Backups, taken: Manifest): Promise<Manifest> {
+  const order = Math.max(...localBackups(backups).map(orderOf)) + 1;
+  const manifest = order > orderOf(taken) ? { ...taken, order } : taken;
+  await writeManifest(backups, manifest);
+  return manifest;
+}
 
 /** The backups whose manifest can be read, and whose snapshot has its full size. */
 export function localBackups(backups: Backups): readonly Manifest[] {

@@ -15,6 +15,8 @@ export interface ListedSnapshot extends SnapshotSight {
   readonly size: number;
   /** Only for a backup: whether it has passed a test restore. */
   readonly verified?: boolean | undefined;
+  /** The backup does not expire, because a mass deletion has followed it. */
+  readonly isBeforeMassDeletion?: boolean;
 }
 export interface ServiceSnapshots {
   readonly name: string;
@@ -36,7 +38,9 @@ export const snapshotsDocument = (services: readonly ServiceSnapshots[]) => ({
   })),
 });
 
-const entryOf = ({ path, takenMs, size, revision, hash, damage, verified }: ListedSnapshot) => ({
+const entryOf = (
+  { path, takenMs, size, revision, hash, damage, verified, isBeforeMassDeletion }: ListedSnapshot,
+) => ({
   path,
   taken: new Date(takenMs).toISOString(),
   bytes: size,
@@ -44,7 +48,14 @@ const entryOf = ({ path, takenMs, size, revision, hash, damage, verified }: List
   ...(hash === undefined ? {} : { sha256: hash }),
   ...(damage === undefined ? {} : { damage }),
   ...(verified === undefined ? {} : { verified }),
+  ...(isBeforeMassDeletion ? { beforeMassDeletion: true } : {}),
 });
+
+function fileText({ path, verified, isBeforeMassDeletion }: ListedSnapshot): string {
+  const notes = [verified && "verified", isBeforeMassDeletion && "kept: from before a mass deletion"]
+    .filter(Boolean);
+  return notes.length === 0 ? path : `${path} (${notes.join("; ")})`;
+}
 
 /** Formats the list of snapshots. `nowMs` is the wall-clock time, in milliseconds since 1970. */
 export const snapshotsText = (services: readonly ServiceSnapshots[], nowMs: number): readonly Line[] =>
@@ -66,12 +77,12 @@ const table = (snapshots: readonly ListedSnapshot[], nowMs: number): readonly Li
   ...columns(
     snapshots.length === 0 ? [] : [
       ["AGE", "SIZE", "REVISION", "SHA-256", "FILE"].map((word): Span => ["dim", word]),
-      ...snapshots.map(({ path, takenMs, size, revision, called, hash, verified }): readonly Span[] => [
-        duration(Math.max(0, nowMs - takenMs)),
-        bytes(size),
-        called ?? revision?.toString() ?? "unknown",
-        hash?.slice(0, 12) ?? "unknown",
-        verified ? `${path} (verified)` : path,
+      ...snapshots.map((snapshot): readonly Span[] => [
+        duration(Math.max(0, nowMs - snapshot.takenMs)),
+        bytes(snapshot.size),
+        snapshot.called ?? snapshot.revision?.toString() ?? "unknown",
+        snapshot.hash?.slice(0, 12) ?? "unknown",
+        fileText(snapshot),
       ]),
     ],
     "  ",

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import type { Clock } from "../../engine/outside.ts";
 import { whyStopped } from "../../engine/steps/step_context.ts";
 import { advise } from "../../model/advise.ts";
@@ -13,24 +13,23 @@ import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { Request } from "../../model/request.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import { noRoomText, roomIn, SHORT_RETENTION } from "./disk_room.ts";
-import { lostBy } from "./rebuilt_cluster.ts";
-import { type Manifest, nameIn } from "./manifest.ts";
+import { noRoomText } from "./disk_room.ts";
+import { deleteExpired, deletionsForRoom, makeRoom, removeUnfinished } from "./local_deletions.ts";
+import { isEmptied, lostBy } from "./rebuilt_cluster.ts";
+import { lastTakenFirst, type Manifest } from "./manifest.ts";
 import {
   type BackupProgress,
   type Backups,
   localBackups,
   manifestPath,
   readRecord,
-  snapshotPath,
   writableTargets,
   writeRecord,
 } from "./records.ts";
-import { expired, newestFirst } from "./retention.ts";
 import { type CopyEnd, RunningCopies } from "./running_copies.ts";
 import { scheduleOf, undecidedCopies } from "./schedule.ts";
-import { DamagedBackup, type SnapshotSource } from "./snapshot_source.ts";
-import { busy, type Unsuccessful } from "./take.ts";
+import { DamagedBackup } from "./snapshot_source.ts";
+import { busy, type DownloadHooks, type Unsuccessful } from "./take.ts";
 
 interface Job {
   readonly backups: Backups;
@@ -39,7 +38,7 @@ interface Job {
   readonly request: Request | undefined;
   readonly stop: AbortSignal;
   emit(happening: Happening): void;
-  take(onDownload: (source: SnapshotSource) => void): Promise<Manifest | Unsuccessful>;
+  take(hooks: DownloadHooks): Promise<Manifest | Unsuccessful>;
 }
 
 const isDefaultRun = ({ backups, request }: Job): boolean =>
@@ -97,18 +96,22 @@ function refuseUndecidedCopies({ backups, emit }: Job): readonly Unsuccessful[] 
   return refusals.map(({ evidence }) => ({ outcome: "refused", why: evidence }));
 }
 
-/** Takes the backup. A default backup is not begun if one of the last one's size would not fit. */
+/** Takes the backup. A default backup is not begun if there is no way to fit one of the last one's size. */
 async function takeIfRoom(
   job: Job,
-  onDownload: Parameters<Job["take"]>[0],
+  onDownload: NonNullable<DownloadHooks["onDownload"]>,
 ): Promise<Manifest | Unsuccessful> {
-  const { backups, clock } = job;
+  const { backups, clock, emit } = job;
   try {
-    const { newest } = scheduleOf(backups, clock.wall());
-    const lacksRoom = (): boolean => isDefaultRun(job) && roomIn(backups) < (newest?.bytes ?? 0);
-    // Otherwise the old default backups would keep the space that a repair, or the new backup, needs.
-    if (newest !== undefined && lacksRoom()) await deleteExpired(job, { ...newest, isDefault: true });
-    return lacksRoom() ? { outcome: "failed", why: noRoomText(backups) } : await job.take(onDownload);
+    if (!isDefaultRun(job)) return await job.take({ onDownload });
+    const [last = { bytes: 0, clusterId: "" }] = lastTakenFirst(localBackups(backups));
+    if (deletionsForRoom(backups, last, clock.wall()) === undefined) {
+      return { outcome: "failed", why: noRoomText(backups) };
+    }
+    return await job.take({
+      onDownload,
+      beforeDownload: (next) => makeRoom(backups, next, clock.wall(), emit),
+    });
   } catch (error) {
     return { outcome: "failed", why: reasonOf(error) };
   }
@@ -116,7 +119,7 @@ async function takeIfRoom(
 
 /** Takes the backup and makes its copies, and yields the result of each. Undefined means success. */
 async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
-  const { backups, clock, stop } = job;
+  const { backups, clock, stop, emit } = job;
   const isRequested = job.request?.do === "backup";
   let record = readRecord(backups);
   let written = Promise.resolve();
@@ -140,24 +143,24 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
       ? progress
       : { ...progress, failure: { count: (progress.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
 
-  await using copies = new RunningCopies(backups, clock, stop);
+  await using copies = new RunningCopies(backups, clock, stop, emit);
   const copyTo = writableTargets(backups);
   let taken: Manifest | undefined;
   // These targets receive the backup while it is still being downloaded.
   let streamedTargets: readonly CopyTarget[] = [];
   if (isRequested || scheduleOf(backups, clock.wall()).isDue) {
-    await removeUnfinished(backups);
+    await removeUnfinished(backups, emit);
     await recordProgress(undefined, started);
     streamedTargets = isRequested ? copyTo : scheduleOf(backups, clock.wall()).openTargets;
     const end = await takeIfRoom(job, (source) => copies.follow(source, streamedTargets));
     if ("name" in end) taken = end;
-    else await removeUnfinished(backups);
+    else await removeUnfinished(backups, emit);
     yield "name" in end ? undefined : end;
     await recordProgress(undefined, "name" in end ? () => ({}) : failed(end));
   }
   if (taken !== undefined) {
     warnIfRebuilt(job, taken);
-    await deleteExpired(job, taken);
+    await deleteExpired(backups, taken, clock.wall(), emit);
   }
 
   const { newest, dueCopies } = scheduleOf(backups, clock.wall());
@@ -185,42 +188,28 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   }
 }
 
-function warnIfRebuilt({ backups, clock, emit }: Job, taken: Manifest): void {
-  const previous = newestFirst(localBackups(backups), clock.wall()).find(({ name }) => name !== taken.name);
-  if (previous !== undefined && lostBy(taken, [previous]).length > 0) {
-    emit({
-      event: "warned",
-      text: `the cluster was rebuilt or emptied since ${previous.name}. Its earlier backups are kept`,
-    });
-  }
-}
-
-async function deleteExpired({ backups, clock }: Job, newest: Manifest): Promise<void> {
-  const candidates = backups.keepsAll?.() ? [] : localBackups(backups);
-  const isShortOfRoom = newest.isDefault && roomIn(backups) < 2 * newest.bytes;
-  const retain = backups.policy.retain ?? (isShortOfRoom ? SHORT_RETENTION : undefined);
-  for (const { name } of expired(candidates, newest, clock.wall(), retain)) {
-    await Deno.remove(snapshotPath(backups, name));
-    await Deno.remove(manifestPath(backups, name));
-  }
-}
-
-/** Deletes unfinished files. The caller holds the lock, so they were left by a run that failed or was killed. */
-async function removeUnfinished({ folder }: Backups): Promise<void> {
-  for await (const { name } of Deno.readDir(folder)) {
-    if (name === `${nameIn(name)}.snapshot.part`) await Deno.remove(join(folder, name));
-  }
+function warnIfRebuilt({ backups, emit }: Job, taken: Manifest): void {
+  const previous = lastTakenFirst(localBackups(backups)).find(({ name }) => name !== taken.name);
+  if (previous === undefined || lostBy(taken, [previous]).length === 0) return;
+  const text = isEmptied(taken, previous)
+    ? `the cluster was rebuilt or emptied since ${previous.name}. That backup is kept`
+    : `the cluster was rebuilt since ${previous.name}. Its earlier backups are kept`;
+  emit({ event: "warned", text });
 }
 
 async function resultOf(
-  { backups, stop }: Job,
+  { backups, stop, emit }: Job,
   { name }: Manifest,
   end: CopyEnd,
 ): Promise<Unsuccessful | BackupProgress> {
   if ("stored" in end) return { ...end.stored, name };
   if (stop.aborted) return { outcome: "unfinished", why: whyStopped(stop) };
   // Delete the manifest of a damaged snapshot. It then no longer counts as a backup, so a new backup is due.
-  if (end.error instanceof DamagedBackup) await Deno.remove(manifestPath(backups, name)).catch(() => {});
+  if (end.error instanceof DamagedBackup) {
+    const path = manifestPath(backups, name);
+    emit({ event: "deleting", path, reason: "damaged" });
+    await Deno.remove(path).catch(() => {});
+  }
   return { outcome: "failed", why: reasonOf(end.error) };
 }
 

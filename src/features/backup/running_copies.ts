@@ -5,6 +5,7 @@
  */
 import type { Clock } from "../../engine/outside.ts";
 import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { Deleting } from "../../model/event.ts";
 import { storeCopy } from "./copies.ts";
 import type { Manifest } from "./manifest.ts";
 import { type BackupProgress, type Backups, snapshotPath } from "./records.ts";
@@ -25,7 +26,12 @@ interface Attempt {
 export class RunningCopies implements AsyncDisposable {
   readonly #attempts: Attempt[] = [];
 
-  constructor(readonly backups: Backups, readonly clock: Clock, readonly stop: AbortSignal) {}
+  constructor(
+    readonly backups: Backups,
+    readonly clock: Clock,
+    readonly stop: AbortSignal,
+    readonly emit: (deleting: Deleting) => void,
+  ) {}
 
   /** Starts copying a snapshot while it downloads. If the download is repeated, the copies start again too. */
   follow(source: SnapshotSource, targets: readonly CopyTarget[]): void {
@@ -62,7 +68,10 @@ export class RunningCopies implements AsyncDisposable {
     // Wait for any cancelled copy to end first, because it uses the same temporary name.
     const end = Promise.all(this.#attempts.map((one) => one.ends.get(target.url)))
       .then(() =>
-        storeCopy(this.backups, target, source, this.clock.wall(), (text) => warnings.push(text), stop)
+        storeCopy(this.backups, target, source, this.clock.wall(), {
+          warn: (text) => warnings.push(text),
+          emit: this.emit,
+        }, stop)
       )
       .then((stored) => ({ stored, warnings }), (error) => ({ error, warnings }));
     ends.set(target.url, end);

@@ -26,6 +26,11 @@ export interface S3Call {
   readonly key: string;
   readonly query?: S3Query;
   readonly body?: S3Body;
+  /**
+   * What confirms success: the root element of the answer, or for a `PUT` the header `ETag`. The status 200 does not,
+   * because S3 sends it before it has completed an upload, and a proxy may send it with a page of its own.
+   */
+  readonly confirmedBy?: "ETag" | `${string}Result`;
   /** The offset of the only part to read. */
   readonly from?: number;
   /** An abort signal that replaces the run's stop signal for this call. */
@@ -124,8 +129,14 @@ export async function s3Client(target: CopyTarget, stop?: AbortSignal): Promise<
       let text = "";
       const headers = await send(call, (chunk) => void (text += decoder.decode(chunk, { stream: true })));
       const answer = answerIn(text);
-      // The completion of an upload may fail after the status 200 was sent.
-      if (text.includes("<Error>")) throw new Error(`${host} answered ${answer.Code}`);
+      if (answer.root === "Error") throw new Error(`${host} answered ${answer.Code}`);
+      const { confirmedBy } = call;
+      const isConfirmed = confirmedBy === "ETag"
+        ? Boolean(headers.get("etag")) && text.trim() === ""
+        : confirmedBy === undefined || answer.root === confirmedBy;
+      if (!isConfirmed) {
+        throw new Error(`${host} does not answer like an S3 server: its answer has no valid ${confirmedBy}`);
+      }
       return { headers, answer };
     });
 

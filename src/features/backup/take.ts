@@ -19,13 +19,12 @@ import type { Observation } from "../../model/observation.ts";
 import { nameOfCopy } from "../../model/unconfirmed_copy.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP, type BackupStepId, verifies } from "../../playbook/standard/backup.ts";
-import { writeAside } from "../../state/atomic_write.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import { noRoomText, roomIn } from "./disk_room.ts";
 import { contentsOf } from "./rebuilt_cluster.ts";
-import { backupName, type Manifest, manifestText } from "./manifest.ts";
+import { backupName, type Manifest } from "./manifest.ts";
 import { type Downloaded, partFile } from "./part_file.ts";
-import { type Backups, manifestPath, snapshotPath } from "./records.ts";
+import { addBackup, type Backups, snapshotPath } from "./records.ts";
 import { SnapshotSource } from "./snapshot_source.ts";
 import { type BackupChange, chooseSource } from "./choose_follower.ts";
 
@@ -46,28 +45,36 @@ const CLEAN_UP: BackupStepId = "clean-up";
 const READ_CONTENTS: BackupStepId = "read-contents";
 const CLEAN_UP_MS = 60_000;
 
-/**
- * Takes a backup. Throws if the manager's file system fails, or if the snapshot is unusable. `onDownload` is called
- * each time the download starts.
- */
+/** What is known about a backup before its download. */
+export type NextBackup = Pick<Manifest, "bytes" | "clusterId">;
+
+/** What is called each time the download of the snapshot starts. */
+export interface DownloadHooks {
+  /** Called before the first byte is written, if the node has reported the snapshot's size. */
+  beforeDownload?(next: NextBackup): Promise<void>;
+  onDownload?(source: SnapshotSource): void;
+}
+
+/** Takes a backup. Throws if the manager's file system fails, or if the snapshot is unusable. */
 export async function takeBackup(
   base: ServiceRun,
   backups: Backups,
   report: Emit,
   stop: AbortSignal,
-  onDownload: (source: SnapshotSource) => void = () => {},
+  hooks: DownloadHooks = {},
   onChecked: (seen: Observation) => void = () => {},
 ): Promise<Manifest | Unsuccessful> {
   const { clock } = base.outside;
   const isDefault = backups.isDefault === true && base.request?.do !== "backup";
-  // The backup's name contains the time at which its source was chosen, so `name` is assigned further down, before any
-  // step runs.
+  // The backup's name contains the time at which its source was chosen, so `name` and `seen` are assigned further down,
+  // before any step runs.
   const { run, emit, results } = captureResults(
     base,
     report,
     () => new SnapshotSource(name, snapshotPath(backups, name)),
-    onDownload,
-    isDefault ? withinRoom(backups) : undefined,
+    (bytes) => hooks.beforeDownload?.({ bytes, clusterId: seen.clusterId ?? "" }),
+    hooks.onDownload,
+    isDefault ? () => withinRoom(backups) : undefined,
   );
 
   const view = viewOf(run);
@@ -129,20 +136,23 @@ function captureResults(
   base: ServiceRun,
   report: Emit,
   newSource: () => SnapshotSource,
-  onDownload: (source: SnapshotSource) => void,
-  checkSize?: (bytes: number) => void,
+  beforeDownload: (bytes: number) => Promise<void> | undefined,
+  onDownload: DownloadHooks["onDownload"],
+  newSizeCheck?: () => (bytes: number) => void,
 ): { readonly run: ServiceRun; readonly emit: Emit; readonly results: Readonly<StepResults> } {
   const { store } = base.outside;
   const results: StepResults = { downloaded: undefined, contents: "" };
-  const snapshot: Store["snapshot"] = async (kind) => {
-    if (kind !== BACKUP) return await store.snapshot(kind);
+  const snapshot: Store["snapshot"] = async (kind, size) => {
+    if (kind !== BACKUP) return await store.snapshot(kind, size);
+    if (size !== undefined) await beforeDownload(size);
+    const checkSize = newSizeCheck?.();
     const source = newSource();
     const file = await partFile(
       `${source.path}.part`,
       () => source.notify(),
       (found) => results.downloaded = found,
     );
-    onDownload(source);
+    onDownload?.(source);
     let bytes = 0;
     return {
       ...file,
@@ -257,6 +267,5 @@ async function storeBackup(
     ...digest,
   };
   await Deno.rename(`${path}.part`, path);
-  await writeAside(manifestPath(backups, name), manifestText(manifest));
-  return manifest;
+  return await addBackup(backups, manifest);
 }

@@ -1,6 +1,7 @@
 /** Tests `quorate snapshots` on the snapshot files in the state directory. */
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
+import { backupName, manifestText } from "../../../src/features/backup/manifest.ts";
 import { emptyFolder, type Folder, unreachable, withConfig } from "./run.ts";
 
 const packed = await Deno.readFile(new URL("../../unit/etcd/snapshots/3.5.30-71.gz", import.meta.url));
@@ -51,4 +52,31 @@ emptyFolder.test("snapshots reads policy.backup.dir if the config sets it", asyn
   const { out } = await folder.run("snapshots");
   assert.match(out, /3 kept/);
   assert.ok(!out.includes(dir));
+});
+
+emptyFolder.test("snapshots marks the backup and the copy from before a mass deletion, as 0.9.0 stored them", async (folder) => {
+  const share = `${folder.dir}/share`;
+  const backup = `backup: { every: 1d, copyTo: [${share}] }`;
+  const dir = await withSnapshots(folder, unreachable.replace("policy: { ", `policy: { ${backup}, `));
+  await Deno.mkdir(`${share}/metadata`, { recursive: true });
+  const names = [1, 2, 3, 4].map((day) => backupName(false, Date.UTC(2026, 1, day)));
+  const digest = { bytes: bytes.length, sha256: "0".repeat(64) };
+  for (const [index, entries] of [1000, 1000, 0, 150].entries()) {
+    const name = names[index] ?? "";
+    const about = { service: "metadata", plugin: "etcd", clusterId: "c", node: "n1", verified: false };
+    const manifest = { format: 1, name, ...about, entries, ...digest } as const;
+    await Deno.writeFile(`${dir}/${name}.snapshot`, bytes);
+    await Deno.writeTextFile(`${dir}/${name}.json`, manifestText(manifest));
+    // The target was down during the deletion.
+    if (index === 1 || index === 2) continue;
+    await Deno.writeFile(`${share}/metadata/${name}.snapshot.zst`, bytes);
+    const copy = { suffix: ".snapshot.zst", ...digest };
+    await Deno.writeTextFile(`${share}/metadata/${name}.json`, manifestText({ ...manifest, copy }));
+  }
+  const expected = [`${dir}/${names[1]}.snapshot`, `${share}/metadata/${names[0]}.snapshot.zst`];
+  const { services: [{ snapshots, copies }] } = JSON.parse((await folder.run("snapshots", "-o", "json")).out);
+  const marked = [...snapshots, ...copies].filter((one) => one.beforeMassDeletion).map(({ path }) => path);
+  assert.deepEqual(marked, expected);
+  const text = (await folder.run("snapshots")).out;
+  assert.deepEqual(text.match(/\S+(?= \(kept: from before a mass deletion\))/g), expected);
 });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { anyVoter, fetch, nothing, run, sh, step } from "../../../mod.ts";
 import { RunMemory } from "../../../src/engine/run_memory.ts";
 import { snapshotOfEarlierTry } from "../../../src/engine/snapshot_reuse.ts";
+import type { Happening } from "../../../src/model/event.ts";
 import { memberOn } from "../../../src/model/observation.ts";
 import { listSnapshots } from "../../../src/state/snapshots.ts";
 import { fileStore } from "../../../src/state/store.ts";
@@ -18,7 +19,7 @@ const steps = [
 ];
 
 /** Returns a function that begins a removal, and says whether that has taken a snapshot. */
-function removals(dir: string) {
+function removals(dir: string, emit: (happening: Happening) => void = () => {}) {
   const { run, target } = world("n1 n2");
   const store = fileStore(dir, "kv");
   const stored = new RunMemory(store, undefined);
@@ -34,7 +35,7 @@ function removals(dir: string) {
       node: host(node),
     } as const;
     await stored.read();
-    const state = { run: { ...run, outside: { ...run.outside, store, clock } }, stored };
+    const state = { run: { ...run, outside: { ...run.outside, store, clock } }, stored, emit };
     if (await snapshotOfEarlierTry(state, change, seen, steps)) return false;
     await (await store.snapshot("snapshot")).keep(10);
     return true;
@@ -52,10 +53,12 @@ Deno.test("only the same change with the same voters in the same health reuses a
 
 Deno.test("a change that fails for days renews its snapshot, and pushes out no older one", async () => {
   using folder = tempFolder({});
-  const takes = removals(folder.path);
+  const events: string[] = [];
+  const takes = removals(folder.path, ({ event }) => events.push(event));
   await takes("n2");
   const [earlier] = await listSnapshots(folder.path, "kv");
   for (let round = 0; round < 12; round++) assert.ok(await takes("n3", { laterMs: 7_200_000 }));
   const kept = await listSnapshots(folder.path, "kv");
   assert.deepEqual([kept.length, kept.at(-1)], [3, earlier]);
+  assert.deepEqual(events, Array(10).fill("deleting"));
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { fetch, node, step } from "../../../mod.ts";
+import type { Happening } from "../../../src/model/event.ts";
 import { fetchFile } from "../../../src/engine/steps/download.ts";
 import type { Reply } from "../../../src/model/fleet.ts";
 import { host, target } from "../core_samples.ts";
@@ -39,19 +40,28 @@ async function fetching(
             hash.update(piece);
           },
           sha256: () => hash.copy().digest("hex"),
-          keep: (count) => Promise.resolve(void did.push(`keep ${count}`)),
+          keep(count, onDelete) {
+            onDelete?.("/backups/old");
+            return Promise.resolve(void did.push(`keep ${count}`));
+          },
           drop: () => Promise.resolve(void did.push("drop")),
         }),
     },
   });
-  const reply = await fetchFile(scene, session, { do: "fetch", from: "/s.db", kind: "snapshot" }, 1_000);
+  const emit = (happening: Happening): void =>
+    void (happening.event === "deleting" && did.push(happening.path));
+  const reply = await fetchFile({ run: scene, emit }, session, {
+    do: "fetch",
+    from: "/s.db",
+    kind: "snapshot",
+  }, 1_000);
   return { reply, did, removed: ran.includes("rm -f -- /s.db") };
 }
 const code = (reply: Reply) => (reply.kind === "exited" ? reply.code : reply.kind);
 
 Deno.test("a verified download is kept, and deleted on the node", async () => {
   const { reply, did, removed } = await fetching("the data", "the data");
-  assert.deepEqual([code(reply), did, removed], [0, ["keep 7"], true]);
+  assert.deepEqual([code(reply), did, removed], [0, ["/backups/old", "keep 7"], true]);
 });
 
 Deno.test("a file that arrives with another hash is deleted here, stays on the node, and both hashes are reported", async () => {
@@ -62,7 +72,10 @@ Deno.test("a file that arrives with another hash is deleted here, stays on the n
 });
 
 Deno.test("a large file is verified too", async () => {
-  assert.deepEqual((await fetching("the data", "the data", undefined, 2 ** 30)).did, ["keep 7"]);
+  assert.deepEqual((await fetching("the data", "the data", undefined, 2 ** 30)).did, [
+    "/backups/old",
+    "keep 7",
+  ]);
   assert.deepEqual((await fetching("the data", "the date", undefined, 2 ** 30)).did, ["drop"]);
 });
 

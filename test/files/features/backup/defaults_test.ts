@@ -1,23 +1,17 @@
 /** The daily backups of a config without a schedule, and the copies that wait for a decision about encryption. */
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { parseConfig } from "../../../../src/config/read.ts";
 import { listCopies } from "../../../../src/features/backup/copies.ts";
 import { mayBeTemporary } from "../../../../src/features/backup/default_backups.ts";
 import { backupsOf } from "../../../../src/features/backup/paths_of_service.ts";
-import { roomIn } from "../../../../src/features/backup/disk_room.ts";
-import { manifestText } from "../../../../src/features/backup/manifest.ts";
-import {
-  localBackups,
-  manifestPath,
-  snapshotPath,
-  writableTargets,
-} from "../../../../src/features/backup/records.ts";
+import { localBackups, snapshotPath, writableTargets } from "../../../../src/features/backup/records.ts";
 import { backupsState } from "../../../../src/features/backup/protection.ts";
 import { checkCode, type CheckedService } from "../../../../src/features/status/json_and_exit_code.ts";
 import { undecidedCopies } from "../../../../src/features/backup/schedule.ts";
 import { configFormat } from "../../../../src/manager/registry.ts";
 import { withApproved } from "../../../../src/cli/allow_flag.ts";
-import { DAY, HOUR, manager } from "./manager.ts";
+import { DAY, HOUR, limitRoom, manager } from "./manager.ts";
 
 function chosenWith(policy: string) {
   const text = `{ version: 1, nodes: { n1: { host: 10.0.0.1 } },
@@ -95,23 +89,54 @@ Deno.test("a default backup that no run finishes is not tried at once again, and
   assert.match(m.schedule().problems[0]?.evidence ?? "", /the time is up/);
 });
 
-Deno.test("if no new default backup fits, all but two of the old ones give up their space", async () => {
-  using m = manager({ copyTo: [] });
-  for (let day = 0; day < 6; day++, m.world.nowMs += DAY) {
+const BLOCK = 65_536;
+
+/** A scheduled backup, five default ones and a manual one, each of one block. The disk then has room for `blocks`. */
+async function onShortDisk(blocks: number) {
+  const m = manager({ copyTo: [] });
+  m.world.data = randomBytes(BLOCK);
+  for (let day = 0; day < 7; day++, m.world.nowMs += DAY) {
     if (day === 1) Object.assign(m.backups, { isDefault: true });
-    await m.run(undefined, day === 5);
+    await m.run(undefined, day === 6);
   }
-  const newest = m.schedule().newest ?? assert.fail();
-  // A sparse file.
-  const bytes = Math.ceil(2 * roomIn(m.backups));
-  Deno.truncateSync(snapshotPath(m.backups, newest.name), bytes);
-  Deno.writeTextFileSync(manifestPath(m.backups, newest.name), manifestText({ ...newest, bytes }));
+  limitRoom(m.backups, blocks * BLOCK);
+  return m;
+}
+
+Deno.test("a short disk costs no backup if their space would not let the next one fit", async () => {
+  using m = await onShortDisk(-1);
   assert.equal(await m.run(), 0);
   assert.match(m.warnings.join(), /skipped: it would leave too little disk space/);
-  const kinds = localBackups(m.backups).map(({ name, isDefault }) =>
-    isDefault ? "default" : name.slice(0, 6)
+  assert.deepEqual([localBackups(m.backups).length, m.deletions], [7, []]);
+});
+
+Deno.test("a short disk costs no backup if the next one fails on its node, or has outgrown their space", async () => {
+  using m = await onShortDisk(0);
+  await m.run("fails");
+  m.world.nowMs += DAY;
+  m.world.data = randomBytes(2 * BLOCK);
+  await m.run();
+  assert.deepEqual([localBackups(m.backups).length, m.deletions], [7, []]);
+});
+
+Deno.test("a short disk costs no backup from before a restore", async () => {
+  using m = await onShortDisk(0);
+  m.world.clusterId = "restored";
+  await m.run();
+  assert.deepEqual([localBackups(m.backups).length, m.deletions], [7, []]);
+});
+
+Deno.test("on a short disk, only as many of the oldest default backups are deleted as the next one needs", async () => {
+  using m = await onShortDisk(0);
+  const paths = localBackups(m.backups).filter(({ isDefault }) => isDefault)
+    .map(({ name }) => snapshotPath(m.backups, name)).sort();
+  await m.run();
+  assert.deepEqual(m.warnings, []);
+  assert.deepEqual(
+    m.deletions,
+    paths.slice(0, 2).map((path) => ({ event: "deleting", path, reason: "diskSpace" })),
   );
-  assert.deepEqual(kinds.sort(), ["backup", "default", "default", "manual"]);
+  assert.equal(localBackups(m.backups).length, 6);
 });
 
 Deno.test("a target on another host needs encryptTo, and a directory does not", () => {

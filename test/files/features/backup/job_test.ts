@@ -117,12 +117,32 @@ Deno.test("a manifest without its file does not count as a copy", async () => {
   assert.equal(await m.restore(), m.schedule().newest?.name);
 });
 
-Deno.test("a plain copy is used with a warning if the config asks for encryption", async () => {
+Deno.test("with encryptTo, an unencrypted copy is restored only if the operator names it", async () => {
   using m = manager();
   await m.run();
-  await m.restore();
+  const name = m.schedule().newest?.name;
+  assert.equal(await m.restore(), name);
   assert.doesNotMatch(m.warnings.join(), /not encrypted/);
-  Object.assign(m.backups.policy, { encryptTo: [await identityToRecipient(await generateIdentity())] });
-  assert.equal(await m.restore(), m.schedule().newest?.name);
+  const identity = await generateIdentity();
+  Object.assign(m.backups.policy, { encryptTo: [await identityToRecipient(identity)] });
+  const [, advised] = /is not encrypted.*add --snapshot (\S+)\. /.exec(await m.restore(identity)) ??
+    assert.fail();
+  for (const snapshot of [advised, name]) assert.equal(await m.restore(undefined, snapshot), name);
   assert.match(m.warnings.join(), /this copy is not encrypted, although/);
+});
+
+Deno.test("an unencrypted copy does not stand in for the encrypted copy of the same backup", async () => {
+  using m = manager();
+  using other = manager();
+  await m.run();
+  const identity = await generateIdentity();
+  const copyTo = [{ url: m.share }, { url: other.share }];
+  Object.assign(m.backups.policy, { copyTo, encryptTo: [await identityToRecipient(identity)] });
+  await m.run();
+  const name = m.schedule().newest?.name;
+  for (const snapshot of [undefined, name]) {
+    assert.match(await m.restore(undefined, snapshot), /it is encrypted/);
+  }
+  assert.equal(await m.restore(identity), name);
+  assert.doesNotMatch(m.warnings.join(), /not encrypted/);
 });

@@ -2,12 +2,14 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import type { SnapshotFile } from "../../../../src/model/store.ts";
+import type { Deleting, Happening } from "../../../../src/model/event.ts";
+import { noRoomText, roomIn } from "../../../../src/features/backup/disk_room.ts";
 import type { BackupPolicy } from "../../../../src/model/backup_policy.ts";
 import { listCopies } from "../../../../src/features/backup/copies.ts";
 import type { Contents } from "../../../../src/features/backup/rebuilt_cluster.ts";
 import { runBackups } from "../../../../src/features/backup/run.ts";
-import { backupName, type Manifest, manifestText } from "../../../../src/features/backup/manifest.ts";
-import { type Backups, manifestPath, snapshotPath } from "../../../../src/features/backup/records.ts";
+import { backupName, type Manifest } from "../../../../src/features/backup/manifest.ts";
+import { addBackup, type Backups, snapshotPath } from "../../../../src/features/backup/records.ts";
 import { retrieve } from "../../../../src/features/backup/download_for_restore.ts";
 import { partFile } from "../../../../src/features/backup/part_file.ts";
 import { SnapshotSource } from "../../../../src/features/backup/snapshot_source.ts";
@@ -37,32 +39,45 @@ export function manager(policy: Partial<BackupPolicy> = {}, more: Partial<Backup
     nowMs: Date.UTC(2027, 0, 1),
     clusterId: "first",
     contents: {} as Omit<Contents, "clusterId">,
+    /** The bytes of the next snapshot. By default, they are its name. */
+    data: undefined as Uint8Array | undefined,
+    verified: true,
   };
   const warnings: string[] = [];
+  const deletions: Deleting[] = [];
+  const emit = (happening: Happening): void => {
+    if (happening.event === "warned") warnings.push(happening.text);
+    if (happening.event === "deleting") deletions.push(happening);
+  };
   const run = (fault: Fault = "none", isManual = false): Promise<number> =>
     runBackups({
       backups,
       clock: { now: () => 0, wall: () => world.nowMs, sleep: unused },
       request: isManual ? { do: "backup" } : undefined,
       stop: new AbortController().signal,
-      emit: (happening) => void (happening.event === "warned" && warnings.push(happening.text)),
-      take() {
-        if (fault === "fails") return Promise.resolve({ outcome: "failed", why: "the disk is full" });
-        if (fault === "stops") return Promise.resolve({ outcome: "unfinished", why: "the time is up" });
+      emit,
+      async take({ beforeDownload }) {
+        if (fault === "fails") return { outcome: "failed", why: "the disk is full" };
+        if (fault === "stops") return { outcome: "unfinished", why: "the time is up" };
         const name = backupName(isManual, world.nowMs);
-        const sha256 = createHash("sha256").update(name).digest("hex");
+        const { data = new TextEncoder().encode(name), verified } = world;
+        const isDefault = backups.isDefault && !isManual;
+        await beforeDownload?.({ bytes: data.length, clusterId: world.clusterId });
+        if (isDefault && roomIn(backups) < data.length) {
+          return { outcome: "failed", why: noRoomText(backups) };
+        }
+        const sha256 = createHash("sha256").update(data).digest("hex");
         const about = {
           service: "metadata",
           plugin: "etcd",
           clusterId: world.clusterId,
           node: "n2",
           ...world.contents,
-          ...backups.isDefault && !isManual && { isDefault: true },
+          ...isDefault && { isDefault },
         };
-        const manifest: Manifest = { format: 1, name, ...about, verified: true, bytes: name.length, sha256 };
-        Deno.writeTextFileSync(snapshotPath(backups, name), fault === "rots" ? name.toUpperCase() : name);
-        Deno.writeTextFileSync(manifestPath(backups, name), manifestText(manifest));
-        return Promise.resolve(manifest);
+        const manifest: Manifest = { format: 1, name, ...about, verified, bytes: data.length, sha256 };
+        Deno.writeFileSync(snapshotPath(backups, name), fault === "rots" ? data.toReversed() : data);
+        return await addBackup(backups, manifest);
       },
     });
   /** Takes a manual backup, whose snapshot `download` writes. If `download` throws, the backup fails. */
@@ -75,8 +90,8 @@ export function manager(policy: Partial<BackupPolicy> = {}, more: Partial<Backup
       clock: { now: () => 0, wall: () => world.nowMs, sleep: unused },
       request: { do: "backup" },
       stop: stop.signal,
-      emit: (happening) => void (happening.event === "warned" && warnings.push(happening.text)),
-      async take(onDownload) {
+      emit,
+      async take({ onDownload }) {
         const name = backupName(true, world.nowMs);
         const path = snapshotPath(backups, name);
         let digest = { bytes: 0, sha256: "" };
@@ -85,21 +100,20 @@ export function manager(policy: Partial<BackupPolicy> = {}, more: Partial<Backup
           const file = await partFile(`${path}.part`, () => source.notify(), ({ bytes, sha256 }) => {
             digest = { bytes, sha256 };
           });
-          onDownload(source);
+          onDownload?.(source);
           return file;
         });
         const about = { service: "metadata", plugin: "etcd", clusterId: world.clusterId, node: "n2" };
         const manifest: Manifest = { format: 1, name, ...about, verified: true, ...digest };
         Deno.renameSync(`${path}.part`, path);
-        Deno.writeTextFileSync(manifestPath(backups, name), manifestText(manifest));
-        return manifest;
+        return await addBackup(backups, manifest);
       },
     });
-  const restore = async (identities?: string): Promise<string> => {
+  const restore = async (identities?: string, snapshot?: string): Promise<string> => {
     const found = await retrieve(
       backups,
       await listCopies(backups),
-      { snapshot: undefined, localMs: undefined, identities, warn: (text) => warnings.push(text) },
+      { snapshot, localMs: undefined, identities, warn: (text) => warnings.push(text) },
       world.nowMs,
     );
     if (found === undefined) return "";
@@ -111,10 +125,20 @@ export function manager(policy: Partial<BackupPolicy> = {}, more: Partial<Backup
     share,
     world,
     warnings,
+    deletions,
     run,
     stream,
     restore,
     schedule,
     [Symbol.dispose]: () => Deno.removeSync(dir, { recursive: true }),
   };
+}
+
+/** Simulates a disk on which a default backup of `bytes` fits now. Each snapshot that is deleted frees its space. */
+export function limitRoom(backups: Backups, bytes: number): void {
+  const used = (): number =>
+    [...Deno.readDirSync(backups.folder)].filter(({ name }) => name.endsWith(".snapshot"))
+      .reduce((sum, { name }) => sum + (Deno.statSync(`${backups.folder}/${name}`).blocks ?? 0) * 512, 0);
+  const totalBytes = 512 * 1024 ** 2 + 2 * bytes + used();
+  backups.diskSpace = () => ({ freeBytes: totalBytes - used(), totalBytes });
 }

@@ -80,12 +80,30 @@ Deno.test("a rebuilt cluster is recognized if it has overtaken the old one befor
   }
 });
 
-Deno.test("deleted keys keep the last full backup, but a number that goes up and down keeps nothing for good", async () => {
+Deno.test("deleted keys keep the last full backup, however the keys regrow", async () => {
   const keys = (...counts: number[]) => after(...counts.map((entries, i) => at(i + 1, { entries })));
   const { left, doubt } = await keys(800, 0, 3, 5);
   assert.deepEqual(left, [1, 4]);
   assert.match(doubt ?? "", /was emptied.*800 keys.*5 keys/);
-  assert.deepEqual((await keys(800, 0, 700, 0, 900)).left, [5]);
+  assert.deepEqual((await keys(1000, 0, 150, 150)).left, [1, 4]);
+  assert.deepEqual((await keys(800, 0, 700, 0, 900)).left, [1, 3, 5]);
+});
+
+Deno.test("a store that is emptied every day keeps the backups of the first and the last ten times", async () => {
+  const days = Array.from({ length: 31 }, (_, day) => at(day + 1, { entries: day % 2 === 0 ? 500 : 0 }));
+  assert.deepEqual((await after(...days)).left, [1, 11, 13, 15, 17, 19, 21, 23, 25, 27, 29, 31]);
+});
+
+Deno.test("a mass deletion that spans several backups keeps the one from before its start", async () => {
+  for (const counts of [[990, 1000, 600, 300, 0], [990, 1000, 200, 30]]) {
+    using m = manager({ retain: { last: 3, daily: 0, weekly: 0 }, copyTo: [] });
+    for (const [index, entries] of [...counts, 900, 900, 900].entries()) {
+      Object.assign(m.world, { contents: at(index + 1, { entries }), nowMs: m.world.nowMs + DAY });
+      await m.run();
+    }
+    const left = localBackups(m.backups).map(({ entries }) => entries);
+    assert.ok(left.includes(1000) && !left.includes(990), left.join());
+  }
 });
 
 Deno.test("a cluster with another id is the default only if it was recovered or restored", async () => {

@@ -1,5 +1,6 @@
 /** S32: no snapshot or copy is deleted after a rollback. */
 import assert from "node:assert/strict";
+import { listCopies } from "../../../../src/features/backup/copies.ts";
 import { listSnapshots } from "../../../../src/state/snapshots.ts";
 import { fileStore } from "../../../../src/state/store.ts";
 import { DAY, manager } from "./manager.ts";
@@ -32,4 +33,21 @@ Deno.test("the snapshot of a change replaces no older one after a rollback", asy
   });
   await (await store.snapshot("change")).keep(1);
   assert.equal((await listSnapshots(site.share, "kv")).length, 2);
+});
+
+Deno.test("a target that was down during a rollback keeps its earlier copy, even without the management node", async () => {
+  using site = manager({ retain: { last: 1, daily: 0, weekly: 0 } });
+  const backUp = (revision: number): Promise<number> => {
+    Object.assign(site.world, { contents: { revision: `${revision}` }, nowMs: site.world.nowMs + DAY });
+    return site.run();
+  };
+  await backUp(50);
+  Deno.renameSync(site.share, `${site.share}.away`);
+  assert.equal(await backUp(40), 1);
+  Deno.renameSync(`${site.share}.away`, site.share);
+  await backUp(60);
+  Deno.removeSync(site.backups.folder, { recursive: true });
+  for (const revision of [70, 80]) await backUp(revision);
+  const { copies } = await listCopies(site.backups);
+  assert.deepEqual(copies.map(({ manifest }) => manifest.revision).sort(), ["50", "60", "80"]);
 });

@@ -7,6 +7,19 @@ export const error = (status: number, code: string, headers: HeadersInit = {}): 
 export const initiated = (id: number): Response =>
   new Response(`<InitiateMultipartUploadResult><UploadId>${id}</UploadId></InitiateMultipartUploadResult>`);
 
+export const stored = (): Response => new Response(null, { headers: { etag: '"1"' } });
+export const completed = (): Response => new Response("<CompleteMultipartUploadResult/>");
+
+/** A page of two keys, from a server that knows only version 1 of the request. */
+export function firstVersionPage(keys: Iterable<string>, { url }: Request): Response {
+  const marker = new URL(url).searchParams.get("marker") ?? "";
+  const rest = [...keys].filter((key) => key > marker).sort();
+  const page = rest.slice(0, 2).map((key) => `<Contents><Key>${key}</Key></Contents>`).join("");
+  return new Response(
+    `<ListBucketResult><IsTruncated>${rest.length > 2}</IsTruncated>${page}</ListBucketResult>`,
+  );
+}
+
 type Answer<T> = (request: Request, body: Uint8Array<ArrayBuffer>) => T | Promise<T>;
 
 export function server(answer: Answer<Response>) {
@@ -54,12 +67,13 @@ export function store(fault: Answer<Response | undefined> = () => undefined) {
       if (method === "POST") {
         const tags = [...new TextDecoder().decode(body).matchAll(/<ETag>(\d+)/g)];
         objects.set(key, new Uint8Array(Buffer.concat(tags.flatMap(([, tag]) => parts[Number(tag)] ?? []))));
+        return completed();
       }
       return new Response(null, { headers: { etag: number ?? "" } });
     }
     if (method === "PUT") objects.set(key, body);
     if (method === "DELETE") objects.delete(key);
-    if (method !== "GET") return new Response();
+    if (method !== "GET") return stored();
     const object = objects.get(key);
     const [, from, to] = /(\d+)-(\d+)/.exec(headers.get("range") ?? "") ?? [];
     if (object === undefined) return error(404, "NoSuchKey");

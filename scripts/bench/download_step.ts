@@ -18,7 +18,7 @@ const lock = await run?.outside.fleet.lock("n1", "/run/quorate/bench.lock");
 if (run === undefined || lock?.kind !== "held") throw new Error("n1 cannot be locked");
 const began = performance.now();
 const reply = await fetchFile(
-  run,
+  { run, emit: () => {} },
   lock.session,
   { do: "fetch", from: "/root/snapshot", kind: "snapshot" },
   600_000,

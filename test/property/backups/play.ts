@@ -76,7 +76,7 @@ export async function play(
   for (const [index, turn] of history.turns.entries()) {
     const isUnmarked = index < history.unmarkedTurns;
     // A new management node knows only what the target knows, so the target must be complete, and answer.
-    const isNewManager = turn.run === "newManager" && isInSync;
+    const isNewManager: boolean = turn.run === "newManager" && isInSync;
     if (isNewManager) {
       Deno.removeSync(backups.folder, { recursive: true });
       Deno.mkdirSync(backups.folder);
@@ -88,7 +88,7 @@ export async function play(
     world.nowMs += (isUnmarked || isNewManager ? Math.abs(turn.hours) : turn.hours) * HOUR + 1_000;
     latestMs = Math.max(latestMs, world.nowMs);
     const next = dataAfter(data, turn);
-    const fault = isNewManager ? "none" : turn.target;
+    const fault: Turn["target"] = isNewManager ? "none" : turn.target;
     const isLarge = fault === "losesFile" && turn.blocks > 2;
     const isManual = turn.run === "manual";
     const name = backupName(isManual, world.nowMs);

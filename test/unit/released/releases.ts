@@ -13,6 +13,7 @@ const releases = [
   { version: "0.6.0", commit: "5fc607d4" },
   { version: "0.7.0", commit: "4275f640" },
   { version: "0.8.0", commit: "5ea7f840" },
+  { version: "0.9.0", commit: "4ae1aad78" },
 ] as const;
 
 export const RELEASES: readonly string[] = releases.map(({ commit }) => commit);

@@ -378,6 +378,8 @@ export { allTri, anyTri, known, notTri, type Tri } from "./src/model/tri.ts";
 
 // Helpers for checks, and parsers of common formats.
 export { namesInsteadOf, type Validity, validityOf } from "./src/playbook/formats/certificate_fields.ts";
+export { gunzip, gunzipped, joinedBytes, unsnappied } from "./src/playbook/formats/compression.ts";
+export type { NodeReader } from "./src/playbook/contract/node_reader.ts";
 export { type TarBytes, tarEntries, type TarEntry } from "./src/playbook/formats/tar.ts";
 export { unitCommand, unitFilePath, unitWord } from "./src/playbook/formats/unit_text.ts";
 export {

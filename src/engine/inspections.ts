@@ -21,6 +21,7 @@ import { afterOwnSteps } from "./probes/join_needs.ts";
 import { playbookObjection } from "./probes/not_now.ts";
 import { findOtherQuorum } from "./probes/other_quorums.ts";
 import { refuseWherever, testSettings } from "./probes/settings_preflight.ts";
+import { unfitToRestart } from "./probes/stored_data.ts";
 import type { ServiceRun } from "./outside.ts";
 import type { FailedPreflights } from "./steps/failed_preflight.ts";
 
@@ -82,6 +83,7 @@ const PREREQUISITES: readonly Inspect[] = [
   inspectAddresses,
   inspectNeeds,
   inspectSettings,
+  inspectStoredData,
 ];
 
 /**
@@ -168,6 +170,17 @@ async function inspectSettings(
   }
   if (warning !== undefined) inspector.warn(warning);
   return PASSED;
+}
+
+/** S12: a member that the change interrupts must find the same data in its files. Other changes continue. */
+async function inspectStoredData(
+  { run, change, seen, steps }: NextChange,
+  { unable }: Inspector,
+): Promise<InspectionResult> {
+  const refusal = await unfitToRestart(run, seen, steps);
+  if (refusal === undefined) return PASSED;
+  unable.refuse(change, joinersOf(change).map(({ name }) => name).join(), refusal);
+  return CLASSIFY_AGAIN;
 }
 
 /** S27, S28: the members must hold the same data, and reach each other. The two tests run in parallel. */

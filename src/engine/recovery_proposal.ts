@@ -256,6 +256,7 @@ function withDisks(
     ...change,
     behind: behindOf(begins, surveyed, unconfirmed),
     toLoad: begins.survivors.map(({ node }) => node).filter(({ name }) => isDue(name)),
+    diskDetails: Object.fromEntries(Object.entries(surveyed).map(([node, { details }]) => [node, details])),
     ...!isDue(chosen) && typeof log === "object" && { loadedEnd: log },
   };
 }

@@ -110,6 +110,8 @@ export interface Changes {
     readonly toLoad?: readonly HostNode[];
     /** Where the log of `node` ends, once the service has loaded that disk. */
     readonly loadedEnd?: LogEnd;
+    /** By node: the `details` of its survey. */
+    readonly diskDetails?: Readonly<Record<string, object | undefined>>;
   };
   /** Like `recover`, but from a snapshot. It also works if there is no cluster to replace. */
   readonly restore: Beginning & {
@@ -181,6 +183,8 @@ export interface KeptSnapshot {
   readonly nowMs?: number;
   /** The highest revision in any snapshot, copy or disk of the service, in decimal. */
   readonly highest?: string;
+  /** The `details` that the plugin has read from the file. */
+  readonly details?: object | undefined;
 }
 
 export type Case = keyof Changes;

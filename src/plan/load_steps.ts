@@ -29,7 +29,7 @@ export function loadSteps(
   if (change.case !== "recover" || load === undefined) return [];
   return (change.toLoad ?? []).map((disk) => ({
     disk,
-    step: step(`load:${disk.name}`, run(load.command(disk, seen)), {
+    step: step(`load:${disk.name}`, run(load.command(disk, seen, change.diskDetails?.[disk.name])), {
       title: `let ${plugin} read a copy of the data on ${disk.name}`,
       on: node(disk),
       effect: nothing,

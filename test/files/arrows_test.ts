@@ -35,7 +35,16 @@ const pure = [
 ];
 
 /** The packages and modules of the runtime that do no I/O, at least in the parts that the pure folders use. */
-const WITHOUT_IO = ["damerau-levenshtein", "node:crypto", "pretty-bytes", "pretty-ms", "valibot"];
+const WITHOUT_IO = [
+  "damerau-levenshtein",
+  "node:buffer",
+  "node:crypto",
+  "node:zlib",
+  "pretty-bytes",
+  "pretty-ms",
+  "snappyjs",
+  "valibot",
+];
 
 Deno.test("the import scanner finds the imports, and each local import exists", () => {
   assert.ok(imports.length > 200);

@@ -169,6 +169,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     newClient: () => undefined,
     fatalLine: () => undefined,
     logSearch: () => undefined,
+    flawOfStoredData: () => Promise.reject(new Error("the plugin threw")),
     namedMembers: () => [],
     exchanged: () => false,
     upgrades: () => [],
@@ -210,7 +211,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       ),
     logSearch(recorded, current) {
       const search = safe.logSearch?.(recorded, current);
-      return search && guard(search, { isInLog: () => "unknown" }, "logSearch.");
+      return search &&
+        guard(search, { isInLog: () => "unknown", readLogs: () => Promise.resolve("unknown") }, "logSearch.");
     },
     ...(diagnostics &&
       { diagnostics: guard(diagnostics, { ask: () => "", read: () => [] }, "diagnostics.") }),
@@ -232,6 +234,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     ...(supervisor && { supervisor: guard(supervisor, { read: () => systemd.read({}) }, "supervisor.") }),
     survey: survey && guard({ ...survey, ...load && { load } }, {
       ask: () => "",
+      readDisk: () => Promise.reject(new Error("the plugin threw")),
       // After an exception, nothing proves that the unreachable hosts are down. So they all count as answering.
       read: (_, silent) => ({
         log: "unknown",

@@ -143,6 +143,7 @@ async function prepare(
         isFileTime,
         nowMs: Date.now(),
         highest,
+        details: sight.details,
       });
     },
   };

@@ -26,8 +26,12 @@ export async function rollbackInLogs(
   if (search === undefined || committed === undefined || checks.logs === undefined) return undefined;
   const nodes = target.nodes.filter(({ name }) => reading.nodes.includes(name));
   const answers = await Promise.all(nodes.map(async (node) => {
+    const read = checks.reader?.(service, node, LOG_SEARCH_MS);
     const asks = await checks.logs?.(service, node, search.question, LOG_SEARCH_MS);
-    return asks === undefined ? "unanswered" : search.isInLog(asks);
+    if (asks === undefined) return "unanswered";
+    const answer = search.isInLog(asks);
+    if (answer !== "unknown" || read === undefined) return answer;
+    return await search.readLogs?.(read).catch(() => "unanswered") ?? answer;
   }));
   const { yes = [], no = [] } = Object.groupBy(answers, (answer) => answer);
   if (yes.length === no.length && answers.includes("unanswered")) return "unanswered";

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { messageOf } from "../../state/state_error.ts";
 import type { Fleet, Reply } from "../../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -17,11 +18,13 @@ import {
 } from "../../node/check.ts";
 import { readAsks, readCheck, unreached } from "../../node/parse.ts";
 import { NEEDS_FULL_CHECK } from "../../node/short_check.ts";
+import type { NodeReader } from "../../playbook/contract/node_reader.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Asks, Service, Surveyed } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../clock.ts";
 import { type PathQuery, type PathResult, testPaths } from "../probes/port_probe.ts";
 import { testWritePaths, type WritePathQuery, type WritePaths } from "../probes/write_paths.ts";
+import { nodeReader } from "./node_reader.ts";
 import { type AskPeer, PeerReports } from "./peer_reports.ts";
 import { type Reading, StableReadings } from "./stable_reading.ts";
 
@@ -85,6 +88,8 @@ export interface Checks {
    * have no logs.
    */
   logs?(service: Service, node: HostNode, question: string, timeoutMs?: number): Promise<Asks | undefined>;
+  /** Reads large files for the plugin, for `timeoutMs` in all. The simulator omits it, because its disks have no bytes. */
+  reader?(service: Service, node: HostNode, timeoutMs: number): NodeReader;
 }
 
 interface Answer {
@@ -237,15 +242,14 @@ export function nodeChecks(
     peers: (service, members, from, maxAgeMs) => peerReports.answers({ service, members, from }, maxAgeMs),
     async survey(service, node, silent, isConfirmed) {
       const { survey } = service;
-      const asks = survey &&
-        await askOn(
-          fleet,
-          service,
-          node,
-          survey.ask(node, silent, isConfirmed),
-          survey.timeoutMs ?? SURVEY_TIMEOUT_MS,
-        );
-      return asks && survey?.read(asks, silent);
+      if (survey === undefined) return undefined;
+      const timeoutMs = survey.timeoutMs ?? SURVEY_TIMEOUT_MS;
+      const [asks, disk] = await Promise.all([
+        askOn(fleet, service, node, survey.ask(node, silent, isConfirmed), timeoutMs),
+        survey.readDisk?.(nodeReader({ fleet, clock }, service, node, timeoutMs))
+          .catch((error) => ({ log: "unknown", why: messageOf(error) } as const)),
+      ]);
+      return asks && { ...survey.read(asks, silent), ...disk };
     },
     async fingerprints(service, node, seen) {
       const { comparison } = service;
@@ -256,6 +260,7 @@ export function nodeChecks(
     paths: (service, query) => testPaths(fleet, service, query),
     logs: (service, node, question, timeoutMs = LOGS_TIMEOUT_MS) =>
       askOn(fleet, service, node, question, timeoutMs),
+    reader: (service, node, timeoutMs) => nodeReader({ fleet, clock }, service, node, timeoutMs),
     writePaths: (service, query) => testWritePaths(fleet, service, query),
   };
 }

@@ -121,7 +121,7 @@ function surveyPerNode(survey: Survey, serviceOn: ByNode<Service>): Survey {
     ...load && {
       load: {
         ...load,
-        command: (node, seen) => (serviceOn(node.name).survey?.load ?? load).command(node, seen),
+        command: (node, ...rest) => (serviceOn(node.name).survey?.load ?? load).command(node, ...rest),
       },
     },
   };

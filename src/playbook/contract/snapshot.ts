@@ -28,7 +28,7 @@ export interface SnapshotSight {
   readonly recovered?: boolean | undefined;
   /** What an operator has to know before restoring it. */
   readonly caveat?: string | undefined;
-  /** What else the plugin has read, for its own `cannotRestore`. */
+  /** What else the plugin has read, for its own `cannotRestore` and steps. */
   readonly details?: object | undefined;
   /** Why the file is damaged or incomplete. */
   readonly damage: string | undefined;

@@ -1,3 +1,4 @@
+import type { NodeReader } from "../node_reader.ts";
 import type { AdviceText } from "../../../model/advice_text.ts";
 import type { Fingerprint, HostNode, NodeFacts, Notice, RecordedMember } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
@@ -47,6 +48,15 @@ export interface InspectionCapability {
    * on each voter.
    */
   logSearch?(recorded: Position, current: Position): LogSearch | undefined;
+  /**
+   * Before a healthy member is restarted or stopped (S12): why its files would not give the data that it serves from memory. It is
+   * undefined if they would. The cure is a rebuild. `readerOn` reads from any node, so that members can be compared.
+   */
+  flawOfStoredData?(
+    node: HostNode,
+    seen: Observation,
+    readerOn: (node: string) => NodeReader,
+  ): Promise<string | undefined>;
   /** Decides from the output of a `judged` command, whatever its exit code. `question` is the one that the command was made with. */
   judge?(question: object, output: Asked): Judgement;
   /** Finds the fatal line in the end of the journal of a failed start. If omitted, the last line is quoted, and proves nothing. */
@@ -98,6 +108,8 @@ export interface LogSearch {
   readonly question: string;
   /** `no` only if the log continues without that position. A log that was compacted is `unknown`. */
   isInLog(asks: Asks): Tri;
+  /** A slower search, which decides if `isInLog` is unknown. */
+  readLogs?(read: NodeReader): Promise<Tri>;
 }
 
 /** How a step with a `judged` command ends. */

@@ -2,6 +2,7 @@ import type { AdviceText } from "../../../model/advice_text.ts";
 import type { HostNode, LogEnd, NodeFacts, RecordedMember } from "../../../model/node.ts";
 import type { Objection } from "../../../model/refusal.ts";
 import type { Asks } from "../asks.ts";
+import type { NodeReader } from "../node_reader.ts";
 import type { SnapshotSight } from "../snapshot.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { Tri } from "../../../model/tri.ts";
@@ -81,7 +82,7 @@ export interface Surveyed {
   readonly ready?: string;
   /** How long ago the data was last written, in milliseconds by the node's own clock. */
   readonly ageMs?: number;
-  /** What else the plugin has read, for its own `consequences`. */
+  /** What else the plugin has read, for its own `consequences`, `load` and steps. */
   readonly details?: object;
 }
 
@@ -92,6 +93,8 @@ export interface Survey {
    */
   ask(node: HostNode, silent: readonly HostNode[], isConfirmed?: boolean): string;
   read(asks: Asks, silent: readonly HostNode[]): Surveyed;
+  /** Reads files that are too large for `ask`, beside it and within the same time limit. Its fields override those of `read`. */
+  readDisk?(read: NodeReader): Promise<Partial<Surveyed>>;
   /** `read` only estimates. With this, `recover` lets the service itself read each usable disk before anything is stopped. */
   readonly load?: DiskLoad;
   /** The time limit of `ask`. Default: 5 minutes. */
@@ -105,9 +108,9 @@ export interface DiskLoad {
   /**
    * Starts the service's binary on a whole copy of the node's data, where no client or member can reach it. Deletes the copy, and
    * prints the result as its last line. The member itself may be running. This command, or another step before the first fence,
-   * queries the copy with the configured credentials.
+   * queries the copy with the configured credentials. `details` are those of the node's survey.
    */
-  command(node: HostNode, seen: Observation): Command;
+  command(node: HostNode, seen: Observation, details?: object): Command;
   /**
    * Parses the last line of `command`, and returns the fields of the estimate that it corrects. `log` must be comparable
    * with the estimates of other disks.

@@ -1,0 +1,68 @@
+/**
+ * Tests that the members which a change interrupts would find their present data in their files (S12).
+ *
+ * Only healthy members of a cluster with a quorum are tested. A member that does not serve has no data in memory to lose, so this test
+ * delays no repair, and keeps no member from starting in an outage.
+ *
+ * @module
+ */
+import { advise } from "../../model/advise.ts";
+import { messageOf } from "../../state/state_error.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { quorate } from "../../model/remedy.ts";
+import type { NodeReader } from "../../playbook/contract/node_reader.ts";
+import { interrupts } from "../../playbook/dsl/effect_traits.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+import type { ServiceRun } from "../outside.ts";
+import { cannotStart } from "../steps/failed_preflight.ts";
+
+/** The files may have gigabytes. */
+const READ_MS = 600_000;
+
+export async function unfitToRestart(
+  run: ServiceRun,
+  seen: Observation,
+  steps: readonly Step[],
+): Promise<Refusal | undefined> {
+  const { target } = run;
+  if (target.policy.skipStartCheck || seen.state !== "held") return undefined;
+  const interrupted = target.nodes.filter(({ name }) =>
+    memberOn(seen, name)?.health === "healthy" &&
+    steps.some(({ effect }) => interrupts(effect) && effect.node === name)
+  );
+  const refusals = await Promise.all(interrupted.map((node) => refusalOn(run, seen, node)));
+  return refusals.find((refusal) => refusal !== undefined);
+}
+
+async function refusalOn(
+  { service, target, outside: { checks: { reader } } }: ServiceRun,
+  seen: Observation,
+  node: HostNode,
+): Promise<Refusal | undefined> {
+  if (reader === undefined) return undefined;
+  const readerOn = (name: string): NodeReader =>
+    reader(service, target.nodes.find((host) => host.name === name) ?? node, READ_MS);
+  try {
+    const flaw = await service.flawOfStoredData?.(node, seen, readerOn);
+    return flaw === undefined ? undefined : rebuildFirst(target.service, node.name, flaw);
+  } catch (error) {
+    return cannotStart(
+      node.name,
+      `it is unknown whether a restart of ${node.name} would change its data: ${messageOf(error)}`,
+      advise({ again: true }, "or", { set: "policy.startCheck: false", to: "restart it without this test" }),
+    );
+  }
+}
+
+const rebuildFirst = (service: string, node: string, flaw: string): Refusal => ({
+  rule: "S12",
+  evidence: `a restart could change the data on ${node}: ${flaw}`,
+  unblock: advise({
+    run: `quorate rebuild ${service} ${node}`,
+    which: "copies the data from the other members",
+  }),
+  reason: { kind: "unsupported", what: "start", node },
+  remedies: [quorate("rebuild", service, node)],
+});

@@ -46,6 +46,8 @@ import dynamicPlaybook from "./playbook.ts";
 import staticPlaybook from "./static/playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
 import { withPackageDefault } from "./check/package_default.ts";
+import { flawOfStoredData } from "./history/restart.ts";
+import { withForcedSnapshotsNotice } from "./settings/forced_snapshots.ts";
 import { logSearch } from "./check/position.ts";
 import { restartPreflightOf } from "./preflight/preflight.ts";
 import { confNeededBy } from "./static/conf_word.ts";
@@ -140,9 +142,12 @@ export const zookeeper = definePlugin({
     rareFunctions: [...rareFunctions(options), "zk_unit_properties"],
     check: (node) => zookeeperCheck(options, node) + askFlags(options),
     read: (asks, node) =>
-      withGivenSettings(
-        withPackageDefault(withPurgeNotice(readZooKeeper(asks, options, nodes, node)), asks),
-        asks,
+      withForcedSnapshotsNotice(
+        withGivenSettings(
+          withPackageDefault(withPurgeNotice(readZooKeeper(asks, options, nodes, node)), asks),
+          asks,
+          options,
+        ),
         options,
       ),
     claims: (member, node) => member.peerUrls.includes(peerAddress(node, options)),
@@ -222,6 +227,7 @@ export const zookeeper = definePlugin({
       comparison: zookeeperComparison(options),
       fatalLine,
       logSearch,
+      flawOfStoredData,
       // Only an elected leader raises the epoch.
       elections: {
         wonLine: "LEADING - LEADER ELECTION TOOK",

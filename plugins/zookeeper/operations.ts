@@ -11,6 +11,7 @@ import { testPeerCertificates } from "./certs/name_tests.ts";
 import { configure, stage } from "./configure_steps.ts";
 import { type Bound, type Context, contextOf, layout } from "./context.ts";
 import { promote, recordIds, register, remove, replaceWildcards } from "./membership_steps.ts";
+import { displaceAfterPromotion, displaceBeforeEmptyStart } from "./observer_history.ts";
 import { isStatic } from "./options.ts";
 import { newEnsemble } from "./recovery/steps.ts";
 import { restartWithLog } from "./settings/observer_steps.ts";
@@ -29,9 +30,9 @@ export const operations = {
   snapshot,
 
   stage: (host, context) => stage(host, context),
-  register: (host, context) => [register(host, context)],
+  register: (host, context) => [...displaceBeforeEmptyStart(context), register(host, context)],
   configure: (host, context) => [configure(host, context), ...restartWithLog(host, context)],
-  promote: (host, context) => [promote(host, context)],
+  promote: (host, context) => [promote(host, context), ...displaceAfterPromotion(host, context)],
   remove: (member, context) => [remove(member, context)],
   resume: (host, context, change) => [
     change.case === "restart" && context.seen.nodes[host.name]?.process === "yes"
@@ -80,7 +81,11 @@ export const zookeeperPhases = {
   startEmpty: (
     change: ChangeOf<"repairWiped">,
     context: Context,
-  ) => [q.mustHaveQuorum(change.node), q.startExisting(change.node, layout(context))],
+  ) => [
+    ...displaceBeforeEmptyStart(context),
+    q.mustHaveQuorum(change.node),
+    q.startExisting(change.node, layout(context)),
+  ],
 
   restoreFiles: (change: ChangeOf<"repairCrashed">, context: Context) =>
     restoreLostFiles(change.node, context),

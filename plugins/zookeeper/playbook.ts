@@ -42,9 +42,9 @@ const {
   replaceWildcards, // replaces 0.0.0.0 in the list of servers with addresses (`replace-wildcards`)
   stage,            // prepares the unit and an empty data directory (`unit`, `stage`)
   recordIds,        // records an operator's server ids as used (`keep-ids`)
-  join,             // adds an observer, starts it, and waits until it is in sync (`register-learner`,
-                    // `configure`, `start-existing`, `wait-in-sync`)
-  promote,          // makes the new member a voter (`promote`)
+  join,             // adds an observer, starts it, and waits until it is in sync (`displace`,
+                    // `register-learner`, `configure`, `start-existing`, `wait-in-sync`)
+  promote,          // makes the new member a voter, and clears its cache (`promote`, `displace`)
   waitJoined,       // waits until the new voter is healthy (`wait-joined`)
   leave,            // removes the old member from the member list (`remove`)
   decommission,     // stops the old member for good, and renames its data (`fence`, `set-aside`)
@@ -63,7 +63,8 @@ const {
   setAside,         // renames the data directory, or its remains (`set-aside`)
   setRemainsAside,  // renames those remains (`set-aside`)
   restage,          // prepares the node, with its old id (`unit`, `stage`, `configure`)
-  startEmpty,       // starts the server if the others hold the quorum (`must-be-served`, `start-existing`)
+  startEmpty,       // starts the server if the others hold the quorum (`displace`, `must-be-served`,
+                    // `start-existing`)
   latchIfMissing,   // records the member id, if the node has no latch (`latch`)
   waitElection,     // waits until the others hold the quorum, if the server ran (`wait-quorum`)
   prune,            // deletes the oldest data that was set aside (`prune`)

@@ -10,13 +10,12 @@ import { loginShell } from "./check/sasl_login.ts";
 import { sessionsAreLocal } from "./check/read.ts";
 import recovery from "./recovery/recovery.sh" with { type: "text" };
 import comparison from "./check/comparison.sh" with { type: "text" };
-import position from "./check/position.sh" with { type: "text" };
 import failure from "./check/damage.sh" with { type: "text" };
 import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import ownFile from "./settings/own_file.sh" with { type: "text" };
 import javaFlags from "./settings/java_flags.sh" with { type: "text" };
 import ownLine from "./settings/wildcard_address.sh" with { type: "text" };
-import txnLog from "./recovery/txn_log.sh" with { type: "text" };
+import historyFiles from "./history/files.sh" with { type: "text" };
 import list from "./static/server_list.sh" with { type: "text" };
 import restart from "./restart.sh" with { type: "text" };
 import configFile from "./settings/config_file.sh" with { type: "text" };
@@ -30,14 +29,13 @@ import nameTests from "./certs/name_tests.sh" with { type: "text" };
 import copyNeeds from "./recovery/copy_needs.sh" with { type: "text" };
 import load from "./recovery/load.sh" with { type: "text" };
 import sessions from "./recovery/sessions.sh" with { type: "text" };
-import fallback from "./recovery/snapshot_fallback.sh" with { type: "text" };
+import fallback from "./check/snapshot_fallback.sh" with { type: "text" };
 
 export const zookeeperShell: string = [
   checkShell,
   failure,
   damageTests,
   comparison,
-  position,
   stage,
   superUser,
   configFile,
@@ -49,7 +47,7 @@ export const zookeeperShell: string = [
   javaFlags,
   ownFile,
   ownLine,
-  txnLog,
+  historyFiles,
   recovery,
   fallback,
   copyNeeds,

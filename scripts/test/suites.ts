@@ -111,4 +111,6 @@ export const searchFiles: readonly string[] = [
   "lab/watch_pulse",
   "lab/zookeeper",
   "lab/zookeeper_field_data",
+  "lab/zookeeper_history",
+  "lab/zookeeper_loader",
 ].map(testFile);

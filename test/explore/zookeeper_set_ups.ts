@@ -181,7 +181,7 @@ export async function install(lab: Lab, setUp: SetUp, places: Places): Promise<v
   const prepare = described.prepare?.replaceAll("3.8.0", RELEASES[setUp.version ?? ""] ?? "") ?? ":";
   const flags = [
     CHEAP_JVM,
-    "-Dzookeeper.jmx.log4j.disable=true -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dzookeeper.forceSnapshotSync=true",
+    "-Dzookeeper.jmx.log4j.disable=true -Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
     // The tarball's java.env has the super user already.
     ...(setUp.membership === "dynamic" && setUp.layout !== "tarball" ? [SUPER_USER] : []),
     ...(setUp.security === "sasl" ? [`-Djava.security.auth.login.config=${SECRETS}/jaas.conf`] : []),

@@ -61,7 +61,7 @@ const FILES: Readonly<Record<Image, string>> = {
       snappy-java.jar commons-{io,cli}.jar netty-{handler,codec,buffer,common,transport,resolver}.jar $work/$lib/ 2>/dev/null
     cd $work; rm -f $lib/zookeeper.jar
     config='"User":"1000:1000","Env":["PATH=/opt/java/openjdk/bin:/usr/bin:/bin","CLASSPATH=/apache-zookeeper/lib/*:/conf"],
-      "Cmd":["java","-Xmx128m","-XX:+UseSerialGC","-XX:TieredStopAtLevel=1","-Dzookeeper.forceSnapshotSync=true",
+      "Cmd":["java","-Xmx128m","-XX:+UseSerialGC","-XX:TieredStopAtLevel=1",
       "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn","org.apache.zookeeper.server.quorum.QuorumPeerMain","/conf/zoo.cfg"]'`,
 };
 

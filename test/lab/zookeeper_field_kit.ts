@@ -5,15 +5,15 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { adler32 } from "../adler32.ts";
+import { adler32 } from "../unit/zookeeper/data_files.ts";
 import { type Lab, SMALL_JVM } from "../hosts/mod.ts";
 import { DATA } from "./zookeeper_kit.ts";
 
 export const THREE = ["n1", "n2", "n3"];
 
-/** Small logs, and a leader that sends a restarted server only the changes that it has missed. */
+/** Small logs. */
 export const OPTIONS = {
-  jvm: `-Xmx128m ${SMALL_JVM} -Dzookeeper.preAllocSize=64 -Dzookeeper.forceSnapshotSync=false`,
+  jvm: `-Xmx128m ${SMALL_JVM} -Dzookeeper.preAllocSize=64`,
 };
 
 /** The record of a log that contains `text`: checksum, length, transaction and end marker. */
@@ -42,16 +42,17 @@ const edits = {
   },
 } as const;
 
-/** Stops the server of this host, and edits the transaction that contains `text` in its log. */
+/** Edits the transaction that contains `text` in the log on this host. By default, it first stops the server. */
 export async function editLog(
   lab: Lab,
   host: string,
   how: keyof typeof edits,
   text: string,
   dir = DATA,
+  server: "stop" | "keepRunning" = "stop",
 ): Promise<void> {
-  const file = (await lab.must(host, `systemctl stop zookeeper; grep -la '${text}' ${dir}/version-2/log.*`))
-    .trim();
+  if (server === "stop") await lab.must(host, "systemctl stop zookeeper");
+  const file = (await lab.must(host, `grep -la '${text}' ${dir}/version-2/log.*`)).trim();
   const log = Uint8Array.fromBase64((await lab.must(host, `base64 -w 0 ${file}`)).trim());
   const { from, to } = recordWith(log, text);
   const edited = edits[how](log.slice(from, to)).toBase64();

@@ -19,7 +19,7 @@ async function build(site: TheirZooKeeper, finish: (host: string) => string, loo
           : ""
       }
 install -d -o zookeeper /srv/zk /etc/zk; echo digest super:x >/etc/zk/auth
-printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.skipACL=yes -Dzookeeper.forceSnapshotSync=true -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
+printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.skipACL=yes -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
   SuccessExitStatus=143 '[Install]' WantedBy=multi-user.target >/etc/systemd/system/zookeeper.service
 systemctl daemon-reload
 [ ${index} -lt 3 ] || exit 0

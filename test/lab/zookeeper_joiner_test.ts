@@ -12,7 +12,7 @@ const TTL = "-Dzookeeper.extendedTypesEnabled=true";
 const LARGE_ZNODES = "-Djute.maxbuffer=4194304";
 const DYNAMIC = ["reconfigEnabled=true", "standaloneEnabled=false", "skipACL=yes", "syncEnabled=false"];
 
-/** A unit that takes further flags from an argument file. It lacks forceSnapshotSync, which would hide a gap in a log. */
+/** A unit that takes further flags from an argument file. */
 const writeUnit = (site: TheirZooKeeper, host: string, flags = ""): Promise<string> =>
   site.lab.must(
     host,

@@ -27,7 +27,7 @@ async function build(site: TheirZooKeeper, { keys, flags = "", zeros = "" }: Bui
       `install -d -o zookeeper /srv/zk /etc/zk; echo digest super:x >/etc/zk/auth
 echo 'QuorumServer { ${DIGEST} user_peer="example"; };
 QuorumLearner { ${DIGEST} username="peer" password="example"; };' >${JAAS}
-printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.skipACL=yes -Dzookeeper.forceSnapshotSync=true ${flags} -cp /usr/share/java/zookeeper.jar:/usr/share/java/zookeeper-jute.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
+printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.skipACL=yes ${flags} -cp /usr/share/java/zookeeper.jar:/usr/share/java/zookeeper-jute.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
   SuccessExitStatus=143 '[Install]' WantedBy=multi-user.target >/etc/systemd/system/zookeeper.service
 systemctl daemon-reload
 [ ${index} -lt 3 ] || exit 0

@@ -16,7 +16,7 @@ async function adopt(site: TheirZooKeeper, size: number, words = "ruok,mntr"): P
       `install -d -o zookeeper /srv/zk /etc/zk; echo ${index + 1} >/srv/zk/myid
 printf '%s\\n' dataDir=/srv/zk clientPort=2181 tickTime=1000 initLimit=20 syncLimit=10 preAllocSize=64 \\
   admin.enableServer=false 4lw.commands.whitelist=${words} ${servers} >/etc/zk/zoo.cfg
-printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.forceSnapshotSync=true -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
+printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
   SuccessExitStatus=143 '[Install]' WantedBy=multi-user.target >/etc/systemd/system/zookeeper.service
 systemctl daemon-reload; systemctl -q enable --now zookeeper`,
     )

@@ -15,7 +15,7 @@ import {
   ownLogDir,
 } from "./server.ts";
 import { isTrue } from "../check/member_list.ts";
-import { FORCE_SNAPSHOTS } from "../settings/first_start.ts";
+import { FORCE_SNAPSHOTS, FORCED_SNAPSHOTS_HARM } from "../settings/forced_snapshots.ts";
 
 const OPTIONAL = { actionable: false } as const;
 const RESTARTS = { effect: { does: "restarts" } } as const;
@@ -212,17 +212,11 @@ function noteSettings(notes: Notes): void {
     (names) => `autopurge is off on ${names}, so transaction logs and snapshots will fill the disk`,
     'unless a job runs zkCleanup.sh there, set autopurge.purgeInterval: "1" under options.settings after the first apply',
   );
-  const withoutSnapshotSync = notes.namesWhere((zk) =>
-    hasDynamicList(zk) && !isTrue(zk.property("forceSnapshotSync"))
+  notes.addWhere(
+    (zk) => isTrue(zk.property("forceSnapshotSync")),
+    (names) => `Java runs with ${FORCE_SNAPSHOTS} on ${names}, ${FORCED_SNAPSHOTS_HARM}`,
+    "restart no server by hand. After the first apply, `quorate status` shows the way out",
   );
-  if (withoutSnapshotSync !== "") {
-    notes.add(
-      `Java runs without ${FORCE_SNAPSHOTS} on ${withoutSnapshotSync}. Without this flag, a leader may send incomplete data to a new server. This bug ` +
-        "of 3.8.0 affects leaders that originally joined as observers. With Quorate, all servers join as observers",
-      "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS), which needs a restart",
-      { ...RESTARTS, nodes: withoutSnapshotSync.split(", ") },
-    );
-  }
   if (notes.namesWhere((zk) => zk.settings.tickTime === undefined) !== "") {
     notes.add(
       `tickTime is not set, so these servers use 3000; nodes that join would get ${SAMPLE.tickTime}`,

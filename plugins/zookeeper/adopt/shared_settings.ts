@@ -8,6 +8,7 @@ import { PLAIN } from "../options.ts";
 import { zookeeperOptions } from "../options_spec.ts";
 import { SAMPLE } from "../settings/drift.ts";
 import { OWN_FLAGS } from "../settings/first_start.ts";
+import { FORCE_SNAPSHOTS } from "../settings/forced_snapshots.ts";
 import { type FoundServer, onlyByTls } from "./server.ts";
 
 const ALLOWED_KEY = new RegExp(zookeeperOptions.settings.keys);
@@ -67,7 +68,9 @@ function whyLeftOut(key: string, servers: readonly FoundServer[]): string | unde
 /** `options.jvm`. */
 export function sharedFlags(servers: readonly FoundServer[]): string {
   const shared = servers[0]?.flags.filter((flag) => servers.every(({ flags }) => flags.includes(flag))) ?? [];
-  return shared.filter((flag) => !OWN_FLAGS.includes(flag) && !isSecretFlag(flag)).join(" ");
+  return shared.filter((flag) => ![...OWN_FLAGS, FORCE_SNAPSHOTS].includes(flag) && !isSecretFlag(flag)).join(
+    " ",
+  );
 }
 
 function secretFlagNotes(servers: readonly FoundServer[]): readonly SetupProblem[] {

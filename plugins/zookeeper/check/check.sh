@@ -173,7 +173,7 @@ zk_session() {
 # that answer nothing is printed, and the answer itself is left out.
 zk_after_write() (
 	hex=$({
-		"$1" "$2" "$3" "$4" "$5" '\0\0\0\035\0\0\0\010\0\0\0\002\0\0\0\015/quorate/none\177\377\377\377'"$6" "$7"
+		"$1" "$2" "$3" "$4" "$5" '\0\0\0\035\0\0\0\010\0\0\0\002\0\0\0\015/quorate/no/x\177\377\377\377'"$6" "$7"
 		zk_bytes "$(printf %02x $?)"
 	} | od -An -v -tx1 | tr -d ' \n')
 	code=$((0x${hex#"${hex%??}"})) hex=${hex%??}
@@ -506,9 +506,7 @@ zk_look() {
 		ask epoch-age 0 zk_file_age "$dir/version-2/acceptedEpoch"
 	fi
 	ask epochs 0 zk_epochs "$dir"
-	ask_beside log-heads 0 zk_log_heads "$dir"
-	ask_beside log-range 0 zk_log_range "$dir"
-	ask sessions 0 zk_last_sessions "$dir"
+	ask_beside log-edges 0 zk_log_edges "$dir"
 	# The host may have lost the address in the server's own line.
 	[ ! -s list.out ] || ask addresses 0 zk_host_addresses
 }

@@ -56,9 +56,7 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   "zk_file_age",
   "zk_is_loopback_name",
   "zk_is_unwritten",
-  "zk_last_sessions",
-  "zk_log_heads",
-  "zk_log_range",
+  "zk_log_edges",
   // This is needed only during an upgrade.
   "zk_age",
   ...turnsClientsAway(options.settings[LEADER_SERVES]) ? [] : ["zk_check_unserving_leader"],

@@ -42,10 +42,11 @@ zk_digests() {
 }
 
 # HOST PORT COUNT: uses up COUNT zxids. Each request deletes a znode that does not exist; a write that fails gets a zxid, too.
+# Its parent does not exist either, so a follower with enableEagerACLCheck passes the request on.
 zk_advance() (
 	zk_rounds=$3 zk_pause=''
 	# In octal: the length, the request number 8, the operation 2 (delete), the path with its length, and a version.
-	zk_ask_repeatedly "$1" "$2" '\0\0\0\035\0\0\0\010\0\0\0\002\0\0\0\015/quorate/none\177\377\377\377'
+	zk_ask_repeatedly "$1" "$2" '\0\0\0\035\0\0\0\010\0\0\0\002\0\0\0\015/quorate/no/x\177\377\377\377'
 )
 
 # HOST PORT: asks for the number of znodes (getAllChildrenNumber of /) for about 1.5 s, and prints the answers as hexadecimal digits.
@@ -67,40 +68,15 @@ zk_ask_repeatedly() {
 	fi
 }
 
-# DIR: prints the zxid, session and time of the first 32 transactions in each of the newest 8 logs, as hexadecimal digits. Every start
-# begins a log, so that is where a server's own history begins. txn_log.sh describes the format. A record counts only if its Adler-32
-# is right. Earlier epochs are left out, because a leader's snapshot may have replaced what their logs hold.
-zk_log_heads() (
-	epoch=0
-	[ ! -e "$1/version-2/currentEpoch" ] || epoch=$(cat -- "$1/version-2/currentEpoch")
-	case $epoch in '' | *[!0-9]*) exit 1 ;; esac
-	logs=$(zk_logs_of "$1") && cd -- "$logs/version-2" || exit
-	for file in $(zk_newest log | head -n 8); do
-		first=$(zk_zxid "$file")
-		[ -f "$file" ] && [ "$((first >> 32))" -ge "$epoch" ] || break
-		epoch=$((first >> 32))
-		timeout 1 od -An -v -tu1 -j 16 -N 16384 -- "$file" | zk_verified_records 32
-	done
-)
-
-# DIR: prints the first and the last zxid of the newest log, and that of the newest snapshot, in decimal. A scan from the beginning
-# could take seconds. The space that ZooKeeper allocates ahead is a hole, so the last records are where the used blocks end. 1: they
-# are not there, as on a file system that compresses.
-zk_log_range() (
-	logs=$(zk_logs_of "$1") && cd -- "$1/version-2" || exit
-	snapshot=$(zk_zxid "$(zk_newest snapshot | head -n 1)") || snapshot=0
-	cd -- "$logs/version-2" || exit
-	file=$(zk_newest log | head -n 1) window=262144
-	# Without a log, the snapshot is its whole history.
-	[ -n "$file" ] || { [ -r . ] && echo "0 0 $snapshot"; exit; }
-	[ -f "$file" ] && blocks=$(stat -L -c %b -- "$file") || exit 1
-	# Search a window around the end of the used blocks. Only zeros may follow it; otherwise the log ends elsewhere.
-	from=$((blocks * 512 > window / 2 ? blocks * 512 - window / 2 : 0))
-	! quorate_od "$file" $((from + window - 4096)) -tx8 -N 65536 2>/dev/null | grep -q '[1-9a-f]' || exit 1
-	if [ "$from" = 0 ]; then
-		last=$(zk_log_scan "$file" | cut -d ' ' -f 2)
-	else
-		last=$(zk_last_record_after "$file" "$from" "$window")
-	fi
-	[ -n "$last" ] && echo "$(zk_zxid "$file") $((0x$last)) $snapshot"
-)
+# COUNT: uses up so many zxids through this node's server, once that server votes; see observer_history.ts.
+# Reads: zk_host, zk_port (from zk_near).
+zk_displace() {
+	case $(zk_word "$zk_host" "$zk_port" srvr) in
+	*'Mode: follower'* | *'Mode: leader'*) ;;
+	*) quorate_fail "the server here does not serve as a voter yet"; return ;;
+	esac
+	# Each answer has the length 16, the request number 8, a zxid, and an error code.
+	zk_answered=$(zk_advance "$zk_host" "$zk_port" "$1" | od -An -v -tx1 | tr -d '\n' |
+		grep -oE ' 00 00 00 10 00 00 00 08( ..){8} ff ff ff' | sort -u | wc -l)
+	[ "$zk_answered" -ge "$1" ] || quorate_fail "the server here has used up only $zk_answered of $1 zxids"
+}

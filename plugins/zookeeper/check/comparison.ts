@@ -20,6 +20,7 @@ import {
   quote,
   voters,
 } from "quorate";
+import type { LogEdges } from "../history/edges.ts";
 import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
 import { type ClientSession, packetsOf } from "./session.ts";
 import { detailsOf } from "../details.ts";
@@ -31,10 +32,6 @@ const ROOTS = 2;
 
 /** Three lines of the answer to `srvr`: `Zxid: 0x10000002a`, `Mode: leader`, `Node count: 7`. */
 const ZXID_AND_COUNT = /^Zxid: (0x[0-9a-f]{1,16})\n.*\nNode count: (\d+)$/m;
-/** A zxid, a session and a time in milliseconds: `000000010000002a 0100003f2b1c0000 0000019a3c5e1f00`. */
-const TRANSACTION = /^([0-9a-f]{16}) ([0-9a-f]{16}) 0000([0-9a-f]{12})$/gm;
-/** The first and the last zxid of a log, and the zxid of the newest snapshot: `1 42 0`. */
-const LOG_RANGE = /^(\d+) (\d+) (\d+)\n$/;
 /** A line of the answer to `hash`, with a zxid and the digest: `100000080: 2718281828`. */
 const DIGEST = /^([0-9a-f]{1,16}): (-?[1-9]\d*)$/gm;
 /** The request number 9 of `zk_count`, the zxid, the error code 0, and the count, in hexadecimal. */
@@ -69,24 +66,20 @@ export function fingerprintsOf(srvr: string, session: ClientSession): readonly F
 }
 
 /**
- * The transactions that `zk_log_heads` has read. One leader assigns each zxid, with its session and time. Checksums are not compared,
- * because each server serializes a transaction itself, with or without a digest.
+ * One leader assigns each zxid, with its session and time. Checksums are not compared, because each server serializes a transaction
+ * itself, with or without a digest.
  */
-export const transactionsIn = (asks: Asks): readonly Fingerprint[] =>
-  [...(outputOf(asks["log-heads"]) ?? "").matchAll(TRANSACTION)]
-    .map(([, zxid, session, time]) => ({
-      at: `zxid 0x${BigInt(`0x${zxid}`).toString(16)}`,
-      is: `written ${new Date(Number(`0x${time}`)).toISOString()} by session 0x${session}`,
-    }));
+export const storedFingerprints = ({ heads }: LogEdges): readonly Fingerprint[] =>
+  heads.map(({ zxid, session, timeMs }) => ({
+    at: `zxid 0x${zxid.toString(16)}`,
+    is: `written ${new Date(timeMs).toISOString()} by session 0x${session.toString(16).padStart(16, "0")}`,
+  }));
 
-/**
- * Reads the zxid range of the newest log from `zk_log_range`. A standalone server begins a new log with its
- * first write.
- */
-export function newestLogIn(asks: Asks): Pick<NodeReading, "newestLog"> {
-  const [first, last, snapshot] = LOG_RANGE.exec(outputOf(asks["log-range"]) ?? "")?.slice(1).map(BigInt) ??
-    [];
-  if (first === undefined || last === undefined || snapshot === undefined || last < first) return {};
+/** The zxid range of the newest log. A standalone server begins a new log with its first write. */
+export function newestLogIn({ snapshot, newestLog, tail }: LogEdges): Pick<NodeReading, "newestLog"> {
+  // Without a log, the snapshot is the whole history.
+  const [first, last] = newestLog === undefined ? [0n, 0n] : [newestLog, tail.at(-1)?.zxid];
+  if (last === undefined || last < first) return {};
   // A leader's snapshot advances the data without an entry in the log.
   return { newestLog: { first, last: snapshot > last ? snapshot : last } };
 }

@@ -18,11 +18,18 @@ zk_test_data_once() {
 # Prints the files that ZooKeeper reads at its start, for quorate_test_copy.
 # Reads: dir (from the caller); zk_rejected (from zk_with_fallback).
 zk_data_files() (
-	logs=$(zk_logs_of "$dir") && needed=$(zk_needed "$dir" "${zk_rejected-}") || exit
+	needed=$(zk_needed "$dir" "${zk_rejected-}") || exit
 	# If no snapshot is usable, copy the newest one anyway, so that ZooKeeper itself judges it.
 	case $needed in *snapshot.*) ;; *) needed="$needed $(cd -- "$dir/version-2" && zk_newest snapshot | sed 's|^|version-2/|;q')" ;; esac
+	zk_copy_list "$needed"
+)
+
+# FILES: prints these logs and snapshots, with the server's id and its epochs, for quorate_test_copy.
+# Reads: dir (from the caller).
+zk_copy_list() (
+	logs=$(zk_logs_of "$dir") || exit
 	printf '. %s\n' "$dir/myid"
-	for file in $needed version-2/currentEpoch version-2/acceptedEpoch version-2/currentEpoch.tmp; do
+	for file in $1 version-2/currentEpoch version-2/acceptedEpoch version-2/currentEpoch.tmp; do
 		case $file in version-2/log.*) printf 'version-2 %s\n' "$logs/$file" ;; *) printf 'version-2 %s\n' "$dir/$file" ;; esac
 	done
 )

@@ -58,9 +58,8 @@ export function identityOf(
 }
 
 /**
- * Whether a server serves without `/quorate`, because its leader sent only the latest changes. Up to 3.8.0 at
- * least, a leader that was once an observer assumes that these begin at zxid 0, where an empty server is
- * (`Observer` makes requests without a zxid). If such a server became the leader, all earlier data would be lost.
+ * Whether a server serves without `/quorate`, because its leader sent only the latest changes (observer_history.ts). If such a server
+ * became the leader, all earlier data would be lost.
  */
 export function lacksHistory(
   asks: Asks,

@@ -20,9 +20,10 @@ import {
   upgradeMarksIn,
 } from "quorate";
 import { hostIn } from "../address.ts";
-import { fingerprintsOf, newestLogIn, transactionsIn } from "./comparison.ts";
+import { fingerprintsOf, newestLogIn, storedFingerprints } from "./comparison.ts";
 import { failureOf, loggedDamage } from "./damage.ts";
 import { dedicatedLeaderIn, unlessFollowersAreSilent } from "./dedicated_leader.ts";
+import { type LogEdges, logEdgesIn } from "../history/edges.ts";
 import { knownErrorNotices } from "./known_errors.ts";
 import { staleAddress } from "../settings/address_change.ts";
 import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings/wildcard_address.ts";
@@ -86,27 +87,27 @@ export function readZooKeeper(
   const ensemble = lists === undefined
     ? ensembleOf(asks, session, options, isHost, node)
     : lists.members && { members: lists.members, version: lists.version };
-  const view = viewOf(asks, session, ensemble, written, name, settings, options);
+  // A server that still runs standalone gets its own advice, so its transactions are not compared.
+  const edges = isStandalone(asks) ? undefined : logEdgesIn(asks);
+  const served = viewOf(asks, session, ensemble, written, name, settings, options);
+  const view = served && { ...served, ...hasNeverJoined(asks, edges) && { neverJoined: true as const } };
   const listed = listedIn(asks, options.clientPort);
   const stale = view?.local === "yes" ? undefined : staleAddress(
     asks,
     hostOf(listed?.find((m) => m.id === ownId(asks))),
     isTrue(settings?.quorumListenOnAllIPs) ? node?.address : undefined,
   );
-  // A server that still runs standalone gets its own advice, so its transactions are not compared.
-  const stored = isStandalone(asks) ? [] : transactionsIn(asks);
+  const stored = edges === undefined ? [] : storedFingerprints(edges);
   // The writes of a server that runs alone are not those of the ensemble.
-  const provesCommits = asks.sessions !== undefined && settings !== undefined &&
-    !sessionsAreLocal(settings) &&
-    !isStandalone(asks) && (listed?.length ?? 0) > 1;
+  const provesCommits = settings !== undefined && !sessionsAreLocal(settings) && (listed?.length ?? 0) > 1;
   const lacksSuperUser = asks.super?.code === EXIT_NO && (session?.mayReconfigure ?? "no") === "no";
   const highestListedId = listed && String(Math.max(...listed.map((m) => Number(m.id))));
   return {
     view: unlessFollowersAreSilent(view, asks, options),
     disk,
     ...stored.length > 0 && { storedFingerprints: stored },
-    ...!isStandalone(asks) && newestLogIn(asks),
-    ...provesCommits && { storedPositions: storedPositions(outputOf(asks.sessions) ?? "") },
+    ...edges && newestLogIn(edges),
+    ...edges && provesCommits && { storedPositions: storedPositions(edges.tail) },
     ...failureOf(asks),
     ...stale !== undefined && { staleAddress: stale },
     blank: outputOf(asks.disk)?.endsWith(" blank\n") === true,
@@ -261,7 +262,6 @@ function viewOf(
     version: versionOf(asks.srvr),
     alarms: [],
     pristine: "no",
-    ...hasNeverJoined(asks) && { neverJoined: true },
     trouble: isIncomplete
       ? "it serves without the znode /quorate. Run `get /quorate` on the other servers. If they have the znode, this server did not " +
         "get all data from the leader: run `quorate rebuild SERVICE NODE` for this server. If no server has the znode, it " +
@@ -272,8 +272,9 @@ function viewOf(
 }
 
 /** The server has accepted no leader's epoch, and has no transaction. The data of a standalone server also has epoch 0. */
-const hasNeverJoined = (asks: Asks): boolean =>
-  isNotServing(asks.srvr) && outputOf(asks.epochs) === "0 0\n" && outputOf(asks["log-range"]) === "0 0 0\n";
+const hasNeverJoined = (asks: Asks, edges: LogEdges | undefined): boolean =>
+  isNotServing(asks.srvr) && outputOf(asks.epochs) === "0 0\n" && edges?.snapshot === 0n &&
+  edges.newestLog === undefined;
 
 /** Opening a session is a write, which is answered only after a majority has stored it. */
 function linearizableOf(asks: Asks, session: ClientSession | undefined, hasLocalSessions: boolean): Tri {

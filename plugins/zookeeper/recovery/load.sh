@@ -12,21 +12,21 @@ zk_load() {
 		quorate_fail "cannot read $load_auth_file, the credentials for changing members: copy that file from a member"
 		return
 	fi
-	zk_can_run "$load_java" "$load_class_path" && zk_with_fallback zk_load_once "$@"
+	zk_can_run "$load_java" "$load_class_path" && (zk_load_copy "$@")
 }
 
-# Takes the arguments of zk_load, and makes one try. It returns 4 to make zk_with_fallback try an older snapshot.
+# Takes the arguments of zk_load. zk_history says which files count; see zk_history_files.
 # Reads: dir, unit (from the caller); zk_login_flags (from zk_server_login); zk_refusal (from zk_answers_client).
-zk_load_once() {
+zk_load_copy() {
 	try_java=$1 try_class_path=$2 try_jvm=$3 try_damage=$4 try_config=$5 try_backup=${7-}
 	zk_copy=/proc/self/fd/6/data
 	if [ -n "$try_backup" ]; then
 		quorate_test_folder || return
 		zk_unpack_backup "$try_backup" "$zk_copy" || return
 	else
-		zk_next_snapshot "$dir" || return
-		quorate_test_copy zk_data_files 65536 || return
-		zk_cut_at_gap "$zk_copy" || return
+		zk_history_files "$dir" >/dev/null || return
+		quorate_test_copy zk_files_to_load 65536 || return
+		zk_cut_copy "$zk_copy" || return
 	fi
 	echo 1 >"$zk_copy/myid" || return
 	zk_server_login "$try_jvm" "$unit" "$dir" || return
@@ -53,14 +53,22 @@ zk_load_once() {
 	printf 'ZooKeeper serves the copy at zxid 0x%x\n' "$try_last_zxid"
 }
 
-# STATUS: returns the status of a try whose start has failed with STATUS.
-# Reads: quorate_test_log (from quorate_test_folder).
+# Reads: dir (from the caller).
+zk_files_to_load() (
+	needed=$(zk_history_files "$dir") && zk_copy_list "$needed"
+)
+
+# STATUS: returns the status of a load whose start has failed with STATUS.
 zk_judge_failed_load() {
-	# The test could not run, as for a lack of memory or disk space. An older snapshot would not help.
-	if [ "$1" = 2 ]; then return 1; fi
+	case $1 in
+	# The test could not run, as for a lack of memory or disk space.
+	2) return 1 ;;
+	4)
+		quorate_fail "ZooKeeper rejects the snapshot file, although its checksum is right. To use an older one, move that file aside"
+		return 3
+		;;
+	esac
 	zk_explain_large_record
-	# "NOP" means that ZooKeeper has no logging library, and cannot say why it has exited. So an older snapshot is worth a try.
-	if grep -qs NOP -- "$quorate_test_log"; then return 4; fi
 	return "$1"
 }
 

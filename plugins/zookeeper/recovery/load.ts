@@ -5,27 +5,33 @@
  */
 import { type Command, type DiskLoad, sh, type Surveyed } from "quorate";
 import { DAMAGED_COPY } from "../check/damage.ts";
+import type { HistoryDetails } from "./history_details.ts";
 import type { ZooKeeperOptions } from "../options.ts";
+
+/** Sets the history that the commands after it copy. `details` are those of a survey, or of a backup. */
+export const historyWord = (details: HistoryDetails | undefined): Command =>
+  sh`zk_history=${details?.copyArguments?.join(" ") ?? ""} && `;
 
 /** Loads the node's own data, or the uploaded `backup`. */
 export function loadCommand(
   service: string,
   options: ZooKeeperOptions,
+  details: HistoryDetails | undefined,
   ...backup: readonly string[]
 ): Command {
   const { unit, dataDir, java, classPath, jvm, config, auth } = options;
   const loadArguments = [java, classPath, jvm, DAMAGED_COPY, config, auth ?? "", ...backup];
-  return sh`quorate_load_copy ${[service, unit, dataDir]} zk_load ${loadArguments}`;
+  return sh`${historyWord(details)}quorate_load_copy ${[service, unit, dataDir]} zk_load ${loadArguments}`;
 }
 
 export const zookeeperLoad = (service: string, options: ZooKeeperOptions): DiskLoad => ({
-  command: () => loadCommand(service, options),
+  command: (_node, _seen, details) => loadCommand(service, options, details),
   read: loadedLog,
 });
 
 /** The id of the last transaction, in `ZooKeeper serves the copy at zxid 0x300000012`. */
 const LAST_ZXID = /zxid (0x[0-9a-f]+)$/;
-const UNKNOWN_AGE = 0;
+export const UNKNOWN_AGE = 0;
 
 /** Corrects the end of the log, which the survey has estimated from the files, by what ZooKeeper has really loaded. */
 function loadedLog(line: string, { log }: Surveyed): Partial<Surveyed> {

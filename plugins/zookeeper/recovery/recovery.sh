@@ -36,43 +36,34 @@ zk_logs_of() {
 
 # DIR [SKIP]: that snapshot, and the logs since, which ZooKeeper replays; paths in DIR, or in that of its logs.
 zk_needed() (
-	logs=$(zk_logs_of "$1") && cd -- "$1/version-2" || exit
 	newest=-1
-	if file=$(zk_snapshot "${2-}"); then
+	[ -d "$1/version-2" ] || exit
+	if file=$(cd -- "$1/version-2" && zk_snapshot "${2-}"); then
 		newest=$(zk_zxid "$file")
 		printf 'version-2/%s\n' "$file"
 	fi
-	cd -- "$logs/version-2" || exit
+	zk_logs_since "$1" "$newest"
+)
+
+# DIR ZXID: the logs that may have transactions after this zxid, which is decimal, the newest first.
+zk_logs_since() (
+	logs=$(zk_logs_of "$1") && cd -- "$logs/version-2" || exit
 	# The log that was begun last before the snapshot may go on after it.
 	for file in $(zk_newest log); do
 		printf 'version-2/%s\n' "$file"
-		[ "$(zk_zxid "$file")" -gt "$((newest + 1))" ] || break
+		[ "$(zk_zxid "$file")" -gt "$(($2 + 1))" ] || break
 	done
 )
 
-# DIR: how far the data goes, read without Java: the epoch, and the last zxid, in decimal. 1: there is no data.
-zk_log_end() (
-	logs=$(zk_logs_of "$1") && cd -- "$1/version-2" 2>/dev/null || exit 1
-	file=$(zk_snapshot) && last=$(zk_zxid "$file") || last=-1
-	epoch=$(zk_number currentEpoch)
-	cd -- "$logs/version-2" 2>/dev/null || exit 1
-	for file in $(zk_newest log); do
-		# shellcheck disable=SC2046
-		set -- $(zk_log_scan "$file")
-		[ $# = 2 ] || continue
-		[ "$((0x$2))" -le "$last" ] || last=$((0x$2))
-		break
+# DIR: the highest epoch that the server has recorded, or that is in the name of one of its files, or 0.
+zk_epoch() (
+	highest=$(zk_number "$1/version-2/currentEpoch")
+	for file in "$1"/version-2/snapshot.* "$(zk_logs_of "$1")"/version-2/log.*; do
+		zxid=$(zk_zxid "$file") || continue
+		[ "$((zxid >> 32))" -le "$highest" ] || highest=$((zxid >> 32))
 	done
-	[ "$last" -ge 0 ] || exit 1
-	[ "$epoch" -gt "$((last >> 32))" ] || epoch=$((last >> 32))
-	printf '%s %s\n' "$epoch" "$last"
+	echo "$highest"
 )
-
-# DIR: the epoch alone, or 0.
-zk_epoch() {
-	zk_end=$(zk_log_end "$1")
-	echo "${zk_end%% *}" | sed 's/^$/0/'
-}
 
 # CONFIG: the version of the list of servers that zoo.cfg names, in decimal, or 0.
 zk_list_version() {
@@ -88,41 +79,54 @@ zk_number() (
 
 # SERVICE UNIT DIR CONFIG JAVA CLASSPATH JVM SPEC TOKEN KNOWN KEY=VALUE…: beside the data of this server lies then, ready to
 # take its place, all that ZooKeeper finds in it, as an ensemble of this server alone, with a name and an id of its own. The
-# data itself is only read. zk_age_ms is set if the data may be behind; see sessions.sh.
+# data itself is only read. zk_history says which files count; see zk_history_files. zk_age_ms is set if the data may be behind; see
+# sessions.sh.
 zk_ready_disk() (
 	zk_update_age "$3"
-	zk_with_fallback zk_ready_disk_once "$@"
-)
-zk_ready_disk_once() (
 	dir=$(quorate_real_path "$3") && quorate_check_links "${quorate_log_dir:-$dir}" || exit
 	zk_replay_empty "$2" "$dir" || exit
 	zk_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
-	zk_next_snapshot "$dir" && logs=$(zk_logs_of "$dir") || exit
-	for file in $(zk_needed "$dir" "$zk_rejected") version-2/currentEpoch version-2/acceptedEpoch; do
+	files=$(zk_history_files "$dir") && logs=$(zk_logs_of "$dir") || exit
+	for file in $files version-2/currentEpoch version-2/acceptedEpoch; do
 		case $file in version-2/log.*) file=$logs/$file ;; *) file=$dir/$file ;; esac
 		[ -e "$file" ] || continue
 		quorate_real_path "$file" read >/dev/null && quorate_runner_room "$replay" "$(quorate_used_kib "$file")" || exit
 		why=$(quorate_copy "$file" "$replay/version-2/${file##*/}" 2>&1) ||
 			{ quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit; }
 	done
-	zk_cut_at_gap "$replay" && end=$(quorate_log_dir='' && zk_log_end "$replay") || exit
-	# The replay may have exited for another reason than its snapshot, and an older one must not lose more than was confirmed.
-	[ "${end#* }" -ge "${zk_confirmed:-${zk_bridged:-0}}" ] ||
-		{ quorate_fail "the copy of the data ends before the zxid that was confirmed"; exit; }
+	zk_cut_copy "$replay" || exit
 	zk_ready "$@"
 )
 
 # FILE, then the same words: the same from a snapshot.
 zk_ready_snapshot() (
 	zk_age_ms=${zk_age_ms:-0}
-	zk_with_fallback zk_ready_snapshot_once "$@" && rm -f -- "$1"
-)
-zk_ready_snapshot_once() (
 	file=$1
 	shift
 	quorate_data_dir "$2" "$3" && dir=$(quorate_real_path "$3") && zk_replay_empty "$2" "$dir" && zk_unpack_backup "$file" "$replay" || exit
 	zk_update_age "$replay"
-	zk_ready "$@"
+	(zk_ready "$@") && rm -f -- "$file"
+)
+
+# BACKUP DIR: unpacks a backup into the private directory DIR, and keeps only the history that zk_history names.
+zk_unpack_backup() (
+	backup=$1 target=$2
+	# A backup has its logs beside its snapshots.
+	quorate_log_dir=''
+	quorate_runner_room_to_unpack "$target" "$backup" || exit
+	if ! error=$(tar -xzf "$backup" -C "$target" 2>&1); then
+		quorate_fail "cannot unpack the snapshot: ${error##*: }"
+		exit
+	fi
+	# Debian's myid is a link, and a backup has it as one. quorate_reclaim accepts no link.
+	rm -f -- "$target/myid" || exit
+	quorate_reclaim "$target" || exit
+
+	kept=$(zk_history_files "$target") || exit
+	for file in "$target"/version-2/snapshot.* "$target"/version-2/log.*; do
+		printf '%s\n' "$kept" | grep -qxF "version-2/${file##*/}" || rm -f -- "$file" || exit
+	done
+	zk_cut_copy "$target"
 )
 
 # UNIT DIR: creates quorate_next as the private directory /proc/self/fd/6, and sets replay to an empty folder in it.
@@ -192,7 +196,7 @@ zk_replay() {
 	zk_replaying=yes quorate_recovers=yes
 	# Where clients need TLS, a list has no port for them.
 	case $spec in *\;*) zk_at=$spec ;; *) zk_at="$spec;0.0.0.0:$(printf '%s\n' "$@" | sed -n 's/^secureClientPort=//p')" ;; esac
-	zk_replay_start || return
+	zk_replay_start && zk_has_confirmed || return
 	[ -z "${zk_age_ms-}" ] || zk_end_sessions "$zk_age_ms" || return
 	zk_given=$(zk_given_id)
 	zk_verb=create zk_acl=world:anyone:r
@@ -216,7 +220,16 @@ zk_replay() {
 	zk_list=${zk_text##*version=} zk_list=${zk_list%%[!0-9a-f]*}
 }
 
-# Starts the replay, and waits until it serves. 4: ZooKeeper has exited. Its snapshots are not compressed, for zk_expired_sessions.
+# Fails if the replay has loaded less than the operator has confirmed. A new leader writes a snapshot, and names it after the last
+# transaction that it has loaded (ZooKeeperServer.loadData).
+# Reads: replay (from zk_replay_empty); zk_confirmed (from the caller).
+zk_has_confirmed() (
+	[ -n "${zk_confirmed-}" ] || exit 0
+	cd -- "$replay/version-2" && [ "$(zk_zxid "$(zk_newest snapshot | head -n 1)")" -ge "$zk_confirmed" ] ||
+		quorate_fail "the copy of the data ends before the zxid that was confirmed"
+)
+
+# Starts the replay, and waits until it serves. Its snapshots are not compressed, for zk_expired_sessions.
 zk_replay_start() {
 	zk_flags=$(zk_copy_flags "$jvm" "$config" "$dir") && zk_kib=$(zk_snapshot_kib "$replay") || return
 	rm -f -- "$replay"/zoo.cfg*
@@ -242,7 +255,6 @@ zk_replay_start() {
 	quorate_runner_last_lines 8 >&2
 	zk_explain_large_record
 	quorate_fail "ZooKeeper cannot replay its data"
-	return 4
 }
 
 # As zk_record, in the network of the replay.

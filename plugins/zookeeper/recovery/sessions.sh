@@ -32,7 +32,7 @@ zk_expired_sessions() (
 		awk -v age="$age_ms" 'NF == 12 && (age == 0 || (($9 * 256 + $10) * 256 + $11) * 256 + $12 <= age) { print $1, $2, $3, $4, $5, $6, $7, $8 }'
 )
 
-# ZXID: prints a log (see txn_log.sh) that begins at ZXID, and closes the sessions on standard input. Such a transaction is a header
+# ZXID: prints a log (see history/records.ts) that begins at ZXID, and closes the sessions on standard input. Such a transaction is a header
 # with the type -11. The checksum is Adler-32.
 zk_closing_log() {
 	# The file header comes first. awk then builds each record as decimal bytes: it appends the request counter, the zxid, the time
@@ -69,9 +69,9 @@ zk_end_sessions() {
 		zk_replay_stop "$unit" || return
 		quorate_reclaim "$replay" || return
 		zk_drop_superseded "$replay" || return
-		# The end of the log is `EPOCH ZXID`. The new log begins with the next zxid.
-		sessions_log_end=$(quorate_log_dir='' && zk_log_end "$replay") || return
-		sessions_zxid=$((${sessions_log_end#* } + 1))
+		# The snapshot has all data. Since then, the replay has only logged Quorate's own sessions.
+		rm -f -- "$replay"/version-2/log.* || return
+		sessions_zxid=$(($(cd -- "$replay/version-2" && zk_zxid "$(zk_newest snapshot | head -n 1)") + 1))
 		printf '%s\n' "$sessions_expired" | zk_closing_log "$sessions_zxid" >"$replay/version-2/log.$(printf %x "$sessions_zxid")" || return 1
 		zk_replay_start || return 1
 	done

@@ -10,19 +10,18 @@ import {
   type Refusal,
   type SnapshotBytes,
   type SnapshotSight,
+  type TarBytes,
   tarEntries,
-  type TarEntry,
 } from "quorate";
 import { readEnsemble } from "../check/member_list.ts";
+import { droppedText, type Files, historyOf, holesText, type ServerHistory } from "../history/history.ts";
+import { type LogContents, readLog } from "../history/log.ts";
+import { isSealed } from "../history/seal.ts";
+import { counterOf, type DataFile, dataFile, epochOf, oldestFirst, zxidText } from "../history/zxid.ts";
+import { historyDetails } from "./history_details.ts";
 
-/** The last thing in a snapshot is the text `/`, with its length before it. */
-const TRAILER = "000000012f";
-/** The first four bytes of each kind of file. */
-const SNAPSHOT_MAGIC = "ZKSN";
-const SNAPPY_MAGIC = "\x82SNA";
-const LOG_MAGIC = "ZKLG";
-/** Captures the kind, the zxid (transaction id) and the compression of `version-2/snapshot.10000002a.gz`. */
-const DATA_FILE = /^version-2\/(snapshot|log)\.([0-9a-f]{1,16})(?:\.(gz|snappy))?$/;
+const FOLDER = "version-2/";
+const PIECE_BYTES = 1024 ** 2;
 const LARGEST_TEXT = 64 * 1024;
 /** A young ensemble reaches this epoch only through `recover` or `restore`. */
 const RECOVERED_EPOCH = 1_000n;
@@ -31,115 +30,90 @@ const RECOVERED_EPOCH = 1_000n;
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
   const hash = await file.sha256(file.size);
   const none = { revision: undefined, hash };
-  const found: Found = { snapshotCount: 0, lastZxid: -1n, description: "" };
+  let archive: Archive;
   try {
-    for await (const entry of tarEntries(file)) await readEntry(entry, found);
+    archive = await readArchive(file);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     return { ...none, damage: `it was cut off, is damaged, or is not a snapshot of ZooKeeper: ${why}` };
   }
-  if (found.snapshotCount === 0) {
-    return { ...none, damage: found.damage ?? "it holds no ZooKeeper snapshot file (snapshot.*)" };
-  }
-  const members = readEnsemble(found.description, 0, () => true)?.members;
-  const version = /^zookeeper=(\d+\.\d+\.\d+)$/m.exec(found.description)?.[1];
+  const { files, description } = archive;
+  const history = await historyOf(files);
+  const damage = damageOf(history, files.all);
+  if (damage !== undefined) return { ...none, damage };
+  const members = readEnsemble(description, 0, () => true)?.members;
+  const version = /^zookeeper=(\d+\.\d+\.\d+)$/m.exec(description)?.[1];
+  const caveat = history.dropped.length === 0
+    ? holesText(history)
+    : `transactions are missing after zxid ${zxidText(history.end)}; ${
+      droppedText(history)
+    }, cannot be restored`;
   return {
-    revision: found.lastZxid,
+    revision: history.end,
     hash,
     damage: undefined,
-    ...(found.lastZxid >> 32n >= RECOVERED_EPOCH ? { recovered: true } : {}),
-    called: `zxid 0x${found.lastZxid.toString(16)}`,
+    ...(epochOf(history.end) >= RECOVERED_EPOCH ? { recovered: true } : {}),
+    called: `zxid ${zxidText(history.end)}`,
     ...(version === undefined ? {} : { version }),
     ...(members === undefined ? {} : { members }),
+    ...(caveat === undefined ? {} : { caveat }),
+    details: historyDetails(history, files.all),
   };
 }
 
-interface Found {
-  /** The number of complete snapshot files. */
-  snapshotCount: number;
-  /** The last transaction. */
-  lastZxid: bigint;
+function damageOf(
+  { snapshot, end, isUnloadable, fault }: ServerHistory,
+  all: readonly DataFile[],
+): string | undefined {
+  const newest = oldestFirst(all.filter(({ kind }) => kind === "snapshot")).at(-1);
+  if (newest === undefined) return "it holds no ZooKeeper snapshot file (snapshot.*)";
+  if (snapshot === undefined) return `${FOLDER}${newest.name} in the archive is incomplete or damaged`;
+  if (isUnloadable) return fault;
+  return end < newest.zxid && counterOf(newest.zxid) > 0n
+    ? `${FOLDER}${newest.name} in the archive is damaged, and the logs since the snapshot before it are incomplete`
+    : undefined;
+}
+
+interface Archive {
+  readonly files: Files;
   /** The description of the ensemble that `zk_backup` wrote. */
-  description: string;
-  damage?: string;
+  readonly description: string;
 }
 
-async function readEntry({ name, size, content }: TarEntry, found: Found): Promise<void> {
-  const [, kind, digits, method] = DATA_FILE.exec(name) ?? [];
-  if (name === "quorate-snapshot") {
-    found.description = new TextDecoder().decode(await content.take(Math.min(size, LARGEST_TEXT)));
-  } else if (kind === "snapshot") {
-    const { magic, trailer } = method === "gz" ? await endsOfGzip(content) : await endsOf(content, size);
-    if (magic !== (method === "snappy" ? SNAPPY_MAGIC : SNAPSHOT_MAGIC) || trailer !== TRAILER) {
-      found.damage ??= `${name} in the archive is incomplete`;
-      return;
+/** An archive can be read only in order, so all of its files are read at once. */
+async function readArchive(archive: SnapshotBytes): Promise<Archive> {
+  const all: DataFile[] = [];
+  const sealed = new Set<string>();
+  const logs = new Map<string, LogContents>();
+  let description = "";
+  for await (const { name, size, content } of tarEntries(archive)) {
+    if (name === "quorate-snapshot") {
+      description = new TextDecoder().decode(await content.take(Math.min(size, LARGEST_TEXT)));
     }
-    found.snapshotCount++;
-    found.lastZxid = later(found.lastZxid, BigInt(`0x${digits}`));
-  } else if (kind === "log") {
-    const last = await lastZxidIn(content);
-    if (last !== undefined) found.lastZxid = later(found.lastZxid, last);
+    const file = name.startsWith(FOLDER) ? dataFile(name.slice(FOLDER.length)) : undefined;
+    if (file === undefined) continue;
+    all.push(file);
+    if (file.kind === "log") logs.set(file.name, await readLog(piecesOf(content)));
+    else if (await isSealed(file, piecesOf(content))) sealed.add(file.name);
+  }
+  const files: Files = {
+    all,
+    currentEpoch: 0n,
+    isSealed: ({ name }) => Promise.resolve(sealed.has(name)),
+    readLog: ({ name }) => Promise.resolve(logs.get(name) ?? { runs: [], stranded: [], identity: "" }),
+  };
+  return { files, description };
+}
+
+async function* piecesOf(content: TarBytes): AsyncGenerator<Uint8Array> {
+  for (
+    let piece = await content.take(PIECE_BYTES);
+    piece.length > 0;
+    piece = await content.take(PIECE_BYTES)
+  ) {
+    yield piece;
   }
 }
-
-/** The first four bytes as text, and the last five as hexadecimal digits. */
-interface Ends {
-  readonly magic: string;
-  readonly trailer: string;
-}
-
-/** Snappy stores the last bytes of a block uncompressed, so this also finds the trailer of such a file. */
-async function endsOf(content: TarEntry["content"], size: number): Promise<Ends> {
-  const magic = text(await content.take(4));
-  await content.skip(size - 4 - TRAILER.length / 2);
-  return { magic, trailer: (await content.take(TRAILER.length / 2)).toHex() };
-}
-
-async function endsOfGzip(content: TarEntry["content"]): Promise<Ends> {
-  const packed = new ReadableStream<BufferSource>({
-    async pull(controller) {
-      const bytes = await content.take(LARGEST_TEXT);
-      if (bytes.length === 0) controller.close();
-      else controller.enqueue(new Uint8Array(bytes));
-    },
-  });
-  let magic = "";
-  let trailer = "";
-  for await (const bytes of packed.pipeThrough(new DecompressionStream("gzip"))) {
-    magic += text(bytes.subarray(0, 4 - magic.length));
-    trailer = (trailer + bytes.subarray(-TRAILER.length / 2).toHex()).slice(-TRAILER.length);
-  }
-  return { magic, trailer };
-}
-
-const LOG_HEADER_BYTES = 16;
-/** The head of a record is its checksum, its length, and its transaction up to the end of the zxid. */
-const RECORD = {
-  headBytes: 32,
-  transactionBytesInHead: 20,
-  lengthOffset: 8,
-  zxidOffset: 24,
-  endMark: "B",
-} as const;
-
-/** The last zxid of a log, whose format txn_log.sh describes. */
-async function lastZxidIn(log: TarEntry["content"]): Promise<bigint | undefined> {
-  let last: bigint | undefined;
-  if (text(await log.take(LOG_HEADER_BYTES)).slice(0, LOG_MAGIC.length) !== LOG_MAGIC) return undefined;
-  for (;;) {
-    const head = await log.take(RECORD.headBytes);
-    if (head.length < RECORD.headBytes) return last;
-    const view = new DataView(head.buffer, head.byteOffset);
-    const remainingBytes = view.getUint32(RECORD.lengthOffset) - RECORD.transactionBytesInHead;
-    if (remainingBytes < 0) return last;
-    await log.skip(remainingBytes);
-    if (text(await log.take(1)) !== RECORD.endMark) return last;
-    last = view.getBigUint64(RECORD.zxidOffset);
-  }
-}
-
-const later = (left: bigint, right: bigint): bigint => (left > right ? left : right);
-const text = (bytes: Uint8Array): string => String.fromCharCode(...bytes);
 
 /** Refuses a snapshot of a newer minor version, which an older ZooKeeper may be unable to read. */
 export function cannotRestore(

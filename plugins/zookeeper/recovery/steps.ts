@@ -28,7 +28,7 @@ import { startCommand } from "../shared_steps.ts";
 import { idsIn } from "../static/server_list.ts";
 import { keepingExpiring, placeSettings, settingWords } from "../settings/first_start.ts";
 import { detailsOf } from "../details.ts";
-import { loadCommand } from "./load.ts";
+import { historyWord, loadCommand } from "./load.ts";
 
 /** The arguments of `zk_ready`. */
 const readyArguments = (
@@ -80,13 +80,15 @@ export const newEnsemble = (change: ChangeOf<"recover" | "restore">, context: Co
 });
 
 function fromDisk(change: Changes["recover"], context: Context) {
-  const { node, token, loadedEnd } = change;
+  const { node, token, loadedEnd, diskDetails } = change;
   const words = readyArguments(node, token, context, settingsOn(node, context));
   const confirmed = loadedEnd === undefined ? sh`` : sh`zk_confirmed=${`${loadedEnd.index}`} && `;
   return [
     prepareNewCluster(
       node,
-      sh`${ageWord(change)}${confirmed}${superUser(context)} && zk_ready_disk ${words}`,
+      sh`${historyWord(diskDetails?.[node.name])}${ageWord(change)}${confirmed}${
+        superUser(context)
+      } && zk_ready_disk ${words}`,
       `replay a copy of the data of ${node.name}, and build a new ensemble from that copy in a separate directory`,
     ),
   ];
@@ -108,10 +110,12 @@ function fromSnapshot(change: Changes["restore"], context: Context) {
   );
   return [
     putSnapshot(node, snapshot, file),
-    loadSnapshot(node, loadCommand(context.service, options, file)),
+    loadSnapshot(node, loadCommand(context.service, options, snapshot.details, file)),
     prepareNewCluster(
       node,
-      sh`${ageWord(change)}${superUser(context)} && zk_ready_snapshot ${file} ${words}`,
+      sh`${historyWord(snapshot.details)}${ageWord(change)}${
+        superUser(context)
+      } && zk_ready_snapshot ${file} ${words}`,
       `restore the snapshot into a new directory beside the data directory of ${node.name}`,
       snapshot,
     ),

@@ -11,28 +11,26 @@ import {
   type Asks,
   type HostNode,
   hostsProbed,
-  noLogEnd,
+  type LogEnd,
   outputOf,
   quote,
   readyIn,
   type Survey,
   type Surveyed,
 } from "quorate";
+import { filesOn } from "../history/files.ts";
+import { droppedText, type Files, highestIn, historyOf, holesText } from "../history/history.ts";
+import { epochOf, highestOf, zxidText } from "../history/zxid.ts";
+import { historyDetails } from "./history_details.ts";
+import { UNKNOWN_AGE } from "./load.ts";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { addressing, listedIn } from "../settings/wildcard_address.ts";
-
-/** The answer of `zk_log_end`, with the epoch and the last zxid (transaction id): `1 4294967301`. */
-const LOG_END = /^(\d+) (\d+)\n$/;
-/** The answer of `zk_log_gap`, with a file, an offset, and the zxids around the gap: `log.100000001 512 4294967301 4294967309`. */
-const LOG_GAP = /^(log\.[0-9a-f]+) \d+ (\d+) (\d+)\n$/;
 
 export const zookeeperSurvey = (options: ZooKeeperOptions, nodes: readonly HostNode[] = []): Survey => {
   const ports = [options.clientPort, options.electionPort];
   return {
     ask: (node, silent) =>
       [
-        'ask log 0 zk_log_end "$dir" &',
-        'ask gap 0 zk_log_gap "$dir" &',
         'ask age 0 zk_log_age "$dir"',
         `ask list 0 zk_list_of ${quote(options.config)}`,
         'ask myid 0 cat -- "$dir/myid"',
@@ -42,45 +40,51 @@ export const zookeeperSurvey = (options: ZooKeeperOptions, nodes: readonly HostN
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({
-      // The time of a log file says nothing about the last write before a gap.
-      ...gapOf(asks.gap) ?? { ...logOf(asks.log), ...ageOf(asks.age) },
+      log: "unknown",
+      ...ageOf(asks.age),
       ...membersOf(asks, options, nodes),
       ready: readyIn(asks.ready),
       ...hostsProbed(asks, silent),
     }),
+    readDisk: async (read) => await surveyOf(await filesOn(read)),
   };
 };
 
-/** Logs are ordered by epoch, then by their last transaction, as in an election (FastLeaderElection). */
-function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "revision"> {
-  const [, epoch, zxid] = LOG_END.exec(outputOf(asked) ?? "") ?? [];
-  if (epoch === undefined || zxid === undefined) return noLogEnd(asked);
-  const index = BigInt(zxid);
+/** What a recovery would find in these files. */
+export async function surveyOf(files: Files): Promise<Partial<Surveyed>> {
+  const history = await historyOf(files);
+  const details = historyDetails(history, files.all);
+  const highest = highestIn(history);
+  if (highest < 0n) return { log: "none" };
+  const caveat = holesText(history);
+  const found = { revision: highest, details, ...caveat !== undefined && { caveat } };
+  // ZooKeeper's own load will fail. Until then, the disk counts with all that it has, so that a prompt can name that loss.
+  if (history.isUnloadable || history.dropped.length === 0) {
+    // Logs are ordered by epoch, then by their last transaction, as in an election (FastLeaderElection).
+    return { ...found, log: logEnd(highestOf([files.currentEpoch, epochOf(highest)]), highest) };
+  }
+  // A log with a gap counts only up to the gap, so that an intact disk with more transactions is preferred.
   return {
-    log: { term: BigInt(epoch), index, called: `epoch ${epoch}, zxid 0x${index.toString(16)}` },
-    revision: index,
+    ...found,
+    log: logEnd(epochOf(history.end), history.end),
+    // The time of a log file says nothing about the last write before a gap.
+    ageMs: UNKNOWN_AGE,
+    gap: `transactions are missing after zxid ${zxidText(history.end)}; ${
+      droppedText(history)
+    }, cannot be recovered from this disk`,
   };
 }
+
+const logEnd = (term: bigint, index: bigint): LogEnd => ({
+  term,
+  index,
+  called: `epoch ${term}, zxid ${zxidText(index)}`,
+});
 
 function ageOf(asked: Asked | undefined): Pick<Surveyed, "ageMs"> {
   const seconds = /^(\d+)\n$/.exec(outputOf(asked) ?? "")?.[1];
   // Report at least 1 ms, because the age 0 would mean that the age is unknown.
   return seconds === undefined ? {} : { ageMs: Math.max(1, Number(seconds) * 1_000) };
-}
-
-/** A log with a gap counts only up to the gap, so that an intact disk with more transactions is preferred. */
-function gapOf(asked: Asked | undefined): Pick<Surveyed, "log" | "gap"> | undefined {
-  const [, file, last, later] = LOG_GAP.exec(outputOf(asked) ?? "") ?? [];
-  if (last === undefined || later === undefined) return undefined;
-  const index = BigInt(last);
-  // The upper half of a zxid is its epoch.
-  const term = index >> 32n;
-  return {
-    log: { term, index, called: `epoch ${term}, zxid 0x${index.toString(16)}` },
-    gap:
-      `transactions are missing after zxid 0x${index.toString(16)} (${file}); the later writes, up to zxid ` +
-      `0x${BigInt(later).toString(16)} or beyond, cannot be recovered from this disk`,
-  };
 }
 
 /** The list with which the server would start. */

@@ -30,11 +30,6 @@ export const placeSettings = (
 });
 
 /**
- * Makes leaders send whole snapshots. A leader that was once an observer may otherwise send incomplete data
- * (`lacksHistory` in check/identity.ts), and every new server begins as an observer.
- */
-export const FORCE_SNAPSHOTS = "-Dzookeeper.forceSnapshotSync=true";
-/**
  * Makes a server repeat its vote after 50 ms if the others have not counted it. That happens if it is the
  * first to notice the loss of the leader, mostly after restarts. With ZooKeeper's default of 200 ms, half of
  * these elections take 50 % longer.
@@ -43,7 +38,7 @@ const REPEAT_VOTES = "-Dzookeeper.fastleader.minNotificationInterval=50";
 /** Allows the digests that the servers' data is compared by. A whitelist in `jvm` or in zoo.cfg overrides it. */
 const ALLOW_HASH = "-Dzookeeper.4lw.commands.whitelist=srvr,hash";
 /** The Java flags of each unit that Quorate writes. */
-export const OWN_FLAGS: readonly string[] = [FORCE_SNAPSHOTS, REPEAT_VOTES, ALLOW_HASH];
+export const OWN_FLAGS: readonly string[] = [REPEAT_VOTES, ALLOW_HASH];
 
 /** `digestAlg` from zoo.cfg or a Java flag, unless it is the default. */
 export function digestOf({ settings, jvm }: ZooKeeperOptions): string | undefined {

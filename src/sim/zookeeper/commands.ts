@@ -111,6 +111,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
       return stage(host);
     }),
     zk_try: () => preflight(world, host),
+    zk_displace: soon(() => leader() === undefined ? failed("the server here does not serve") : ok),
     zk_can_tls: () => ok,
     zk_has_netty: () => ok,
     zk_defaults: soon(([, , ...lines]) => {

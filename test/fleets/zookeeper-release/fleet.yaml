@@ -14,6 +14,3 @@ prepare: |
   chown -R zookeeper: $release
   umask 077
   echo 'digest super:from-the-guide' >/etc/zookeeper/super
-noted: |
-  sed -i 's/ -Dzookeeper.Digest/ -Dzookeeper.forceSnapshotSync=true&/' /opt/zookeeper/conf/java.env
-  grep -q forceSnapshotSync /opt/zookeeper/conf/java.env

@@ -5,6 +5,7 @@ import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
 import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { shellOf } from "../../docs.ts";
+import { snapshot } from "../../unit/zookeeper/data_files.ts";
 import { Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 
@@ -62,7 +63,6 @@ Deno.test("zookeeperd is removed before its unit's place is taken, and the unit 
   assert.deepEqual(start?.replaceAll("\\\n", "").split(/ +/), [
     `ExecStart=${java.default}`,
     "-Xmx512m",
-    "-Dzookeeper.forceSnapshotSync=true",
     "-Dzookeeper.fastleader.minNotificationInterval=50",
     "-cp",
     classPath.default,
@@ -94,8 +94,7 @@ Deno.test("the log is moved to its own directory as the page says", async () => 
 
 Deno.test("without any log, the newest snapshot of ZooKeeper is packed as the page says, and can be restored", async () => {
   await using host = new Host();
-  const tree = new TextEncoder().encode("ZKSN the tree\0\0\0\x01/");
-  for (const zxid of ["9", "10a"]) host.write(`zk/data/version-2/snapshot.${zxid}`, tree);
+  for (const zxid of ["9", "10a"]) host.write(`zk/data/version-2/snapshot.${zxid}`, snapshot());
   await host.sh(`touch -d 2020-01-01 ${host.path("zk/data/version-2/snapshot.9")}`);
   const [, { text } = { text: "" }] = shellOf(page).filter((s) => s.heading === "A disk for the log");
   const typed = text.replaceAll("/var/lib/zookeeper", host.path("zk")).replaceAll("/root", host.root);

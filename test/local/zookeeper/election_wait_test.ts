@@ -24,7 +24,7 @@ async function checked(change = "", hasPeers = true) {
     cd ${host.root}; dir=${host.root} pid=$$ tenths=1000 serves_at=3
     sleep() { tenths=$((tenths + 1)); echo "$((tenths / 10)).$((tenths % 10))0 0" >${uptime}; }
     ask() { name=$1; shift 2; "$@" >"$name.out" 2>/dev/null; asked=$?; echo $asked >"$name.code"; }
-    ask_beside() { :; }; look_errors() { :; }; zk_has_logged() { :; }; zk_check_elsewhere() { false; }
+    ask_beside() { : >"$1.code"; }; look_errors() { :; }; zk_has_logged() { :; }; zk_check_elsewhere() { false; }
     quorate_listening() { [ "$1" = ${options.clientPort} ]; }
     zk_read() { echo session; }; zk_file_age() { echo 0; }
     zk_list_of() { printf 'server.%s=a:1:2\\n' 1 2 3 4 5; echo server.6=a:1:2:observer; }
@@ -49,14 +49,14 @@ for (const [role, change] of Object.entries({ follower: "", leader: leader(1) })
     const { queries, answers } = await checked(change);
     assert.equal(queries, 4);
     assert.match(answers, /\bread\.code/);
-    assert.doesNotMatch(answers, /follower\.code|sessions\.code/);
+    assert.doesNotMatch(answers, /follower\.code|log-edges\.code/);
   });
 }
 
 Deno.test("if the election lasts, the check waits once for two seconds, and then reads the logs", async () => {
   const { queries, answers } = await checked("serves_at=1000");
   assert.equal(queries, 21);
-  assert.match(answers, /sessions\.code/);
+  assert.match(answers, /log-edges\.code/);
   assert.doesNotMatch(answers, /\bread\.code/);
 });
 

@@ -312,9 +312,9 @@ Deno.test("only a ZooKeeper server's own answer proves that it has no leader", (
 
 Deno.test("a server has never joined only if it has epoch 0 and no transaction", () => {
   const neverJoined = (epochs: string, range: Asked) =>
-    sight("no-quorum", { epochs: said(epochs), "log-range": range }).view?.neverJoined;
-  assert.equal(neverJoined("0 0\n", said("0 0 0\n")), true);
-  assert.equal(neverJoined("1 0\n", said("0 0 0\n")), undefined);
-  assert.equal(neverJoined("0 0\n", said("1 7 0\n")), undefined);
+    sight("no-quorum", { epochs: said(epochs), "log-edges": range }).view?.neverJoined;
+  assert.equal(neverJoined("0 0\n", said("snapshot snapshot.0\n")), true);
+  assert.equal(neverJoined("1 0\n", said("snapshot snapshot.0\n")), undefined);
+  assert.equal(neverJoined("0 0\n", said("snapshot snapshot.0\nhead log.1 \n")), undefined);
   assert.equal(neverJoined("0 0\n", said("", 1)), undefined);
 });

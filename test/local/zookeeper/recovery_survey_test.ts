@@ -5,7 +5,11 @@
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { cannotRestore, readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
-import { zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
+import { filesOn } from "../../../plugins/zookeeper/history/files.ts";
+import * as files from "../../unit/zookeeper/data_files.ts";
+import { readerOf } from "./host.ts";
+import { surveyOf, zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
+import type { HistoryDetails } from "../../../plugins/zookeeper/recovery/history_details.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
@@ -17,72 +21,45 @@ const run = async (host: Host, text: string) => {
   return { code, out, err: err.replaceAll(host.root, "") };
 };
 
-/** A transaction of this size, as a record of a log. */
-function record(zxid: bigint, size: number): Uint8Array {
-  const bytes = new Uint8Array(12 + size + 1).fill(7);
-  const view = new DataView(bytes.buffer);
-  view.setBigUint64(0, 0x1234n);
-  view.setUint32(8, size);
-  view.setBigUint64(24, zxid);
-  bytes[12 + size] = "B".charCodeAt(0);
-  return bytes;
-}
-const magic = (name: string): Uint8Array => {
-  const bytes = new Uint8Array(16);
-  bytes.set(new TextEncoder().encode(name));
-  bytes[7] = 2;
-  return bytes;
-};
-const joined = (...parts: readonly Uint8Array[]): Uint8Array => {
-  const all = new Uint8Array(parts.reduce((sum, p) => sum + p.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    all.set(part, at);
-    at += part.length;
-  }
-  return all;
-};
-const log = (...records: readonly Uint8Array[]): Uint8Array => joined(magic("ZKLG"), ...records);
+const record = (zxid: bigint, size: number): Uint8Array => files.record(zxid, new Uint8Array(size));
+const { joined, log } = files;
 const zeros = new Uint8Array(5000);
-const sealed = joined(magic("ZKSN"), new Uint8Array(500).fill(9), Uint8Array.of(0, 0, 0, 1, 47));
+const sealed = files.snapshot();
 const D = "data/version-2";
 
+async function endOf(contents: Readonly<Record<string, Uint8Array | string>>) {
+  await using host = new Host();
+  for (const [name, content] of Object.entries(contents)) host.write(`${D}/${name}`, content);
+  const { log: end } = await surveyOf(await filesOn(readerOf(host)));
+  return typeof end === "object" ? end.called : end;
+}
+
 Deno.test("a ZooKeeper log ends at its last complete transaction, before zeros or a torn write", async () => {
-  const last = 0x5_00000000n + 0x80000001n;
+  const last = 0x5_80000001n;
   for (const torn of [zeros, joined(record(last + 1n, 300).subarray(0, 290), zeros), new Uint8Array(0)]) {
-    for (const size of [20, 33, 70_001]) {
-      await using host = new Host();
-      host.write(`${D}/snapshot.0`, sealed);
-      host.write(`${D}/log.1`, log(record(1n, 64)));
-      host.write(`${D}/log.500000001`, log(record(0x5_00000001n, 50), record(last, size), torn));
-      host.write(`${D}/currentEpoch`, "7");
-      assert.deepEqual(await run(host, `zk_log_end ${host.path("data")}`), {
-        code: 0,
-        out: `7 ${last}\n`,
-        err: "",
+    for (const size of [0, 70_001]) {
+      const end = await endOf({
+        "snapshot.580000000": sealed,
+        "log.580000001": log(record(last, size), torn),
+        currentEpoch: "7",
       });
+      assert.equal(end, "epoch 7, zxid 0x580000001");
     }
   }
 });
 
 Deno.test("a new empty log and an incomplete snapshot do not move the end of ZooKeeper's log", async () => {
-  await using host = new Host();
-  const ends = async (files: Readonly<Record<string, Uint8Array | string>>) => {
-    await run(host, `rm -rf ${host.path("data")}`);
-    for (const [name, content] of Object.entries(files)) host.write(`${D}/${name}`, content);
-    const { code, out } = await run(host, `zk_log_end ${host.path("data")}`);
-    return `${code} ${out.trim()}`;
-  };
-  const old = { "log.100000001": log(record(0x1_00000009n, 40), zeros) };
-  assert.equal(
-    await ends({ ...old, "log.10000000a": log(zeros), currentEpoch: "1" }),
-    `0 1 ${0x1_00000009n}`,
-  );
-  assert.equal(await ends({ ...old, "log.10000000a": "" }), `0 1 ${0x1_00000009n}`);
-  assert.equal(await ends({ ...old, "snapshot.20000000f": sealed.subarray(0, -1) }), `0 1 ${0x1_00000009n}`);
-  assert.equal(await ends({ ...old, "snapshot.20000000f": sealed }), `0 2 ${0x2_0000000fn}`);
-  assert.equal(await ends({}), "1 ");
-  assert.equal(await ends({ currentEpoch: "3" }), "1 ");
+  const old = { "snapshot.0": sealed, "log.100000001": log(record(0x1_00000001n, 40), zeros) };
+  for (
+    const more of [
+      { "log.100000002": log(zeros), currentEpoch: "1" },
+      { "log.100000002": "" },
+      { "snapshot.20000000f": sealed.subarray(0, -1) },
+    ]
+  ) assert.equal(await endOf({ ...old, ...more }), "epoch 1, zxid 0x100000001");
+  assert.equal(await endOf({ ...old, "snapshot.20000000f": sealed }), "epoch 2, zxid 0x20000000f");
+  assert.equal(await endOf({}), "none");
+  assert.equal(await endOf({ currentEpoch: "3" }), "none");
 });
 
 Deno.test("a survey counts a host as answering unless it is proven that nothing listens", () => {
@@ -90,17 +67,9 @@ Deno.test("a survey counts a host as answering unless it is proven that nothing 
   const [n1, n2] = nodes;
   assert.ok(n1 && n2);
   const asked = (code: number | "timedOut", out = "") => ({ code, out, err: "" });
-  const read = (probe: number | "timedOut") =>
-    survey.read({ log: asked(0, "3 12884901889\n"), "host.n2": asked(probe) }, [n2]);
-  assert.deepEqual(read(1), {
-    log: { term: 3n, index: 0x3_00000001n, called: "epoch 3, zxid 0x300000001" },
-    answering: [],
-    ready: "unknown",
-    revision: 0x3_00000001n,
-  });
+  const read = (probe: number | "timedOut") => survey.read({ "host.n2": asked(probe) }, [n2]);
+  assert.deepEqual(read(1), { log: "unknown", answering: [], ready: "unknown" });
   for (const probe of [0, 2, "timedOut"] as const) assert.deepEqual(read(probe).answering, ["n2"]);
-  assert.equal(survey.read({ log: asked(1) }, []).log, "none");
-  assert.equal(survey.read({ log: asked("timedOut") }, []).log, "unknown");
   const ready = (answer: ReturnType<typeof asked>) => survey.read({ ready: answer }, []).ready;
   const answers = [asked(0, "new 13\n"), asked(1), asked(2), asked("timedOut")];
   assert.deepEqual(answers.map(ready), ["new", "none", "unknown", "unknown"]);
@@ -192,8 +161,8 @@ const ABOUT =
   "zookeeper=3.8.0\nserver.1=10.90.132.11:2888:3888:participant;0.0.0.0:2181\nversion=100000000\n";
 
 /** Writes the files on the host, and archives them as `zk_backup` does. */
-async function packed(host: Host, files: Readonly<Record<string, Uint8Array | string>>): Promise<string> {
-  for (const [name, content] of Object.entries(files)) host.write(`data/${name}`, content);
+async function packed(host: Host, contents: Readonly<Record<string, Uint8Array | string>>): Promise<string> {
+  for (const [name, content] of Object.entries(contents)) host.write(`data/${name}`, content);
   const made = await run(
     host,
     `zk_zxid() { printf '%d\\n' "0x\${1##*.}" 2>/dev/null; }\ncd ${host.path("data")} && ` +
@@ -211,7 +180,7 @@ const whole = {
   "version-2/snapshot.0": sealed,
   "version-2/snapshot.100000005": sealed,
   "version-2/log.1": log(record(9n, 40)),
-  "version-2/log.100000001": log(record(0x1_00000004n, 40), record(0x1_00000007n, 3000), zeros, zeros),
+  "version-2/log.100000001": log(record(0x1_00000006n, 40), record(0x1_00000007n, 3000), zeros, zeros),
   "version-2/log.100000008": log(record(0x1_00000008n, 40), new Uint8Array(4_000_000)),
   myid: "1\n",
 };
@@ -232,6 +201,22 @@ Deno.test("a ZooKeeper snapshot yields its zxid, its version and its ensemble", 
     "version-2/log.100000001",
     "myid",
   ], "what is needed, and no more");
+});
+
+Deno.test("a backup with a gap is restored up to that gap, and says so", async () => {
+  await using host = new Host();
+  const later = { "version-2/log.100000008": log(record(0x1_00000009n, 40)) };
+  const path = await packed(host, { ...whole, ...later });
+  const { revision, caveat, details } = await sightOf(path);
+  assert.equal(revision, 0x1_00000007n);
+  assert.match(caveat ?? "", /up to zxid 0x100000009, cannot be restored/);
+  const { copyArguments = [] }: HistoryDetails = details ?? {};
+  const unpacked = await run(
+    host,
+    `quorate_reclaim() { :; }; zk_history='${copyArguments.join(" ")}'; mkdir copy
+    zk_unpack_backup ${path} ${host.path("copy")} && ls copy/version-2`,
+  );
+  assert.deepEqual(unpacked, { code: 0, out: "log.100000001\nsnapshot.100000005\n", err: "" });
 });
 
 Deno.test("holes of a log are read as zeros, wherever they are", async () => {

@@ -1,6 +1,8 @@
 /** S27 for a stopped server that may have accepted writes alone: https://github.com/sleighzy/ansible-zookeeper/issues/26 */
 import assert from "node:assert/strict";
 import { newestLogIn } from "../../../plugins/zookeeper/check/comparison.ts";
+import { logEdgesIn } from "../../../plugins/zookeeper/history/edges.ts";
+import * as files from "../../unit/zookeeper/data_files.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
@@ -64,22 +66,17 @@ Deno.test("the end of a log is found before the space that is allocated ahead", 
   const first = 0x100000005n;
   const file = `${host.root}/version-2/log.${first.toString(16)}`;
   await Deno.mkdir(`${host.root}/version-2`);
-  const read = async () =>
-    newestLogIn({
-      "log-range": answered(
-        (await host.sh(`${shellFor("zk_log_range", zookeeperShell)}\nzk_log_range ${host.root}`)).out,
-      ),
-    });
+  const read = async () => {
+    const { out } = await host.sh(`${shellFor("zk_log_edges", zookeeperShell)}\nzk_log_edges ${host.root}`);
+    return newestLogIn(logEdgesIn({ "log-edges": answered(out) }) ?? assert.fail());
+  };
   assert.deepEqual(await read(), { newestLog: { first: 0n, last: 0n } }, "no client has ever connected");
-  for (const count of [1, 3, 50_000]) {
-    const view = new DataView(new ArrayBuffer(16 + 45 * count));
-    for (let i = 0, at = 16; i < count; i++, at += 45) {
-      view.setUint32(at + 8, 32);
-      view.setBigUint64(at + 24, first + BigInt(i));
-      view.setBigUint64(at + 32, 1_700_000_000_000n);
-      view.setUint8(at + 44, 66);
-    }
-    await Deno.writeFile(file, new Uint8Array(view.buffer));
+  for (const count of [1, 3, 5_000]) {
+    const records = Array.from(
+      { length: count },
+      (_, index) => files.record(first + BigInt(index), files.zeros(400)),
+    );
+    await Deno.writeFile(file, files.log(...records));
     await Deno.truncate(file, 64 << 20);
     assert.deepEqual(await read(), { newestLog: { first, last: first + BigInt(count - 1) } });
   }

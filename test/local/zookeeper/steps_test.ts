@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { rootTest } from "../../needs.ts";
+import { log, snappy, snapshot } from "../../unit/zookeeper/data_files.ts";
 import { Host, type Ran } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 
@@ -381,7 +382,8 @@ Deno.test("a ZooKeeper backup has the two newest complete snapshots, and all log
 
 Deno.test("a compressed snapshot counts if it is complete, and the backup made of it is readable", async () => {
   await using host = new Host();
-  host.write("data/version-2/log.1a0", "log");
+  host.write("data/version-2/log.1a0", log());
+  host.write("tree", snapshot());
   host.write("data/myid", "1\n");
   host.write("record", before);
   const backup = async (files: string): Promise<string> => {
@@ -398,13 +400,13 @@ Deno.test("a compressed snapshot counts if it is complete, and the backup made o
     assert.equal((await readSnapshot(file)).damage, undefined);
     return out;
   };
-  const seal = String.raw`\0\0\0\1/`;
-  assert.equal(await backup(`printf 'ZKSN${seal}' | gzip >snapshot.200.gz`), "version-2/snapshot.200.gz\n");
+  host.write("packed", snappy(snapshot()));
+  assert.equal(await backup("gzip <../../tree >snapshot.200.gz"), "version-2/snapshot.200.gz\n");
   const torn = String
-    .raw`head -c 14 snapshot.200.gz >snapshot.201.gz; printf '\202SNAPPY' >snapshot.202.snappy`;
+    .raw`head -c 14 snapshot.200.gz >snapshot.201.gz; head -c 30 ../../packed >snapshot.202.snappy`;
   assert.equal(await backup(torn), "version-2/snapshot.200.gz\n");
   assert.equal(
-    await backup(`printf '${seal}' >>snapshot.202.snappy`),
+    await backup("cp ../../packed snapshot.202.snappy"),
     "version-2/snapshot.200.gz\nversion-2/snapshot.202.snappy\n",
   );
 });

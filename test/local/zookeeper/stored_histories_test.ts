@@ -9,6 +9,8 @@ import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_di
 import { toTestByStart } from "../../../src/rules/recovery/s19_suspected_damage.ts";
 import { cluster, clusterId, holds, input, latch, masked, target } from "../../unit/core_samples.ts";
 import { answered, Host } from "../../unit/node/host.ts";
+import * as files from "../../unit/zookeeper/data_files.ts";
+import { run } from "./host.ts";
 import { nodes, options, recorded } from "../../unit/zookeeper/options.ts";
 
 const t = target("n1 n2 n3");
@@ -16,28 +18,16 @@ const stopped = await recorded("stopped");
 const ZXID = 0x100000005n;
 
 /** A log with one transaction. */
-function log(session: bigint, size = 32): Uint8Array {
-  const bytes = new Uint8Array(200);
-  const view = new DataView(bytes.buffer);
-  view.setUint32(24, size);
-  view.setBigUint64(28, session);
-  view.setBigUint64(40, ZXID);
-  view.setBigUint64(48, 1_700_000_000_000n);
-  let a = 1;
-  let b = 0;
-  for (const byte of bytes.subarray(28, 28 + size)) b += a += byte;
-  view.setUint16(20, b % 65521);
-  view.setUint16(22, a % 65521);
-  return bytes.with(28 + size, 66);
-}
+const log = (session: bigint, size = 3): Uint8Array =>
+  files.log(files.record(ZXID, files.zeros(size), session));
 
 async function disk(bytes: Uint8Array, epoch = "1"): Promise<Partial<NodeFacts>> {
   await using host = new Host();
   await Deno.mkdir(`${host.root}/version-2`);
   await Deno.writeFile(`${host.root}/version-2/log.${ZXID.toString(16)}`, bytes);
-  await Deno.writeTextFile(`${host.root}/version-2/currentEpoch`, epoch);
-  const { out } = await host.sh(`${zookeeperShell}\nzk_log_heads ${host.root}`);
-  const { storedFingerprints } = readZooKeeper({ ...stopped, "log-heads": answered(out) }, options, nodes);
+  const { out } = await run(host, `zk_log_edges ${host.root}`);
+  const asks = { ...stopped, epochs: answered(epoch), "log-edges": answered(out) };
+  const { storedFingerprints } = readZooKeeper(asks, options, nodes);
   return storedFingerprints ? { storedFingerprints } : {};
 }
 

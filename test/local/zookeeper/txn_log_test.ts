@@ -3,57 +3,45 @@
  * disk `recover` uses.
  */
 import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import { filesOn } from "../../../plugins/zookeeper/history/files.ts";
+import { hasTransaction } from "../../../plugins/zookeeper/history/search.ts";
 import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
-import { zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
+import type { HistoryDetails } from "../../../plugins/zookeeper/recovery/history_details.ts";
+import { surveyOf, zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
 import { unverifiedForbids } from "../../../plugins/zookeeper/recovery/verified_releases.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
-import { adler32 } from "../../adler32.ts";
 import { answered, Host } from "../../unit/node/host.ts";
-import { run } from "./host.ts";
+import { readerOf, run } from "./host.ts";
+import * as data from "../../unit/zookeeper/data_files.ts";
 import { list, target, withNode } from "../../unit/zookeeper/lists.ts";
 import { listText } from "../../../plugins/zookeeper/static/server_list.ts";
 import { nodes, options } from "../../unit/zookeeper/options.ts";
 
-const SIZE = 73;
-/** The record of transaction `counter` in `epoch`. */
-function record(counter: number, epoch = 1, size = SIZE): number[] {
-  const bytes = new Uint8Array(size).fill(7);
-  const view = new DataView(bytes.buffer);
-  view.setUint32(8, size - 13);
-  view.setUint32(24, epoch);
-  view.setUint32(28, counter);
-  view.setBigUint64(32, 1_700_000_000_000n);
-  view.setBigUint64(0, BigInt(adler32(bytes.subarray(12, -1))));
-  return [...bytes.with(-1, 66)];
-}
-const ascii = (text: string): number[] => [...new TextEncoder().encode(text)];
-const zeros = (count: number): number[] => Array<number>(count).fill(0);
-const log = (...records: readonly number[][]) =>
-  Uint8Array.from([...ascii("ZKLG"), ...zeros(12), ...records.flat(), ...zeros(20_000)]);
-const SNAPSHOT = Uint8Array.from([...ascii("ZKSN"), ...zeros(20), 1, 47]);
-const hole = zeros(SIZE);
+const { log, zeros } = data;
+const record = (counter: number, epoch = 1, size = 3) =>
+  data.record(data.zxidOf(epoch, counter), zeros(size));
+const SNAPSHOT = data.snapshot();
+const hole = zeros(record(1).length);
 
-type Files = Readonly<Record<string, Uint8Array>>;
+type Files = data.Disk;
 function hostWith(files: Files): Host {
   const host = new Host();
   for (const [name, bytes] of Object.entries(files)) host.write(`data/version-2/${name}`, bytes);
   return host;
 }
+const surveyOn = async (host: Host) => await surveyOf(await filesOn(readerOf(host)));
+const wordsOf = (details: HistoryDetails = {}) => `zk_history='${details.copyArguments?.join(" ")}'`;
+
 async function surveyed(files: Files) {
   await using host = hostWith({ "snapshot.100000000": SNAPSHOT, ...files });
-  const ask = async (name: string) => {
-    const { code, out } = await run(host, `${name} ${host.path("data")}`);
-    return answered(out, code);
-  };
-  const { log, gap } = zookeeperSurvey(options).read({
-    log: await ask("zk_log_end"),
-    gap: await ask("zk_log_gap"),
-  }, []);
-  await run(host, `zk_cut_at_gap ${host.path("data")}`);
-  const cut = BigInt((await ask("zk_log_end")).out.split(" ")[1] ?? "");
-  assert.equal(typeof log === "object" && log.index, cut, "the copy ends where the survey says");
-  return { last: cut.toString(16), gap };
+  const { log, gap, details, caveat } = await surveyOn(host);
+  assert.ok(typeof log === "object");
+  const cut = await run(host, `${wordsOf(details)}; zk_cut_copy ${host.path("data")}`);
+  assert.deepEqual([cut.code, cut.err], [0, ""]);
+  assert.deepEqual((await surveyOn(host)).log, log, "the copy ends where the survey says");
+  return { last: log.index.toString(16), gap, ...caveat && { caveat } };
 }
 
 const older = { "snapshot.0": SNAPSHOT };
@@ -61,64 +49,66 @@ const untilNine = { "log.100000008": log(record(8), record(9)) };
 const nextEpoch = { "log.200000001": log(record(1, 2)) };
 const rolledBack = { ...older, ...untilNine, ...nextEpoch };
 const searches: readonly { history: string; files: Files; answer: string; zxid?: number }[] = [
-  { history: "has the zxid", files: rolledBack, zxid: 0x100000009, answer: "logged" },
+  { history: "has the zxid", files: rolledBack, zxid: 0x100000009, answer: "yes" },
   {
     history: "has a zxid that contains a line break",
     files: { "log.100000009": log(record(9), record(10), record(1, 2)) },
-    answer: "logged",
+    answer: "yes",
   },
-  { history: "continues in a new log without it", files: rolledBack, answer: "skipped" },
+  { history: "continues in a new log without it", files: rolledBack, answer: "no" },
   {
     history: "continues in the same log without it",
     files: { ...older, "log.100000009": log(record(9), record(1, 2)) },
-    answer: "skipped",
+    answer: "no",
   },
-  { history: "continues from an older snapshot alone", files: { ...older, ...nextEpoch }, answer: "skipped" },
+  { history: "continues from an older snapshot alone", files: { ...older, ...nextEpoch }, answer: "no" },
   {
     history: "has the leader's snapshot in its place",
     files: { ...rolledBack, "snapshot.200000000": SNAPSHOT },
-    answer: "",
+    answer: "unknown",
   },
   {
     history: "may have had such a snapshot",
     files: { ...untilNine, ...nextEpoch, "snapshot.200000005": SNAPSHOT },
-    answer: "",
+    answer: "unknown",
   },
   {
     history: "has lost its old logs",
     files: { ...older, ...nextEpoch, "snapshot.200000005": SNAPSHOT },
-    answer: "",
+    answer: "unknown",
   },
   {
     history: "lacks a log within the epoch",
     files: { ...rolledBack, "log.10000000c": log(record(12)) },
-    answer: "",
+    answer: "unknown",
   },
   {
     history: "has a damaged log",
     files: { ...rolledBack, "log.100000008": log(record(8), record(9), hole, record(11), record(12)) },
-    answer: "",
+    answer: "unknown",
   },
   {
     history: "has only one record after a hole",
     files: { ...rolledBack, "log.100000008": log(record(8), record(9), hole, record(11)) },
-    answer: "",
+    answer: "unknown",
   },
   {
     history: "continues in a new log after a torn write",
     files: { ...rolledBack, "log.100000008": log(record(8), record(9), record(10).slice(0, 20)) },
-    answer: "skipped",
+    answer: "no",
   },
   {
     history: "has the zxid after a damaged record",
     files: { ...rolledBack, "log.100000008": log(record(8), hole, record(10), record(11)) },
-    answer: "logged",
+    answer: "yes",
   },
 ];
 for (const { history, files, answer, zxid = 0x10000000a } of searches) {
-  Deno.test(`zk_find_transaction prints ${answer || "nothing"} if the history ${history}`, async () => {
+  Deno.test(`the search for a zxid answers ${answer} if the history ${history}`, async () => {
     await using host = hostWith(files);
-    assert.equal((await run(host, `zk_find_transaction ${host.path("data")} ${zxid}`)).out.trim(), answer);
+    assert.equal(await hasTransaction(await filesOn(readerOf(host)), BigInt(zxid)), answer);
+    const fast = await run(host, `zk_logs_zxid ${host.path("data")} ${zxid}`);
+    assert.equal(fast.code === 0, answer === "yes");
   });
 }
 
@@ -142,22 +132,21 @@ Deno.test("a log counts up to a hole, a bad length or a missing file, and the su
   for (
     const [files, upTo] of [
       [{ "log.100000001": log(record(1), hole, record(3), record(4)) }, "4"],
-      [{ "log.100000001": log(record(1), record(2).with(10, 9), record(3)), ...later }, "3"],
+      [{ "log.100000001": log(record(1), record(2).with(10, 9), record(3)), ...later }, "5"],
       [{ "log.100000001": log(record(1), zeros(30_000), record(3), record(4)) }, "4"],
       [{ "log.100000001": log(record(1), hole, record(3)) }, "3"],
       [{ "log.100000001": log(record(1), zeros(30_000), record(3, 1, 20_000)) }, "3"],
       [{ "log.100000001": log(record(1), record(2).fill(0, 40), record(3)) }, "3"],
       [{ "log.100000001": log(record(1), hole, record(3), record(4).slice(0, 20)) }, "3"],
       [{ "log.100000001": log(record(1), hole, record(3)), "log.100000002": log() }, "3"],
-      [{ "log.100000001": log(record(1), hole, record(3)), ...nextEpoch }, "3"],
-      [{ "log.100000001": log(record(1), hole, record(3), record(4).slice(0, 50)) }, "4"],
+      [{ "log.100000001": log(record(1), hole, record(3), record(4).slice(0, 50)) }, "3"],
       [{ "log.100000001": log(record(1)), "log.100000002": log(hole, record(3)) }, "3"],
       [{ "log.100000001": log(record(1)), ...later }, "5"],
     ] as const
   ) {
     const { last, gap } = await surveyed(files);
     assert.equal(last, "100000001");
-    assert.match(gap ?? "", new RegExp(`after zxid 0x100000001 .* up to zxid 0x10000000${upTo} `));
+    assert.match(gap ?? "", new RegExp(`after zxid 0x100000001; .* up to zxid 0x10000000${upTo},`));
   }
 });
 
@@ -176,7 +165,7 @@ Deno.test("a hole is also found in the high epoch of a recovered ensemble", asyn
     "log.d23456700000001": log(record(1, epoch), hole, record(3, epoch), record(4, epoch)),
   });
   assert.equal(last, "d23456700000001");
-  assert.match(gap ?? "", /up to zxid 0xd23456700000004 /);
+  assert.match(gap ?? "", /up to zxid 0xd23456700000004,/);
 });
 
 Deno.test("a torn last write, a new epoch and a hole that the snapshot covers are no gap", async () => {
@@ -209,40 +198,76 @@ Deno.test("a hole at the start of an epoch is no gap if the next log has its tra
   assert.deepEqual(await surveyed(files), { last: "200000003", gap: undefined });
 });
 
-Deno.test("an older log with a torn write does not fill a hole", async () => {
-  const { last, gap } = await surveyed({
-    "log.100000001": log(record(1)),
-    "log.100000002": log(record(2).slice(0, 50)),
-    "log.200000001": log(hole, record(2, 2), record(3, 2)),
-    "log.300000001": log(record(1, 3)),
+Deno.test("a later epoch after a hole is kept, and the survey reports the hole", async () => {
+  const { last, gap, caveat } = await surveyed({
+    "log.100000001": log(record(1), hole, record(3)),
+    ...nextEpoch,
   });
-  assert.equal(last, "100000001");
-  assert.match(gap ?? "", /up to zxid 0x200000003 /);
+  assert.deepEqual([last, gap], ["200000001", undefined]);
+  assert.match(caveat ?? "", /^log.100000001 is unreadable after zxid 0x100000001/);
+});
+
+Deno.test("a gap names the epochs of the writes that it drops, and the highest zxid", async () => {
+  const { gap } = await surveyed({
+    "log.100000001": log(record(1), record(3)),
+    "log.300000001": log(record(1, 3), record(2, 3)),
+  });
+  assert.match(
+    gap ?? "",
+    /after zxid 0x100000001; the later writes of epochs 1 and 3, up to zxid 0x300000002,/,
+  );
+});
+
+Deno.test("a log is not cut, and no files are copied, if they have changed since the survey", async () => {
+  await using host = hostWith({ "snapshot.100000000": SNAPSHOT, "log.100000001": log(record(1), record(3)) });
+  const words = wordsOf((await surveyOn(host)).details);
+  host.write("data/version-2/log.100000001", log(record(1, 1, 4), record(2)));
+  host.write("data/version-2/snapshot.100000002", SNAPSHOT);
+  for (const command of ["zk_cut_copy", "zk_history_files"]) {
+    const { code, err } = await run(host, `${words}; ${command} ${host.path("data")}`);
+    assert.equal(code, 1);
+    assert.match(err, /changed since/);
+  }
+});
+
+Deno.test("a file that cannot be read makes the survey fail, and does not shorten the history", async () => {
+  await using host = hostWith({ "snapshot.100000000": SNAPSHOT, "log.100000001/file": zeros(1) });
+  await assert.rejects(surveyOn(host), /cannot read log.100000001/);
+});
+
+Deno.test("a log of several pieces is read to its end, also across a record that spans them", async () => {
+  const large = [1, 2, 3].map((counter) => record(counter, 1, 5_000_000));
+  assert.deepEqual(await surveyed({ "log.100000001": log(...large, record(4)) }), {
+    last: "100000004",
+    gap: undefined,
+  });
+});
+
+Deno.test("a compressed snapshot counts only if its checksum is right", async () => {
+  for (const [suffix, pack] of [["gz", gzipSync], ["snappy", data.snappy]] as const) {
+    const gapWith = async (bytes: Uint8Array) =>
+      (await surveyed({ [`snapshot.100000005.${suffix}`]: bytes })).gap;
+    assert.equal(await gapWith(pack(SNAPSHOT)), undefined);
+    for (const damaged of [pack(SNAPSHOT.with(40, 9)), pack(SNAPSHOT).subarray(0, -9)]) {
+      assert.match(await gapWith(damaged) ?? "", /up to zxid 0x100000005/);
+    }
+  }
 });
 
 /** Znode data that resembles the record of this transaction, except for its checksum. */
-const lookalike = (counter: number, epoch = 1): number[] => record(counter, epoch).with(50, 8);
+const lookalike = (counter: number, epoch = 1) => record(counter, epoch).with(50, 8);
 
 Deno.test("a torn write that has lost its header is no gap, even if its data resembles a record", async () => {
   const files = { "log.100000001": log(record(1), hole, lookalike(9)), ...nextEpoch };
   assert.deepEqual(await surveyed(files), { last: "200000001", gap: undefined });
 });
 
-Deno.test("data that resembles a later record does not make the next log fill a hole", async () => {
-  const { last, gap } = await surveyed({
-    "log.100000001": log(record(1), hole, lookalike(1, 7), record(3), lookalike(2, 7)),
-    ...nextEpoch,
-  });
-  assert.equal(last, "100000001");
-  assert.match(gap ?? "", /missing after zxid 0x100000001 /);
-});
-
 Deno.test("data that resembles an earlier record does not hide a gap", async () => {
   const { gap } = await surveyed({ "log.100000001": log(record(1), hole, record(3), lookalike(1)) });
-  assert.match(gap ?? "", /up to zxid 0x100000003 /);
+  assert.match(gap ?? "", /up to zxid 0x100000003,/);
 });
 
-Deno.test("a hole before records that are too large to verify is no gap if the next log fills it", async () => {
+Deno.test("a hole before large records is no gap if the next log fills it", async () => {
   const large = [record(3, 1, 70_000), record(4, 1, 70_000)];
   const files = {
     "log.100000001": log(record(1), hole, ...large),
@@ -303,31 +328,25 @@ Deno.test("after a fallback to an older snapshot, the log counts only as far as 
       [[record(1), record(2), record(1, 2)], 0x1_00000002n],
     ] as const
   ) {
-    await using host = hostWith({ "snapshot.100000000": SNAPSHOT, "log.100000001": log(...records) });
-    const data = host.path("data");
-    const { out } = await run(
-      host,
-      `zk_bridged=${0x1_00000003n}; zk_cut_at_gap ${data} && zk_log_end ${data}`,
-    );
-    assert.equal(out, `${last >> 32n} ${last}\n`);
+    for (const damaged of [SNAPSHOT.subarray(0, -3), SNAPSHOT.with(40, 9)]) {
+      const found = await surveyed({ "snapshot.100000003": damaged, "log.100000001": log(...records) });
+      assert.equal(found.last, last.toString(16));
+    }
   }
 });
 
 Deno.test("the next log fills no gap between adjacent records, because ZooKeeper would replay both", async () => {
-  await using host = hostWith({
-    "snapshot.100000000": SNAPSHOT,
+  const { last } = await surveyed({
     "log.100000001": log(record(1), record(4)),
     "log.100000002": log(record(2), record(3)),
   });
-  const data = host.path("data");
-  const { out } = await run(host, `zk_bridged=${0x1_00000003n}; zk_cut_at_gap ${data} && zk_log_end ${data}`);
-  assert.equal(out, `1 ${0x1_00000001n}\n`);
+  assert.equal(last, "100000001");
 });
 
 Deno.test("sessions end if their timeout is at most the age of the data, and all do if the age is unknown", async () => {
   const session = (id: number, timeout: number) => [255, ...zeros(6), id, 0, 0, timeout >> 8, timeout & 255];
   const snapshot = [
-    ...ascii("ZKSN"),
+    ...new TextEncoder().encode("ZKSN"),
     ...zeros(15),
     2,
     ...session(1, 4_000),

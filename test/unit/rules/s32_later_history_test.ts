@@ -143,22 +143,23 @@ Deno.test("Kafka's stored positions have the offset of a snapshot, but never tha
   ]);
 });
 
-/** Returns a line of the output of `zk_last_sessions`. */
-function header(type: "open" | "close", session: number, counter: number, zxid: number): string {
-  const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, "0");
-  const fields = [hex(1, 16), hex(48, 8), hex(session, 16), hex(counter, 8), hex(zxid, 16), hex(17e11, 16)];
-  return `${fields.join("")}fffffff${type === "open" ? 6 : 5}\n`;
-}
+const header = (type: "open" | "close", session: number, request: number, zxid: number) => ({
+  type: type === "open" ? -10 : -11,
+  session: BigInt(session),
+  request,
+  zxid: BigInt(zxid),
+  timeMs: 0,
+});
 
 const opened = header("open", 1, 0, 0x100000005);
 const logs = [
   { session: "that its client has closed", end: header("close", 1, 3, 0x100000007), zxid: "0x100000005" },
   { session: "that has expired", end: header("close", 1, 0, 0x100000007) },
   { session: "that is still open", end: header("close", 2, 3, 0x100000007) },
-  { session: "whose records contradict each other", end: header("close", 1, 3, 0x100000004) },
+  { session: "that was closed in a later epoch", end: header("close", 1, 3, 0x200000004) },
 ];
 for (const { session, end, zxid } of logs) {
   Deno.test(`ZooKeeper's log proves ${zxid ? "a" : "no"} commit with a session ${session}`, () => {
-    assert.deepEqual(zookeeperPositions(opened + end), zxid ? [{ zxid }] : []);
+    assert.deepEqual(zookeeperPositions([opened, end]), zxid ? [{ zxid }] : []);
   });
 }

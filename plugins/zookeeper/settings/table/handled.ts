@@ -132,9 +132,15 @@ export const HANDLED_ROWS: readonly ZooKeeperRow[] = [
     test: JOINER,
   },
   {
-    names: ["forceSnapshotSync", "fastleader.minNotificationInterval"],
+    names: ["forceSnapshotSync"],
     kind: "handled",
-    why: "Quorate's units have it, for complete data on new servers and for faster elections",
+    why: "it can revive an uncommitted write, so Quorate reports it, and compares the logs before a restart",
+    test: "test/lab/zookeeper_history_test.ts",
+  },
+  {
+    names: ["fastleader.minNotificationInterval"],
+    kind: "handled",
+    why: "Quorate's units have it, for faster elections",
     test: "test/local/zookeeper/documented_commands_test.ts",
   },
 

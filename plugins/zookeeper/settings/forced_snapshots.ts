@@ -1,0 +1,45 @@
+/**
+ * Finds servers that run with `forceSnapshotSync`, a flag for ZooKeeper's own tests.
+ *
+ * A leader with it never tells a returning server to drop a record that was not committed (LearnerHandler.syncFollower). That server
+ * keeps its log, and replays the record at its next start. If it then leads, the record overrides acknowledged writes on all servers.
+ *
+ * The flag cannot be turned off without a restart, so history/restart.ts compares the logs first. Only planned restarts wait for that.
+ *
+ * @module
+ */
+import type { NodeFacts, NodeReading, Observation } from "quorate";
+import { isTrue } from "../check/member_list.ts";
+import { detailsOf } from "../details.ts";
+import type { ZooKeeperOptions } from "../options.ts";
+import { valueOn } from "./given.ts";
+
+const KEY = "forceSnapshotSync";
+export const FORCE_SNAPSHOTS = `-Dzookeeper.${KEY}=true`;
+
+/** A value in zoo.cfg overrides the flag, but not before the restart that is due. */
+const mayForce = (facts: Pick<NodeFacts, "running" | "settings" | "details">): boolean =>
+  isTrue(valueOn(facts, KEY)) ||
+  (detailsOf(facts).restartDue === true && facts.settings?.[KEY] !== undefined);
+
+export const mayForceSnapshots = ({ nodes }: Pick<Observation, "nodes">): boolean =>
+  Object.values(nodes).some(mayForce);
+
+/** The way out, which restarts the servers through Quorate. */
+const wayWithoutForcedSnapshots = (
+  { configureMembers }: Pick<ZooKeeperOptions, "configureMembers">,
+): string =>
+  configureMembers
+    ? `set ${KEY}: "false" under options.settings, and run \`quorate apply\``
+    : "delete that flag from the units, reload systemd, and run `quorate restart SERVICE`";
+
+export const FORCED_SNAPSHOTS_HARM =
+  "so a restart can revive an uncommitted write, and lose acknowledged ones";
+
+export function withForcedSnapshotsNotice(reading: NodeReading, options: ZooKeeperOptions): NodeReading {
+  if (!isTrue(reading.running?.[KEY]?.value)) return reading;
+  const text = `ZooKeeper runs with ${KEY}, ${FORCED_SNAPSHOTS_HARM}. Restart no server by hand: ${
+    wayWithoutForcedSnapshots(options)
+  }`;
+  return { ...reading, notices: [...reading.notices, { code: "setting", certainty: "proven", text }] };
+}

@@ -1,0 +1,71 @@
+/** What a server's files must show before a planned restart. */
+import assert from "node:assert/strict";
+import { historyOf } from "../../../plugins/zookeeper/history/history.ts";
+import { readLog } from "../../../plugins/zookeeper/history/log.ts";
+import { doubt, provenFlaw } from "../../../plugins/zookeeper/history/restart.ts";
+import { type Disk, filesOf, log, record, snapshot, zeros, zxidOf } from "./data_files.ts";
+
+const at = (epoch: number, counter: number) => record(zxidOf(epoch, counter));
+const hole = zeros(at(1, 1).length);
+const start = { "snapshot.0": snapshot() };
+const secondEpoch = { "log.200000001": log(at(2, 1)) };
+/** The first epoch has committed two transactions. */
+const leader = { ...start, "log.100000001": log(at(1, 1), at(1, 2)), ...secondEpoch };
+/** This server has logged a third one. */
+const longer = { ...leader, "log.100000001": log(at(1, 1), at(1, 2), at(1, 3)) };
+const synchronized = { "snapshot.100000002": snapshot() };
+const rebuiltLeader = { "snapshot.200000001": snapshot() };
+
+async function flaw(own: Disk, other: Disk, isForced: boolean, served = zxidOf(2, 1)): Promise<string> {
+  const history = await historyOf(filesOf(own, 1_000, 2n));
+  const witness = { name: "n1", files: () => Promise.resolve(filesOf(other)) };
+  return provenFlaw(history, served) ?? await doubt(history, witness, isForced) ?? "none";
+}
+
+Deno.test("with forceSnapshotSync, a restart must not replay a record that the leader lacks", async () => {
+  assert.match(await flaw({ ...longer, ...synchronized }, leader, true), /0x100000003.* never committed/);
+  const { "log.200000001": _, ...withoutWrites } = longer;
+  assert.match(await flaw(withoutWrites, leader, true, zxidOf(1, 2)), /0x100000003.* never committed/);
+  assert.equal(await flaw(leader, leader, true), "none");
+  assert.equal(
+    await flaw({ ...longer, ...rebuiltLeader }, leader, true),
+    "none",
+    "a later snapshot hides it",
+  );
+});
+
+Deno.test("with forceSnapshotSync, a leader that cannot prove a commit is a reason to rebuild", async () => {
+  assert.match(await flaw(leader, rebuiltLeader, true), /does not prove/);
+  const both = { ...longer, ...synchronized };
+  assert.match(await flaw(both, both, true), /does not prove/, "the leader has logged the same record");
+  assert.equal(await flaw(leader, rebuiltLeader, false), "none");
+});
+
+Deno.test("a hole before a later epoch permits a restart only if the leader's history skips it too", async () => {
+  const own = { ...leader, "log.100000001": log(at(1, 1), at(1, 2), hole, at(1, 4)) };
+  assert.equal(await flaw(own, leader, false), "none");
+  for (const other of [longer, rebuiltLeader]) {
+    assert.match(await flaw(own, other, false), /unreadable after/);
+  }
+});
+
+Deno.test("a hole that hides the beginning of an epoch is compared for that epoch too", async () => {
+  const thirdEpoch = { "log.300000001": log(at(3, 1)) };
+  const own = { ...leader, "log.200000001": log(hole, at(2, 2)), ...thirdEpoch };
+  assert.match(await flaw(own, { ...leader, ...thirdEpoch }, false), /unreadable after/);
+});
+
+Deno.test("a gap or a damaged record forbids a restart, but an unfinished snapshot does not", async () => {
+  assert.match(
+    await flaw({ ...leader, "log.100000001": log(at(1, 1), at(1, 3)) }, leader, false),
+    /has a gap/,
+  );
+  const flipped = { ...leader, "log.100000001": log(at(1, 1).with(-3, 0), at(1, 2)) };
+  assert.match(await flaw(flipped, leader, false), /would not start/);
+  assert.equal(await flaw({ ...leader, "snapshot.200000005": zeros(9) }, leader, false), "none");
+});
+
+Deno.test("the log of a running server is read only as far as it is known to be written", async () => {
+  const beingWritten = ReadableStream.from([log(at(1, 1), hole, at(1, 3))]);
+  assert.deepEqual((await readLog(beingWritten, zxidOf(1, 1))).stranded, []);
+});

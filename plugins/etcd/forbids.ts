@@ -14,6 +14,7 @@ import {
 } from "quorate";
 import { staleSettings } from "./settings/address_change.ts";
 import { movesToMissingAddress } from "./settings/missing_address.ts";
+import { unknownListenAddress } from "./settings/unknown_listen_address.ts";
 import { wouldLeave } from "./settings/force_new_cluster.ts";
 import { unreadableLearner } from "./settings/learner_auth.ts";
 import { otherTokenKind } from "./settings/token_kind.ts";
@@ -52,6 +53,7 @@ export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, 
     unverifiedRecovery(change, seen),
     staleSettings(options, change, seen),
     movesToMissingAddress(change, seen),
+    unknownListenAddress(change, { seen, nodes: bound.nodes, options }),
     besideSelfSigned(options, change, seen),
     undecidedPlainClients(options, change, seen),
     ...[

@@ -45,6 +45,8 @@ export interface EtcdOptions extends ProgramSources {
   readonly memberName?: string;
   readonly clientPort: number;
   readonly peerPort: number;
+  /** The IP address on which a member that joins listens. Left out: that of its node (settings/listen_address.ts). */
+  readonly listenAddress?: string;
   /** A file on the node with `ETCDCTL_*` variables: credentials never leave the node. */
   readonly ctlEnv?: string;
   /** The user for the unit that Quorate writes if the node has only the binary. */

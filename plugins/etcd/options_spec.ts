@@ -43,6 +43,15 @@ export const etcdOptions = {
       "The directory of the write-ahead log, if it is outside the data directory. etcd must be able to write to the parent folder of this directory.",
     exclusive: "path",
   },
+  listenAddress: {
+    perNode: true,
+    kind: "string",
+    doc:
+      "The IP address on which a new member listens, if its host lacks the node's address, as behind NAT. " +
+      "0.0.0.0 means all addresses. Default: the node's address, or the host's addresses that its name resolves to.",
+    pattern: "^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:]+)$",
+    example: "10.0.0.11",
+  },
   memberName: {
     perNode: true,
     kind: "string",

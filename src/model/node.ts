@@ -292,6 +292,8 @@ export interface NodeFacts {
     readonly named: readonly string[];
     /** On this host, the node's name resolves to a loopback address, as it does with Debian's default /etc/hosts. */
     readonly isNameLoopback?: true;
+    /** The loopback addresses to which it resolves. */
+    readonly loopback?: readonly string[];
   };
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;

@@ -16,5 +16,6 @@ export function readHostAddresses(asks: Asks): Pick<NodeFacts, "addresses"> {
   if (all.length === 0) return {};
   const resolved = listed("own-name");
   const addresses = { all, named: resolved.filter((ip) => all.includes(ip)) };
-  return { addresses: resolved.some(isLoopbackAddress) ? { ...addresses, isNameLoopback: true } : addresses };
+  const loopback = resolved.filter(isLoopbackAddress);
+  return { addresses: loopback.length > 0 ? { ...addresses, isNameLoopback: true, loopback } : addresses };
 }

@@ -30,8 +30,9 @@ import {
   step,
   text,
 } from "quorate";
-import { type EtcdOptions, hostIn, isIp } from "../options.ts";
+import { type EtcdOptions, hostIn, isIp, optionsOn } from "../options.ts";
 import { inEffect, placeOf, type Setting } from "./effective.ts";
+import { addressesOfName, atHost } from "./listen_address.ts";
 import { writableConfigFile } from "./member_settings.ts";
 import { settingsWith } from "./table.ts";
 import { type EtcdSettings, OVERRULED, RESOLVED, STALE, UNREAD } from "./sources.ts";
@@ -84,9 +85,15 @@ export function readStale(
 /** The keys that a check adds to the settings of a node with stale addresses. */
 export function staleKeys(asks: Asks, { all }: Stale): EtcdSettings {
   if (all.length === 0) return {};
-  const local = asks.addresses?.out.split("\n").map(canonicalIp) ?? [];
-  const own = (asks["own-name"]?.out.match(/^\S+/gm) ?? []).map(canonicalIp)
-    .find((ip) => ip !== undefined && local.includes(ip) && !isLoopbackAddress(ip));
+  const listed = (
+    name: string,
+  ): readonly string[] => [
+    ...new Set((asks[name]?.out.match(/^\S+/gm) ?? []).flatMap((word) => canonicalIp(word) ?? [])),
+  ];
+  const local = listed("addresses").filter((ip) => !isLoopbackAddress(ip) && !ip.startsWith("fe80:"));
+  const resolved = listed("own-name");
+  const named = resolved.filter((ip) => local.includes(ip));
+  const [own] = addressesOfName({ all: local, named, loopback: resolved.filter(isLoopbackAddress) });
   return { [STALE]: all.join(","), ...own && { [RESOLVED]: own } };
 }
 
@@ -103,13 +110,10 @@ interface Correction extends Setting {
  * address would expose the member more than before.
  */
 function addressToBind(settings: EtcdSettings, node: HostNode, options: EtcdOptions): string | undefined {
-  const address = canonicalIp(node.address);
+  const address = canonicalIp(optionsOn(node.name, options).listenAddress ?? node.address);
   if (address === undefined) return options.configureMembers ? settings[RESOLVED] : undefined;
   return settings[STALE]?.split(",").includes(address) ? undefined : address;
 }
-
-/** The host of a URL with the slashes before it: `//10.0.0.1` or `//[fd00::1]`. */
-const URL_HOST = /\/\/(\[.*\]|[^:/]*)/;
 
 /** The settings that name an address that the host no longer has. */
 function correctionsOf(settings: EtcdSettings, node: HostNode, options: EtcdOptions): readonly Correction[] {
@@ -121,8 +125,7 @@ function correctionsOf(settings: EtcdSettings, node: HostNode, options: EtcdOpti
     const to = LISTEN.includes(key) ? bind : address ?? node.address;
     const isStale = (url: string): boolean => stale.includes(hostIn(url) ?? "") && hostIn(url) !== to;
     if (setting === undefined || !urlsOf(setting).some(isStale)) return [];
-    const newHost = to?.includes(":") ? `[${to}]` : to;
-    const moved = urlsOf(setting).map((url) => isStale(url) ? url.replace(URL_HOST, `//${newHost}`) : url);
+    const moved = urlsOf(setting).map((url) => isStale(url) ? atHost(url, to ?? "") : url);
     // A listener on all addresses cannot share its port with another listener.
     const wildcard = moved.find((url) => hostIn(url) === "0.0.0.0");
     const port = (url: string): string => url.slice(url.lastIndexOf(":"));

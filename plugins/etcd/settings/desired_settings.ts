@@ -10,6 +10,7 @@ import {
   isIp,
   isSelfSigned,
   memberName,
+  optionsOn,
   peerUrl,
   scheme,
   tlsFor,
@@ -24,9 +25,13 @@ export const INITIAL_CLUSTER = "ETCD_INITIAL_CLUSTER";
 const TRUSTED_CA = "ETCD_TRUSTED_CA_FILE";
 export const ADVERTISE_CLIENT = "ETCD_ADVERTISE_CLIENT_URLS";
 
-/** The settings that Quorate writes and maintains on every node. */
+/**
+ * The settings that Quorate writes and maintains on every node. A wildcard in a listen URL means that an existing member may
+ * listen on any address. It is replaced before it is written (listen_address.ts).
+ */
 export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> {
-  const listener = { ...node, address: isIp(node.address) ? node.address : "0.0.0.0" };
+  const bindsNodeAddress = isIp(node.address) && optionsOn(node.name, options).listenAddress === undefined;
+  const listener = { ...node, address: bindsNodeAddress ? node.address : "0.0.0.0" };
   const clients = tlsFor(options, "clients");
   const loopbackUrl = `${scheme(options)}://127.0.0.1:${options.clientPort}`;
   const ownUrl = clientUrl(listener, options);

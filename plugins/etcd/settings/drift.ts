@@ -3,7 +3,14 @@
  *
  * @module
  */
-import { type Drift, type HostNode, type Member, type NodeFacts, parseVersion } from "quorate";
+import {
+  type Drift,
+  type HostNode,
+  isLoopbackAddress,
+  type Member,
+  type NodeFacts,
+  parseVersion,
+} from "quorate";
 import { type EtcdOptions, peerUrl, withScheme } from "../options.ts";
 import {
   configFileOf,
@@ -19,6 +26,7 @@ import {
   UNREAD,
 } from "./sources.ts";
 import { FORCE_OFF, isWritable } from "./force_new_cluster.ts";
+import { boundTo, clientHosts, listenedHosts } from "./listen_address.ts";
 import { hasTrait } from "./table.ts";
 import { namedForVersion, otherName } from "../versions/settings.ts";
 import {
@@ -73,7 +81,9 @@ export function etcdDrift(
     .filter(([key, wanted]) =>
       differs(present, key, wanted, isManagedFile) || (wanted !== "" && mayAdd(key) && isDue(key, wanted))
     )
-    .map(([key, wanted]) => [key, keepingAddresses(key, present[key], wanted)]);
+    .map((
+      [key, wanted],
+    ) => [key, keepingAddresses(key, present[key], likeOtherListener(present, key, wanted))]);
   const fixedListener = overriding(present, LISTEN_PEER);
   const willListen = fixedListener === undefined || sameSetting(LISTEN_PEER, fixedListener, wantedPeer);
   const movesPeerUrl = isManagedFile && willListen && !sameSet(member.peerUrls, [wantedPeer]);
@@ -82,6 +92,16 @@ export function etcdDrift(
     ...movesPeerUrl && { peerUrl: wantedPeer },
     ...withoutRestart,
   };
+}
+
+/** A listen URL that the file has lost gets the addresses of the other one, in place of a wildcard. */
+function likeOtherListener(present: EtcdSettings, key: string, wanted: string): string {
+  if (listenedHosts(present[key]).length > 0) return wanted;
+  if (key === LISTEN_PEER) {
+    return boundTo(wanted, listenedHosts(present[LISTEN_CLIENT]).filter((host) => !isLoopbackAddress(host)));
+  }
+  if (key !== LISTEN_CLIENT) return wanted;
+  return boundTo(wanted, clientHosts(listenedHosts(present[LISTEN_PEER]), undefined));
 }
 
 /** A renamed variable counts under its old name. Otherwise every member would restart after a manual upgrade. */
@@ -201,7 +221,10 @@ function coversListeners(urls: readonly string[], wanted: string): boolean {
   return found.length === needed.length && needed.every(isCovered);
 }
 
-/** If only the schemes of a listener change, it keeps its addresses: clients may use any of them. */
+/**
+ * If only the schemes of a listener change, it keeps its addresses: clients may use any of them. If `wanted` has a wildcard, it
+ * also keeps them on a new port.
+ */
 export function keepingAddresses(key: string, value: string | undefined, wanted: string): string {
   if (value === undefined || (key !== LISTEN_CLIENT && key !== LISTEN_PEER)) return wanted;
   const schemes = new Set(wanted.split(",").map((url) => url.slice(0, url.indexOf(":"))));
@@ -209,7 +232,7 @@ export function keepingAddresses(key: string, value: string | undefined, wanted:
     [...schemes].map((scheme) => withScheme(url.trim(), scheme))
   );
   const kept = [...new Set(urls)].join(",");
-  return sameSetting(key, kept, wanted) ? kept : wanted;
+  return sameSetting(key, kept, wanted) ? kept : boundTo(wanted, listenedHosts(value));
 }
 const isLocal = (url: string): boolean => /\/\/(127\.|localhost:|\[::1\]:)/.test(url);
 const sameSet = (first: readonly string[], second: readonly string[]): boolean =>

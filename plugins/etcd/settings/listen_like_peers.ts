@@ -14,8 +14,9 @@ import {
   type Settings,
 } from "quorate";
 import { clientUrl, type EtcdOptions, hostIn, isIp, peerUrl } from "../options.ts";
-import { ADVERTISE_CLIENT, LISTEN_PEER } from "./desired_settings.ts";
+import { ADVERTISE_CLIENT, LISTEN_CLIENT, LISTEN_PEER } from "./desired_settings.ts";
 import { inEffect } from "./effective.ts";
+import { addressesOfName, atHost } from "./listen_address.ts";
 
 /** A joining node, with the facts about it and its peers. */
 export interface JoiningNode {
@@ -74,8 +75,14 @@ export function urlsLikePeers(joiner: JoiningNode, key: string): string | undefi
     const urlHost = host.includes(":") ? `[${host}]` : host;
     return `${scheme}://${urlHost}:${ports.get(port) ?? port}`;
   });
-  return urls.length === 0 ? undefined : [...new Set(urls)].join(",");
+  if (urls.length === 0) return undefined;
+  return [...new Set([...urls, ...key === LISTEN_CLIENT ? atLoopbackOfName(joiner, urls) : []])].join(",");
 }
+
+/** Commands on the node use its name. If that resolves to a loopback address there, a member that serves 127.0.0.1 serves it too. */
+const atLoopbackOfName = ({ facts, options }: JoiningNode, urls: readonly string[]): readonly string[] =>
+  urls.filter((url) => options.configureMembers && hostIn(url) === "127.0.0.1")
+    .flatMap((url) => facts?.addresses?.loopback?.map((host) => atHost(url, host)) ?? []);
 
 /** If all peers serve HTTP on a separate port, clients expect that port on a new member too. So does the check of a learner. */
 export function httpUrlsLikePeers(joiner: JoiningNode): Settings {
@@ -101,9 +108,9 @@ function hostFor(
   }
   if (isAnyAddress(host) || isLoopbackAddress(host)) return host;
   // etcd binds to IP addresses only. Behind NAT, the address of the node is not one of the host's.
-  const { all, named = [] } = facts?.addresses ?? {};
+  const all = facts?.addresses?.all;
   const canBindAddress = isIp(node.address) && all?.includes(canonicalIp(node.address) ?? "") !== false;
-  const own = canBindAddress ? node.address : named[0];
+  const own = canBindAddress ? node.address : addressesOfName(facts?.addresses)[0];
   const remoteHosts = (setting: string): readonly (string | undefined)[] => [
     ...new Set(urlsIn(valueOf(peer, setting)).filter((url) => !isLocalOnly([url])).map(hostIn)),
   ];

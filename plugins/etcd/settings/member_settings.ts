@@ -18,7 +18,7 @@ import {
   sharedSettings,
 } from "quorate";
 import { detailsOf } from "../details.ts";
-import { type EtcdOptions, hostIn, isIp, memberName, peerUrl, withScheme } from "../options.ts";
+import { type EtcdOptions, hostIn, isIp, memberName, optionsOn, peerUrl, withScheme } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
 import { isVersioned, namedForVersion, otherName } from "../versions/settings.ts";
 import { orderedChanges } from "./config_file/drift.ts";
@@ -30,6 +30,7 @@ import { inEffect } from "./effective.ts";
 import { etcdSettings, hasTrait, settingsWith } from "./table.ts";
 import { tableNameOf } from "./table_names.ts";
 import { likePeers, type NextStart } from "./like_peers.ts";
+import { addressesOfName, boundTo, clientHosts, listenedHosts } from "./listen_address.ts";
 import {
   arePeersNarrow,
   httpUrlsLikePeers,
@@ -143,6 +144,7 @@ export function settingsToJoin(
   const returns = entry !== undefined && entry.name !== "";
   const isOwn = hasOwnSettings(node, nodeSettings, cluster);
   const own = (key: string): string | undefined => isOwn ? inEffect(nodeSettings, key)?.value : undefined;
+  const { listenAddress } = optionsOn(node.name, options);
 
   const advertised = (): string | undefined => {
     // A member that has started without its settings has published etcd's default, localhost.
@@ -154,6 +156,7 @@ export function settingsToJoin(
     if (own(key) !== undefined && (returns || !isWide(own(key)) || !arePeersNarrow(joiner.peers, key))) {
       return own(key);
     }
+    if (listenAddress !== undefined) return undefined;
     const like = urlsLikePeers(joiner, key);
     // For a new member, listen on the configured address even if the peers use a wildcard, because that is
     // narrower and sufficient.
@@ -171,9 +174,13 @@ export function settingsToJoin(
     const isFixed = isOwn &&
       (configFileOf(nodeSettings) !== undefined || nodeSettings[UNREAD] !== undefined ||
         overriding(nodeSettings, key) !== undefined);
-    if (value === undefined) return [key, convention];
+    if (value === undefined) return [key, withoutWildcard(joiner, key, convention)];
     if (!options.configureMembers || isFixed || sameSetting(key, value, convention)) return [key, value];
-    return [key, keepingAddresses(key, value, convention)];
+    const hasAddresses = listenedHosts(value).length > 0;
+    return [
+      key,
+      keepingAddresses(key, value, hasAddresses ? convention : withoutWildcard(joiner, key, convention)),
+    ];
   });
   // A node without its config file gets the peers' settings even if it is new.
   const lacksFile = !isOwn && (returns || configFileOf(nodeSettings) !== undefined);
@@ -184,6 +191,15 @@ export function settingsToJoin(
     ...Object.fromEntries(urls),
   };
   return { ...written, ...likePeers(nextStartOf(node, cluster, program), written, seen, options) };
+}
+
+/** Replaces the wildcard of `ownSettings`. If no address is known, it stays, and `unknownListenAddress` refuses the start. */
+function withoutWildcard({ node, facts, options }: JoiningNode, key: string, urls: string): string {
+  // etcd exits if a variable differs from its flag.
+  if (overriding(facts?.settings ?? {}, key) !== undefined) return urls;
+  const { listenAddress } = optionsOn(node.name, options);
+  const hosts = listenAddress === undefined ? addressesOfName(facts?.addresses) : [listenAddress];
+  return boundTo(urls, key === LISTEN_CLIENT ? clientHosts(hosts, facts?.addresses) : hosts);
 }
 
 /** How a node would start if it joined with this version. */

@@ -63,5 +63,6 @@ Deno.test("a host's own name counts only where it resolves to an address of the 
     all: ["10.0.0.4", "fd00::4"],
     named: [],
     isNameLoopback: true,
+    loopback: ["127.0.1.1"],
   });
 });

@@ -83,8 +83,31 @@ export const defaultSettings = (options: ZooKeeperOptions): Readonly<Record<stri
     }).filter(([key]) => options.settings[key] === undefined),
   );
 
-/** All settings of a server that has no zoo.cfg. */
+/**
+ * Safer defaults than ZooKeeper's, which only the first servers of a new ensemble get. Later servers copy them from their peers
+ * (like_peers.ts), so an ensemble that lacks them never gets them.
+ */
+const OF_NEW_ENSEMBLE: Readonly<Record<string, string>> = {
+  // All servers log the same writes, so without a purge their disks fill at the same time.
+  "autopurge.purgeInterval": "1",
+  // The AdminServer has no login, and reports what the whitelist of four-letter words withholds.
+  "admin.serverAddress": "127.0.0.1",
+};
+
+/** The defaults of a new ensemble. A key of zoo.cfg would override an operator's flag, so `byFlags` is left out. */
+export const newEnsembleSettings = (
+  options: ZooKeeperOptions,
+  byFlags: Readonly<Record<string, string>> = {},
+): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries(OF_NEW_ENSEMBLE).filter(([key]) =>
+      !(key in byFlags) && flagValue(options.jvm.split(" "), key) === undefined
+    ),
+  );
+
+/** All settings of the first server of a restored ensemble, if it has no zoo.cfg. */
 export const firstSettings = (options: ZooKeeperOptions): Readonly<Record<string, string>> => ({
+  ...newEnsembleSettings(options),
   ...defaultSettings(options),
   ...ownSettings(options),
 });

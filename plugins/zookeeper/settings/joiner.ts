@@ -26,7 +26,7 @@ import type { Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { WORDS } from "../manual_advice.ts";
 import { PLAIN, type ZooKeeperOptions } from "../options.ts";
-import { defaultSettings, SAMPLE } from "./drift.ts";
+import { defaultSettings, newEnsembleSettings, SAMPLE } from "./drift.ts";
 import { keepingExpiring, TTL } from "./first_start.ts";
 import { flagSettings, givenBy, unitSettingsOf } from "./given.ts";
 import { inheritedSettings } from "./inherited.ts";
@@ -61,7 +61,12 @@ export function defaultsToJoin(node: HostNode, { seen, nodes, options }: JoinCon
   // A server that has run without one of these keys keeps ZooKeeper's built-in default.
   const staysUnset = (key: string): boolean =>
     hasFile && (key in SAMPLE || key === WORDS) && !(key in present);
-  const defaults = { ...defaultSettings(options), ...defaultsLikePeers(node, seen, nodes) };
+  const isFounder = seen.members.length === 0;
+  const defaults = {
+    ...defaultSettings(options),
+    ...isFounder && newEnsembleSettings(options, unitSettingsOf(seen.nodes[node.name])),
+    ...defaultsLikePeers(node, seen, nodes),
+  };
   return filtered(defaults, (key) => options.settings[key] === undefined && !staysUnset(key));
 }
 

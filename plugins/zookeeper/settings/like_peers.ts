@@ -22,6 +22,9 @@ import { namesWith } from "./table.ts";
 /** Keys such as `sslQuorum`, `secureClientPort` and `portUnification`. */
 const TLS_KEY = /ssl|secure|unification/i;
 
+/** A new server deletes old logs if all its peers do. */
+const PURGE = ["autopurge.purgeInterval", "autopurge.snapRetainCount"];
+
 /** The options, with `clientPortBound` if every healthy server has a bound client port. */
 export function boundAsFound(options: ZooKeeperOptions, seen: Observation): ZooKeeperOptions {
   const bound = voters(seen).filter((m) => m.health === "healthy").map((member) => {
@@ -55,7 +58,7 @@ export function defaultsLikePeers(
   const isSetOnAll = (key: string): boolean => peers.every(({ settings }) => settings[key] !== undefined);
   const isEqualOnAll = (key: string): boolean =>
     peers.every(({ settings }) => settings[key] === first.settings[key]);
-  const listeners = namesWith("listener").filter(isEqualOnAll).map((key) =>
+  const copied = [...namesWith("listener"), ...PURGE].filter(isEqualOnAll).map((key) =>
     [key, first.settings[key] ?? ""] as const
   );
   const addresses = namesWith("address").filter(isSetOnAll).map((key) => {
@@ -65,6 +68,6 @@ export function defaultsLikePeers(
       hostLike(settings[key] ?? "", node, joining, seen.nodes[joining.name]) ?? "127.0.0.1",
     ] as const;
   });
-  const all = [...Object.entries(shared), ...listeners, ...addresses];
+  const all = [...Object.entries(shared), ...copied, ...addresses];
   return Object.fromEntries(all.filter(([, value]) => value !== "" && PLAIN.test(value)));
 }

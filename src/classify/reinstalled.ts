@@ -14,7 +14,6 @@
  */
 import type { AdviceText } from "../model/advice_text.ts";
 import { advise } from "../model/advise.ts";
-import { firstName } from "../model/member_name.ts";
 import { servedMemberIds } from "../model/latch_history.ts";
 import type { HostNode, Machine, MountedDisk, NodeFacts } from "../model/node.ts";
 import type { Member, Observation } from "../model/observation.ts";
@@ -22,6 +21,7 @@ import { hasPlaceholder, isSameMachine, recordedEntries } from "../model/roster.
 import { systemctl } from "../model/unit_command.ts";
 import { pointOf } from "../node/mount_proof.ts";
 import { canonicalIp } from "../playbook/formats/ip_address.ts";
+import { type ComparedHost, diskDoubt } from "../rules/s03_recorded_disks.ts";
 import { isDead } from "../rules/s05_health.ts";
 import type { Input } from "./input.ts";
 
@@ -115,13 +115,6 @@ function disabledUnitDoubt(seen: Observation, member: Member, facts: NodeFacts):
 export const reinstalledText = ({ node, id }: Member): string =>
   `${node} was reinstalled, and no longer has the data of member ${id}`;
 
-/** `isSame`: it is the machine that the roster records. */
-interface ComparedHost {
-  readonly name: string;
-  readonly machine: Machine;
-  readonly isSame: boolean;
-}
-
 function otherDiskDoubt(recorded: readonly MountedDisk[], host: ComparedHost): Doubt | undefined {
   const { name, machine } = host;
   for (const disk of recorded) {
@@ -164,28 +157,7 @@ function hasAddress({ address }: HostNode, { addresses }: NodeFacts): boolean {
   return addresses.named.length > 0 || addresses.isNameLoopback === true;
 }
 
-function doubtAbout(
-  recorded: MountedDisk,
-  found: MountedDisk | undefined,
-  { name, machine, isSame }: ComparedHost,
-): Doubt | undefined {
-  const doubt = (why: string, unblock: AdviceText): Doubt => ({ needs: "operator", why, unblock });
-  if (found === undefined || firstName(found.dataPath) !== firstName(recorded.dataPath)) {
-    const why = `the other members have recorded it in ${recorded.dataPath}`;
-    return doubt(why, advise({ correct: `the path of the data on ${name}, or in the config` }));
-  }
-  const mount = advise({ mount: "the right disk", on: name });
-  if (!isRoot(recorded) && recorded.mount !== found.mount) {
-    return doubt(`it was on a disk at ${pointOf(recorded.mount)}, which is not mounted`, mount);
-  }
-  if (isSame && isRoot(recorded) && !isRoot(found)) {
-    const point = pointOf(found.mount);
-    const why = `a file system is now mounted at ${point}, and may hide the data`;
-    return doubt(why, advise({ unmount: point, on: name }, "and", { check: "whether the data is there" }));
-  }
-  const { fsUuid } = recorded;
-  if (fsUuid === undefined || fsUuid === found.fsUuid || !machine.attached.includes(fsUuid)) return undefined;
-  return doubt(`its disk is attached, but not mounted there: the UUID is ${fsUuid}`, mount);
+function doubtAbout(...compared: Parameters<typeof diskDoubt>): Doubt | undefined {
+  const doubt = diskDoubt(...compared);
+  return doubt && { needs: "operator", ...doubt };
 }
-
-const isRoot = ({ mount }: MountedDisk): boolean => pointOf(mount) === "/";

@@ -30,6 +30,7 @@ import { waitsForStability } from "./s30_unstable.ts";
 import { discardsAfterRollback } from "./s32_rollback.ts";
 import { unclearCluster } from "./unclear_cluster.ts";
 import { removesLastAddress } from "./clients/s31_last_address.ts";
+import { formatsOtherDisk } from "./s03_recorded_disks.ts";
 import { afterOwnCluster } from "./s03_stopped_joiner.ts";
 import { usesPossibleCopy } from "./s03_possible_copy.ts";
 
@@ -69,6 +70,7 @@ export const rules: Rule[] = [
   { about: "change", check: endangersQuorum, only: ["loop", "expiredRestart"] },
   { about: "change", check: dropsCopyInDoubt, only: ["loop"] },
   { about: "change", check: copiesLeaderInDoubt, only: ["loop"] },
+  { about: "change", check: formatsOtherDisk, only: ["loop"] },
   // A recovery is exempt, because the prepared data of an interrupted recovery may itself have filled the disk.
   { about: "change", check: lacksRoom, except: ["recovery"] },
   { about: "change", check: revertedTwice },

@@ -271,3 +271,31 @@ furtherTest("a broker with SASL and many partitions becomes a voter", async (tes
     assert.match(await site.prints(config, 3, "maintain n1"), /would take many-\d+, .* and 792 more offline/);
   });
 });
+
+furtherTest(
+  "a wiped node's directory for topics is not formatted while its disk is not mounted",
+  async () => {
+    await using site = await CombinedNodes.up("kafka-disk", 3, "4.4");
+    const { lab, unit, data } = site;
+    // As with a systemd mount or a ZFS dataset, fstab has no line for it.
+    const mount = "mount --bind /srv/disk /var/lib/topics";
+    await lab.must("n2", `mkdir -p /srv/disk /var/lib/topics && ${mount}`);
+    await site.provision("n2", `metadata.log.dir=${data}`, "log.dirs=/var/lib/topics");
+    const config = await site.formed(THREE);
+    await site.topic("single", 1, ["n2"]);
+    await site.eventually("n2", "produce single only");
+
+    await lab.must(
+      "n2",
+      `systemctl stop ${unit} && umount /var/lib/topics && find ${data} -mindepth 1 -delete`,
+    );
+    await site.leader(["n1", "n3"]);
+    site.forget();
+    await site.refuses(config, "S3", /a disk at\s+\/var\/lib\/topics,\s+which\s+is\s+not\s+mounted/);
+    assert.equal(await lab.must("n2", "ls -A /var/lib/topics"), "");
+
+    await lab.must("n2", mount);
+    await site.converges(config, ...THREE);
+    await lab.must("n2", "grep -q only /var/lib/topics/single-0/*.log");
+  },
+);

@@ -85,6 +85,7 @@ kafka_topic_dirs() (
 )
 
 # DIR: refuses unless each mount point that /etc/fstab lists above DIR is mounted. DIR may be empty only because its disk is missing.
+# This covers a new node. For a former voter, S3 has compared the mount with the recorded one.
 kafka_needs_mounted_disk() (
 	dir=$1
 	if [ ! -e /etc/fstab ]; then exit 0; fi

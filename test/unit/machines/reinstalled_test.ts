@@ -242,6 +242,31 @@ Deno.test("classify() repairs a broker only if the recorded disk of its topics i
   }
 });
 
+Deno.test("classify() formats no topic directory of a wiped broker while its recorded disk is not mounted", () => {
+  const topics = { dataPath: "/srv/topics", fsId: "7", mount: "/ /srv" };
+  const broker = (disk: NonNullable<Machine["otherDisks"]>[number]) => ({
+    machine: { ...machine("n3"), otherDisks: [disk] },
+  });
+  const recorded = latched(changed(formed, "n3", broker(topics)));
+  // The host still has its marks, which prove only the loss of the metadata.
+  const wiped = (disk: Partial<typeof topics>): Observation =>
+    changed(
+      recorded,
+      "n3",
+      { ...empty, view: undefined, ...broker({ ...topics, ...disk, isUnused: true }) },
+      sick,
+    );
+  assert.equal(verdictOf(wiped({}), "always"), REPAIR);
+  assert.equal(verdictOf(wiped({ fsId: "8" }), "always"), REPAIR, "a new disk at the same place");
+  assert.equal(verdictOf(wiped({ mount: "/ /" }), "always"), REFUSED);
+  assert.equal(verdictOf(wiped({ mount: "/ /", dataPath: "/srv/new" }), "always"), REPAIR, "as advised");
+
+  const interrupted = (seen: Observation): Observation =>
+    changed(latched(project(seen, { does: "removes", member: idOf(formed, "n3") })), "n3", bare);
+  assert.equal(verdictOf(interrupted(wiped({})), "always"), "add n3");
+  assert.equal(verdictOf(interrupted(wiped({ mount: "/ /" })), "always"), REFUSED);
+});
+
 Deno.test("classify() renames an untouched host before it joins with the name of a removed member", () => {
   const id = idOf(formed, "n3");
   const named = { renaming: { ...renaming, nameOn: () => id } };

@@ -96,6 +96,10 @@ export class CephDriver extends Driver implements Judge {
     return (await ceph(this.lab, host, `config-key set noted/${key} x`).catch(() => undefined))?.code === 0;
   }
 
+  async unnote(host: string, key: string): Promise<boolean> {
+    return (await ceph(this.lab, host, `config-key rm noted/${key}`).catch(() => undefined))?.code === 0;
+  }
+
   protected async readNotes(host: string): Promise<Iterable<string> | undefined> {
     const { code, stdout } = await ceph(this.lab, host, "config-key ls -f json", 60);
     return code === 0 ? stdout.matchAll(/"noted\/([^"]+)"/g).map(([, key = ""]) => key) : undefined;

@@ -100,6 +100,8 @@ export abstract class Driver<ServiceAccess extends Access = Access> implements K
   abstract keys(host: string): Promise<ReadonlySet<string> | undefined>;
   /** Writes about `kib` KiB through this host's member. Failed writes are ignored. */
   abstract load(host: string, kib: number): Promise<void>;
+  /** Deletes a key of `Judge.note`, and returns whether that was acknowledged. A later call needs no new session. */
+  abstract unnote(host: string, key: string): Promise<boolean>;
   protected abstract startWriter(pauseMs: number, member: string): Running | Promise<Running>;
   protected abstract readNotes(host: string): Promise<Iterable<string> | undefined>;
 

@@ -137,6 +137,10 @@ export class EtcdDriver extends Driver<EtcdAccess> implements Judge {
     return (await this.etcdctl(host, `put noted/${key} x --command-timeout=2s`)).code === 0;
   }
 
+  async unnote(host: string, key: string): Promise<boolean> {
+    return (await this.etcdctl(host, `del noted/${key} --command-timeout=2s`)).code === 0;
+  }
+
   protected async readNotes(host: string): Promise<Iterable<string> | undefined> {
     const listed = await this.attempt(host, "get noted/ --prefix --keys-only");
     return listed?.matchAll(/^noted\/(.+)$/gm).map(([, key = ""]) => key);

@@ -122,6 +122,10 @@ export class KafkaDriver extends Driver<KafkaAccess> implements Judge {
     return hostsRunning(this.lab, "-x java");
   }
 
+  async unnote(host: string, key: string): Promise<boolean> {
+    return await this.command(host, `delete ${key}`) !== undefined;
+  }
+
   async note(host: string, key: string): Promise<boolean> {
     this.#notes.push(key);
     const isPrepared = await this.access.beforeNote?.(host, key) ?? true;

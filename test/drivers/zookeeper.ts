@@ -138,6 +138,10 @@ export class ZooKeeperDriver extends Driver<ZooKeeperAccess> implements Judge {
     return await this.#query("create", host, `/noted/${key}`) !== undefined;
   }
 
+  async unnote(host: string, key: string): Promise<boolean> {
+    return await this.#query("delete", host, `/noted/${key}`) !== undefined;
+  }
+
   async #children(host: string, path: string): Promise<readonly string[] | undefined> {
     return (await this.#query("children", host, path))?.split(" ").filter((name) => name !== "");
   }

@@ -1,8 +1,10 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +20,7 @@ import org.apache.zookeeper.client.FourLetterWordMain;
  */
 public class Client {
   static final ExecutorService THREADS = Executors.newCachedThreadPool();
+  static final Map<String, Session> DELETING = new ConcurrentHashMap<>();
   static int port;
 
   public static void main(String[] args) throws Exception {
@@ -36,6 +39,7 @@ public class Client {
   static String answer(String[] words) {
     String verb = words[1], address = words[2];
     try {
+      if (verb.equals("delete")) return delete(address, words[3]);
       String mode = mode(address);
       try (Session session = new Session(address)) {
         String text = within(verb.equals("dynamic") || verb.equals("static") ? 8_000 : 30_000, () -> switch (verb) {
@@ -52,6 +56,18 @@ public class Client {
       }
     } catch (Exception failure) {
       return "-";
+    }
+  }
+
+  /** The session stays open, because opening one is a write, which a leader without a quorum never finishes. */
+  static String delete(String address, String path) throws Exception {
+    if (!DELETING.containsKey(address)) DELETING.put(address, new Session(address));
+    Session session = DELETING.get(address);
+    try {
+      return within(8_000, () -> session.delete(path));
+    } catch (Exception failure) {
+      DELETING.remove(address).close();
+      throw failure;
     }
   }
 
@@ -108,6 +124,15 @@ public class Client {
         create(path.substring(0, path.lastIndexOf('/')), 0);
         return create(path, bytes);
       }
+    }
+
+    String delete(String path) throws Exception {
+      try {
+        zk.delete(path, -1);
+      } catch (KeeperException.NoNodeException absent) {
+        // The result is the same.
+      }
+      return path;
     }
 
     /** Returns when the server has all that the leader has committed. */

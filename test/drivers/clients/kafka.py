@@ -20,6 +20,7 @@ import time
 
 CONTROLLER, BROKER = 9093, 9092
 CLIENT_METRICS = 16
+SET, DELETE = 0, 1
 TOPIC, PARTITIONS = "load", 3
 TOPIC_ALREADY_EXISTS = 36
 PEM, LOGIN = os.environ.get("KAFKA_PEM"), os.environ.get("KAFKA_LOGIN")
@@ -169,9 +170,9 @@ def quorum(at):
     return node, committed, {voter[0]: voter[2] for voter in voters}, ids
 
 
-def put(at, key, name="interval.ms", value="1234"):
+def put(at, key, name="interval.ms", value="1234", operation=SET):
     """IncrementalAlterConfigs v0: a subscription to client metrics is a record in the metadata log."""
-    resource = pack("b", CLIENT_METRICS) + text(key) + array([text(name) + b"\0" + text(value)])
+    resource = pack("b", CLIENT_METRICS) + text(key) + array([text(name) + pack("b", operation) + text(value)])
     answer = call(at, CONTROLLER, 44, 0, array([resource]) + b"\0")
     assert answer.take("iih")[2] == 0, answer.text()
 
@@ -328,6 +329,7 @@ COMMANDS = {
     "leader": lambda address: [leader(address)],
     "voters": lambda address: quorum(leader(address))[3],
     "put": lambda address, key: put(leader(address), key),
+    "delete": lambda address, key: put(leader(address), key, operation=DELETE),
     "has": lambda address, *keys: sorted(present(address, keys), key=keys.index),
     "create": create,
     "synced": lambda address, topic: [" ".join(map(str, sorted(partitions(address, topic)[0][2])))],

@@ -60,7 +60,10 @@ function listedUnder(heading: string): readonly string[] {
 /** `NAME=`, `-DNAME=` or `--NAME=`. A name in lower case with an underscore is a shell variable. */
 const ASSIGNMENT = /(?<![\w.$/:=,-])(?:-D|--)?(?![a-z]+_)([A-Za-z][\w.-]*)=/g;
 
-/** The commands of all steps that configure a node, for `init`'s template with these options. */
+/** Commands whose `NAME=` words are the fields of a mark, or the arguments of a client. */
+const WRITES_NO_SETTING = /quorate_(mark|latch|intend)|etcdctl/;
+
+/** The commands of all steps, for `init`'s template with these options. */
 function plannedCommands(plugin: string, options: object): readonly string[] {
   const template = parse(sampleConfig(plugins.filter(({ name }) => name === plugin)));
   template.services[plugin].options = { ...template.services[plugin].options, ...options };
@@ -71,7 +74,8 @@ function plannedCommands(plugin: string, options: object): readonly string[] {
   const target = targetIn(config)(entry);
   return caseNames.flatMap((kind) => variantsOf(service, target, kind))
     .flatMap(({ seen, change }) => planChange(service, target, seen, change, false).planned.steps)
-    .flatMap(({ command }) => command ?? []);
+    .flatMap(({ command }) => command?.split(" && ") ?? [])
+    .filter((command) => !WRITES_NO_SETTING.test(command));
 }
 
 /** A line of a shell function that edits the files of a member, and not those of a temporary copy. */
@@ -88,18 +92,23 @@ function writtenInSource(plugin: string, table: SettingsTable): readonly string[
   const valueOf = (constant: string): readonly string[] =>
     found(code, new RegExp(`const ${constant} = "([^"]+)"`, "g"));
   // A setting with a fixed value: `"name": "value"`, or `[NAME]: "value"`.
-  const fixed = [...found(code, /"([\w.-]+)": "/g), ...found(code, /\[([A-Z_]+)\]: "/g).flatMap(valueOf)];
-  const flags = found(code, /"-D([\w.]+)=/g);
+  const fixed = [
+    ...found(code, /"([\w.-]+)": "\S*"/g),
+    ...found(code, /\[([A-Z_]+)\]: "\S*"/g).flatMap(valueOf),
+  ];
+  const flags = found(code, /const \w+ = "-D(zookeeper\.[\w.]+)=/g);
   return [...inShell, ...flags, ...fixed.filter((name) => table.rowOf(name) !== undefined)];
 }
 
 /** The directives in the units and drop-ins of members. These files only write units of temporary jobs, or print advice. */
 function directives(): readonly string[] {
   const isForMembers = (path: string): boolean =>
-    /^(plugins|src\/supervisors)\//.test(path) && !/(preflight|install)\.sh$|adoption\.ts$/.test(path);
+    /^(plugins|src\/supervisors)\//.test(path) && !/preflight\.sh$|install\.sh$|adoption\.ts$/.test(path);
   const texts = sourceFiles(/\.(sh|ts)$/).filter(isForMembers).map((path) => withoutComments(read(path)));
   return texts.filter((text) => /\[(Service|Unit)\]/.test(text))
-    .flatMap((text) => found(text, /(?<=^\s*|^.*'\[Service\]'.*[ "]|^\s*")([A-Z][a-z]+[A-Za-z]*)=/gm));
+    .flatMap((text) =>
+      found(text, /(?<=^\s*|^.*'\[Service\]'.*[ "]|^\s*"|_mounts=")([A-Z][a-z]+[A-Za-z]*)=(?!\*)/gm)
+    );
 }
 
 await loadPlugins();
@@ -110,7 +119,7 @@ for (const [plugin, { heading, table, variants }] of Object.entries(SUBJECTS)) {
   Deno.test(`the design page lists every setting that Quorate writes for ${plugin}`, () => {
     const planned = [{}, ...variants].flatMap((options) => plannedCommands(plugin, options))
       .flatMap((command) => found(command, ASSIGNMENT)).map((name) =>
-        name.replace(/^server\.\d+$/, "server.N")
+        name.replace(/^server\.\w+$/, "server.N")
       );
     const written = [...planned, ...writtenInSource(plugin, table)];
     assert.notEqual(written.length, 0);

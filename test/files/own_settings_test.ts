@@ -54,14 +54,16 @@ function listedUnder(heading: string): readonly string[] {
   const section = read("docs/design/services.md").split(/^### /m).find((text) =>
     text.startsWith(`${heading}\n`)
   );
-  return found(section ?? "", /^\| ([^|]+)\|/gm).flatMap((cell) => found(cell, /`(?:-D|--)?([\w.-]+)/g));
+  return found(section ?? "", /^\| ([^|]+)\|/gm).flatMap((cell) => found(cell, /`(?:-D|--)?([\w.:+-]+)/g));
 }
 
 /** `NAME=`, `-DNAME=` or `--NAME=`. A name in lower case with an underscore is a shell variable. */
 const ASSIGNMENT = /(?<![\w.$/:=,-])(?:-D|--)?(?![a-z]+_)([A-Za-z][\w.-]*)=/g;
 
-/** Commands whose `NAME=` words are the fields of a mark, or the arguments of a client. */
-const WRITES_NO_SETTING = /quorate_(mark|latch|intend)|etcdctl/;
+const JAVA_OPTION = / (-X[\w:+-]+)/g;
+
+/** Commands whose `NAME=` words are the fields of a mark, the arguments of a client, or the drift of a sample. */
+const WRITES_NO_SETTING = /quorate_(mark|latch|intend|\w*fence)|decider=|etcdctl|SETTING=/;
 
 /** The commands of all steps, for `init`'s template with these options. */
 function plannedCommands(plugin: string, options: object): readonly string[] {
@@ -107,7 +109,7 @@ function directives(): readonly string[] {
   const texts = sourceFiles(/\.(sh|ts)$/).filter(isForMembers).map((path) => withoutComments(read(path)));
   return texts.filter((text) => /\[(Service|Unit)\]/.test(text))
     .flatMap((text) =>
-      found(text, /(?<=^\s*|^.*'\[Service\]'.*[ "]|^\s*"|_mounts=")([A-Z][a-z]+[A-Za-z]*)=(?!\*)/gm)
+      found(text, /(?<=^\s*|^.*'\[Service\]'.*[ "]|^\s*"|_mounts=")([A-Z][a-z]+[A-Za-z]*)=(?!\w*\*?\))/gm)
     );
 }
 
@@ -118,7 +120,7 @@ const missingIn = (listed: readonly string[], written: readonly string[]): reado
 for (const [plugin, { heading, table, variants }] of Object.entries(SUBJECTS)) {
   Deno.test(`the design page lists every setting that Quorate writes for ${plugin}`, () => {
     const planned = [{}, ...variants].flatMap((options) => plannedCommands(plugin, options))
-      .flatMap((command) => found(command, ASSIGNMENT)).map((name) =>
+      .flatMap((command) => [...found(command, ASSIGNMENT), ...found(command, JAVA_OPTION)]).map((name) =>
         name.replace(/^server\.\w+$/, "server.N")
       );
     const written = [...planned, ...writtenInSource(plugin, table)];

@@ -109,7 +109,7 @@ function directives(): readonly string[] {
   const texts = sourceFiles(/\.(sh|ts)$/).filter(isForMembers).map((path) => withoutComments(read(path)));
   return texts.filter((text) => /\[(Service|Unit)\]/.test(text))
     .flatMap((text) =>
-      found(text, /(?<=^\s*|^.*'\[Service\]'.*[ "]|^\s*"|_mounts=")([A-Z][a-z]+[A-Za-z]*)=(?!\w*\*?\))/gm)
+      found(text, /(?<=^\s*|^.*'\[Service\]'.*[ "]|^\s*"|_mounts=")([A-Z][a-z]+[A-Za-z]*)=(?!\*|\w+\))/gm)
     );
 }
 

@@ -98,14 +98,16 @@ Deno.test("in the environment file only the old address is replaced", () => {
   ]);
   const said = (out: string) => ({ code: 0, out, err: "" });
   const named = { ...n1, address: "n1.example" };
-  const resolving = (to: string): EtcdSettings => ({
+  const resolving = (to: string, more = ""): EtcdSettings => ({
     ...moved,
-    ...staleKeys({ addresses: said("127.0.1.1\n10.9.0.11\n"), "own-name": said(`${to} STREAM\n`) }, {
+    ...staleKeys({ addresses: said(`127.0.1.1\n10.9.0.11\n${more}`), "own-name": said(`${to} STREAM\n`) }, {
       all: [OLD],
       recorded: undefined,
     }),
   });
-  assert.deepEqual(written(resolving("127.0.1.1"), named), [
+  // If the name resolves to loopback, only a host with one address shows where its peers reach it.
+  assert.deepEqual(written(resolving("127.0.1.1"), named), written(resolving("10.9.0.11"), named));
+  assert.deepEqual(written(resolving("127.0.1.1", "192.0.2.1\n"), named), [
     "ETCD_ADVERTISE_CLIENT_URLS=http://n1.example:2379",
   ]);
   assert.deepEqual(written(resolving("10.9.0.11"), named), [

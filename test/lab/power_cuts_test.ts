@@ -102,16 +102,22 @@ class PowerCuts {
 
   async #judge(): Promise<void> {
     const { site, writer } = this;
-    await until("all members serve", async () => {
-      const answers = await Promise.all(THREE.map((host) => site.driver.ask(host)));
-      return !answers.includes(undefined);
-    }, PATIENCE_MS);
+    for (const host of THREE) await this.#serves(host);
     await writer.goesOn("after the boots");
     for (const host of THREE) {
       await writer.mustBeKept(host, () => site.driver.keys(host));
       assert.ok((await site.noted(host)).has(CONTESTED), `an acknowledged write is undone on ${host}`);
     }
     console.log(`all members have the ${writer.count} acknowledged writes`);
+  }
+
+  async #serves(host: string): Promise<void> {
+    const { site } = this;
+    const answers = async (): Promise<boolean> => await site.driver.ask(host) !== undefined;
+    await until(`${host} serves`, answers, site.driver.resumeMs).catch(async (error: Error) => {
+      const evidence = `systemctl status -n 25 ${site.unitOn(host)}; ls -lR ${site.dataOn(host)}`;
+      assert.fail(`${error.message}\n${(await site.lab.on(host, evidence)).stdout}`);
+    });
   }
 
   async #leaderOf(hosts: readonly string[]): Promise<string> {

@@ -144,6 +144,10 @@ zk_log_is() (
 # Reads: quorate_log_dir (from src/node/shell.ts); zk_myid (from zk_read_id).
 zk_named() (
 	dir=$1 ensemble=$2 myid=$3
+	# A founder does not flush its first snapshot (`FileTxnSnapLog.restore`), and cannot start if a power cut leaves that file empty.
+	if [ -e "$dir/version-2/snapshot.0" ]; then
+		quorate_sync "$dir/version-2/snapshot.0" "$dir/version-2" || exit
+	fi
 	if [ -n "${quorate_log_dir-}" ]; then
 		zk_log_named "$ensemble" "$myid" || exit
 	fi

@@ -81,6 +81,34 @@ furtherTest("a new etcd with host names listens only where its peers reach it", 
   });
 });
 
+furtherTest("a new etcd with host names works with certificates that have only those names", async () => {
+  const plain = await Site.up("new-etcd", { hosts: 3, etcd: "3.5" });
+  await using site = new NamedSite(plain.lab, plain.options);
+  const { lab } = site;
+  const key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
+  const ca = await lab.must("n1", `openssl req -x509 ${key} -days 365 -subj /CN=ca -keyout - 2>/dev/null`);
+  for (const host of THREE) {
+    await lab.must(
+      host,
+      `mkdir /etc/pki-etcd && cd /etc/pki-etcd && echo '${ca}' >/root/ca.pem && openssl x509 -in /root/ca.pem -out ca.crt &&
+      printf '%s\\n' extendedKeyUsage=serverAuth,clientAuth subjectAltName=DNS:${host} >/root/names &&
+      openssl req ${key} -subj /CN=${host} -keyout member.key |
+      openssl x509 -req -days 90 -CA /root/ca.pem -extfile /root/names -out member.crt && chown etcd: *`,
+    );
+  }
+  await site.resolveOwnName("n2", "127.0.1.1");
+  const tls = {
+    ca: "/etc/pki-etcd/ca.crt",
+    cert: "/etc/pki-etcd/member.crt",
+    key: "/etc/pki-etcd/member.key",
+  };
+  const config = await site.formed(THREE, { options: { tls } });
+  await lab.must("n2", REINSTALL);
+  await site.applied(config);
+  await site.mustBeSteady(config);
+  assert.equal(await site.sockets("n1"), "127.0.0.1:2379 own:2379 own:2380");
+});
+
 furtherTest("a new ZooKeeper purges its logs, and keeps its AdminServer on loopback", async (test) => {
   await using site = await Ensemble.up("new-zk", 4);
   const { lab, settingsFile, data } = site;

@@ -16,6 +16,7 @@ import type {
 } from "../model/node.ts";
 import { known, type Tri } from "../model/tri.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
+import { canonicalIp } from "../playbook/formats/ip_address.ts";
 import { whyNotGone } from "../node/mount_proof.ts";
 import { type Host, type Mark, placeOf } from "./host.ts";
 import { DAMAGE_ERROR, type World } from "./world.ts";
@@ -76,6 +77,7 @@ export function factsOf(world: World, host: Host): NodeFacts {
       machine: { id: host.machineId, disks: [{ ...place, mount: host.volume.mount }], attached: [] },
       addresses: { all: [host.node.address], named: [] },
     },
+    ...addressOfName(world, host),
     ...staleAddress !== undefined && { staleAddress },
     intent: intentOf(host.marks.get("intent")),
     started,
@@ -260,4 +262,11 @@ export function peersOf(
     if (from.length === 0) return [member.id, "unknown"];
     return [member.id, known(answers && from.some((node) => world.connects(node.name, peer.host)))];
   }));
+}
+
+/** A host name resolves to the only address of its host. */
+function addressOfName(world: World, host: Host): Pick<NodeFacts, "addresses"> {
+  if (canonicalIp(host.node.address) !== undefined) return {};
+  const own = [`10.9.0.${[...world.hosts.values()].indexOf(host) + 1}`];
+  return { addresses: { all: own, named: own } };
 }

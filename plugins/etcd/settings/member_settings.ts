@@ -198,7 +198,11 @@ function withoutWildcard({ node, facts, options }: JoiningNode, key: string, url
   // etcd exits if a variable differs from its flag.
   if (overriding(facts?.settings ?? {}, key) !== undefined) return urls;
   const { listenAddress } = optionsOn(node.name, options);
-  const hosts = listenAddress === undefined ? addressesOfName(facts?.addresses) : [listenAddress];
+  // `explain` checks no node, and shows a placeholder.
+  const ofName = facts?.settings === undefined
+    ? [`<address of ${node.address}>`]
+    : addressesOfName(facts.addresses);
+  const hosts = listenAddress === undefined ? ofName : [listenAddress];
   return boundTo(urls, key === LISTEN_CLIENT ? clientHosts(hosts, facts?.addresses) : hosts);
 }
 

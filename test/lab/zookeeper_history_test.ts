@@ -142,22 +142,25 @@ releaseTest("a leader that began as an observer sends complete data", async (tes
 
   await test.step("to a wiped server, after an operator has promoted it", async () => {
     const login = `addauth ${await lab.must(other, "cat /var/lib/quorate/coordination/super")}`;
-    for (const role of ["observer", "participant"]) {
-      await site.shell(
-        [other],
-        login,
-        `reconfig -add server.4=${site.address("n4")}:2888:3888:${role};0.0.0.0:2181`,
-      );
-      const isInRole = async () => await site.mode("n4") === (role === "observer" ? role : "follower");
-      await until(`n4 is ${role}`, isInRole);
-      // These fill the cache of n4. A few more writes follow its promotion.
-      const count = role === "observer" ? 510 : 2;
-      await site.shell([other], ...Array<string>(count).fill("set /early x"));
-    }
+    const becomes = async (role: string, mode: string) => {
+      const server = `server.4=${site.address("n4")}:2888:3888:${role};0.0.0.0:2181`;
+      await site.shell([other], login, `reconfig -add ${server}`);
+      await until(`n4 is ${mode}`, async () => await site.mode("n4") === mode);
+    };
+    const write = (count: number) => site.shell([other], ...Array<string>(count).fill("set /early x"));
+    await becomes("observer", "observer");
+    // An observer caches what it has missed under the zxid -1, which is that of an empty server. Later writes make those the oldest.
+    await systemctl(site, "stop", "n4");
+    await write(400);
+    await systemctl(site, "start", "n4");
+    await until("n4 is observer", async () => await site.mode("n4") === "observer");
+    await write(150);
+    await becomes("participant", "follower");
+    await write(2);
     await letNewServerLead();
 
     await lab.must(other, `systemctl stop zookeeper; rm -r ${DATA}`);
-    await site.converges(config, ...FOUR);
-    assert.equal(await site.driver.get(other, "/early"), "x");
+    await site.reaches(config, ...FOUR);
+    assert.equal(await site.driver.get(other, "/kept"), "x");
   });
 });

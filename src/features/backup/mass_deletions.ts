@@ -12,7 +12,7 @@ import type { Manifest } from "./manifest.ts";
 import { isEmptied } from "./rebuilt_cluster.ts";
 
 /**
- * Of one history's mass deletions, the oldest and this many of the newest keep their backups. Without a limit, a
+ * Of one history's mass deletions, the oldest, the largest and this many of the newest keep their backups. Without a limit, a
  * workload that empties its store every day would fill the disk.
  */
 const NEWEST_KEPT = 10;
@@ -34,9 +34,16 @@ export function beforeMassDeletions(
 ): BeforeMassDeletions {
   const periods = periodsBeforeLosses(history).map((period) => period.filter(isStored))
     .filter((period) => period.length > 0);
-  const chosen = periods.filter((_, index) => index < NEWEST_KEPT || index === periods.length - 1);
+  const byAge = periods.filter((_, index) => index < NEWEST_KEPT || index === periods.length - 1);
+  // In an emptied store, a lock that comes and goes is a mass deletion too. It must not displace the real one.
+  const [largest] = [...byAge, ...periods].toSorted((first, second) =>
+    keysBefore(second) - keysBefore(first)
+  );
+  const chosen = periods.filter((period) => byAge.includes(period) || period === largest);
   return { last: chosen.flatMap(([last]) => last ?? []), kept: new Set(chosen.flatMap(declineIn)) };
 }
+
+const keysBefore = ([last]: readonly Manifest[]): number => last?.entries ?? 0;
 
 /** For each mass deletion, the backups since the one before it. Both levels have the newest first. */
 function periodsBeforeLosses(history: readonly Manifest[]): readonly (readonly Manifest[])[] {

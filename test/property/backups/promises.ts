@@ -51,10 +51,15 @@ export class Promises {
   /** Checks the names that `snapshots` marks. */
   mustBeMarked(marked: ReadonlySet<string>): void {
     for (const { name } of this.beforeMassDeletions) assert.ok(marked.has(name), `${name} is not marked`);
-    for (const [last] of this.#beforeLosses.slice(1, -10)) {
+    const byAge = [...this.#beforeLosses.slice(0, 1), ...this.#beforeLosses.slice(-10)];
+    const mostKeys = Math.max(...byAge.map(([last]) => last?.keys ?? 0));
+    const older = this.#beforeLosses.slice(1, -10).flatMap(([last]) => last ?? []);
+    // One more may stay, if it has more keys than all of those.
+    const largest = older.findLast(({ name, keys }) => marked.has(name) && keys > mostKeys);
+    for (const last of older.filter((backup) => backup !== largest)) {
       assert.ok(
-        !marked.has(last?.name ?? ""),
-        `${last?.name} is still marked, after ten later mass deletions`,
+        !marked.has(last.name),
+        `${last.name} is still marked, after ten later mass deletions`,
       );
     }
   }

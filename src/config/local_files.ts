@@ -9,6 +9,7 @@ import { checksumLine } from "../playbook/standard/install_source.ts";
 import { isOptions } from "../playbook/contract/options.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import { reasonOf } from "./find_file.ts";
+import { unexpandedIn } from "./misread_values.ts";
 import { receiversOf, urlsOf } from "./receivers.ts";
 import { readStoredSecret } from "./secret_sources.ts";
 import { secretBehind } from "./secret_url.ts";
@@ -45,9 +46,13 @@ export async function missingFiles(
 async function* missingUrls({ alerts }: Config): AsyncGenerator<ConfigFinding> {
   for (const { url, place } of urlsOf(alerts)) {
     const secret = secretBehind(url);
-    const { error } = secret === undefined ? {} : await readStoredSecret(secret.source, secret.folder);
+    const { error, value } = secret === undefined ? {} : await readStoredSecret(secret.source, secret.folder);
     const hint = "write the URL into that file on the management node, with mode 600";
     if (error) yield { severity: "warning", place, said: { message: `for a scheduled run, ${error}`, hint } };
+    const mistake = unexpandedIn(value ?? "");
+    if (mistake === undefined) continue;
+    const message = `the stored URL ${mistake}, so nothing is sent to it`;
+    yield { severity: "warning", place, said: { message, hint: "write the whole URL there" } };
   }
 }
 

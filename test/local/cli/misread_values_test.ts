@@ -40,6 +40,8 @@ emptyFolder.test("a URL with a variable is an error for validate, and holds back
     assert.doesNotMatch(checked.err + sent.out, /s3cr3t/);
   }
   assert.equal((await run("apply")).code, 3, "the config loads, and only the hosts do not answer");
+  await write("quorate.yaml", `${unreachable}alerts: { webhook: { env: CHAT_URL } }\n`);
+  assert.match((await run("validate", "-c", `${dir}/quorate.yaml`)).err, /the stored URL has a variable/);
 });
 
 emptyFolder.test("a named receiver gets all kinds of alerts, whatever the top-level `on` lists", async ({ run, write, dir }) => {

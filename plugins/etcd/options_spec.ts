@@ -49,7 +49,8 @@ export const etcdOptions = {
     doc:
       "The IP address on which a new member listens, if its host lacks the node's address, as behind NAT. " +
       "0.0.0.0 means all addresses. Default: the node's address, or the host's addresses that its name resolves to.",
-    pattern: "^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:]+)$",
+    pattern:
+      "^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:]+)$",
     example: "10.0.0.11",
   },
   memberName: {

@@ -58,7 +58,7 @@ export const journalFields: readonly HelpRow[] = [
   ["case, subject", "In `changeStarted` and `changeDone`: the [case](cases.md), and what it changes."],
   [
     "path, reason",
-    "In `deleting`: the snapshot, backup or copy, and `expired`, `diskSpace`, `incomplete` or `damaged`.",
+    "In `deleting`, which precedes the attempt: the snapshot, backup or copy, and `expired`, `diskSpace`, `incomplete` or `damaged`.",
   ],
   ["outcome, changed", "In `runEnded`: how the run has ended, and the number of changes."],
 ];

@@ -1,6 +1,9 @@
 /**
  * Refuses the first start of a member that has no address to listen on (listen_address.ts).
  *
+ * The repair of a wiped member is not refused. A cluster that Quorate has created behind NAT has `listenAddress` already, and in any
+ * other cluster that member listens on all addresses, so that it needs no operator.
+ *
  * @module
  */
 import {
@@ -43,6 +46,7 @@ export function unknownListenAddress(change: Change, cluster: SettingsContext): 
 function firstStarts(change: Change): readonly HostNode[] {
   if (change.case === "bootstrap") return change.nodes;
   if (change.case === "restore") return [change.node];
+  if (change.case === "repairWiped") return [];
   const start = startOf(change);
   return start?.how === "join" ? [start.node] : [];
 }

@@ -72,6 +72,11 @@ Deno.test("a member without a known address is refused, until the config says wh
   }
 });
 
+Deno.test("a wiped member without a known address is repaired without an operator", () => {
+  const change = { case: "repairWiped", node: n2, member } as const;
+  assert.equal(unknownListenAddress(change, cluster(BEHIND_NAT, NARROW)), undefined);
+});
+
 Deno.test("a cluster that listens on all addresses keeps doing so on new members, also behind NAT", () => {
   for (const addresses of [NAMED, BEHIND_NAT]) assert.deepEqual(firstStart(addresses, WIDE), WIDE);
 });

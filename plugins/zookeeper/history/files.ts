@@ -5,7 +5,7 @@
  */
 import { gunzip, type NodeReader, sh } from "quorate";
 import type { Files } from "./history.ts";
-import { readLog } from "./log.ts";
+import { type LogContents, readLog } from "./log.ts";
 import { isSealed } from "./seal.ts";
 import { type DataFile, dataFile } from "./zxid.ts";
 
@@ -23,11 +23,12 @@ export async function filesOn(read: NodeReader, through?: bigint): Promise<Files
     through === undefined || zxid <= through || kind === "snapshot";
   const piecesOf = (file: DataFile): AsyncIterable<Uint8Array> =>
     pieces(read, file.name, sizes.get(file.name) ?? 0);
+  const logs = new Map<string, Promise<LogContents>>();
   return {
     all: [...sizes.keys()].flatMap((name) => dataFile(name) ?? []).filter(isSettled),
     currentEpoch: BigInt(epoch),
     isSealed: (snapshot) => isSealed(snapshot, piecesOf(snapshot)),
-    readLog: (log) => readLog(piecesOf(log), through),
+    readLog: (log) => logs.getOrInsertComputed(log.name, () => readLog(piecesOf(log), through)),
   };
 }
 

@@ -42,11 +42,17 @@ interface Cut {
 }
 
 interface Hole {
-  readonly log: string;
+  /** The damaged log, or a damaged snapshot that may have replaced the end of that epoch. */
+  readonly file: string;
   /** The last transaction before the hole. */
   readonly after: bigint;
   /** For each epoch that the hole may have: the first zxid that the history lacks. */
   readonly lacks: readonly bigint[];
+}
+
+interface EpochChange {
+  readonly after: bigint;
+  readonly next: bigint;
 }
 
 export interface ServerHistory {
@@ -59,6 +65,8 @@ export interface ServerHistory {
   readonly cut: Cut | undefined;
   /** The holes after which the history continues in a later epoch. */
   readonly holes: readonly Hole[];
+  /** The transactions before and after each change of the epoch. The first one may be that of the snapshot. */
+  readonly epochChanges: readonly EpochChange[];
   /** The last replayed record of each epoch before the server's current one. */
   readonly epochEnds: readonly bigint[];
   /** Why ZooKeeper does not start on these files. */
@@ -78,7 +86,7 @@ export async function historyOf(files: Files): Promise<ServerHistory> {
   for (const log of logsAfter(snapshot?.zxid ?? -1n, files.all)) {
     logs.push({ ...log, ...await files.readLog(log) });
   }
-  const { end, cut, holes, epochEnds, isUnloadable } = replay(snapshot?.zxid, logs, rejected);
+  const { end, cut, holes, epochChanges, isUnloadable } = replay(snapshot?.zxid, logs, rejected);
   const faulty = logs.find(({ fault }) => fault !== undefined);
   const isReplayed = (zxid: bigint): boolean => zxid > (snapshot?.zxid ?? -1n);
   const ofSnapshots = rejected.map(({ zxid }) => ({ first: zxid, last: zxid }));
@@ -90,7 +98,9 @@ export async function historyOf(files: Files): Promise<ServerHistory> {
       .filter(({ last }) => last > end && counterOf(last) > 0n),
     cut,
     holes,
-    epochEnds: [...epochEnds, ...epochOf(end) < files.currentEpoch ? [end] : []].filter(isReplayed),
+    epochChanges,
+    epochEnds: [...epochChanges.map(({ after }) => after), ...epochOf(end) < files.currentEpoch ? [end] : []]
+      .filter(isReplayed),
     fault: snapshot === undefined
       ? "no snapshot is intact"
       : faulty && `${faulty.name} is damaged: ${faulty.fault}`,
@@ -116,7 +126,7 @@ function logsAfter(snapshot: bigint, all: readonly DataFile[]): readonly DataFil
   return logs.slice(Math.max(0, logs.findLastIndex(({ zxid }) => zxid <= snapshot)));
 }
 
-type Replay = Pick<ServerHistory, "end" | "cut" | "holes" | "epochEnds" | "isUnloadable">;
+type Replay = Pick<ServerHistory, "end" | "cut" | "holes" | "epochChanges" | "isUnloadable">;
 
 function replay(
   snapshot: bigint | undefined,
@@ -125,7 +135,7 @@ function replay(
 ): Replay {
   let end = snapshot ?? (logs[0]?.zxid ?? 0n) - 1n;
   const holes: Hole[] = [];
-  const epochEnds: bigint[] = [];
+  const epochChanges: EpochChange[] = [];
   for (const [index, log] of logs.entries()) {
     for (const { first, last, offset } of log.runs) {
       if (last <= end) continue;
@@ -136,22 +146,22 @@ function replay(
             end,
             cut: { log: log.name, offset, identity: log.identity },
             holes,
-            epochEnds,
+            epochChanges,
             isUnloadable: false,
           };
         }
         holes.push(...holeBetween(end, first, logs, skipped));
-        epochEnds.push(end);
+        epochChanges.push({ after: end, next: first });
       }
       end = last;
     }
     // A copy leaves out a log that ends where the snapshot begins (`zk_logs_since`).
     const isCopied = snapshot === undefined || logs[index + 1]?.zxid !== snapshot + 1n;
     if (log.fault !== undefined && isCopied) {
-      return { end, cut: undefined, holes, epochEnds, isUnloadable: true };
+      return { end, cut: undefined, holes, epochChanges, isUnloadable: true };
     }
   }
-  return { end, cut: undefined, holes, epochEnds, isUnloadable: false };
+  return { end, cut: undefined, holes, epochChanges, isUnloadable: false };
 }
 
 /** The hole between two replayed transactions of different epochs, if the files show one. `skipped` are the damaged snapshots there. */
@@ -167,7 +177,7 @@ function holeBetween(
   const epochStarts = logs.flatMap(({ stranded }) => stranded).filter(isBetween)
     .map(({ first }) => epochOf(first) << 32n | 1n)
     .filter((zxid) => zxid > after);
-  return [{ log: damaged.name, after, lacks: [...new Set([after + 1n, ...epochStarts])] }];
+  return [{ file: damaged.name, after, lacks: [...new Set([after + 1n, ...epochStarts])] }];
 }
 
 /** The highest zxid that the files have or prove. */
@@ -184,10 +194,18 @@ export function droppedText(history: ServerHistory): string {
 }
 
 /** What an operator must know about the holes of a history that is served. */
-export const holesText = ({ holes }: ServerHistory): string | undefined =>
-  holes.length === 0
+export function holesText({ holes }: ServerHistory): string | undefined {
+  const texts = holes.map(({ file, after }) =>
+    file.startsWith("log.")
+      ? `${file} is unreadable after zxid ${
+        zxidText(after)
+      }. A power loss leaves such a hole only among writes that were ` +
+        "never acknowledged, but later damage can hide acknowledged ones"
+      : `${file} is damaged, and may have had acknowledged writes after zxid ${
+        zxidText(after)
+      } that no log has`
+  );
+  return texts.length === 0
     ? undefined
-    : `${
-      holes.map(({ log, after }) => `${log} is unreadable after zxid ${zxidText(after)}`).join(", and ")
-    }. The history continues in a later epoch, which is kept. A power loss leaves such a hole only among writes that ` +
-      "were never acknowledged. If the disk has damaged the file since, acknowledged writes are missing there";
+    : [...texts, "The history continues in a later epoch, which is kept"].join(". ");
+}

@@ -2,27 +2,24 @@
  * Tests that a running server would have the same data after a restart (S12). It serves from memory, and reads its files only when it
  * starts. So a planned restart is what turns a flaw of those files into wrong data, which spreads once the server leads.
  *
- * - A gap or a damaged record is proven by the server's own files.
- * - A hole before a later epoch is harmless if another server's history skips the same transactions.
- * - A leader with `forceSnapshotSync` never tells a server to drop a record that was not committed (settings/forced_snapshots.ts). Where
- *   that flag is in use, each epoch that the start would replay must end with a transaction that another server has too.
+ * A gap or a damaged record is proven by the server's own files. But they do not show where an epoch has really ended, so the logs of
+ * the other healthy voters, the "witnesses", are searched for that. Each may have kept a record that was never committed. So one
+ * witness whose history skips a transaction outweighs those that have logged it.
  *
- * In the last two cases, a doubt counts against the restart: a rebuild from the quorum loses nothing.
+ * - The start must skip no transaction that was committed. After a hole, a witness must prove that.
+ * - It must replay no transaction that was not committed. Where `forceSnapshotSync` has been in use, a witness must prove that too
+ *   (settings/forced_snapshots.ts).
+ *
+ * In those two cases, a doubt counts against the restart, because a rebuild from the quorum loses nothing.
  *
  * @module
  */
 import { type HostNode, type NodeReader, type Observation, type Tri, voters } from "quorate";
-import { mayForceSnapshots } from "../settings/forced_snapshots.ts";
+import { mayHaveStaleRecords } from "../settings/forced_snapshots.ts";
 import { filesOn } from "./files.ts";
 import { droppedText, type Files, historyOf, type ServerHistory } from "./history.ts";
 import { hasTransaction } from "./search.ts";
 import { counterOf, epochOf, zxidText } from "./zxid.ts";
-
-/** Another healthy voter, the leader if possible. */
-interface Witness {
-  readonly name: string;
-  files(): Promise<Files>;
-}
 
 /** Returns why the files of the server on `node` would not give its present data. */
 export async function flawOfStoredData(
@@ -30,52 +27,92 @@ export async function flawOfStoredData(
   seen: Observation,
   readerOn: (node: string) => NodeReader,
 ): Promise<string | undefined> {
-  const filesOf = (name: string): Promise<Files> => filesOn(readerOn(name), seen.nodes[name]?.view?.index);
-  const [other] = voters(seen).filter((voter) => voter.health === "healthy" && voter.node !== node.name)
-    .toSorted((first, second) => Number(second.leader) - Number(first.leader))
+  const servedOn = (name: string): bigint | undefined => seen.nodes[name]?.view?.index;
+  const filesOf = (name: string): Promise<Files> => filesOn(readerOn(name), servedOn(name));
+  const others = voters(seen).filter((voter) => voter.health === "healthy" && voter.node !== node.name)
     .flatMap((voter) => voter.node ?? []);
-  const history = await historyOf(await filesOf(node.name));
-  const witness = other === undefined ? undefined : { name: other, files: () => filesOf(other) };
-  return provenFlaw(history, seen.nodes[node.name]?.view?.index) ??
-    (witness && await doubt(history, witness, mayForceSnapshots(seen)));
+  const [history, witnesses] = await Promise.all([
+    filesOf(node.name).then(historyOf),
+    Promise.all(others.map(filesOf)),
+  ]);
+  return await flawOf(history, {
+    served: servedOn(node.name),
+    witnesses,
+    mayBeStale: mayHaveStaleRecords(node.name, seen),
+  });
 }
 
-/** `served` is the last zxid that the server was seen to serve. A later snapshot may be unfinished, so it proves no loss. */
-export function provenFlaw(history: ServerHistory, served: bigint | undefined): string | undefined {
-  if (history.fault !== undefined) return `ZooKeeper would not start on its files: ${history.fault}`;
-  const hasReached = served !== undefined && history.end >= served;
-  if (history.dropped.length === 0 || hasReached) return undefined;
-  return `its log has a gap after zxid ${zxidText(history.end)}, before ${droppedText(history)}`;
+interface Evidence {
+  /** The last zxid that the server was seen to serve. A later snapshot may be unfinished, so it proves no loss. */
+  readonly served: bigint | undefined;
+  readonly witnesses: readonly Files[];
+  readonly mayBeStale: boolean;
 }
 
-export async function doubt(
-  { snapshot, holes, epochEnds }: ServerHistory,
-  witness: Witness,
-  isForced: boolean,
-): Promise<string | undefined> {
-  const endsToCompare = isForced ? epochEnds : [];
-  if (holes.length === 0 && endsToCompare.length === 0) return undefined;
-  const files = await witness.files();
-  for (const { log, after, lacks } of holes) {
-    const answers = await Promise.all(lacks.map((zxid) => hasTransaction(files, zxid)));
-    if (answers.every((answer) => answer === "no")) continue;
-    return `${log} is unreadable after zxid ${
-      zxidText(after)
-    }, and the log of ${witness.name} does not prove ` +
-      "that the next writes were never committed";
+export async function flawOf(history: ServerHistory, evidence: Evidence): Promise<string | undefined> {
+  const { fault, end, dropped } = history;
+  const { served, witnesses } = evidence;
+  if (fault !== undefined) return `ZooKeeper would not start on its files: ${fault}`;
+  if (dropped.length > 0 && (served === undefined || end < served)) {
+    return `its log has a gap after zxid ${zxidText(end)}, before ${droppedText(history)}`;
   }
-  for (const end of endsToCompare) {
-    // A new leader and its followers name their snapshots after the last committed transaction. Both may have logged a later one.
-    const sharesSnapshot = snapshot !== undefined && epochOf(snapshot.zxid) === epochOf(end) &&
-      counterOf(snapshot.zxid) > 0n &&
-      files.all.some(({ kind, zxid }) => kind === "snapshot" && zxid === snapshot.zxid);
-    const isCommitted: Tri = sharesSnapshot ? "unknown" : await hasTransaction(files, end);
-    if (isCommitted === "yes") continue;
-    const verdict = isCommitted === "no" ? "shows that it was never" : "does not prove that it was";
-    return `its start would replay zxid ${
-      zxidText(end)
-    }, and the log of ${witness.name} ${verdict} committed. ` +
-      "A leader with forceSnapshotSync leaves such records in a log";
+  if (witnesses.length > 0) {
+    return await skippedWrite(history, witnesses) ?? await staleRecord(history, evidence);
+  }
+  // Any other server would fetch the end of its log from the leader.
+  const isShort = served !== undefined && counterOf(served) > 0n && end < served;
+  return isShort
+    ? `its files end at zxid ${zxidText(end)}, but it has served ${zxidText(served)}`
+    : undefined;
+}
+
+async function skippedWrite(
+  { epochChanges, holes }: ServerHistory,
+  witnesses: readonly Files[],
+): Promise<string | undefined> {
+  for (const { after, next } of epochChanges) {
+    const hole = holes.find((found) => found.after === after);
+    // A whole epoch may be missing. Its first transaction then usually names a log of a witness.
+    const ofLogs = witnesses.flatMap(({ all }) => all)
+      .filter(({ kind, zxid }) => kind === "log" && after < zxid && zxid < next)
+      .map(({ zxid }) => zxid);
+    for (const zxid of new Set([after + 1n, ...hole?.lacks ?? [], ...ofLogs])) {
+      const answer = await wasCommitted(zxid, witnesses);
+      if (answer === "yes") return `its files lack zxid ${zxidText(zxid)}, which other servers have logged`;
+      if (answer === "unknown" && hole?.lacks.includes(zxid)) {
+        return `${hole.file} is damaged, and no other server's log proves that zxid ${
+          zxidText(zxid)
+        } was never committed`;
+      }
+    }
   }
   return undefined;
+}
+
+async function staleRecord(
+  { snapshot, epochEnds }: ServerHistory,
+  { witnesses, mayBeStale }: Evidence,
+): Promise<string | undefined> {
+  for (const end of epochEnds) {
+    const replays = `its start would replay zxid ${zxidText(end)}`;
+    const answer = await wasCommitted(end, witnesses);
+    if (answer === "no") return `${replays}, and another server's log shows that it was never committed`;
+    // A new leader and its followers name their snapshots after the last committed transaction. All may have logged a later one.
+    const isShared = snapshot !== undefined && epochOf(snapshot.zxid) === epochOf(end) &&
+      counterOf(snapshot.zxid) > 0n &&
+      witnesses.some(({ all }) =>
+        all.some(({ kind, zxid }) => kind === "snapshot" && zxid === snapshot.zxid)
+      );
+    if (mayBeStale && (answer === "unknown" || isShared)) {
+      return `${replays}, and no other server's log proves that it was committed. A leader with forceSnapshotSync ` +
+        "leaves such records in a log";
+    }
+  }
+  return undefined;
+}
+
+async function wasCommitted(zxid: bigint, witnesses: readonly Files[]): Promise<Tri> {
+  const answers = await Promise.all(witnesses.map((files) => hasTransaction(files, zxid)));
+  if (answers.includes("no")) return "no";
+  return answers.includes("yes") ? "yes" : "unknown";
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Consequences, RecoverySource } from "quorate";
-import { mayForceSnapshots } from "../settings/forced_snapshots.ts";
+import { mayHaveStaleRecords } from "../settings/forced_snapshots.ts";
 import type { HistoryDetails } from "./history_details.ts";
 
 export const zookeeperConsequences = (source: RecoverySource): Consequences => ({
@@ -27,7 +27,7 @@ function sessionEffects({ behind }: RecoverySource): readonly string[] {
 function unprovenRecords({ case: kind, node, seen, surveyed, snapshot }: RecoverySource): readonly string[] {
   const { epochEnds = [] }: HistoryDetails = (kind === "recover" ? surveyed[node.name] : snapshot)?.details ??
     {};
-  if (epochEnds.length === 0 || !mayForceSnapshots(seen)) return [];
+  if (epochEnds.length === 0 || !mayHaveStaleRecords(node.name, seen)) return [];
   return [
     `The servers have forceSnapshotSync, so Quorate cannot rule out that the data has writes which were never committed, ` +
     `at zxid ${epochEnds.join(" and ")} or just before. They could override later writes to the same znodes`,

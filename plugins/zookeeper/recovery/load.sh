@@ -64,7 +64,7 @@ zk_judge_failed_load() {
 	# The test could not run, as for a lack of memory or disk space.
 	2) return 1 ;;
 	4)
-		quorate_fail "ZooKeeper rejects the snapshot file, although its checksum is right. To use an older one, move that file aside"
+		quorate_fail "ZooKeeper rejects the snapshot file, although its checksum is right. Use an older backup, or move that file off the disk"
 		return 3
 		;;
 	esac

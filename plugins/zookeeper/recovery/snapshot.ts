@@ -43,11 +43,12 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
   if (damage !== undefined) return { ...none, damage };
   const members = readEnsemble(description, 0, () => true)?.members;
   const version = /^zookeeper=(\d+\.\d+\.\d+)$/m.exec(description)?.[1];
-  const caveat = history.dropped.length === 0
-    ? holesText(history)
-    : `transactions are missing after zxid ${zxidText(history.end)}; ${
+  const gap = history.dropped.length === 0
+    ? undefined
+    : `Transactions are missing after zxid ${zxidText(history.end)}; ${
       droppedText(history)
     }, cannot be restored`;
+  const caveat = [holesText(history), gap].filter((text) => text !== undefined).join(". ");
   return {
     revision: history.end,
     hash,
@@ -56,7 +57,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     called: `zxid ${zxidText(history.end)}`,
     ...(version === undefined ? {} : { version }),
     ...(members === undefined ? {} : { members }),
-    ...(caveat === undefined ? {} : { caveat }),
+    ...(caveat === "" ? {} : { caveat }),
     details: historyDetails(history, files.all),
   };
 }

@@ -17,13 +17,18 @@ import { valueOn } from "./given.ts";
 const KEY = "forceSnapshotSync";
 export const FORCE_SNAPSHOTS = `-Dzookeeper.${KEY}=true`;
 
-/** A value in zoo.cfg overrides the flag, but not before the restart that is due. */
-const mayForce = (facts: Pick<NodeFacts, "running" | "settings" | "details">): boolean =>
-  isTrue(valueOn(facts, KEY)) ||
-  (detailsOf(facts).restartDue === true && facts.settings?.[KEY] !== undefined);
+const forcesSnapshots = ({ nodes }: Pick<Observation, "nodes">): boolean =>
+  Object.values(nodes).some((facts) => isTrue(valueOn(facts, KEY)));
 
-export const mayForceSnapshots = ({ nodes }: Pick<Observation, "nodes">): boolean =>
-  Object.values(nodes).some(mayForce);
+/**
+ * Whether a leader with the flag may have left a record in the log on this node. That outlasts the flag: once the other servers have
+ * been restarted with the key in zoo.cfg that overrides it, this one is in doubt until it has been restarted with that key too.
+ */
+export function mayHaveStaleRecords(node: string, seen: Pick<Observation, "nodes">): boolean {
+  const hasKey = (facts: NodeFacts | undefined): boolean => facts?.settings?.[KEY] !== undefined;
+  const isRestartedWithKey = hasKey(seen.nodes[node]) && !detailsOf(seen.nodes[node]).restartDue;
+  return forcesSnapshots(seen) || (Object.values(seen.nodes).some(hasKey) && !isRestartedWithKey);
+}
 
 /** The way out, which restarts the servers through Quorate. */
 const wayWithoutForcedSnapshots = (

@@ -5,6 +5,7 @@
  */
 import type { PositionRecord, Rollback } from "../../model/position.ts";
 import type { PositionReading } from "../../observe/position.ts";
+import type { NodeReader } from "../../playbook/contract/node_reader.ts";
 import type { View } from "../view/view.ts";
 
 const LOG_SEARCH_MS = 20_000;
@@ -20,18 +21,22 @@ export async function rollbackInLogs(
   reading: PositionReading,
   wallMs: number,
 ): Promise<Rollback | "unanswered" | undefined> {
-  const { service, target, outside: { checks } } = view.run;
+  const { service, target, outside: { checks, clock } } = view.run;
   const search = service.logSearch?.(position, reading.highest);
   const committed = search && position[search.counter];
   if (search === undefined || committed === undefined || checks.logs === undefined) return undefined;
   const nodes = target.nodes.filter(({ name }) => reading.nodes.includes(name));
   const answers = await Promise.all(nodes.map(async (node) => {
     const read = checks.reader?.(service, node, LOG_SEARCH_MS);
+    const deadline = clock.now() + LOG_SEARCH_MS;
     const asks = await checks.logs?.(service, node, search.question, LOG_SEARCH_MS);
     if (asks === undefined) return "unanswered";
     const answer = search.isInLog(asks);
     if (answer !== "unknown" || read === undefined) return answer;
-    return await search.readLogs?.(read).catch(() => "unanswered") ?? answer;
+    // A repair may be waiting, so the whole search has a time limit.
+    const readInTime: NodeReader = (command) =>
+      clock.now() < deadline ? read(command) : Promise.reject(new Error("the search has timed out"));
+    return await search.readLogs?.(readInTime).catch(() => "unanswered") ?? answer;
   }));
   const { yes = [], no = [] } = Object.groupBy(answers, (answer) => answer);
   if (yes.length === no.length && answers.includes("unanswered")) return "unanswered";

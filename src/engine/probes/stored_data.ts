@@ -18,8 +18,10 @@ import type { Step } from "../../playbook/dsl/step.ts";
 import type { ServiceRun } from "../outside.ts";
 import { cannotStart } from "../steps/failed_preflight.ts";
 
-/** The files may have gigabytes. */
-const READ_MS = 600_000;
+/** The time limit for each piece of a file. */
+const READ_MS = 300_000;
+/** With fewer voters, a rebuild would cost the quorum. */
+const VOTERS_TO_REBUILD = 3;
 
 export async function unfitToRestart(
   run: ServiceRun,
@@ -46,7 +48,19 @@ async function refusalOn(
     reader(service, target.nodes.find((host) => host.name === name) ?? node, READ_MS);
   try {
     const flaw = await service.flawOfStoredData?.(node, seen, readerOn);
-    return flaw === undefined ? undefined : rebuildFirst(target.service, node.name, flaw);
+    if (flaw === undefined) return undefined;
+    const evidence = `a restart could change the data on ${node.name}: ${flaw}`;
+    return seen.quorum.voters >= VOTERS_TO_REBUILD
+      ? rebuildFirst(target.service, node.name, evidence)
+      : cannotStart(
+        node.name,
+        evidence,
+        advise(
+          { add: ["nodes", "`members:`"], soThat: `${node.name} can be rebuilt from two other voters` },
+          "or",
+          { set: "policy.startCheck: false", to: "accept that risk" },
+        ),
+      );
   } catch (error) {
     return cannotStart(
       node.name,
@@ -56,9 +70,9 @@ async function refusalOn(
   }
 }
 
-const rebuildFirst = (service: string, node: string, flaw: string): Refusal => ({
+const rebuildFirst = (service: string, node: string, evidence: string): Refusal => ({
   rule: "S12",
-  evidence: `a restart could change the data on ${node}: ${flaw}`,
+  evidence,
   unblock: advise({
     run: `quorate rebuild ${service} ${node}`,
     which: "copies the data from the other members",

@@ -88,7 +88,7 @@ export interface Checks {
    * have no logs.
    */
   logs?(service: Service, node: HostNode, question: string, timeoutMs?: number): Promise<Asks | undefined>;
-  /** Reads large files for the plugin, for `timeoutMs` in all. The simulator omits it, because its disks have no bytes. */
+  /** Reads large files for the plugin, with `timeoutMs` for each command. The simulator omits it, because its disks have no bytes. */
   reader?(service: Service, node: HostNode, timeoutMs: number): NodeReader;
 }
 
@@ -246,7 +246,7 @@ export function nodeChecks(
       const timeoutMs = survey.timeoutMs ?? SURVEY_TIMEOUT_MS;
       const [asks, disk] = await Promise.all([
         askOn(fleet, service, node, survey.ask(node, silent, isConfirmed), timeoutMs),
-        survey.readDisk?.(nodeReader({ fleet, clock }, service, node, timeoutMs))
+        survey.readDisk?.(nodeReader(fleet, service, node, timeoutMs))
           .catch((error) => ({ log: "unknown", why: messageOf(error) } as const)),
       ]);
       return asks && { ...survey.read(asks, silent), ...disk };
@@ -260,7 +260,7 @@ export function nodeChecks(
     paths: (service, query) => testPaths(fleet, service, query),
     logs: (service, node, question, timeoutMs = LOGS_TIMEOUT_MS) =>
       askOn(fleet, service, node, question, timeoutMs),
-    reader: (service, node, timeoutMs) => nodeReader({ fleet, clock }, service, node, timeoutMs),
+    reader: (service, node, timeoutMs) => nodeReader(fleet, service, node, timeoutMs),
     writePaths: (service, query) => testWritePaths(fleet, service, query),
   };
 }

@@ -15,12 +15,19 @@ export function joinedBytes(pieces: readonly Uint8Array[]): Uint8Array {
 /** Decompresses one small gzip file. */
 export const gunzip = (bytes: Uint8Array): Uint8Array => asRangeError(() => gunzipSync(bytes));
 
+/** Each input is decompressed at once, and may grow a thousandfold. */
+const SLICE_BYTES = 32 * 1024;
+
 /** Decompresses a gzip file of any size. An error of `pieces` is thrown as it is. */
 export async function* gunzipped(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let hasSourceFailed = false;
   async function* source(): AsyncGenerator<BufferSource> {
     try {
-      for await (const piece of pieces) yield new Uint8Array(piece);
+      for await (const piece of pieces) {
+        for (let at = 0; at < piece.length; at += SLICE_BYTES) {
+          yield new Uint8Array(piece.subarray(at, at + SLICE_BYTES));
+        }
+      }
     } catch (error) {
       hasSourceFailed = true;
       throw error;

@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { historyOf } from "../../../plugins/zookeeper/history/history.ts";
 import { readLog } from "../../../plugins/zookeeper/history/log.ts";
-import { doubt, provenFlaw } from "../../../plugins/zookeeper/history/restart.ts";
+import { flawOf } from "../../../plugins/zookeeper/history/restart.ts";
+import { mayHaveStaleRecords } from "../../../plugins/zookeeper/settings/forced_snapshots.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import { sampleNode } from "../../../src/plan/sample.ts";
 import { type Disk, filesOf, log, record, snapshot, zeros, zxidOf } from "./data_files.ts";
 
 const at = (epoch: number, counter: number) => record(zxidOf(epoch, counter));
@@ -16,11 +19,41 @@ const longer = { ...leader, "log.100000001": log(at(1, 1), at(1, 2), at(1, 3)) }
 const synchronized = { "snapshot.100000002": snapshot() };
 const rebuiltLeader = { "snapshot.200000001": snapshot() };
 
-async function flaw(own: Disk, other: Disk, isForced: boolean, served = zxidOf(2, 1)): Promise<string> {
-  const history = await historyOf(filesOf(own, 1_000, 2n));
-  const witness = { name: "n1", files: () => Promise.resolve(filesOf(other)) };
-  return provenFlaw(history, served) ?? await doubt(history, witness, isForced) ?? "none";
+async function flaw(
+  own: Disk,
+  others: Disk | readonly Disk[],
+  mayBeStale: boolean,
+  served = zxidOf(2, 1),
+): Promise<string> {
+  const witnesses = [others].flat().map((disk) => filesOf(disk));
+  return await flawOf(await historyOf(filesOf(own, 1_000, 2n)), { served, witnesses, mayBeStale }) ?? "none";
 }
+
+Deno.test("a record that one witness skips is not replayed, even if another has it and no server has the flag", async () => {
+  assert.match(await flaw(longer, [longer, leader], false), /0x100000003.* never committed/);
+  assert.equal(await flaw(leader, [longer, leader], false), "none");
+});
+
+Deno.test("a restart must not skip the end of an epoch, or a whole epoch, that the others have", async () => {
+  assert.match(await flaw(leader, longer, false), /lack zxid 0x100000003/);
+  const all = { ...leader, "log.300000001": log(at(3, 1)) };
+  const { "log.200000001": _, ...withoutSecond } = all;
+  assert.match(await flaw(withoutSecond, all, false), /lack zxid 0x200000001/);
+});
+
+Deno.test("the only voter is not restarted if its files end before what it has served", async () => {
+  assert.equal(await flaw(leader, [], true), "none");
+  assert.match(await flaw(leader, [], false, zxidOf(2, 5)), /has served 0x200000005/);
+  assert.equal(await flaw(leader, leader, false, zxidOf(2, 5)), "none");
+});
+
+Deno.test("a server stays in doubt after the others have lost the flag, until its own restart", () => {
+  const overridden = { ...sampleNode("n2"), settings: { forceSnapshotSync: "false" } };
+  const isInDoubt = (n1: NodeFacts) => mayHaveStaleRecords("n1", { nodes: { n1, n2: overridden } });
+  assert.equal(isInDoubt(sampleNode("n1")), true);
+  assert.equal(isInDoubt({ ...overridden, details: { restartDue: true } }), true);
+  assert.equal(isInDoubt(overridden), false);
+});
 
 Deno.test("with forceSnapshotSync, a restart must not replay a record that the leader lacks", async () => {
   assert.match(await flaw({ ...longer, ...synchronized }, leader, true), /0x100000003.* never committed/);
@@ -35,9 +68,13 @@ Deno.test("with forceSnapshotSync, a restart must not replay a record that the l
 });
 
 Deno.test("with forceSnapshotSync, a leader that cannot prove a commit is a reason to rebuild", async () => {
-  assert.match(await flaw(leader, rebuiltLeader, true), /does not prove/);
+  assert.match(await flaw(leader, rebuiltLeader, true), /no other server's log proves/);
   const both = { ...longer, ...synchronized };
-  assert.match(await flaw(both, both, true), /does not prove/, "the leader has logged the same record");
+  assert.match(
+    await flaw(both, both, true),
+    /no other server's log proves/,
+    "the leader has logged the same record",
+  );
   assert.equal(await flaw(leader, rebuiltLeader, false), "none");
 });
 
@@ -45,14 +82,14 @@ Deno.test("a hole before a later epoch permits a restart only if the leader's hi
   const own = { ...leader, "log.100000001": log(at(1, 1), at(1, 2), hole, at(1, 4)) };
   assert.equal(await flaw(own, leader, false), "none");
   for (const other of [longer, rebuiltLeader]) {
-    assert.match(await flaw(own, other, false), /unreadable after/);
+    assert.match(await flaw(own, other, false), /is damaged|lack zxid/);
   }
 });
 
 Deno.test("a hole that hides the beginning of an epoch is compared for that epoch too", async () => {
   const thirdEpoch = { "log.300000001": log(at(3, 1)) };
   const own = { ...leader, "log.200000001": log(hole, at(2, 2)), ...thirdEpoch };
-  assert.match(await flaw(own, { ...leader, ...thirdEpoch }, false), /unreadable after/);
+  assert.match(await flaw(own, { ...leader, ...thirdEpoch }, false), /is damaged|lack zxid/);
 });
 
 Deno.test("a gap or a damaged record forbids a restart, but an unfinished snapshot does not", async () => {

@@ -93,7 +93,7 @@ export interface Survey {
    */
   ask(node: HostNode, silent: readonly HostNode[], isConfirmed?: boolean): string;
   read(asks: Asks, silent: readonly HostNode[]): Surveyed;
-  /** Reads files that are too large for `ask`, beside it and within the same time limit. Its fields override those of `read`. */
+  /** Reads files that are too large for `ask`, beside it. Each command has the time limit of `ask`. Its fields override those of `read`. */
   readDisk?(read: NodeReader): Promise<Partial<Surveyed>>;
   /** `read` only estimates. With this, `recover` lets the service itself read each usable disk before anything is stopped. */
   readonly load?: DiskLoad;

@@ -106,8 +106,11 @@ releaseTest(
 );
 
 releaseTest("a leader that began as an observer sends complete data", async (test) => {
+  /** With the default of 500, the writes of Quorate's other checks could hide the fault. */
+  const CACHED = 1_500;
+  const jvm = `${OPTIONS.jvm} -Dzookeeper.commitLogCount=${CACHED}`;
   const FOUR = [...THREE, "n4"];
-  await using site = await Ensemble.up("zh-observer", 4, "dynamic", "3.8", OPTIONS);
+  await using site = await Ensemble.up("zh-observer", 4, "dynamic", "3.8", { jvm });
   const { lab } = site;
   await site.formed(THREE);
   const other = await site.follower();
@@ -149,12 +152,13 @@ releaseTest("a leader that began as an observer sends complete data", async (tes
     };
     const write = (count: number) => site.shell([other], ...Array<string>(count).fill("set /early x"));
     await becomes("observer", "observer");
-    // An observer caches what it has missed under the zxid -1, which is that of an empty server. Later writes make those the oldest.
-    await systemctl(site, "stop", "n4");
-    await write(400);
-    await systemctl(site, "start", "n4");
-    await until("n4 is observer", async () => await site.mode("n4") === "observer");
-    await write(150);
+    // A snapshot empties the cache. The observer then caches what it has missed under the zxid -1, which is that of an empty server.
+    for (const missed of [CACHED + 100, 20]) {
+      await systemctl(site, "stop", "n4");
+      await write(missed);
+      await systemctl(site, "start", "n4");
+      await until("n4 is observer", async () => await site.mode("n4") === "observer");
+    }
     await becomes("participant", "follower");
     await write(2);
     await letNewServerLead();

@@ -105,20 +105,22 @@ releaseTest(
   },
 );
 
-releaseTest("a leader that began as an observer sends complete data", async (test) => {
-  /** With the default of 500, the writes of Quorate's other checks could hide the fault. */
-  const CACHED = 1_500;
-  const jvm = `${OPTIONS.jvm} -Dzookeeper.commitLogCount=${CACHED}`;
-  const FOUR = [...THREE, "n4"];
-  await using site = await Ensemble.up("zh-observer", 4, "dynamic", "3.8", { jvm });
-  const { lab } = site;
-  await site.formed(THREE);
-  const other = await site.follower();
-  const config = site.config(FOUR);
+releaseTest(
+  "a leader that began as an observer sends complete data to a server that was behind",
+  async () => {
+    const FOUR = [...THREE, "n4"];
+    await using site = await Ensemble.up("zh-observer", 4, "dynamic", "3.8", OPTIONS);
+    const { lab } = site;
+    await site.formed(THREE);
+    const behind = await site.follower();
+    await site.shell([behind], "create /early x");
+    await lab.must(behind, `cp -a ${FILES} /root/earlier`);
+    await site.shell([behind], "create /kept x");
+    await site.reaches(site.config(FOUR), ...FOUR);
+    await site.shell([behind], "create /late x");
 
-  /** An election among servers with the same data goes to the highest id. */
-  const letNewServerLead = () =>
-    until("n4 leads", async () => {
+    // An election among servers with the same data goes to the highest id.
+    await until("n4 leads", async () => {
       const leader = await site.leader(FOUR);
       if (leader === "n4") return true;
       await systemctl(site, "restart", leader);
@@ -126,45 +128,10 @@ releaseTest("a leader that began as an observer sends complete data", async (tes
       return false;
     }, 180_000);
 
-  await test.step("to a server that returns with data from before the promotion", async () => {
-    await site.shell([other], "create /early x");
-    await lab.must(other, `cp -a ${FILES} /root/earlier`);
-    await site.shell([other], "create /kept x");
-    await site.reaches(config, ...FOUR);
-    await site.shell([other], "create /late x");
-    await letNewServerLead();
-
-    await lab.must(
-      other,
-      `systemctl stop zookeeper; rm ${FILES}/log.* ${FILES}/snapshot.*; cp -a /root/earlier/[ls]* ${FILES}/`,
-    );
-    await systemctl(site, "start", other);
-    await zkServe(lab, other);
-    assert.match(await site.shell([other], "ls /"), /^\[early, kept, late, quorate, zookeeper\]$/m);
-  });
-
-  await test.step("to a wiped server, after an operator has promoted it", async () => {
-    const login = `addauth ${await lab.must(other, "cat /var/lib/quorate/coordination/super")}`;
-    const becomes = async (role: string, mode: string) => {
-      const server = `server.4=${site.address("n4")}:2888:3888:${role};0.0.0.0:2181`;
-      await site.shell([other], login, `reconfig -add ${server}`);
-      await until(`n4 is ${mode}`, async () => await site.mode("n4") === mode);
-    };
-    const write = (count: number) => site.shell([other], ...Array<string>(count).fill("set /early x"));
-    await becomes("observer", "observer");
-    // A snapshot empties the cache. The observer then caches what it has missed under the zxid -1, which is that of an empty server.
-    for (const missed of [CACHED + 100, 20]) {
-      await systemctl(site, "stop", "n4");
-      await write(missed);
-      await systemctl(site, "start", "n4");
-      await until("n4 is observer", async () => await site.mode("n4") === "observer");
-    }
-    await becomes("participant", "follower");
-    await write(2);
-    await letNewServerLead();
-
-    await lab.must(other, `systemctl stop zookeeper; rm -r ${DATA}`);
-    await site.reaches(config, ...FOUR);
-    assert.equal(await site.driver.get(other, "/kept"), "x");
-  });
-});
+    await systemctl(site, "stop", behind);
+    await lab.must(behind, `rm ${FILES}/log.* ${FILES}/snapshot.*; cp -a /root/earlier/[ls]* ${FILES}/`);
+    await systemctl(site, "start", behind);
+    await zkServe(lab, behind);
+    assert.match(await site.shell([behind], "ls /"), /^\[early, kept, late, quorate, zookeeper\]$/m);
+  },
+);

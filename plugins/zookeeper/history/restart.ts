@@ -21,6 +21,14 @@ import { droppedText, type Files, historyOf, type ServerHistory } from "./histor
 import { hasTransaction } from "./search.ts";
 import { counterOf, epochOf, zxidText } from "./zxid.ts";
 
+/** A witness whose files cannot be listed proves nothing, but is no reason to refuse. */
+const UNREADABLE: Files = {
+  all: [],
+  currentEpoch: 0n,
+  isSealed: () => Promise.resolve(false),
+  readLog: () => Promise.resolve({ runs: [], stranded: [], identity: "" }),
+};
+
 /** Returns why the files of the server on `node` would not give its present data. */
 export async function flawOfStoredData(
   node: HostNode,
@@ -33,7 +41,7 @@ export async function flawOfStoredData(
     .flatMap((voter) => voter.node ?? []);
   const [history, witnesses] = await Promise.all([
     filesOf(node.name).then(historyOf),
-    Promise.all(others.map(filesOf)),
+    Promise.all(others.map((name) => filesOf(name).catch(() => UNREADABLE))),
   ]);
   return await flawOf(history, {
     served: servedOn(node.name),
@@ -112,7 +120,13 @@ async function staleRecord(
 }
 
 async function wasCommitted(zxid: bigint, witnesses: readonly Files[]): Promise<Tri> {
-  const answers = await Promise.all(witnesses.map((files) => hasTransaction(files, zxid)));
+  // A snapshot is named after a transaction that its server has applied. A log that skips it has then lost a file.
+  const isApplied = witnesses.flatMap(({ all }) => all)
+    .some((file) => file.kind === "snapshot" && file.zxid >= zxid && epochOf(file.zxid) === epochOf(zxid));
+  if (isApplied) return "yes";
+  const answers = await Promise.all(
+    witnesses.map((files) => hasTransaction(files, zxid).catch(() => "unknown")),
+  );
   if (answers.includes("no")) return "no";
   return answers.includes("yes") ? "yes" : "unknown";
 }

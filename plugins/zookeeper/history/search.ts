@@ -5,7 +5,7 @@
  */
 import type { Tri } from "quorate";
 import type { Files } from "./history.ts";
-import { counterOf, type DataFile, oldestFirst } from "./zxid.ts";
+import { counterOf, type DataFile, epochOf, oldestFirst } from "./zxid.ts";
 
 /**
  * `yes` if a log has this transaction, and `no` if the history goes from an earlier transaction straight to a later epoch. A purge, a
@@ -19,7 +19,16 @@ export async function hasTransaction(files: Files, zxid: bigint): Promise<Tri> {
   if (logs.before === undefined && snapshots.after !== undefined) return "unknown";
 
   const { runs = [], stranded = [], fault = undefined } = logs.before ? await files.readLog(logs.before) : {};
-  if ([...runs, ...stranded].some(({ first, last }) => first <= zxid && zxid <= last)) return "yes";
+  const run = [...runs, ...stranded].find(({ first, last }) => first <= zxid && zxid <= last);
+  if (run !== undefined) {
+    // A former leader that returns with a later epoch's snapshot keeps its uncommitted records.
+    const following = runs.find(({ first }) => first > run.last)?.first ?? logs.after?.zxid;
+    const isReplaced = files.all.some((file) =>
+      file.kind === "snapshot" && epochOf(file.zxid) > epochOf(zxid) &&
+      (following === undefined || file.zxid < following)
+    );
+    return isReplaced ? "unknown" : "yes";
+  }
   const nextInLog = runs.find(({ first }) => first > zxid)?.first;
   if (nextInLog === undefined && (stranded.length > 0 || fault !== undefined)) return "unknown";
   const next = nextInLog ?? logs.after?.zxid;

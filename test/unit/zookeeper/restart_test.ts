@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { historyOf } from "../../../plugins/zookeeper/history/history.ts";
 import { readLog } from "../../../plugins/zookeeper/history/log.ts";
-import { flawOf } from "../../../plugins/zookeeper/history/restart.ts";
+import { gzipSync } from "node:zlib";
+import type { NodeReader } from "../../../src/playbook/contract/node_reader.ts";
+import { cluster, target } from "../core_samples.ts";
+import { flawOf, flawOfStoredData } from "../../../plugins/zookeeper/history/restart.ts";
 import { mayHaveStaleRecords } from "../../../plugins/zookeeper/settings/forced_snapshots.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
@@ -39,6 +42,34 @@ Deno.test("a restart must not skip the end of an epoch, or a whole epoch, that t
   const all = { ...leader, "log.300000001": log(at(3, 1)) };
   const { "log.200000001": _, ...withoutSecond } = all;
   assert.match(await flaw(withoutSecond, all, false), /lack zxid 0x200000001/);
+});
+
+Deno.test("a record that a former leader has kept beside a later snapshot forbids no restart of another server", async () => {
+  const former = {
+    ...start,
+    "log.100000001": longer["log.100000001"],
+    "snapshot.200000004": snapshot(),
+    "log.200000005": log(at(2, 5)),
+  };
+  assert.equal(await flaw(leader, [former, rebuiltLeader], false), "none");
+});
+
+Deno.test("a witness's snapshot outweighs the logs of servers that have lost a file", async () => {
+  const applied = { ...longer, "snapshot.100000003": snapshot() };
+  assert.match(await flaw(leader, [leader, applied], false), /lack zxid 0x100000003/);
+  assert.equal(await flaw(longer, [leader, applied], false), "none");
+});
+
+Deno.test("a witness that cannot be read forbids no restart", async () => {
+  const seen = cluster(target("n1 n2 n3"), "n1 n2 n3");
+  const own = { "snapshot.0": snapshot() };
+  const readerOn = (name: string): NodeReader => (command) => {
+    if (name !== "n1") return Promise.reject(new Error(`${name} does not answer`));
+    const isListing = command.sh.join().includes("zk_list_files");
+    const listing = `0\n${own["snapshot.0"].length} snapshot.0\n`;
+    return Promise.resolve(isListing ? new TextEncoder().encode(listing) : gzipSync(own["snapshot.0"]));
+  };
+  assert.equal(await flawOfStoredData(target("n1").nodes[0] ?? assert.fail(), seen, readerOn), undefined);
 });
 
 Deno.test("the only voter is not restarted if its files end before what it has served", async () => {

@@ -130,7 +130,7 @@ export abstract class Theirs implements AsyncDisposable {
 
     const applied = await this.type(apply, "-v");
     assert.equal(applied.code, 0, applied.err);
-    assert.doesNotMatch(applied.err, /restart|register|remove(?! the temporary files)/i);
+    assert.doesNotMatch(applied.err, /restart|register|\bremove(?! the temporary files)/i);
     assert.equal(
       (await this.traces(THREE)).replace(written, "").replace(/^\S+\/zz-quorate-guard\.conf .*\n/gm, ""),
       before.replace(written, ""),

@@ -1,8 +1,8 @@
 /**
  * Tests that the members which a change interrupts would find their present data in their files (S12).
  *
- * Only healthy members of a cluster with a quorum are tested. A member that does not serve has no data in memory to lose, so this test
- * delays no repair, and keeps no member from starting in an outage.
+ * Only healthy members of a cluster with a quorum are tested. So this test keeps no stopped member from starting. It does hold back
+ * a replacement that restarts healthy members, as in a static ZooKeeper ensemble.
  *
  * @module
  */
@@ -20,8 +20,6 @@ import { cannotStart } from "../steps/failed_preflight.ts";
 
 /** The time limit for each piece of a file. */
 const READ_MS = 300_000;
-/** With fewer voters, a rebuild would cost the quorum. */
-const VOTERS_TO_REBUILD = 3;
 
 export async function unfitToRestart(
   run: ServiceRun,
@@ -50,17 +48,16 @@ async function refusalOn(
     const flaw = await service.flawOfStoredData?.(node, seen, readerOn);
     if (flaw === undefined) return undefined;
     const evidence = `a restart could change the data on ${node.name}: ${flaw}`;
-    return seen.quorum.voters >= VOTERS_TO_REBUILD
-      ? rebuildFirst(target.service, node.name, evidence)
-      : cannotStart(
-        node.name,
-        evidence,
-        advise(
-          { add: ["nodes", "`members:`"], soThat: `${node.name} can be rebuilt from two other voters` },
-          "or",
-          { set: "policy.startCheck: false", to: "accept that risk" },
-        ),
-      );
+    // A rebuild stops the member, so the others must hold the quorum without it.
+    return seen.quorum.margin > 0 ? rebuildFirst(target.service, node.name, evidence) : cannotStart(
+      node.name,
+      evidence,
+      advise(
+        { run: `quorate rebuild ${target.service} ${node.name}`, once: "the cluster tolerates a failure" },
+        "or",
+        { set: "policy.startCheck: false", to: "accept that risk" },
+      ),
+    );
   } catch (error) {
     return cannotStart(
       node.name,

@@ -5,7 +5,7 @@
  */
 import type { PositionRecord, Rollback } from "../../model/position.ts";
 import type { PositionReading } from "../../observe/position.ts";
-import type { NodeReader } from "../../playbook/contract/node_reader.ts";
+import { readerUntil } from "../view/node_reader.ts";
 import type { View } from "../view/view.ts";
 
 const LOG_SEARCH_MS = 20_000;
@@ -34,9 +34,7 @@ export async function rollbackInLogs(
     const answer = search.isInLog(asks);
     if (answer !== "unknown" || read === undefined) return answer;
     // A repair may be waiting, so the whole search has a time limit.
-    const readInTime: NodeReader = (command) =>
-      clock.now() < deadline ? read(command) : Promise.reject(new Error("the search has timed out"));
-    return await search.readLogs?.(readInTime).catch(() => "unanswered") ?? answer;
+    return await search.readLogs?.(readerUntil(read, clock, deadline)).catch(() => "unanswered") ?? answer;
   }));
   const { yes = [], no = [] } = Object.groupBy(answers, (answer) => answer);
   if (yes.length === no.length && answers.includes("unanswered")) return "unanswered";

@@ -17,8 +17,9 @@ import { interrupts } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import type { ServiceRun } from "../outside.ts";
 import { cannotStart } from "../steps/failed_preflight.ts";
+import { readerUntil } from "../view/node_reader.ts";
 
-/** The time limit for each piece of a file. */
+/** The run holds its locks and checks no node meanwhile, so a repair could wait this long. */
 const READ_MS = 300_000;
 
 export async function unfitToRestart(
@@ -37,13 +38,18 @@ export async function unfitToRestart(
 }
 
 async function refusalOn(
-  { service, target, outside: { checks: { reader } } }: ServiceRun,
+  { service, target, outside: { checks: { reader }, clock } }: ServiceRun,
   seen: Observation,
   node: HostNode,
 ): Promise<Refusal | undefined> {
   if (reader === undefined) return undefined;
+  const deadline = clock.now() + READ_MS;
   const readerOn = (name: string): NodeReader =>
-    reader(service, target.nodes.find((host) => host.name === name) ?? node, READ_MS);
+    readerUntil(
+      reader(service, target.nodes.find((host) => host.name === name) ?? node, READ_MS),
+      clock,
+      deadline,
+    );
   try {
     const flaw = await service.flawOfStoredData?.(node, seen, readerOn);
     if (flaw === undefined) return undefined;

@@ -10,6 +10,7 @@ import type { NodeReader } from "../../playbook/contract/node_reader.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { quote, renderCommand } from "../../playbook/dsl/render.ts";
+import type { Clock } from "../clock.ts";
 
 /** `timeoutMs` applies to each command, so that a slow link makes the reading slow, but not fail. */
 export function nodeReader(
@@ -31,3 +32,7 @@ export function nodeReader(
     throw new Error(why || `a command on ${node.name} has exited with ${reply.code}`);
   };
 }
+
+/** Begins no command after `deadline`, for reading that keeps a run from other work. */
+export const readerUntil = (read: NodeReader, clock: Clock, deadline: number): NodeReader => (command) =>
+  clock.now() < deadline ? read(command) : Promise.reject(new Error("reading the files has taken too long"));

@@ -41,3 +41,11 @@ Deno.test("a flaw of a member's files names its rebuild as the remedy only if th
 Deno.test("the files of a member that does not serve keep it from no start", async () => {
   assert.equal(await refusalOf("n3", withoutThird, hasGap), undefined);
 });
+
+Deno.test("reading that does not end is given up, and permits no restart", async () => {
+  const refusal = await refusalOf("n2", healthy, async (_node, _seen, readerOn) => {
+    for (let piece = 0; piece < 100; piece++) await readerOn("n2")(sh`true`);
+    return undefined;
+  });
+  assert.match(refusal?.evidence ?? "", /unknown whether.*taken too long/);
+});

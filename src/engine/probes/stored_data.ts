@@ -44,12 +44,11 @@ async function refusalOn(
 ): Promise<Refusal | undefined> {
   if (reader === undefined) return undefined;
   const deadline = clock.now() + READ_MS;
-  const readerOn = (name: string): NodeReader =>
-    readerUntil(
-      reader(service, target.nodes.find((host) => host.name === name) ?? node, READ_MS),
-      clock,
-      deadline,
-    );
+  const readerOn = (name: string): NodeReader => {
+    const host = target.nodes.find((one) => one.name === name);
+    if (host === undefined) return () => Promise.reject(new Error(`${name} is not a node of the config`));
+    return readerUntil(reader(service, host, READ_MS), clock, deadline);
+  };
   try {
     const flaw = await service.flawOfStoredData?.(node, seen, readerOn);
     if (flaw === undefined) return undefined;

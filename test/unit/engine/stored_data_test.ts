@@ -49,3 +49,12 @@ Deno.test("reading that does not end is given up, and permits no restart", async
   });
   assert.match(refusal?.evidence ?? "", /unknown whether.*taken too long/);
 });
+
+Deno.test("a plugin that asks for an unknown node does not get the files of another", async () => {
+  const refusal = await refusalOf(
+    "n2",
+    healthy,
+    (_node, _seen, readerOn) => readerOn("n9")(sh`true`).then(() => undefined),
+  );
+  assert.match(refusal?.evidence ?? "", /n9 is not a node/);
+});

@@ -29,7 +29,7 @@ function unprovenRecords({ case: kind, node, seen, surveyed, snapshot }: Recover
     {};
   if (epochEnds.length === 0 || !mayHaveStaleRecords(node.name, seen)) return [];
   return [
-    `The servers have forceSnapshotSync, so Quorate cannot rule out that the data has writes which were never committed, ` +
+    `A leader may have had forceSnapshotSync, so Quorate cannot rule out that the data has writes which were never committed, ` +
     `at zxid ${epochEnds.join(" and ")} or just before. They could override later writes to the same znodes`,
   ];
 }

@@ -17,8 +17,9 @@ import { valueOn } from "./given.ts";
 const KEY = "forceSnapshotSync";
 export const FORCE_SNAPSHOTS = `-Dzookeeper.${KEY}=true`;
 
-const forcesSnapshots = ({ nodes }: Pick<Observation, "nodes">): boolean =>
-  Object.values(nodes).some((facts) => isTrue(valueOn(facts, KEY)));
+/** A server whose flags cannot be read may have this one. */
+const mayForceSnapshots = ({ nodes }: Pick<Observation, "nodes">): boolean =>
+  Object.values(nodes).some((facts) => facts.hasUnreadSettings === true || isTrue(valueOn(facts, KEY)));
 
 /**
  * Whether a leader with the flag may have left a record in the log on this node. That outlasts the flag: once the other servers have
@@ -27,7 +28,7 @@ const forcesSnapshots = ({ nodes }: Pick<Observation, "nodes">): boolean =>
 export function mayHaveStaleRecords(node: string, seen: Pick<Observation, "nodes">): boolean {
   const hasKey = (facts: NodeFacts | undefined): boolean => facts?.settings?.[KEY] !== undefined;
   const isRestartedWithKey = hasKey(seen.nodes[node]) && !detailsOf(seen.nodes[node]).restartDue;
-  return forcesSnapshots(seen) || (Object.values(seen.nodes).some(hasKey) && !isRestartedWithKey);
+  return mayForceSnapshots(seen) || (Object.values(seen.nodes).some(hasKey) && !isRestartedWithKey);
 }
 
 /** The way out, which restarts the servers through Quorate. */

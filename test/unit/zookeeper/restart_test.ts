@@ -84,6 +84,7 @@ Deno.test("a server stays in doubt after the others have lost the flag, until it
   assert.equal(isInDoubt(sampleNode("n1")), true);
   assert.equal(isInDoubt({ ...overridden, details: { restartDue: true } }), true);
   assert.equal(isInDoubt(overridden), false);
+  assert.equal(isInDoubt({ ...overridden, hasUnreadSettings: true }), true);
 });
 
 Deno.test("with forceSnapshotSync, a restart must not replay a record that the leader lacks", async () => {

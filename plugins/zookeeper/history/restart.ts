@@ -4,13 +4,14 @@
  *
  * A gap or a damaged record is proven by the server's own files. But they do not show where an epoch has really ended, so the logs of
  * the other healthy voters, the "witnesses", are searched for that. Each may have kept a record that was never committed. So one
- * witness whose history skips a transaction outweighs those that have logged it.
+ * witness whose history skips a transaction outweighs those that have logged it. Only a snapshot that is named after that
+ * transaction, or after a later one of its epoch, weighs more.
  *
  * - The start must skip no transaction that was committed. After a hole, a witness must prove that.
  * - It must replay no transaction that was not committed. Where `forceSnapshotSync` has been in use, a witness must prove that too
  *   (settings/forced_snapshots.ts).
  *
- * In those two cases, a doubt counts against the restart, because a rebuild from the quorum loses nothing.
+ * In those two cases, a doubt counts against the restart, because a rebuild only sets the data aside, beside a quorum of others.
  *
  * @module
  */
@@ -86,7 +87,9 @@ async function skippedWrite(
       .map(({ zxid }) => zxid);
     for (const zxid of new Set([after + 1n, ...hole?.lacks ?? [], ...ofLogs])) {
       const answer = await wasCommitted(zxid, witnesses);
-      if (answer === "yes") return `its files lack zxid ${zxidText(zxid)}, which other servers have logged`;
+      if (answer === "yes") {
+        return `its files lack zxid ${zxidText(zxid)}, which the files of another server have`;
+      }
       if (answer === "unknown" && hole?.lacks.includes(zxid)) {
         return `${hole.file} is damaged, and no other server's log proves that zxid ${
           zxidText(zxid)

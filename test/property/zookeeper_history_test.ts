@@ -1,8 +1,9 @@
 /** The reader of ZooKeeper's files, on generated lives of a server. test/lab/zookeeper_loader_test.ts compares it with ZooKeeper's loader. */
 import assert from "node:assert/strict";
 import { historyOf } from "../../plugins/zookeeper/history/history.ts";
+import { flawOf } from "../../plugins/zookeeper/history/restart.ts";
 import fc from "../fast_check.ts";
-import { filesOf } from "../unit/zookeeper/data_files.ts";
+import { filesOf, log, record, snapshot } from "../unit/zookeeper/data_files.ts";
 import { generatedDisks } from "../unit/zookeeper/generated_disks.ts";
 
 Deno.test("ZooKeeper's history has every committed write unless the reader reports a loss", () =>
@@ -23,4 +24,27 @@ Deno.test("ZooKeeper's history does not depend on the pieces in which its files 
       assert.deepEqual(await historyOf(filesOf(disk, pieceBytes)), await historyOf(filesOf(disk, 1e6)));
     }),
     { numRuns: 100 },
+  ));
+
+Deno.test("a sound ZooKeeper server may restart, and none that would skip a committed write", () =>
+  fc.assert(
+    fc.asyncProperty(generatedDisks, fc.boolean(), async ({ disk, committed, isSound }, mayBeStale) => {
+      const whole = log(...committed.map((zxid) => record(zxid)));
+      const witness = filesOf({
+        "snapshot.0": snapshot(),
+        [`log.${(committed[0] ?? 1n).toString(16)}`]: whole,
+      });
+      const files = filesOf(disk);
+      const history = await historyOf(files);
+      const flaw = await flawOf(history, { served: committed.at(-1), witnesses: [witness], mayBeStale });
+      if (isSound) assert.equal(flaw, undefined);
+      if (flaw !== undefined) return;
+
+      const logs = await Promise.all(files.all.filter(({ kind }) => kind === "log").map(files.readLog));
+      const isLoaded = (zxid: bigint): boolean =>
+        zxid <= (history.snapshot?.zxid ?? -1n) ||
+        logs.some(({ runs }) => runs.some(({ first, last }) => first <= zxid && zxid <= last));
+      assert.deepEqual(committed.filter((zxid) => !isLoaded(zxid)), []);
+    }),
+    { numRuns: 500 },
   ));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { firstSettings } from "../../../plugins/zookeeper/settings/drift.ts";
 import { serverLine, serverSpec } from "../../../plugins/zookeeper/options.ts";
-import { readPeers } from "../../../plugins/zookeeper/check/read.ts";
+import { readPeers } from "../../../plugins/zookeeper/check/peers.ts";
 import { shellOf } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";

@@ -1,6 +1,7 @@
 /** Tests how Quorate logs in to servers that require SASL, and what it reports if it cannot. */
 import assert from "node:assert/strict";
-import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
+import { readPeers } from "../../../plugins/zookeeper/check/peers.ts";
+import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import { shellOf } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { givenName } from "../../../plugins/zookeeper/check/check.ts";
 import { checkShell, zookeeperCheck } from "../../../plugins/zookeeper/check/check.ts";
-import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
+import { readPeers } from "../../../plugins/zookeeper/check/peers.ts";
+import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
 import { nodeShell } from "../../../src/node/shell.ts";

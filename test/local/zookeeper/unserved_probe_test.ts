@@ -1,7 +1,8 @@
 /** Servers that work, although they open no session for the check: a leader without clients, a read-only server, and a full one. */
 import assert from "node:assert/strict";
 import { quorumPortShell, zookeeperAskPeers } from "../../../plugins/zookeeper/check/check.ts";
-import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
+import { readPeers } from "../../../plugins/zookeeper/check/peers.ts";
+import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { detailsOf } from "../../../plugins/zookeeper/details.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Asks, NodeReading } from "quorate";
 import { newNameIn } from "../../../plugins/ceph-mon/settings/new_name.ts";
 import { withPackageDefault } from "../../../plugins/zookeeper/check/package_default.ts";
-import { readPeers } from "../../../plugins/zookeeper/check/read.ts";
+import { readPeers } from "../../../plugins/zookeeper/check/peers.ts";
 import { view } from "../core_samples.ts";
 
 const answers = (outputs: Readonly<Record<string, string>>): Asks =>

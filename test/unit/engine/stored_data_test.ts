@@ -12,7 +12,7 @@ import { cluster, target } from "../core_samples.ts";
 
 const three = target("n1 n2 n3");
 const healthy = cluster(three, "n1 n2 n3");
-const withoutThird = cluster(three, "n1 n2 n3", { members: { n3: { health: "dead" } } });
+const withoutThird = cluster(three, "n1 n2 n3", { members: { n3: { health: "unhealthy" } } });
 
 /** Each read takes a minute. */
 function refusalOf(name: string, seen: Observation, flawOfStoredData: Service["flawOfStoredData"]) {
@@ -23,10 +23,19 @@ function refusalOf(name: string, seen: Observation, flawOfStoredData: Service["f
   };
   const outside = { checks: { reader }, clock: { now: () => nowMs } };
   const host = three.nodes.find((one) => one.name === name) ?? assert.fail();
-  const restart = step("restart", run(sh`true`), { on: node(host), effect: restarts(host) });
-  return unfitToRestart({ service: { flawOfStoredData }, target: three, outside } as ServiceRun, seen, [
-    restart,
-  ]);
+  const restart = step("restart", run(sh`true`), {
+    title: "restart",
+    idempotent: true,
+    on: node(host),
+    effect: restarts(host),
+  });
+  return unfitToRestart(
+    { service: { flawOfStoredData }, target: three, outside } as unknown as ServiceRun,
+    seen,
+    [
+      restart,
+    ],
+  );
 }
 
 const hasGap = () => Promise.resolve("its log has a gap");

@@ -57,7 +57,7 @@ import { orStaticPod } from "./kubeadm/service.ts";
 import { findingTools, withToolsDir } from "./tools_dir.ts";
 import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { settingsInFiles } from "./settings/settings_in_files.ts";
-import { beforeDecision, inTransition } from "./settings/tls_transition.ts";
+import { awaitsTls, beforeDecision, inTransition } from "./settings/tls_transition.ts";
 import { etcdConsequences } from "./recovery/clients.ts";
 import { etcdOutlook } from "./readiness/outlook.ts";
 
@@ -107,6 +107,11 @@ export const etcd = definePlugin({
   backup: etcdBackup,
   defrag: defragTasks,
   settingsInFiles,
+  optionsInForce: (options, { seen, settings }) => ({
+    ...options,
+    env: settings(options.env, (ofNode, key) => inEffect(ofNode, key)?.value),
+    tls: awaitsTls(options, seen) ? undefined : options.tls,
+  }),
   // This describes etcd under systemd. Each wrapper adapts the description if its option is set.
   describe: withOptionsOfOtherNodes(
     orStaticPod(orInContainer(withToolsDir(({ name, options, nodes, version }) => ({

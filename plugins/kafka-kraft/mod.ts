@@ -96,6 +96,7 @@ export const kafkaKraft = definePlugin({
   playbook: kafkaKraftPlaybook,
   adopt: adoptControllers,
   unsupportedOptions: ({ options }) => sameIds(options),
+  optionsInForce: (options, inForce) => ({ ...options, settings: inForce.settings(options.settings) }),
   settingsInFiles: ({ settings, config }) => ({ settings, files: sh`${config}` }),
   describe: ({ name, options, nodes }) => ({
     facts: { kafka: options, nodes },

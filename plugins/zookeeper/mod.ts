@@ -106,6 +106,7 @@ export const zookeeper = definePlugin({
   playbook: zookeeperPlaybook,
   adopt: adoptContainers(adoptZooKeeper),
   readSnapshot,
+  optionsInForce: (options, inForce) => ({ ...options, settings: inForce.settings(options.settings) }),
   settingsInFiles: ({ configureMembers, settings, config }) =>
     configureMembers ? { settings, files: sh`${config}` } : undefined,
   unsupportedOptions: ({ options, nodes, optionsOn }) => {

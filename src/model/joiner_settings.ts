@@ -4,7 +4,7 @@
  * The config overrides the peers' common value only while a peer's key is `ordered` (src/rules/settings_to_apply.ts),
  * while Quorate is about to apply it to a peer, or if it gives the joiner another value than the peers. If the peers
  * disagree, it also decides with a value that one of them has. A manager without that record follows the peers, which
- * is always safe.
+ * is always safe. So does one whose policy holds the edit back.
  *
  * Only `equal` rows are copied from a process, and never a secret. If no peer's settings can be read, the joiner gets
  * the config's values.
@@ -125,11 +125,12 @@ const overridesPeers = (
   name: string,
   joiner: Joiner,
   peers: readonly RunningVoter[],
-  { configured = {} }: Observation,
+  { configured = {}, settingsWait }: Observation,
 ): boolean =>
   peers.some(({ node }) => {
     const recorded = (configured[node] ?? configured[joiner.node.name])?.[name];
     if (recorded === undefined || recorded.value !== joiner.configured[name]) return true;
+    if (settingsWait && joiner.found[name]?.value !== recorded.value) return false;
     return recorded.state === "ordered" || recorded.isDue === true;
   });
 

@@ -64,6 +64,8 @@ export interface Observation {
   readonly slow?: readonly string[];
   /** Which keys of the config an operator has ordered. Omitted if the plugin has no `configured`, or no record was read. */
   readonly configured?: ConfiguredSettings;
+  /** The policy holds back edits of the settings, so a node joins or starts with those that are in force. */
+  readonly settingsWait?: true;
   /** Warnings about the service as a whole. */
   readonly notices?: readonly Notice[];
   /** Only for a command with `--accept`: the objections that its operator has accepted. */
@@ -75,6 +77,8 @@ export interface Observation {
   /** The snapshots and backup copies. Only reports and recoveries list them, and only if the cluster does not serve. */
   readonly storedBackups?: StoredBackups;
 }
+
+export type SettingsState = Pick<Observation, "configured" | "settingsWait">;
 
 /** Members whose data differs at the same point of the history. */
 export interface Divergence {

@@ -87,6 +87,15 @@ export function hasOwnSettings(
   return includesIgnoringScheme(urlsIn(advertised), url);
 }
 
+/** Whether the config replaces the settings that the node has. While an edit of them waits, a member keeps its own. */
+const followsConfig = (node: HostNode, { seen, options }: SettingsContext): boolean =>
+  options.configureMembers && !(seen.settingsWait && hasVoted(node, seen));
+
+function hasVoted({ name }: HostNode, seen: Observation): boolean {
+  const { latch, aside = [] } = seen.nodes[name] ?? {};
+  return typeof latch === "object" || aside.some(({ clusterId }) => clusterId === seen.clusterId);
+}
+
 /**
  * Returns the name with which the node joins. etcd treats two members with the same name as one member, so a
  * name that another member also has is not kept.
@@ -121,7 +130,7 @@ export function peerUrlsToJoin(node: HostNode, cluster: SettingsContext): readon
     (hasOwnSettings(node, nodeSettings, cluster)
       ? urlsIn(inEffect(nodeSettings, ADVERTISE_PEER)?.value)
       : []);
-  const isKept = !cluster.options.configureMembers || configFileOf(nodeSettings) !== undefined ||
+  const isKept = !followsConfig(node, cluster) || configFileOf(nodeSettings) !== undefined ||
     overriding(nodeSettings, ADVERTISE_PEER) !== undefined;
   return isKept && stated.includes(url) ? [url, ...stated.filter((other) => other !== url)] : [url];
 }
@@ -175,7 +184,7 @@ export function settingsToJoin(
       (configFileOf(nodeSettings) !== undefined || nodeSettings[UNREAD] !== undefined ||
         overriding(nodeSettings, key) !== undefined);
     if (value === undefined) return [key, withoutWildcard(joiner, key, convention)];
-    if (!options.configureMembers || isFixed || sameSetting(key, value, convention)) return [key, value];
+    if (!followsConfig(node, cluster) || isFixed || sameSetting(key, value, convention)) return [key, value];
     const hasAddresses = listenedHosts(value).length > 0;
     return [
       key,
@@ -252,12 +261,14 @@ function managedOnJoin(
 ): Settings {
   if (keepsItsSettings(node, cluster)) return {};
   const { seen } = cluster;
-  const { settings = {}, latch, aside = [] } = seen.nodes[node.name] ?? {};
-  const hasVoted = typeof latch === "object" || aside.some(({ clusterId }) => clusterId === seen.clusterId);
+  const facts = seen.nodes[node.name];
+  const { settings = {} } = facts ?? {};
+  if (!hasVoted(node, seen) || !hasOwnSettings(node, settings, cluster)) return wanted;
   // A repair must not revert an operator's edit of the config file that a running member would keep.
-  const keepsEdits = hasVoted && configFileOf(settings) !== undefined &&
-    hasOwnSettings(node, settings, cluster);
-  return keepsEdits ? orderedChanges(cluster.options, seen.nodes[node.name], node, seen, program) : wanted;
+  if (configFileOf(settings) !== undefined) {
+    return orderedChanges(cluster.options, facts, node, seen, program);
+  }
+  return seen.settingsWait ? {} : wanted;
 }
 
 /** The node's config file, if a join may edit or create it. */

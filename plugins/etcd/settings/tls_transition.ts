@@ -81,6 +81,14 @@ export function inTransition(options: EtcdOptions, seen: Observation | undefined
   };
 }
 
+/** Whether the config turns TLS on, and no member has begun with that. */
+export const awaitsTls = (options: EtcdOptions, seen: Observation): boolean =>
+  seen.state === "held" && inTransition(options, seen) !== options &&
+  seen.members.every((member) =>
+    allPlain(member.peerUrls) && !valueOn(member, seen, "ETCD_CERT_FILE") &&
+    !valueOn(member, seen, "ETCD_PEER_CERT_FILE")
+  );
+
 /** Without a quorum, no member switches: a recovery starts a former member with the settings that it has. */
 function asConfigured(options: EtcdOptions, { nodes }: Observation): EtcdOptions {
   const listensPlain = (key: string) => (name: string): boolean => {

@@ -5,10 +5,11 @@
  * @module
  */
 import { createHash } from "node:crypto";
+import { settingsWait } from "../../classify/in_force.ts";
 import { allows } from "../../model/allowed_work.ts";
 import { planOfRun, settingsWork } from "../../model/approved_plan.ts";
 import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Memory, type Observation } from "../../model/observation.ts";
+import { memberOn, type Memory, type Observation, type SettingsState } from "../../model/observation.ts";
 import {
   type ConfiguredSetting,
   type ConfiguredSettings,
@@ -24,10 +25,13 @@ type Run = Pick<ServiceRun, "service" | "target">;
 
 /** Adds the updated record to this observation, and to all later ones of the view. It stores nothing. */
 export function withConfigured(view: View, seen: Observation, memory: Memory): Observation {
+  const { service: judge, target, outside } = view.run;
   const configured = nextRecord(view.run, seen, memory.configured);
-  if (configured === undefined) return seen;
-  view.includeConfigured(configured);
-  return { ...seen, configured };
+  const isWaiting = settingsWait({ judge, target, seen, memory, wallMs: outside.clock.wall() });
+  const settings: SettingsState = { ...configured && { configured }, ...isWaiting && { settingsWait: true } };
+  view.includeSettings(settings);
+  const { settingsWait: _, ...rest } = seen;
+  return { ...rest, ...settings };
 }
 
 /** The memory with the record of this observation. Returns the same object if nothing changed. */

@@ -5,8 +5,7 @@
  * @module
  */
 import { amongMembers } from "../../model/divergence.ts";
-import type { Member, Observation } from "../../model/observation.ts";
-import type { ConfiguredSettings } from "../../model/settings.ts";
+import type { Member, Observation, SettingsState } from "../../model/observation.ts";
 import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
 import { conflictsWithRestoreAdvice, withoutReplacedLatches } from "../../observe/manual_restore.ts";
@@ -38,7 +37,7 @@ export class CurrentObservation {
   #inspection: Included = {};
   #stability: Stability | undefined;
   #history: HistoryFindings = {};
-  #configured: ConfiguredSettings | undefined;
+  #settings: SettingsState = {};
   #lastingLeaders: readonly string[] = [];
   #copies: Readonly<Record<string, PossibleCopy>> = {};
   #startedEmpty: readonly string[] = [];
@@ -71,9 +70,10 @@ export class CurrentObservation {
     this.#last = this.#newest = undefined;
   }
 
-  set configured(configured: ConfiguredSettings) {
-    if (configured === this.#configured) return;
-    this.#configured = configured;
+  set settings(settings: SettingsState) {
+    const { configured, settingsWait } = this.#settings;
+    if (settings.configured === configured && settings.settingsWait === settingsWait) return;
+    this.#settings = settings;
     this.#last = this.#newest = undefined;
   }
 
@@ -154,7 +154,7 @@ export class CurrentObservation {
       conflicts: conflictsWithRestoreAdvice(seen),
       ...this.#stability && { stability: this.#stability },
       ...this.#history,
-      ...this.#configured && { configured: this.#configured },
+      ...this.#settings,
       ...unprovenPaths && { unprovenPaths },
       ...accepted && { accepted: accepted.risks },
     };

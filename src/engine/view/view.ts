@@ -8,8 +8,7 @@
  * @module
  */
 import type { NodeFacts } from "../../model/node.ts";
-import { memberById, memberOn, type Observation } from "../../model/observation.ts";
-import type { ConfiguredSettings } from "../../model/settings.ts";
+import { memberById, memberOn, type Observation, type SettingsState } from "../../model/observation.ts";
 import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
 import { GUARD_ELECTION_MS } from "../../observe/election_limits.ts";
@@ -295,9 +294,9 @@ export class View {
     this.#current.history = history;
   }
 
-  /** Makes every later observation show which keys of the config are ordered. */
-  includeConfigured(configured: ConfiguredSettings): void {
-    this.#current.configured = configured;
+  /** Makes every later observation show which keys of the config are ordered, and whether they wait. */
+  includeSettings(settings: SettingsState): void {
+    this.#current.settings = settings;
   }
 
   /** Lets every later observation know that this run has found the node empty, and begins its join (S3). */

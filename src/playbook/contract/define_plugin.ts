@@ -29,6 +29,7 @@ import type { SnapshotSight } from "./snapshot.ts";
 import type { SnapshotBytes } from "../../model/store.ts";
 import type { DefragPolicy } from "../../model/defrag_thresholds.ts";
 import { acceptsNodeOptions } from "./node_options.ts";
+import { type InForce, withOptionsInForce } from "./options_in_force.ts";
 import { type BackupCommands, bindTask, type Task } from "../dsl/task.ts";
 import { BACKUP, backupFacts, type BackupSettings, backupSteps } from "../standard/backup.ts";
 import { areOptionsOf, type Options, type OptionsOf, type OptionsSpec } from "./options.ts";
@@ -150,6 +151,11 @@ interface PluginDefinition<S extends OptionsSpec, B> {
   defrag?(policy: DefragPolicy): readonly Task<B>[];
   /** Where Quorate writes the config's settings. If one is a secret, those files are closed to other users. */
   settingsInFiles?(options: OptionsOf<S>): SettingsInFiles | undefined;
+  /**
+   * The options with which a node joins or starts while the policy holds back an edit of the settings. If omitted, only the
+   * `equal` rows of `settingsTable` keep the peers' values.
+   */
+  optionsInForce?(options: OptionsOf<S>, inForce: InForce): Options;
   /** Needs `readSnapshot`. */
   readonly backup?: BackupCommands<B>;
 }
@@ -216,7 +222,15 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: PluginDefin
     },
   }),
   ...(plugin.backup && plugin.readSnapshot && { backup: true }),
-  bind: (to, playbook) => bind(plugin, to, playbook ?? plugin.playbook),
+  bind(to, playbook) {
+    const bindTo = (options: Options): Service =>
+      bind(plugin, { ...to, options }, playbook ?? plugin.playbook);
+    const { options } = to;
+    const { optionsInForce } = plugin;
+    return optionsInForce === undefined || !areOptionsOf(plugin.options, options)
+      ? bindTo(options)
+      : withOptionsInForce(bindTo(options), (inForce) => bindTo(optionsInForce(options, inForce)));
+  },
 });
 
 function bind<S extends OptionsSpec, B>(

@@ -157,6 +157,10 @@ export interface Policy {
   readonly window?: string;
   /** The id in `--plan`. The run then makes the planned changes of that plan, and no others (S23). */
   readonly planId?: string;
+  /** The user and host that have given `--plan`, for the record of the plan. */
+  readonly approver?: string;
+  /** `allow` as the config has it. Only set if an operator has added kinds to `allow` for this run. */
+  readonly configuredAllow?: readonly WorkKind[];
   /** Set while the changes for a plan's id are listed. No rule of the policy holds them back. */
   readonly previewsPlan?: true;
   /** Why Quorate may only check this service and take backups (S23). Omitted if Quorate may change the service. */
@@ -257,6 +261,8 @@ export interface Memory {
   readonly clients?: ClientRecord;
   /** The number of voters when it last equalled the number of desired members. */
   readonly usualVoters?: number;
+  /** The digest of this manager's config, and the serial number of the newest plan when it first had that config. */
+  readonly configSince?: { readonly digest: string; readonly serial: number };
   /** By node: the version that its member last ran. Only recorded while `policy.upgrade.pause` is set. */
   readonly versions?: Readonly<Record<string, string>>;
   /** The wall-clock time of each recent replacement by a spare. */

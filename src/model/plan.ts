@@ -76,6 +76,8 @@ export interface PlanApproval {
   /** An interrupted run has already recorded this id. */
   readonly isBegun: boolean;
   readonly changes: readonly PlannedChange[];
+  /** The work that the id approves too, although its changes cannot be planned now. */
+  readonly unplanned?: readonly string[];
 }
 
 export interface ServicePlan {

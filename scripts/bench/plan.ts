@@ -6,13 +6,14 @@
 import { cpuUsage } from "node:process";
 import * as v from "valibot";
 import { etcd } from "../../plugins/etcd/mod.ts";
-import { classify } from "../../src/classify/classify.ts";
 import { optionsSchema } from "../../src/config/options.ts";
 import type { HostNode } from "../../src/model/node.ts";
-import { type Observation, type Target, voters } from "../../src/model/observation.ts";
+import type { Observation, Target } from "../../src/model/observation.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { sampleCase, sampleCluster, samplePolicy } from "../../src/plan/sample.ts";
 import type { Row } from "./rows.ts";
+import { imagine } from "../../src/classify/imagine.ts";
+import { decide } from "../../src/classify/decide.ts";
 
 const SERVICES = 1_000;
 const MEMBERS = 5;
@@ -69,17 +70,7 @@ function planAll(all: readonly Sample[]): void {
   for (const { target, seen } of all) {
     const service = etcd.bind({ name: target.service, options, nodes: target.nodes });
     const memory = { attempts: {} };
-    const removals = { done: 0, votersAtStart: voters(seen).length };
-    const verdict = classify({
-      target,
-      seen,
-      memory,
-      judge: service,
-      wallMs: 1_000_000,
-      token: "<token>",
-      removals,
-      mayWait: false,
-    });
+    const { verdict } = decide(imagine({ target, seen, judge: service, wallMs: 1_000_000 }));
     const { changes, refusals } = planService(service, target, { seen, verdict, memory, wallMs: 1_000_000 });
     if (changes.length !== 1 || refusals.length > 0) {
       throw new Error(`${target.service}: ${changes.length} changes, ${JSON.stringify(refusals)}`);

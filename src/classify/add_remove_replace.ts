@@ -31,6 +31,8 @@ import { findProvision, provisionReason, wasProvisioned } from "./provision.ts";
 import { removal, replacement } from "./removal.ts";
 import { diagnosisOf } from "./stalled.ts";
 import { isJoining } from "./unfinished_joins.ts";
+import { serviceObjection } from "../rules/plugin_objection.ts";
+import { joinExclusionOf } from "../model/exclusions.ts";
 
 /** The nodes that are to join, by their state. */
 interface Joiners {
@@ -157,7 +159,7 @@ function sortJoiners(input: Input, nodes: readonly HostNode[], nextToLeave: Memb
         : refused(refusal),
       ...hiddenBy(input, node, refusal).map(refused),
     );
-    if (input.judge.unable?.(node) !== undefined || wasProvisioned(input, node)) reservedPlaces++;
+    if (joinExclusionOf(input, node.name) !== undefined || wasProvisioned(input, node)) reservedPlaces++;
   }
   // Put the nodes that the plugin would refuse last, so that they do not block a replacement by another node.
   const rank = (node: HostNode): number => nextToLeave && pluginObjection(input, nextToLeave, node) ? 1 : 0;
@@ -174,7 +176,7 @@ function sortJoiners(input: Input, nodes: readonly HostNode[], nextToLeave: Memb
 
 function pluginObjection(input: Input, member: Member, successor: HostNode): Objection | undefined {
   const finding = replacement(input, member, successor);
-  return finding.kind === "change" ? input.judge.forbids(finding.change, input.seen) : undefined;
+  return finding.kind === "change" ? serviceObjection(input, finding.change) : undefined;
 }
 
 /**
@@ -182,14 +184,15 @@ function pluginObjection(input: Input, member: Member, successor: HostNode): Obj
  * can clear an objection: the removed member may hold the id that the node needs, or run a version that the node cannot
  * join.
  */
-function hasUnsuitableNode({ judge, seen }: Input, finding: Finding, removals: readonly Finding[]): boolean {
+function hasUnsuitableNode(input: Input, finding: Finding, removals: readonly Finding[]): boolean {
   if (!isChangeOf(finding, "replace")) return false;
   const { change } = finding;
+  const { seen } = input;
   const members = seen.members.filter((member) =>
     !removals.some((other) => isChangeOf(other, "remove") && other.change.member.id === member.id)
   );
   return [seen, { ...seen, members }].every((state) => {
-    const reason = judge.forbids(change, state)?.reason;
+    const reason = serviceObjection(input, change, state)?.reason;
     return reason !== undefined && "node" in reason && reason.node === change.node.name;
   });
 }
@@ -223,9 +226,9 @@ function mayRecover(input: Input, member: Member): readonly Finding[] {
 }
 
 /** The plugin's objections to a node that is already refused, so that the operator can fix everything at once. */
-function hiddenBy({ judge, seen }: Input, node: HostNode, { reason }: Refusal): readonly Refusal[] {
+function hiddenBy(input: Input, node: HostNode, { reason }: Refusal): readonly Refusal[] {
   if (!["diskFull", "diskReadOnly", "heldByPerson"].includes(reason?.kind ?? "")) return [];
-  return eachOf(judge.forbids({ case: "add", node }, seen))
+  return eachOf(serviceObjection(input, { case: "add", node }))
     .filter((refusal) =>
       refusal.reason !== undefined && "node" in refusal.reason && refusal.reason.node === node.name
     );

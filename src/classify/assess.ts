@@ -26,7 +26,6 @@ import { alarms, lastingProblems, refusesWrites } from "../rules/reports/refused
 import { stoppedJoiners } from "../rules/s03_stopped_joiner.ts";
 import { joinBlocked } from "../rules/s28_network.ts";
 import { servesOldData } from "../rules/s32_rollback.ts";
-import { classify } from "./classify.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
 import { afterFailedRestart, afterLatches } from "./future.ts";
 import type { Input } from "./input.ts";
@@ -36,7 +35,6 @@ import { outageOf } from "./outage.ts";
 import { outdatedConfig } from "./outdated_config.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
 import { slowProblems } from "./slow_members.ts";
-import { withSpares } from "./spares/desired.ts";
 import { merged, warningsOf } from "./warnings.ts";
 import { severityOf } from "./severity.ts";
 import { judgeAdvice } from "./advice/manual_advice.ts";
@@ -49,6 +47,7 @@ import { settingWarnings } from "../rules/reports/member_settings.ts";
 import { spanText } from "../model/protection.ts";
 import { startsNewCluster } from "../model/way.ts";
 import { type FailedRuns, historyOf, type lastRefusalsIn } from "./failed_runs.ts";
+import { decide } from "./decide.ts";
 
 export { judgeAdvice as assessAdvice };
 
@@ -65,8 +64,8 @@ interface Examined extends Background {
  * substitutes the spares.
  */
 export function assess(configured: Input, background: Examined = {}): Assessment {
-  const { input, explained } = withSpares(configured);
-  return assessVerdict(input, explained(classify(input)), background);
+  const { input, verdict } = decide(configured);
+  return assessVerdict(input, verdict, background);
 }
 
 /** Every objection to a change in a real or a hypothetical state, the most important one first. */
@@ -211,7 +210,7 @@ function decisiveState(
   const noRoot = lacksRootEverywhere(present.seen);
   if (noRoot !== undefined) return { input: present, verdict: { kind: "refused", refusals: [noRoot] } };
   const afterFailure = afterFailedRestart(present, pending);
-  if (afterFailure !== undefined) return { input: afterFailure, verdict: classify(afterFailure) };
+  if (afterFailure !== undefined) return decide(afterFailure);
   return { input: present, verdict: afterLatches(present, pending) };
 }
 

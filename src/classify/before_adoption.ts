@@ -17,7 +17,6 @@ import {
   type Problem,
   withUnblock,
 } from "../model/problem.ts";
-import { eachOf } from "../model/refusal.ts";
 import type { SetupObstacle, SetupProblem } from "../playbook/contract/adopt.ts";
 import { afterStop } from "./advice/host_state.ts";
 import { toWork } from "./advice/own_errors.ts";
@@ -32,15 +31,11 @@ export function assessRemark<Remark extends SetupProblem>(input: Input, remark: 
   }
   // Ignore two objections of the plugin: the limitation that this very restart removes, and a missing name, which the
   // first `apply` assigns.
-  const lifted = ["unnamed", ...remark.reason?.kind === "unsupported" ? [remark.reason.what] : []];
-  const forbids: Input["judge"]["forbids"] = (change, seen) =>
-    eachOf(input.judge.forbids(change, seen)).find(({ reason }) =>
-      reason?.kind !== "unsupported" || !lifted.includes(reason.what)
-    );
+  const supported = ["unnamed", ...remark.reason?.kind === "unsupported" ? [remark.reason.what] : []];
   const { nodes = [] } = remark;
   const areNodesKnown = nodes.length > 0 && nodes.every((node) => node in input.seen.nodes);
   const effect = { ...areNodesKnown && { nodes }, ...remark.effect };
-  return assessAdvice({ ...input, judge: { ...input.judge, forbids } }, { ...remark, effect });
+  return assessAdvice({ ...input, assumed: { supported } }, { ...remark, effect });
 }
 
 /** A cluster for which no config can be written. No `quorate` command can repair it, so its assessment has no `ways`. */

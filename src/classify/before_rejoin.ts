@@ -21,6 +21,7 @@ import { findProvision } from "./provision.ts";
 import { holdsNothing } from "./rebuild.ts";
 import { hasPackageDefault, reinstallationOf, reinstalledText } from "./reinstalled.ts";
 import { removal } from "./removal.ts";
+import { serviceObjection } from "../rules/plugin_objection.ts";
 
 /** The change that has to precede the join of a reinstalled host, if there is one. */
 export function beforeRejoin(
@@ -43,7 +44,7 @@ export function beforeRejoin(
   if (needs !== "repair") return undefined;
 
   const repair = { case: "repairWiped", member, node } as const;
-  if (!input.judge.forbids(repair, input.seen)?.needsRemovalFirst) return undefined;
+  if (!serviceObjection(input, repair)?.needsRemovalFirst) return undefined;
   const refusal = heldByPerson(node, facts, "masked") ?? policyObjections(input, repair)[0];
   if (refusal !== undefined) return refused(refusal);
   return removal(input, member, "its host has no data, and can be prepared only after the removal");
@@ -61,7 +62,7 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
   if (!isChangeOf(found, "remove")) return found;
 
   const change = { ...found.change, diskMayReturn: true } as const;
-  const objection = input.judge.forbids(change, input.seen) ?? objectionToJoin(input, member, node);
+  const objection = serviceObjection(input, change) ?? objectionToJoin(input, member, node);
   if (objection !== undefined && !objection.passes) {
     // Diverged data forbids the removal anyway, and may be why the plugin objects: no member list changes meanwhile.
     return refused(whileDiverged(input.seen, change) ?? withoutNewId(input, member, facts, objection));
@@ -92,10 +93,10 @@ function withoutNewId(input: Input, member: Member, facts: NodeFacts, objection:
  * The plugin's objection to adding this node as a new member. A new member may need more than a repaired one, such as a
  * location in Ceph's stretch mode.
  */
-function objectionToJoin({ judge, seen }: Input, member: Member, node: HostNode): Objection | undefined {
-  const afterRemoval = project(seen, { does: "removes", member: member.id });
-  const objection = judge.forbids({ case: "add", node }, afterRemoval);
-  if (judge.renaming !== undefined) return objection;
+function objectionToJoin(input: Input, member: Member, node: HostNode): Objection | undefined {
+  const afterRemoval = project(input.seen, { does: "removes", member: member.id });
+  const objection = serviceObjection(input, { case: "add", node }, afterRemoval);
+  if (input.judge.renaming !== undefined) return objection;
   // Keep only the objections of the kind `unsupported`. The others may clear with the removal, which also rewrites
   // static member lists.
   return allObjections(eachOf(objection).filter(({ reason }) => reason?.kind === "unsupported"));

@@ -15,7 +15,6 @@ import { readOnly } from "../rules/s23_paused.ts";
 import { servesOldData } from "../rules/s32_rollback.ts";
 import { bootstrapOrRefuse } from "./bootstrap.ts";
 import { choose } from "./choose.ts";
-import { withConfirmation } from "./confirmation.ts";
 import { findAll } from "./finders.ts";
 import { findImpostors } from "./impostors.ts";
 import { due, type Input, lacks } from "./input.ts";
@@ -33,8 +32,7 @@ import { withoutQuorum } from "./requests.ts";
 import { findStrayGuards } from "./stray_guards.ts";
 import { withAdvice } from "./advice/refusal_advice.ts";
 
-export function classify(unconfirmed: Input): Verdict {
-  const input = withConfirmation(unconfirmed);
+export function classify(input: Input): Verdict {
   const { request } = input;
   if (isExclusive(request) && "node" in request && isBystander(input, request.node)) {
     return { kind: "steady" };

@@ -36,6 +36,7 @@ import { cannotRepair, cannotStartAgain } from "./start_objection.ts";
 import { beforeRejoin } from "./before_rejoin.ts";
 import { reinstallationOf } from "./reinstalled.ts";
 import { mayBeCopy } from "../rules/s03_possible_copy.ts";
+import { exclusionOf } from "../model/exclusions.ts";
 
 export function findRepairs(input: Input): readonly Finding[] {
   return input.seen.members.filter((member) => needsRepair(input, member))
@@ -110,7 +111,7 @@ function repairOf(input: Input, member: Member): Finding {
       input,
       node,
       undefined,
-      input.judge.refused?.({ case: "repairWiped", member, node }),
+      exclusionOf(input, { case: "repairWiped", member, node }),
     );
     if (provision !== undefined) return provision;
   }

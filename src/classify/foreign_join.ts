@@ -11,6 +11,7 @@ import type { HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type Finding, type Input, isDesired } from "./input.ts";
 import { runsOutside, stallOf } from "./stalled.ts";
+import { serviceObjection } from "../rules/plugin_objection.ts";
 
 /** How long the join may make no progress, if `policy.restartAfter` is off. */
 const DEFAULT_LIMIT_MS = 60_000;
@@ -25,10 +26,7 @@ export function foreignJoin(input: Input, node: HostNode): Exclude<Finding, { ki
   if (facts === undefined || !runsOutside(input.seen, facts) || typeof facts.data.identity === "string") {
     return undefined;
   }
-  const objection = input.judge.forbids(
-    { case: "retire", node, staleId: facts.data.identity.memberId },
-    input.seen,
-  );
+  const objection = serviceObjection(input, { case: "retire", node, staleId: facts.data.identity.memberId });
   if (!objection?.passes || objection.reason?.kind !== "notServing") return undefined;
   const limitMs = input.target.policy.restartAfterMs ?? DEFAULT_LIMIT_MS;
   const idleMs = input.wallMs - (stallOf(input, name)?.sinceMs ?? input.wallMs);

@@ -5,13 +5,13 @@
  */
 import { hasFailed } from "../model/member_process.ts";
 import type { Verdict } from "../model/change.ts";
-import { keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
 import { project } from "../playbook/projection.ts";
 import { isFrozen } from "../rules/s24_unknown_quorum.ts";
-import { classify } from "./classify.ts";
 import type { Input, Judge } from "./input.ts";
 import { recentFailedStarts } from "./lost_quorum.ts";
 import { stallOf } from "./stalled.ts";
+import { decide } from "./decide.ts";
+import { imagine } from "./imagine.ts";
 
 const writesLatch = (verdict: Verdict): boolean =>
   verdict.kind === "change" && verdict.change.case === "repairConfig" && verdict.change.latchOnly;
@@ -31,7 +31,7 @@ export function afterLatches(input: Input, verdict: Verdict): Verdict {
   }
   // The change that writes a latch also corrects the settings that only matter at a first start.
   const drift: Judge["drift"] = (...args) => ({ ...input.judge.drift(...args), firstStart: {} });
-  const next = classify({ ...input, seen, judge: { ...input.judge, drift } });
+  const next = decide(imagine({ ...input, seen, judge: { ...input.judge, drift } })).verdict;
   return next.kind === "steady" ? verdict : next;
 }
 
@@ -42,28 +42,11 @@ export function restartOfFrozen(input: Input, node: string): Verdict | undefined
   if (facts === undefined || !isFrozen(facts) || stall === undefined) return undefined;
   const memory = { ...input.memory, stalled: { [node]: stall } };
   const wallMs = input.wallMs + (input.target.policy.restartAfterMs ?? 0);
-  const future = { ...input, memory, wallMs, mayWait: false };
-  const verdict = afterLatches(future, classify(future));
+  const future = imagine({ ...input, memory, wallMs, mayWait: false });
+  const verdict = afterLatches(future, decide(future).verdict);
   const isRestart = verdict.kind === "change" && verdict.change.case === "repairCrashed" &&
     verdict.change.node.name === node;
   return isRestart ? verdict : undefined;
-}
-
-/**
- * The refusal that would block the replacement of a dead member. `future` is the state with the spare in that member's
- * place. Refusals that exist anyway do not count.
- */
-export function replacementObjection(present: Input, future: Input): Refusal | undefined {
-  const refusalsIn = (input: Input): readonly Refusal[] => {
-    const verdict = classify({ ...input, request: undefined, mayWait: false });
-    return verdict.kind === "refused" ? verdict.refusals : [];
-  };
-  const later = refusalsIn(future).filter((refusal) =>
-    needsOperator(refusal) || refusal.reason?.kind === "paused"
-  );
-  if (later.length === 0) return undefined;
-  const known = refusalsIn(present).map(keyOf);
-  return later.find((refusal) => refusal.reason?.kind === "paused" || !known.includes(keyOf(refusal)));
 }
 
 /** The state after the pending restart, if a recent run has started the same members and they have failed again. */
@@ -75,5 +58,7 @@ export function afterFailedRestart(input: Input, verdict: Verdict): Input | unde
     .filter((facts) => facts.process === "yes" || (hasFailed(facts) && !facts.changedSinceExit)).map((
       { node },
     ) => node);
-  return startedWithoutQuorum.length === 0 ? undefined : { ...input, startedWithoutQuorum, mayWait: false };
+  return startedWithoutQuorum.length === 0
+    ? undefined
+    : imagine({ ...input, startedWithoutQuorum, mayWait: false });
 }

@@ -11,6 +11,8 @@ import type { Request } from "../model/request.ts";
 import type { Drift, Service, Upgrade } from "../playbook/contract/plugin.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { retryBackoff } from "../rules/retry_backoff.ts";
+import type { Exclusions } from "../model/exclusions.ts";
+import type { Assumptions } from "../rules/rule.ts";
 
 /** The part of a plugin's service that `classify` needs. */
 export interface Judge extends
@@ -43,10 +45,6 @@ export interface Judge extends
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
   forbids(change: Change, seen: Observation): Objection | undefined;
   readonly joinsAs?: "learner" | "voter";
-  /** The refusal of this change by a node's preflight earlier in this run (S12). */
-  refused?(change: Change): Refusal | undefined;
-  /** Why a node has failed its join preflight earlier in this run (S12). */
-  unable?(node: HostNode): Refusal | undefined;
 }
 
 /** Whether the plugin lacks this optional capability. */
@@ -66,6 +64,9 @@ export interface Input {
   readonly seen: Observation;
   readonly memory: Memory;
   readonly judge: Judge;
+  readonly exclusions?: Exclusions | undefined;
+  /** Only in an imagined state. */
+  readonly assumed?: Assumptions;
   /**
    * The wall-clock time, in milliseconds since 1970. It is used only to delay changes, as in the back-off between
    * tries.

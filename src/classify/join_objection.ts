@@ -19,6 +19,7 @@ import { backoff, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 import { despiteProvision, provisionFailed, provisionReason } from "./provision.ts";
 import { mayBeCopy } from "../rules/s03_possible_copy.ts";
+import { joinExclusionOf } from "../model/exclusions.ts";
 
 /** Every reason why this node must not join now. */
 export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
@@ -28,7 +29,7 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
     nodeObjection(node, facts, "start"),
     noRoomFor({ case: "add", node }, facts),
   ]);
-  const refusal = despiteProvision(input, node, toHost ?? input.judge.unable?.(node)) ??
+  const refusal = despiteProvision(input, node, toHost ?? joinExclusionOf(input, node.name)) ??
     backoff(input, caseKey("add", node.name));
   if (refusal === undefined) return facts && occupied(input, node, facts);
   if (refusal.reason?.kind === "unreachable") {

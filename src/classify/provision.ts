@@ -21,6 +21,8 @@ import { isDead } from "../rules/s05_health.ts";
 import { backoff, due, type Finding, hostNode, type Input, refused } from "./input.ts";
 import { installerId, inventoryOf } from "./inventory.ts";
 import { memberOrNone, requestedTask } from "./requests.ts";
+import { serviceObjection } from "../rules/plugin_objection.ts";
+import { joinExclusionOf } from "../model/exclusions.ts";
 
 /**
  * The pause after a successful `provision` command. Without it, a command that does not supply what the node lacks
@@ -48,7 +50,7 @@ export function wasProvisioned({ memory, seen, wallMs }: Input, node: HostNode):
 export function provisionReason(
   input: Input,
   node: HostNode,
-  failedTest = input.judge.unable?.(node),
+  failedTest = joinExclusionOf(input, node.name),
 ): string | undefined {
   const facts = input.seen.nodes[node.name];
   if (input.judge.provision === undefined || !facts?.reached || facts.notRoot || facts.disk?.readOnly) {
@@ -112,7 +114,7 @@ export function findProvision(
   const join: Change = replaced === undefined
     ? { case: "add", node }
     : { case: "replace", member: replaced, node, dead: isDead(replaced), ...oldNode && { oldNode } };
-  const objection = own === undefined ? judge.forbids(join, seen) : undefined;
+  const objection = own === undefined ? serviceObjection(input, join) : undefined;
   // Do not provision the node if S6 refuses its join, because installing software cannot make that join safe for the
   // quorum.
   if (objection?.rule === "S6") return refused(objection);

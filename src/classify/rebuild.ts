@@ -17,14 +17,15 @@ import { backoff, due, type Finding, hostNode, type Input, isDesired, refused } 
 import { nodeObjection, objectionsToRunning } from "./objections.ts";
 import { provisionReason } from "./provision.ts";
 import { hasPackageDefault } from "./reinstalled.ts";
+import { serviceObjection } from "../rules/plugin_objection.ts";
+import { exclusionOf } from "../model/exclusions.ts";
 
 /** The refusal if recent tests of this member's data have not proven any damage. */
 export function unprovenDamage(input: Input, member: Member, node: HostNode): Refusal | undefined {
   const key = caseKey("rebuild", node.name);
   const { unproven, error = "" } = input.memory.attempts[key] ?? {};
   if (!unproven) return undefined;
-  const isRecent = input.judge.refused?.({ case: "rebuild", member, node }) ??
-    backoff(input, key);
+  const isRecent = exclusionOf(input, { case: "rebuild", member, node }) ?? backoff(input, key);
   return isRecent &&
     dataStays(input.target.service, node.name, error, damageError(input.seen.nodes[node.name]));
 }
@@ -109,7 +110,7 @@ export function requestedRebuild(input: Input): Finding | undefined {
   if (member.role === "learner") return due({ case: "remove", member, node });
   // A member that may still work gives up its data only if the plugin would let it join again.
   const rejoin = member.health !== "unhealthy"
-    ? input.judge.forbids({ case: "repairWiped", member, node }, input.seen)
+    ? serviceObjection(input, { case: "repairWiped", member, node })
     : undefined;
   return rejoin === undefined ? due({ case: "rebuild", member, node, requested: true }) : refused(rejoin);
 }

@@ -10,6 +10,7 @@ import { type Member, voters } from "../model/observation.ts";
 import { plain } from "../model/refusal.ts";
 import { hostNode, type Input } from "./input.ts";
 import { cannotStartAgain } from "./start_objection.ts";
+import { serviceObjection } from "../rules/plugin_objection.ts";
 
 /** Starts the second of two voters, or says why the plugin cannot. Undefined if the cluster is not in this state. */
 export function secondOrLost(input: Input): Verdict | undefined {
@@ -26,7 +27,7 @@ export function secondOrLost(input: Input): Verdict | undefined {
   }
 
   const change = { case: "restart", nodes: [node] } as const;
-  const objection = input.judge.forbids(change, seen);
+  const objection = serviceObjection(input, change);
   if (objection === undefined) return { kind: "change", change };
   return { kind: "quorumLost", lost: [node.name], refusal: plain(objection) };
 }

@@ -21,6 +21,8 @@ import { policyObjections } from "./objections.ts";
 import { removal } from "./removal.ts";
 import { cannotStartAgain } from "./start_objection.ts";
 import { copyText } from "../rules/s03_possible_copy.ts";
+import { serviceObjection } from "../rules/plugin_objection.ts";
+import { joinExclusionOf } from "../model/exclusions.ts";
 
 export function findStrandedMembers(input: Input): readonly Finding[] {
   // Only a service that can assign new ids can remove a member and add its node again without an operator.
@@ -29,7 +31,7 @@ export function findStrandedMembers(input: Input): readonly Finding[] {
 }
 
 function removalIfStranded(input: Input, member: Member): Finding | undefined {
-  const { seen, judge } = input;
+  const { seen } = input;
   const node = hostNode(input, member.node);
   const facts = node && seen.nodes[node.name];
   if (!node || !facts || !isDesired(input, node.name) || facts.sharesProcess) return undefined;
@@ -41,9 +43,9 @@ function removalIfStranded(input: Input, member: Member): Finding | undefined {
   // The member leaves only if its node may join again.
   const join = { case: "add", node } as const;
   const afterRemoval = { ...seen, members: seen.members.filter(({ id }) => id !== member.id) };
-  const toHost = noRoomFor(join, facts) ?? judge.unable?.(node);
-  const refusal = toHost ?? judge.forbids(join, afterRemoval) ?? backoff(input, caseKey("add", node.name)) ??
-    policyObjections(input, join)[0];
+  const toHost = noRoomFor(join, facts) ?? joinExclusionOf(input, node.name);
+  const refusal = toHost ?? serviceObjection(input, join, afterRemoval) ??
+    backoff(input, caseKey("add", node.name)) ?? policyObjections(input, join)[0];
   if (refusal !== undefined) return refused(refusal);
 
   const found = removal(input, member, why);

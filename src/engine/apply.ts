@@ -8,6 +8,7 @@ import {
   disturbs,
   isUnattendedRebuild,
   provisionedBy,
+  refusalsOf,
   subjectOf,
   type Verdict,
 } from "../model/change.ts";
@@ -20,8 +21,6 @@ import type { HostNode } from "../model/node.ts";
 import { type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isExclusive } from "../model/request.ts";
-import { withCutOffMembers } from "./probes/cut_off_members.ts";
-import { withAllMissing } from "./probes/join_needs.ts";
 import { dismissHooks, retryHooks } from "./failed_hooks.ts";
 import { Observer } from "./observer.ts";
 import { makeChange } from "./one_change.ts";
@@ -38,6 +37,8 @@ import { Spares } from "./spares.ts";
 import { stabilize } from "./stabilize.ts";
 import { failedOnce, withoutAttempts, withoutFailures } from "./stored_memory.ts";
 import { recordClients, reportClients } from "./client_review.ts";
+import type { DecisionResult } from "../classify/decide.ts";
+import { afterProvision } from "../model/exclusions.ts";
 
 /**
  * Brings one service in line with its config, as far as is safe now. A problem on a node is returned as an outcome,
@@ -68,7 +69,7 @@ export async function runLoop(
     let ending = await new Loop(state, observer, spares, hooks).run();
     if (run.request?.do === "retry") ending = await retryHooks(state, ending);
     await hooks.finish(ending);
-    await observer.finish();
+    await state.decider.finish();
     const assessed = await observer.assessEnd();
     if (assessed !== undefined) reportClients(state, assessed);
     // Skip the postponed snapshot after a failure, because reports name a failed run's last change as the cause. The
@@ -119,11 +120,12 @@ class Loop {
   }
 
   async #round(): Promise<Next> {
-    const { preparation, end, grace } = this.state;
-    const seen = await this.observer.observe();
-    if (preparation?.isDue(seen)) return await this.#prepare(preparation, seen);
+    const { preparation, end, grace, decider } = this.state;
+    const gathered = await this.observer.observe();
+    if (preparation?.isDue(gathered)) return await this.#prepare(preparation, gathered);
 
-    const verdict = this.observer.classify(seen);
+    const decision = decider.decide(gathered);
+    const { verdict, input: { seen } } = decision;
     await reviewSettings(this.state, seen, verdict.kind !== "steady" && verdict.kind !== "refused");
 
     const hasQuorum = seen.state === "held";
@@ -137,7 +139,7 @@ class Loop {
       case "steady":
         return await this.#onSteady(seen, waitingText(verdict));
       case "refused":
-        return await this.#onRefused(verdict.refusals, seen);
+        return await this.#onRefused(decision);
       case "quorumLost":
         return await end.quorumLost(verdict.refusal);
       case "wait":
@@ -171,20 +173,18 @@ class Loop {
     };
   }
 
-  async #onRefused(refusals: readonly Refusal[], seen: Observation): Promise<Next> {
-    const input = this.observer.inputFor(seen);
+  async #onRefused(decision: DecisionResult): Promise<Next> {
+    const { decider, end } = this.state;
+    const { seen } = decision.input;
+    const input = decider.situation(seen);
     const prepared = await this.spares.prepareReplacement(input, (change) => this.#change(change, seen));
     if (prepared !== "nothingDue") return prepared;
 
-    const pauseMs = this.#shortWaits.nextPauseMs(refusals);
+    const pauseMs = this.#shortWaits.nextPauseMs(refusalsOf(decision.verdict));
     if (pauseMs !== undefined) return await this.#pause(pauseMs);
 
-    // The run ends with this refusal, so first test the network of the unhealthy members to complete the advice.
-    const withBlockedPaths = await withCutOffMembers(this.state.run, seen, { kind: "refused", refusals });
-    const revised = withBlockedPaths && this.observer.classify(withBlockedPaths);
-    const final = revised?.kind === "refused" ? revised.refusals : refusals;
-    const all = await withAllMissing(this.state.run, seen, final);
-    return await this.state.end.refused([...all, ...await this.#publish(seen)]);
+    const { verdict } = await decider.withFullAdvice(decision);
+    return await end.refused([...refusalsOf(verdict), ...await this.#publish(seen)]);
   }
 
   async #change(change: Change, seen: Observation): Promise<Next> {
@@ -201,7 +201,7 @@ class Loop {
   }
 
   async #afterSuccess(change: Change): Promise<Next> {
-    const { stored, end, unable, grace, configured } = this.state;
+    const { stored, end, inspector, grace, configured } = this.state;
     const key = completedKey(change);
     const times = (this.#completions.get(key) ?? 0) + 1;
     this.#completions.set(key, times);
@@ -215,7 +215,7 @@ class Loop {
       this.state.request = undefined;
     }
     const provisioned = provisionedBy(change);
-    if (provisioned !== undefined) unable.forget(provisioned);
+    if (provisioned !== undefined) inspector.exclusions = afterProvision(inspector.exclusions, provisioned);
     grace.reset();
     if (disturbs(change) && !rebuildsAbsentMember(change) && this.#phase.name !== "restoringQuorum") {
       await this.#stabilize();
@@ -239,8 +239,7 @@ class Loop {
     if (change.case === "repairCrashed" && this.#phase.name === "unstable" && !end.isDue()) {
       await this.#stabilize();
     }
-    const seen = await this.observer.observe();
-    const verdict = this.observer.classify(seen);
+    const { verdict, input: { seen } } = this.state.decider.decide(await this.observer.observe());
     // A member that has exited again has its data tested. Unless that proves damage, the failed start ends the run.
     const isTestDue = change.case === "repairCrashed" && verdict.kind === "change" &&
       isUnattendedRebuild(verdict.change) && subjectOf(verdict.change) === subjectOf(change);
@@ -276,8 +275,7 @@ class Loop {
     const tried = state.noteStartWithoutQuorum(started);
     state.grace.expire();
     state.view.invalidate();
-    const seen = await this.observer.observe();
-    const verdict = this.observer.classify(seen);
+    const { verdict, input: { seen } } = this.state.decider.decide(await this.observer.observe());
     if (verdict.kind === "quorumLost") return await state.end.quorumLost(verdict.refusal);
     // The failed wait names no cause while the state of the quorum is unknown, and each later run would fail alike.
     if (verdict.kind === "refused" && seen.state !== "held") {

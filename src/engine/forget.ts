@@ -17,7 +17,7 @@ import { viewOf } from "./view/view.ts";
 import { nodeLocksOnly } from "./lease.ts";
 import { nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
-import { checkReadOnly, inputOf } from "./read_only_check.ts";
+import { checkReadOnly } from "./read_only_check.ts";
 import { runChange } from "./steps/change.ts";
 import type { Execution } from "./steps/step_context.ts";
 
@@ -58,13 +58,14 @@ export async function forgetCluster(
   const first = await checkReadOnly(run);
   const judged = judgeForget(target, first.seen, clusterId);
   if (judged.refusals.length > 0) return { kind: "refused", refusals: judged.refusals };
-  const remains: Remains = { nodes: judged.nodes, memory: first.memory.clusterId === clusterId };
+  const stored = await outside.store.readMemory();
+  const remains: Remains = { nodes: judged.nodes, memory: stored.clusterId === clusterId };
   if (remains.nodes.length === 0 && !remains.memory) {
     const latches = Object.values(first.seen.nodes).map((facts) => facts.latch);
     const others = new Set(latches.flatMap((latch) => typeof latch === "string" ? [] : [latch.clusterId]));
     return { kind: "nothing", others: [...others] };
   }
-  const input = { ...inputOf(run, first.seen, first.memory, false), path: "forget" } as const;
+  const input = { ...first.input, path: "forget" } as const;
   const objections = target.nodes.filter(({ name }) => remains.nodes.includes(name))
     .flatMap((node) => objectionsToRunning(input, forgetChange(run, first.seen, node, clusterId)));
   if (objections.length > 0) return { kind: "refused", refusals: distinct(objections).map(plain) };

@@ -25,7 +25,7 @@ import type { Step } from "../playbook/dsl/step.ts";
 import { joinersOf } from "../rules/s28_network.ts";
 import { LearnerPortTest } from "./probes/learner_ports.ts";
 import { hasLargeDatabase } from "./probes/member_hashes.ts";
-import { checksNetworkLate, type InspectionResult, type NextChange } from "./inspections.ts";
+import { checksNetworkLate, type InspectionResult, type NextChange } from "./decision/inspections.ts";
 import type { EarlyEnd, ParallelChecks } from "./steps/step_context.ts";
 
 /** The node that these steps start as a learner with all its ports open, and that a later step promotes to a voter. */

@@ -19,16 +19,14 @@ import { keepsNobody } from "../rules/s10_move_all.ts";
 import { damageError } from "../model/member_process.ts";
 import { dataStays } from "../rules/s15_unproven_damage.ts";
 import { NOT_ACCEPTED } from "../classify/accepted_cluster.ts";
-import { lackingFor } from "./probes/join_needs.ts";
-import { causeInConfig, refuseWherever } from "./probes/settings_preflight.ts";
+import { causeInConfig } from "./probes/settings_preflight.ts";
 import {
   inspectChange,
   inspectDataAndNetwork,
   type InspectionResult,
-  type Inspector,
   inspectPrerequisites,
   type NextChange,
-} from "./inspections.ts";
+} from "./decision/inspections.ts";
 import { JoinChecks, overlapsChecks } from "./join_checks.ts";
 import type { Ending, Next } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
@@ -90,21 +88,7 @@ async function inspect(state: RunState, candidate: NextChange): Promise<Inspecti
   // The inspections can take minutes on a slow host, and a member may fail meanwhile.
   await using _monitor = monitorOf(state.execution, candidate.steps);
   const inspectFirst = overlapsChecks(candidate) ? inspectPrerequisites : inspectChange;
-  return await inspectFirst(candidate, inspectorOf(state));
-}
-
-function inspectorOf(state: RunState): Inspector {
-  return {
-    unable: state.unable,
-    memory: state.stored.now,
-    ask: (probe) => state.view.ask(probe),
-    warn: (text) => state.emit({ event: "warned", text }),
-    testNeeds: ({ run, change, seen }) => lackingFor(run, change, seen),
-    // Open no test ports if the checks run in parallel with the steps, because a preflight would find those ports in
-    // use.
-    testDataAndNetwork: (candidate, joiners) =>
-      state.findings.inspect(candidate, joiners, !overlapsChecks(candidate)),
-  };
+  return await inspectFirst(candidate, state.inspector);
 }
 
 async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeResult> {
@@ -168,17 +152,17 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
 
 /** If the refusal concerns only one node or one setting, the run continues with the changes that do not need it. */
 async function afterRefusedStep(
-  { run, unable, end }: RunState,
+  { run, inspector, end }: RunState,
   change: Change,
   seen: Observation,
   refusal: Refusal,
 ): Promise<Next> {
   const ofSetting = await causeInConfig(run, change, seen, refusal);
   if (ofSetting !== undefined) {
-    refuseWherever(unable, run, change, ofSetting);
+    inspector.excludeEverywhere(change, ofSetting);
     return "checkAgain";
   }
-  return unable.note(change, refusal) ? "checkAgain" : await end.refused([refusal]);
+  return inspector.excludeForNode(change, refusal) ? "checkAgain" : await end.refused([refusal]);
 }
 
 /** Runs the steps, and gives them access to the run's memory and to the tests that were postponed. */
@@ -192,9 +176,12 @@ async function execute(state: RunState, candidate: NextChange): Promise<ChangeEn
   // This writes to the disk, which takes far longer once the inspections run.
   const reused = await snapshotOfEarlierTry(state, change, seen, steps) ??
     await snapshotOfDowntime(state, change, steps);
-  const inspector = inspectorOf(state);
-  const inspection = overlapsChecks(candidate) ? inspectDataAndNetwork(candidate, inspector) : undefined;
-  await using parallelChecks = new JoinChecks(candidate, inspection, inspector.warn);
+  // These tests open no ports, because the preflight beside them would find those ports in use.
+  const inspection = overlapsChecks(candidate)
+    ? inspectDataAndNetwork(candidate, state.inspector, false)
+    : undefined;
+  const warn = (text: string): void => state.emit({ event: "warned", text });
+  await using parallelChecks = new JoinChecks(candidate, inspection, warn);
   const end = await runSteps({
     ...state.execution,
     parallelChecks,
@@ -242,12 +229,12 @@ function whyDamageIsUnproven(change: Change, end: ChangeEnd): string | undefined
 
 /** Records that the tests did not confirm the damage. The run continues, because the member may now start on its data. */
 async function recordUnproven(state: RunState, change: Change, finding: string): Promise<Next> {
-  const { run, stored, unable, view } = state;
+  const { run, stored, inspector, view } = state;
   const name = subjectOf(change);
   const advice = `If the data is unusable, run \`quorate rebuild ${run.target.service} ${name}\``;
   state.emit({ event: "warned", text: `the data on ${name} stays in place: ${finding}. ${advice}` });
   await stored.write(unprovenOnce(stored.now, change, run.outside.clock.wall(), finding));
-  unable.refuse(change, name, dataStays(run.target.service, name, finding));
+  inspector.exclude(change, dataStays(run.target.service, name, finding));
   view.invalidate();
   return "checkAgain";
 }
@@ -292,5 +279,5 @@ async function recordSuccess(
     await state.unlock();
   }
   if (fulfilsRebuild(request, change, seen)) state.request = undefined;
-  state.findings.clear();
+  state.inspector.clear();
 }

@@ -22,7 +22,6 @@ import { overtakenDisk } from "../rules/recovery/s19_after_fence.ts";
 import { servesNow } from "../rules/recovery/s19_split_brain.ts";
 import { runLoop } from "./apply.ts";
 import { mayBeElecting } from "./election.ts";
-import { inputOf } from "./read_only_check.ts";
 import { cannotRecord } from "./run_memory.ts";
 import { type ApplyResult, begin, type End, type Held } from "./run_lock.ts";
 import { reportStart } from "./steps/change.ts";
@@ -42,6 +41,7 @@ import type { FromDisk } from "../playbook/survey/source.ts";
 import { contradicts, identityOf, STATE_CHANGED } from "./recovery_comparison.ts";
 import { busy, patienceOf } from "./recovery_patience.ts";
 import { loadDisks, type Loads } from "./recovery_loads.ts";
+import { situationOf } from "./decision/situation.ts";
 
 /** Starts a new cluster, and adds the other members. A problem on a node is returned as an outcome, never thrown. */
 export async function runRecovery(
@@ -253,7 +253,7 @@ class RecoveryRun {
    * lock until the new cluster serves.
    */
   #outage(seen: Observation, hasLasted: boolean): Refusal | undefined {
-    const isProven = hasLasted || !mayBeElecting(inputOf(this.run, seen, { attempts: {} }, false));
+    const isProven = hasLasted || !mayBeElecting(situationOf(this.run, seen));
     return isProven ? outageIn(seen) : undefined;
   }
 

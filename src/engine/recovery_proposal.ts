@@ -20,7 +20,6 @@ import { type MemberDatabase, memberDatabases } from "../rules/recovery/s19_memb
 import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import type { Restore } from "../rules/recovery/s19_restore.ts";
 import { StateError } from "../state/state_error.ts";
-import { inputOf } from "./read_only_check.ts";
 import type { End, Held } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
 import { type View, viewOf } from "./view/view.ts";
@@ -31,6 +30,7 @@ import { type Loads, withLoads } from "./recovery_loads.ts";
 import { votersOf } from "../model/voters.ts";
 import { withStoredMembers } from "../rules/recovery/s19_stored_member_list.ts";
 import type { Lineage } from "../model/old_cluster.ts";
+import { situationOf } from "./decision/situation.ts";
 
 export { recoveryChange, restoreChange } from "../classify/recovery.ts";
 
@@ -163,10 +163,10 @@ export async function propose(
   const change = withDisks(run, method.change(begins, token), begins, surveyed, loads);
   const { certificates = [], certificateSteps = [], refusals = [] } = await method.certificates?.due(seen) ??
     {};
-  // The rules for a recovery do not use the stored memory. Pass an empty memory, so that an unreadable file cannot
+  // The rules for a recovery do not use the stored memory. They get an empty one, so that an unreadable file cannot
   // block the recovery.
   const { consequences, objections: raised } = judgeNewCluster(
-    inputOf(run, seen, { attempts: {} }, false),
+    situationOf(run, seen),
     change,
     {
       surveyed,

@@ -14,13 +14,7 @@ import { outputOf } from "../playbook/checks/answers.ts";
 import { canVote, mayBeElecting } from "./election.ts";
 import { pollPause } from "./view/poll_pause.ts";
 import type { ServiceRun } from "./outside.ts";
-import {
-  type Checked,
-  checkReadOnly,
-  checkWithoutWaiting,
-  inputOf,
-  type OnHealthy,
-} from "./read_only_check.ts";
+import { type Checked, checkReadOnly, checkWithoutWaiting, type OnHealthy } from "./read_only_check.ts";
 
 const POLL_MS = 500;
 
@@ -30,7 +24,7 @@ const POLL_MS = 500;
  */
 export async function checkForReport(run: ServiceRun, lostMs = 0, onHealthy?: OnHealthy): Promise<Checked> {
   const quick = { ...run, service: withoutElectionWait(run.service) };
-  const mayChange = ({ seen, memory }: Checked): boolean => mayBeElecting(inputOf(run, seen, memory, true));
+  const mayChange = ({ input }: Checked): boolean => mayBeElecting(input);
   let checked = await checkWithoutWaiting(quick, (seen) => void (lacksLeader(seen) || onHealthy?.(seen)));
   if (checked.seen.state === "lost" && lostMs < electionLimitMs(run, checked.seen) && mayChange(checked)) {
     const { clock, onElectionWait } = run.outside;

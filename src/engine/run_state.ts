@@ -1,34 +1,32 @@
 /**
- * The state that one run keeps between its changes: its view of the nodes, its locks, the count of removals (S9), and
- * the findings that can delay or forbid a change.
+ * The state that one run keeps between its changes: its view of the nodes, its locks, and what it has learned for its
+ * decisions.
  *
  * @module
  */
 import { SAME_CHANGE_LIMIT } from "../model/change_key.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Happening, outageAfter, type SideEffect } from "../model/event.ts";
-import type { Observation, Target } from "../model/observation.ts";
+import type { Observation } from "../model/observation.ts";
 import { isExclusive, type Request } from "../model/request.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { notAccepted } from "../classify/accepted_cluster.ts";
-import { Findings } from "./view/findings.ts";
 import { type View, viewOf } from "./view/view.ts";
 import { GracePeriod } from "./grace_period.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
-import { RemovalWindow } from "./removal_window.ts";
+import type { RemovalWindow } from "./removal_window.ts";
 import { type Next, type Preparation, RunEnd } from "./run_end.ts";
 import type { Held } from "./run_lock.ts";
 import { cannotRecord, RunMemory } from "./run_memory.ts";
-import { FailedPreflights } from "./steps/failed_preflight.ts";
 import type { Execution } from "./steps/step_context.ts";
+import { Decider } from "./decision/decider.ts";
+import type { Inspector } from "./decision/inspector.ts";
 
 /** If the observation is older than this once the locks are held, the nodes are checked again. */
 const MAX_AGE_MS = 5_000;
 
 export class RunState {
-  /** The configured service, with the nodes that are desired now. */
-  run: ServiceRun;
   /** The operator's request. A request to rebuild is cleared once the member's data is set aside. */
   request: Request | undefined;
   /** The number of completed changes. */
@@ -46,13 +44,12 @@ export class RunState {
   readonly locks: Locks;
   readonly end: RunEnd;
   readonly stored: RunMemory;
-  readonly window: RemovalWindow;
   readonly view: View;
-  /** The changes and nodes that have failed a test in this run. */
-  readonly unable = new FailedPreflights();
-  readonly findings: Findings;
+  readonly decider: Decider;
   /** The members' nodes and the desired nodes when the locks were taken. Undefined if they have to be taken. */
   #lockedAmong: ReadonlySet<string> | undefined;
+  /** The names of the desired nodes at that time. */
+  #lockedFor = "";
 
   constructor(
     readonly configured: ServiceRun,
@@ -62,7 +59,6 @@ export class RunState {
     readonly preparation?: Preparation,
   ) {
     const { target: { policy }, outside: { clock, store } } = configured;
-    this.run = configured;
     this.request = configured.request;
     this.emit = (event) => {
       // An exclusive request, such as `restart`, does not track the outage. Without a quorum it ends with the exit code
@@ -75,10 +71,22 @@ export class RunState {
     this.locks = nodeLocks(configured, undefined, stop);
     this.end = new RunEnd(clock, lease, emit, stop, clock.now() + policy.deadlineMs, preparation);
     this.stored = new RunMemory(store, unwritten);
-    this.window = new RemovalWindow(policy, clock.wall());
     this.grace = new GracePeriod(clock, policy);
     this.view = viewOf(configured);
-    this.findings = new Findings(this.view, emit, this.stored);
+    this.decider = new Decider(this.view, this.stored, this);
+  }
+
+  /** The configured service, with the nodes that are desired now. */
+  get run(): ServiceRun {
+    return this.decider.run;
+  }
+
+  get inspector(): Inspector {
+    return this.decider.inspector;
+  }
+
+  get window(): RemovalWindow {
+    return this.decider.window;
   }
 
   get execution(): Execution {
@@ -106,30 +114,25 @@ export class RunState {
   /** Whether clients may be sent to the cluster in `seen`, by `publish:` or by a hook. */
   accepts(seen: Observation): boolean {
     // The clients may belong to the other cluster with this id.
-    if (this.unable.adoption !== undefined) return false;
+    if (this.inspector.adoption !== undefined) return false;
     return notAccepted({ target: this.run.target, seen, memory: this.stored.now }) === undefined;
-  }
-
-  /** Sets the desired nodes. If they differ from those before, the next change has to lock a majority of them. */
-  aimAt(target: Target): void {
-    const names = ({ desired }: Target): string => desired.map((node) => node.name).join();
-    if (names(target) === names(this.run.target)) return;
-    this.run = { ...this.configured, target };
-    this.#lockedAmong = undefined;
   }
 
   /** Locks a majority of the nodes, or `only` these. A change may begin only if the result is "locked". */
   async lock(seen: Observation, only?: readonly string[]): Promise<"locked" | Next> {
     const unwritten = await this.stored.obstacle();
     if (unwritten !== undefined) return this.end.refused([cannotRecord(unwritten)]);
-    if (this.locks.narrowTo(only)) this.#lockedAmong = undefined;
+    // If other nodes are desired by now, a majority of those has to be locked.
+    const desired = this.run.target.desired.map(({ name }) => name);
+    if (this.locks.narrowTo(only) || desired.join() !== this.#lockedFor) this.#lockedAmong = undefined;
     // Locks that were taken without a quorum may lack members, because the member list was not known.
     const memberNodes = seen.members.flatMap(({ node }) => node ?? []);
     if (this.#lockedAmong?.isSupersetOf(new Set(memberNodes))) return "locked";
     const obstacle = await this.locks.majority(this.run.target, seen);
     if (obstacle?.kind === "refused") return this.end.refused([obstacle.refusal]);
     if (obstacle?.kind === "busy") return this.end.yielded(obstacle.holder);
-    this.#lockedAmong = new Set([...memberNodes, ...this.run.target.desired.map(({ name }) => name)]);
+    this.#lockedAmong = new Set([...memberNodes, ...desired]);
+    this.#lockedFor = desired.join();
     // If another manager held a lock since the observation, the nodes must be checked again, because it may have left
     // unfinished work. Otherwise a recent observation is still valid, and each step checks its own nodes. Without a
     // quorum, the check is always repeated under the locks, because it may have to prove that no cluster exists.

@@ -1,5 +1,5 @@
 /**
- * What the loop does for spares: it counts how long members are down, and prepares their replacement meanwhile.
+ * What the loop does for spares: it prepares the replacement of a member while that member's downtime is counted.
  *
  * @module
  */
@@ -8,14 +8,14 @@ import type { Input } from "../classify/input.ts";
 import type { Change } from "../model/change.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { snapshotStepsIn } from "../rules/s18_snapshot.ts";
-import { upcomingProvision, upcomingReplacement, withSpares } from "../classify/spares/desired.ts";
+import { upcomingProvision, upcomingReplacement } from "../classify/spares/upcoming.ts";
 import { afterPreparation, nextDue } from "../classify/spares/downtime.ts";
 import type { Next } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
-import { shareReturns } from "./shared_returns.ts";
 import { snapshotOfDowntime } from "./snapshot_reuse.ts";
 import { runChange } from "./steps/change.ts";
 import { failureText } from "./steps/runner.ts";
+import type { Observation } from "../model/observation.ts";
 
 /**
  * The check of a silent host usually times out within this time, so acting early gains nothing for a replacement that
@@ -29,33 +29,19 @@ const LONGEST_TIMEOUT_MS = 30_000;
 const LEAST_PAUSE_MS = 200;
 
 export class Spares {
-  readonly #warnings = new Set<string>();
   #hasSnapshot = false;
 
   constructor(readonly state: RunState) {}
-
-  /** Updates how long each member has been down. `inputOf` is called only for a service with spares. */
-  async countDowntimes(inputOf: () => Input): Promise<void> {
-    const { configured, stored, emit } = this.state;
-    if (configured.target.spares === undefined) return;
-    const { seen, memory } = withSpares(inputOf()).input;
-    const shared = await shareReturns(configured, seen, stored.now, memory);
-    for (const text of shared.warnings.filter((one) => !this.#warnings.has(one))) {
-      this.#warnings.add(text);
-      emit({ event: "warned", text });
-    }
-    await stored.write(shared.memory);
-  }
 
   /**
    * Counts a member's downtime while its host's timeout is still running: the other members have already said that it is dead (S4).
    * Returns true if a replacement or its snapshot becomes due before that host has answered or timed out.
    */
-  async isDueDuringTimeout(inputOf: () => Input): Promise<boolean> {
-    const { configured, stored, view, end } = this.state;
+  async isDueDuringTimeout(partial: Observation): Promise<boolean> {
+    const { configured, stored, view, end, decider } = this.state;
     const { slowHosts } = view;
     if (configured.target.spares === undefined || slowHosts === undefined || end.isDue()) return false;
-    await this.countDowntimes(inputOf);
+    await decider.countDowntimes(partial);
     const leftMs = nextDue(stored.now, configured.target.policy) - end.clock.wall();
     if (leftMs > LONGEST_TIMEOUT_MS) return false;
     const enough = new AbortController();
@@ -96,7 +82,7 @@ export class Spares {
     const locked = await state.lock(seen);
     if (locked !== "locked") return locked;
     this.#hasSnapshot = true;
-    if ((await state.findings.compare(run, seen)).divergence !== undefined) return "checkAgain";
+    if ((await state.inspector.compare(run, seen)).divergence !== undefined) return "checkAgain";
     const subject = `snapshot before replacing ${change.member.node ?? change.member.id}`;
     const end = await runChange(state.execution, { case: "task", subject }, snapshot);
     await stored.write(afterPreparation(stored.now, outside.clock.wall(), target.policy));

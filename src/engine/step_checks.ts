@@ -7,7 +7,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { joinersOf, needsNetwork, stopsVoter } from "../rules/s28_network.ts";
 import { checkNetwork } from "./probes/data_and_network_checks.ts";
 import { afterOwnSteps, lackingFor } from "./probes/join_needs.ts";
-import { checksNetworkLate, type NextChange } from "./inspections.ts";
+import { checksNetworkLate, type NextChange } from "./decision/inspections.ts";
 import type { JoinChecks } from "./join_checks.ts";
 import { publishingFirst } from "./publish.ts";
 import type { RunState } from "./run_state.ts";
@@ -36,7 +36,7 @@ export function stepChecksOf(
     publication: async ({ effect }) => refusedBy(await publishBefore?.(effect)),
     networkRenewal: async ({ effect }) => {
       if (effect.does === "removes" && stopsVoter(view.newest, effect)) {
-        await state.findings.renewNetwork(run, effect.member);
+        await state.inspector.renewNetwork(run, effect.member);
       }
       return undefined;
     },

@@ -323,3 +323,9 @@ export function changeTitle({ case: kind, subject, latchOnly }: NamedChange): st
       return `${kind} ${subject}`;
   }
 }
+
+/** Why nothing is changed, or not yet. */
+export function refusalsOf(verdict: Verdict): readonly Refusal[] {
+  if (verdict.kind === "quorumLost") return [verdict.refusal];
+  return verdict.kind === "refused" || verdict.kind === "wait" ? verdict.refusals : [];
+}

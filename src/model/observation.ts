@@ -41,6 +41,11 @@ export interface Observation {
   readonly nodes: Readonly<Record<string, NodeFacts>>;
   /** Contradictions between the nodes (S3), and facts that are missing. Each forbids every change. */
   readonly conflicts: readonly Refusal[];
+  /**
+   * Set on a mere check of the nodes. The absence of `divergence`, `rollback`, `givenUp`, `stability` and `configured` then
+   * proves nothing, so no change is chosen from it (S24).
+   */
+  readonly unchecked?: true;
   /** Set if the members' data differs (S27). */
   readonly divergence?: Divergence;
   /** The ids of the voters that the last comparison of the data could not include (S27). */
@@ -97,6 +102,8 @@ export interface Target {
   readonly desired: readonly HostNode[];
   /** Nodes that may replace a dead member. */
   readonly spares?: readonly HostNode[];
+  /** `desired` already has the spares in place of the members that they replace. */
+  readonly hasSparesPlaced?: true;
   /** Every host under `nodes:`. */
   readonly nodes: readonly HostNode[];
   /** By member id: why deleting the member's host from the config does not count as replacing the member (S17). */

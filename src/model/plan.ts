@@ -10,6 +10,7 @@ import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { SettingChange } from "./settings.ts";
 import type { Stranding } from "./clients.ts";
+import type { Exclusions } from "./exclusions.ts";
 
 /** The result of one check of a service. */
 export interface CheckResult {
@@ -19,8 +20,7 @@ export interface CheckResult {
   /** The desired state, including the spares that currently replace members. Defaults to the state in the config. */
   readonly target?: Target;
   readonly memory: Memory;
-  /** By node: why the node cannot join yet. */
-  readonly lacking?: Readonly<Record<string, Refusal>>;
+  readonly exclusions?: Exclusions | undefined;
   /** The wall-clock time of the check, in milliseconds since 1970. */
   readonly wallMs: number;
 }

@@ -58,6 +58,17 @@ export function distinct(all: readonly (Objection | undefined)[]): readonly Obje
   return found.filter((refusal, at) => found.findIndex((one) => keyOf(one) === keyOf(refusal)) === at);
 }
 
+/** Appends the refusals in `more` that are not in `refusals` yet. */
+export const withMore = (refusals: readonly Refusal[], more: readonly Refusal[]): readonly Refusal[] => [
+  ...refusals,
+  ...more.filter((one) => refusals.every((known) => keyOf(known) !== keyOf(one))),
+];
+
+/** Whether an operator has to do something about this node. */
+export const concerns = (refusal: Refusal, node: string): boolean =>
+  needsOperator(refusal) && refusal.reason !== undefined && "node" in refusal.reason &&
+  refusal.reason.node === node;
+
 /** The preconditions that an operator has to meet: those that the refusal states, or else those that its reason implies. */
 export const preconditionsOf = (refusal: Refusal): readonly Precondition[] =>
   needsOperator(refusal) ? refusal.preconditions ?? impliedBy(refusal.reason) : [];

@@ -3,18 +3,16 @@
  *
  * @module
  */
-import { classify } from "../classify/classify.ts";
 import type { Judge } from "../classify/input.ts";
 import { fulfilsRebuild } from "../classify/rebuild_request.ts";
-import { concerns, withLacking, withMore } from "../classify/missing_needs.ts";
-import { provisionedBy, type Verdict } from "../model/change.ts";
+import { provisionedBy, refusalsOf, type Verdict } from "../model/change.ts";
 import { memberById, type Memory, stepContext, type Target, voters } from "../model/observation.ts";
 import type { CheckResult, PlannedChange, ServicePlan } from "../model/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { refusalOf } from "../playbook/dsl/refused.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { badOrder } from "../rules/order.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { concerns, type Refusal, withMore } from "../model/refusal.ts";
 import type { Request } from "../model/request.ts";
 import { runsAgain } from "./step_expectations.ts";
 import { afterMarks, afterStarts } from "./forecast.ts";
@@ -24,6 +22,10 @@ import { planChange } from "./steps.ts";
 import { afterTask, tasksBeside } from "../classify/tasks.ts";
 import { hostChange, stepsFor } from "./requests.ts";
 import { strandedBy } from "../rules/clients/s31_last_address.ts";
+import { decide } from "../classify/decide.ts";
+import { imagine } from "../classify/imagine.ts";
+import { afterProvision } from "../model/exclusions.ts";
+import { inWindow, removalsIn } from "../rules/s09_removal_limit.ts";
 
 /** The limit for a playbook that never converges. It is enough to move nine members to TLS and through four versions. */
 const MOST_CHANGES = 128;
@@ -35,21 +37,40 @@ export function planService(
   checked: CheckResult,
   request?: Request,
 ): ServicePlan {
-  const { target = configured } = checked;
-  const lacking = { ...checked.lacking };
+  const { target = configured, wallMs } = checked;
   const provisioned: string[] = [];
-  // The provision command may install what the node lacks, so a refusal about that node may end with it.
-  const mayEndWithProvision = (refusal: Refusal): boolean =>
-    provisioned.some((node) => concerns(refusal, node));
   const changes: PlannedChange[] = [];
   const settled = new Settled();
-  let votersAtStart = voters(checked.seen).length;
-  let removed = 0;
-  let { seen, verdict } = checked;
+  let { seen, verdict, exclusions = {} } = checked;
   let memory = withoutWaits(checked.memory, target.policy.deadlineMs);
   let restarted = false;
   let openRequest = request;
-  while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
+  let removals = removalsIn({ ...checked, target });
+  // A run that has removed no voter waits for the end of an earlier run's window, if that comes before its deadline.
+  let mayAwaitWindow = removals.done > 0 &&
+    !inWindow(memory, target.policy, wallMs + target.policy.deadlineMs);
+  const nextVerdict = (): Verdict =>
+    decide(imagine({
+      target,
+      seen,
+      memory,
+      wallMs,
+      request: openRequest,
+      tasks: tasksBeside(request, service),
+      judge: withoutSettledDrift(service, settled),
+      exclusions,
+      assumed: { provisioned },
+      // An id also approves the removals that have to wait for a later run (S9).
+      removals: target.policy.previewsPlan ? { ...removals, done: 0 } : removals,
+    })).verdict;
+
+  while (changes.length < MOST_CHANGES) {
+    if (mayAwaitWindow && refusalsOf(verdict).some(({ rule }) => rule === "S9")) {
+      mayAwaitWindow = false;
+      removals = { done: 0, votersAtStart: voters(seen).length };
+      verdict = nextVerdict();
+    }
+    if (verdict.kind !== "change") break;
     const { change } = verdict;
     const repetition = repetitionOf(changes, change, seen);
     if (repetition !== undefined) {
@@ -73,31 +94,22 @@ export function planService(
     const prepared = provisionedBy(change);
     if (prepared !== undefined) {
       provisioned.push(prepared);
-      delete lacking[prepared];
+      exclusions = afterProvision(exclusions, prepared);
     }
     if (fulfilsRebuild(openRequest, change, seen)) openRequest = undefined;
-    memory = afterTask(memory, change, checked.wallMs);
-    if (change.case === "remove" && memberById(seen, change.member.id)?.role === "voter") removed++;
+    memory = afterTask(memory, change, wallMs);
+    if (change.case === "remove" && memberById(seen, change.member.id)?.role === "voter") {
+      removals = { ...removals, done: removals.done + 1 };
+      mayAwaitWindow = false;
+    }
     const next = change.case === "restart" ? runsAgain(after) : after;
     restarted ||= change.case === "restart";
     if (next === undefined) break;
     const expected = afterStarts(service, started, change, seen, next);
     settled.record(change, steps, expected.known);
     seen = change.case === "task" ? afterMarks(expected.seen, change.requested) : expected.seen;
-    votersAtStart ||= voters(seen).length;
-    verdict = classify({
-      target,
-      seen,
-      memory,
-      request: openRequest,
-      tasks: tasksBeside(openRequest, service),
-      judge: withLacking(judgeOfLaterChanges(service, settled, mayEndWithProvision), lacking),
-      wallMs: checked.wallMs,
-      token: "<token>",
-      // An id also approves the removals that have to wait for a later run (S9).
-      removals: { done: target.policy.previewsPlan ? 0 : removed, votersAtStart },
-      mayWait: false,
-    });
+    removals = { ...removals, votersAtStart: removals.votersAtStart || voters(seen).length };
+    verdict = nextVerdict();
   }
 
   // The work on the host follows when its member is in maintenance.
@@ -113,7 +125,9 @@ export function planService(
   const found = refusalsOf(verdict);
   // A plugin's objection may rest on facts that a stopped service cannot report.
   const areRefusalsPremature = restarted && found.some((refusal) => refusal.rule === "S22");
-  const refusals = found.filter((refusal) => !mayEndWithProvision(refusal));
+  // The provision command may install what the node lacks, so a refusal about that node may end with it.
+  const refusals = found.filter((refusal) => !provisioned.some((node) => concerns(refusal, node)));
+  const { lacking = {} } = exclusions;
   const isOfJoiner = Object.keys(lacking).some((node) => refusals.some((refusal) => concerns(refusal, node)));
   return {
     name: service.name,
@@ -129,25 +143,12 @@ export function planService(
   };
 }
 
-/**
- * Judges the later changes of a plan. The plugin still sees the facts from before the plan, so this drops the objections and
- * the drift that the planned changes resolve, or may resolve.
- */
-function judgeOfLaterChanges(
-  service: Service,
-  settled: Settled,
-  mayEnd: (refusal: Refusal) => boolean,
-): Judge {
-  return {
-    ...service,
-    forbids(change, seen) {
-      const objection = service.forbids(change, seen);
-      return objection && !mayEnd(objection) ? objection : undefined;
-    },
-    drift: (facts, node, member, seen) =>
-      settled.remainingDrift(member, node.name, () => service.drift(facts, node, member, seen)),
-  };
-}
+/** The plugin still sees the facts from before the plan, so this drops the drift that the planned changes resolve. */
+const withoutSettledDrift = (service: Service, settled: Settled): Judge => ({
+  ...service,
+  drift: (facts, node, member, seen) =>
+    settled.remainingDrift(member, node.name, () => service.drift(facts, node, member, seen)),
+});
 
 /** The back-off after an earlier failure may end while the run makes its first changes. */
 const withoutWaits = (memory: Memory, runMs: number): Memory => ({
@@ -160,9 +161,4 @@ const withoutWaits = (memory: Memory, runMs: number): Memory => ({
 /** The refusal of a playbook whose first step refuses the change. */
 function refusedAtOnce([first]: readonly Step[]): Refusal | undefined {
   return first?.action.do === "refuse" ? refusalOf(first.action) : undefined;
-}
-
-function refusalsOf(verdict: Verdict): readonly Refusal[] {
-  if (verdict.kind === "quorumLost") return [verdict.refusal];
-  return verdict.kind === "refused" || verdict.kind === "wait" ? verdict.refusals : [];
 }

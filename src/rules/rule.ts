@@ -11,6 +11,7 @@ import type { Request } from "../model/request.ts";
 import type { RiskName } from "../model/risk.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { JointRestart } from "../playbook/dsl/effect.ts";
+import type { Exclusions } from "../model/exclusions.ts";
 
 /**
  * The part of Quorate that carries out a change.
@@ -30,6 +31,14 @@ export type ChangePath =
   | "forget"
   | "recovery";
 
+/** What a prediction assumes, although the plugin still sees the facts from before. */
+export interface Assumptions {
+  /** The nodes on which the `provision` command has run, and may have installed what they lack. */
+  readonly provisioned?: readonly string[];
+  /** The limitations that are removed, by the `what` of their reason. */
+  readonly supported?: readonly string[];
+}
+
 /** The real or imagined state of a service. */
 export interface RuleInput {
   readonly target: Target;
@@ -37,11 +46,10 @@ export interface RuleInput {
   readonly memory: Memory;
   readonly judge:
     & Pick<Service, "forbids" | "drift" | "writes" | "certificates" | "placeOn" | "joinsAs" | "ports">
-    & Pick<Service, "settingsTable" | "configured" | "joiner" | "nodeTests">
-    & {
-      /** Why a node has refused this change earlier in this run. */
-      refused?(change: Change): Refusal | undefined;
-    };
+    & Pick<Service, "settingsTable" | "configured" | "joiner" | "nodeTests">;
+  readonly exclusions?: Exclusions | undefined;
+  /** Only in an imagined state. */
+  readonly assumed?: Assumptions;
   /** The wall clock, in milliseconds since 1970. */
   readonly wallMs: number;
   readonly request?: Request | undefined;

@@ -11,7 +11,7 @@ import { needsWholeConfig } from "./cut_off_config.ts";
 import { touchesForeignUnit } from "./foreign_unit.ts";
 import { cannotBeKeptOut, leavesAsWitness, leavesInMaintenance, leavesTooSoon } from "./leaving.ts";
 import { full, heldByPerson, lacksRoom, unfit } from "./node_fit.ts";
-import { pluginObjection } from "./plugin_objection.ts";
+import { breaksServiceLimit } from "./plugin_objection.ts";
 import { forbidsExpiredRestart } from "./quorum/s06_expired_restart.ts";
 import { forbidsHostWork } from "./quorum/s06_maintenance.ts";
 import { reliesOnRecoveredVoter } from "./quorum/s06_recent_outage.ts";
@@ -25,6 +25,7 @@ import { notAllowed } from "./s23_allowed_work.ts";
 import { outsidePlan } from "./s23_approved_plan.ts";
 import { paused, readOnly } from "./s23_paused.ts";
 import { outsideWindow } from "./s23_window.ts";
+import { restsOnUncheckedState } from "./s24_unchecked.ts";
 import { copiesLeaderInDoubt, dropsCopyInDoubt, noAgreedData } from "./s27_diverged.ts";
 import { waitsForStability } from "./s30_unstable.ts";
 import { discardsAfterRollback } from "./s32_rollback.ts";
@@ -57,6 +58,7 @@ export const rules: Rule[] = [
     isFinal: true,
     except: ["backup", "hostWork"],
   },
+  { about: "change", check: restsOnUncheckedState, isFinal: true, only: ["loop", "backup"] },
   { about: "change", check: afterUndeclaredEffect, isFinal: true, only: ["loop"] },
   { about: "change", check: discardsAfterRollback, isFinal: true, only: ["loop"] },
   { about: "change", check: touchesForeignUnit, isFinal: true },
@@ -64,8 +66,7 @@ export const rules: Rule[] = [
   { about: "change", check: afterOwnCluster, isFinal: true, only: ["loop"] },
   { about: "change", check: forbidsExpiredRestart, only: ["expiredRestart"] },
   { about: "change", check: forbidsHostWork, only: ["hostWork"] },
-  { about: "change", check: ({ judge }, change) => judge.refused?.(change) },
-  { about: "change", check: pluginObjection },
+  { about: "change", check: breaksServiceLimit },
   // The other paths stop no voter, or run when there is no quorum to protect.
   { about: "change", check: endangersQuorum, only: ["loop", "expiredRestart"] },
   { about: "change", check: dropsCopyInDoubt, only: ["loop"] },

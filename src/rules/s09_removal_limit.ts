@@ -8,8 +8,9 @@
  * @module
  */
 import { advise } from "../model/advise.ts";
-import type { Memory, Policy, Removals } from "../model/observation.ts";
+import { type Memory, type Policy, type Removals, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { RuleInput } from "./rule.ts";
 
 export const removalCap = (votersAtStart: number): number => Math.max(1, Math.floor((votersAtStart - 1) / 2));
 
@@ -21,6 +22,11 @@ export function inWindow({ removals }: Memory, policy: Policy, wallMs: number): 
   const ageMs = wallMs - (removals?.sinceMs ?? -Infinity);
   return ageMs >= 0 && ageMs < (policy.removalWindowMs ?? 0) ? removals : undefined;
 }
+
+/** The removals that count for a run that begins now. */
+export const removalsIn = (
+  { seen, memory, target, wallMs }: Pick<RuleInput, "seen" | "memory" | "target" | "wallMs">,
+): Removals => inWindow(memory, target.policy, wallMs) ?? { done: 0, votersAtStart: voters(seen).length };
 
 /** Refuses one more removal when this run, or an earlier one in the window, has made as many as it may. */
 export function removalLimitReached(

@@ -5,7 +5,7 @@ import { memberById, type Memory, type Observation, type Target } from "../../sr
 import { keyOf, type Refusal } from "../../src/model/refusal.ts";
 import type { Request } from "../../src/model/request.ts";
 import { failedOnce, remember } from "../../src/engine/stored_memory.ts";
-import { cannotStart, FailedPreflights } from "../../src/engine/steps/failed_preflight.ts";
+import { cannotStart } from "../../src/engine/steps/failed_preflight.ts";
 import { evaluate } from "../../src/playbook/dsl/evaluate.ts";
 import { resolveWhere } from "../../src/playbook/dsl/late_values.ts";
 import { refusalOf } from "../../src/playbook/dsl/refused.ts";
@@ -17,6 +17,7 @@ import { input } from "../unit/core_samples.ts";
 import { Retries } from "./retries.ts";
 import type { Outcome, SmallWorld } from "./small_world.ts";
 import type { Recorded } from "./spot.ts";
+import { excluding, type Exclusions, unfitNodeIn } from "../../src/model/exclusions.ts";
 
 /** The maximum number of changes in a run, and of runs in a case. */
 const MOST_CHANGES = 24;
@@ -60,7 +61,7 @@ export function follow(world: SmallWorld, asked?: Request<"rebuild">): End {
     wallMs += end?.verdict.kind === "change" ? SOON_MS : BETWEEN_MS;
     let removed = 0;
     const completed = new Map<string, number>();
-    const unable = new FailedPreflights();
+    let exclusions: Exclusions = {};
     let seen = world.look();
     const votersAtStart = seen.members.filter((m) => m.role === "voter").length;
     let verdict: Verdict = { kind: "steady" };
@@ -70,7 +71,8 @@ export function follow(world: SmallWorld, asked?: Request<"rebuild">): End {
         memory,
         wallMs,
         request,
-        judge: unable.judge(world.judge),
+        judge: world.judge,
+        exclusions,
         removals: { done: removed, votersAtStart },
       }));
       if (verdict.kind !== "change") break;
@@ -94,7 +96,8 @@ export function follow(world: SmallWorld, asked?: Request<"rebuild">): End {
         const wrong = retries.failed(change, wallMs, margin - world.lowestMargin);
         if (wrong !== undefined) return { story, seen, verdict, memory, wrong };
       }
-      if (ended.kind === "refused" && unable.note(change, ended.refusal)) {
+      if (ended.kind === "refused" && unfitNodeIn(ended.refusal) !== undefined) {
+        exclusions = excluding(exclusions, change, ended.refusal, unfitNodeIn(ended.refusal));
         seen = world.look();
         continue;
       }

@@ -1,7 +1,7 @@
 /** The simulated operator restarts members by hand whenever advice says so. That must never cost the quorum. */
 import assert from "node:assert/strict";
 import { assessAdvice } from "../../src/classify/assess.ts";
-import { checkReadOnly, inputOf } from "../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { EditedConfig } from "../../src/sim/faults/config_edits.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
@@ -11,6 +11,7 @@ import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun } from "./runs.ts";
 import { etcdOnFive } from "./subject.ts";
+import { situationOf } from "../../src/engine/decision/situation.ts";
 
 const ADVICE: Refusal = {
   rule: "plugin",
@@ -32,7 +33,7 @@ async function follow(off: readonly string[], isJudged: boolean) {
 
   const run = { service, target, outside: start().outside() };
   const { seen, memory } = await finished(world, checkReadOnly(run)) ?? assert.fail();
-  const refusal = isJudged ? assessAdvice(inputOf(run, seen, memory, false), ADVICE) : ADVICE;
+  const refusal = isJudged ? assessAdvice(situationOf(run, seen, memory), ADVICE) : ADVICE;
   const terminal = { run: () => assert.fail(), wait: () => Promise.resolve(undefined) };
   const operator = new Operator(world, new EditedConfig(world, new Random(3), target.desired), terminal);
   const hasActed = await operator.followAdvice({ outcome: "refused", refusals: [refusal] });

@@ -150,7 +150,8 @@ function rebuild(input: Input, member: Member, node: HostNode, toHost: readonly 
   const change: Change = isEmpty
     ? { case: "repairWiped", member, node }
     : { case: "rebuild", member, node, requested: true };
-  const toChange = objectionsTo(input, change).filter((objection) =>
+  // The advice is for a new command, which the confirmation of this one does not cover.
+  const toChange = objectionsTo({ ...input, request: undefined }, change).filter((objection) =>
     !toHost.map(keyOf).includes(keyOf(objection))
   );
   const canBeLifted = toHost.every(needsOperator) && toChange.every(({ untilConfirmed }) => untilConfirmed);
@@ -209,14 +210,4 @@ function replacement(input: Input, member: Member, oldNode: HostNode): Attempt {
     preconditions: freeNode === undefined ? [{ kind: "freeNode" }] : [],
     remedies: [{ do: "removeMember", node: name, replace: true }],
   };
-}
-
-/** The limitation of the service that prevents any node from replacing this member, if there is one. */
-export function replacementLimit(
-  { seen, judge }: Pick<Input, "seen" | "judge">,
-  member: Member,
-  node: HostNode,
-): Objection | undefined {
-  const objection = judge.forbids({ case: "replace", member, node, oldNode: node, dead: true }, seen);
-  return objection?.isLimit ? objection : undefined;
 }

@@ -7,17 +7,16 @@ import { allows } from "../../model/allowed_work.ts";
 import type { Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
-import { allObjections, type Refusal } from "../../model/refusal.ts";
+import { allObjections, concerns, keyOf, needsOperator, type Refusal } from "../../model/refusal.ts";
 import { keepsNobody } from "../../rules/s10_move_all.ts";
-import { withConfirmation } from "../confirmation.ts";
-import { replacementObjection } from "../future.ts";
 import type { Input } from "../input.ts";
 import { cannotJoin } from "../join_objection.ts";
-import { concerns } from "../missing_needs.ts";
 import { lastingLeavingObjections, objectionsTo } from "../objections.ts";
 import { provisionReason } from "../provision.ts";
 import { recentReplacements } from "./downtime.ts";
 import { recordedNodes, substituted } from "./substitution.ts";
+import { classify } from "../classify.ts";
+import { imagine } from "../imagine.ts";
 
 /** Whether and when a spare replaces a node that is down. */
 export interface SpareDecision {
@@ -123,8 +122,26 @@ export function spareObstacle(input: Input, oldNode: HostNode, node: HostNode): 
   const change: Change = member === undefined
     ? { case: "add", node }
     : { case: "replace", member, oldNode, node, dead: true };
-  const objections = objectionsTo(withConfirmation(input), change);
+  const objections = objectionsTo(input, change);
   if (provisionReason(input, node) === undefined) return allObjections(objections);
   // The provision command may supply what the spare lacks.
   return allObjections(objections.filter((objection) => !concerns(objection, node.name)));
+}
+
+/**
+ * The refusal that would block the replacement of a dead member. `future` is the state with the spare in that member's
+ * place. Refusals that exist anyway do not count.
+ */
+function replacementObjection(present: Input, future: Input): Refusal | undefined {
+  const refusalsIn = (input: Input): readonly Refusal[] => {
+    // This is a part of `decide`, so it cannot call that.
+    const verdict = classify(imagine({ ...input, request: undefined, mayWait: false }));
+    return verdict.kind === "refused" ? verdict.refusals : [];
+  };
+  const later = refusalsIn(future).filter((refusal) =>
+    needsOperator(refusal) || refusal.reason?.kind === "paused"
+  );
+  if (later.length === 0) return undefined;
+  const known = refusalsIn(present).map(keyOf);
+  return later.find((refusal) => refusal.reason?.kind === "paused" || !known.includes(keyOf(refusal)));
 }

@@ -9,19 +9,19 @@
  * @module
  */
 import { advise } from "../../model/advise.ts";
-import { type Change, provisionedBy, type Verdict } from "../../model/change.ts";
+import type { Verdict } from "../../model/change.ts";
 import { namedBy } from "../../model/change_key.ts";
 import type { HostNode, Notice } from "../../model/node.ts";
 import { hasUntrustedHostKey } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
 import { unrelatedCluster } from "../../rules/s01_bootstrap.ts";
-import { classify } from "../classify.ts";
 import type { Input } from "../input.ts";
 import { decideSpare, type SpareDecision } from "./choice.ts";
-import { isDown, snapshotLeadMs, withDowntime, withReplacements } from "./downtime.ts";
+import { isDown, withDowntime, withReplacements } from "./downtime.ts";
 import { failbackVerdict, withoutFormerSpares } from "./failback.ts";
 import { substituted, type Substitution, substitutionsIn } from "./substitution.ts";
+import type { Target } from "../../model/observation.ts";
 
 interface WithSpares {
   /** The input with the currently desired nodes in its `target`, and the updated downtimes in its `memory`. */
@@ -31,17 +31,17 @@ interface WithSpares {
   explained(verdict: Verdict): Verdict;
 }
 
-/** Puts spares in the place of the members that they replace, or are due to replace now. Pure. */
+/** Puts spares in the place of the members that they replace, or are due to replace now. A prediction keeps them there. Pure. */
 export function withSpares(configured: Input): WithSpares {
-  const { target, seen, request } = configured;
-  const { spares = [] } = target;
+  const { seen, request, target: { spares = [], hasSparesPlaced } } = configured;
   // S1: only the configured members can show that a cluster without latches is this service's.
-  if (spares.length === 0 || unrelatedCluster(target, seen).length > 0) {
+  if (spares.length === 0 || hasSparesPlaced || unrelatedCluster(configured.target, seen).length > 0) {
     return { input: configured, notices: [], explained: (verdict) => verdict };
   }
+  const target: Target = { ...configured.target, hasSparesPlaced: true };
   const current = substitutionsIn(target, seen);
   if (request?.do === "failback") {
-    const input = { ...configured, memory: withoutFormerSpares(configured) };
+    const input = { ...configured, target, memory: withoutFormerSpares(configured) };
     return { input, notices: [], explained: (verdict) => failbackVerdict(configured, verdict, current) };
   }
 
@@ -106,33 +106,6 @@ const noticesOf = (
     }`,
   })),
 ];
-
-/** The change that will be due soon if the member stays down. */
-function upcoming(input: Input): Change | undefined {
-  if (Object.keys(input.memory.down ?? {}).length === 0 || input.request?.do === "failback") return undefined;
-  const { policy } = input.target;
-  const replaceAfterMs = (policy.replaceAfterMs ?? 0) - snapshotLeadMs(policy);
-  const verdict = classify(
-    withSpares({ ...input, target: { ...input.target, policy: { ...policy, replaceAfterMs } } }).input,
-  );
-  return verdict.kind === "change" ? verdict.change : undefined;
-}
-
-/** The replacement that will be due soon, so that its snapshot can be taken now (S18). Pure. */
-export function upcomingReplacement(input: Input): Extract<Change, { case: "replace" }> | undefined {
-  const change = upcoming(input);
-  return change?.case === "replace" && change.dead ? change : undefined;
-}
-
-/**
- * The provisioning of the spare for a replacement that will be due soon. It leaves the spare fenced, so the member may
- * still return. Pure.
- */
-export function upcomingProvision(input: Input): Change | undefined {
-  const change = upcoming(input);
-  const node = change && provisionedBy(change);
-  return input.target.spares?.some(({ name }) => name === node) ? change : undefined;
-}
 
 /** Adds to a refusal whether a spare will replace its node. While a spare is ready, only a host key needs an operator. */
 function explained(

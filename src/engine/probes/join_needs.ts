@@ -6,12 +6,11 @@
  * @module
  */
 import { fitted } from "../../classify/advice/host_state.ts";
-import { concerns, preparedBy, withMore } from "../../classify/missing_needs.ts";
 import { numbered, numberedAdvice } from "../../model/advise.ts";
 import type { Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation, stepContext } from "../../model/observation.ts";
-import { eachOf, plain, type Refusal } from "../../model/refusal.ts";
+import { concerns, eachOf, plain, type Refusal, withMore } from "../../model/refusal.ts";
 import { stepsFor } from "../../plan/requests.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Need, Service } from "../../playbook/contract/plugin.ts";
@@ -22,6 +21,7 @@ import type { ServiceRun } from "../outside.ts";
 import { tryNeeds } from "./need_tests.ts";
 import { testsFor } from "../../playbook/contract/node_tests.ts";
 import { releaseNeeds } from "../../plan/joiner_release.ts";
+import { preparedBy } from "../../rules/plugin_objection.ts";
 
 /** The requirements for a joining node: those of every service, and those that the plugin adds. */
 export const joinNeeds = (service: Service, node: HostNode, seen: Observation): readonly Need[] => [

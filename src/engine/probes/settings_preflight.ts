@@ -18,7 +18,6 @@ import { restartPreflightCommand } from "../../plan/restart_preflight.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { renderCommand } from "../../playbook/dsl/render.ts";
 import type { ServiceRun } from "../outside.ts";
-import type { FailedPreflights } from "../steps/failed_preflight.ts";
 import { type SettingsTest, settingsTestsOf } from "../../playbook/contract/node_tests.ts";
 
 const TIMEOUT_MS = 120_000;
@@ -126,17 +125,6 @@ async function ask(
       ),
     },
   };
-}
-
-/** Refuses this change, and the same reconfiguration of every other member. */
-export function refuseWherever(
-  unable: FailedPreflights,
-  { target }: ServiceRun,
-  change: Change,
-  refusal: Refusal,
-): void {
-  const all = change.case === "repairConfig" ? target.nodes.map((node) => ({ ...change, node })) : [change];
-  for (const one of all) unable.refuse(one, "node" in one ? one.node?.name ?? "" : "", refusal);
 }
 
 const withoutSecrets = (text: string, settings: Settings): string =>

@@ -12,10 +12,6 @@ import type { View } from "../view/view.ts";
 
 type Counted = ReturnType<typeof countDisturbances>;
 
-/** Returns the observation with its stability, and the memory to store. */
-export const withStability = (view: View, seen: Observation, memory: Memory): Promise<WithStability> =>
-  new StabilityCounter(view).count(seen, memory, { isWorking: false, isUrgent: () => false });
-
 interface WithStability {
   readonly seen: Observation;
   readonly memory: Memory;

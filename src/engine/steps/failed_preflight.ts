@@ -3,10 +3,7 @@
  *
  * @module
  */
-import type { Judge } from "../../classify/input.ts";
 import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
-import type { Change } from "../../model/change.ts";
-import { caseKey, tryKey } from "../../model/change_key.ts";
 import type { Reply } from "../../model/fleet.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { preflightNodeOf } from "../../playbook/dsl/effect.ts";
@@ -43,44 +40,3 @@ export const cannotStart = (node: string, evidence: string, unblock: AdviceText)
   reason: { kind: "unsupported", what: "start", node },
   preconditions: [{ kind: "serviceWorks", node }],
 });
-
-/**
- * The nodes that have failed their preflight in this run. They are not tested again, and no member is removed to make
- * room for them. Changes that do not need these nodes continue.
- */
-export class FailedPreflights {
-  readonly #nodes = new Map<string, Refusal>();
-  readonly #changes = new Map<string, Refusal>();
-  /** Set once this run has refused to adopt the cluster (S3). */
-  adoption: Refusal | undefined;
-
-  /** Records the refusal if it concerns a single node (S12). Returns whether it does. */
-  note(change: Change, refusal: Refusal): boolean {
-    const { rule, reason } = refusal;
-    if (rule !== "S12" || reason?.kind !== "unsupported" || reason.node === undefined) return false;
-    this.refuse(change, reason.node, refusal);
-    return true;
-  }
-
-  /** Excludes the change for the rest of this run, because this node cannot join. */
-  refuse(change: Change, node: string, refusal: Refusal): void {
-    this.#changes.set(tryKey(change), refusal);
-    if (change.case === "add" || change.case === "replace") this.#nodes.set(node, refusal);
-  }
-
-  /** Forgets a node's failures after it has been provisioned, so that all its tests run again. */
-  forget(node: string): void {
-    this.#nodes.delete(node);
-    for (const kind of ["add", "repairWiped"] as const) this.#changes.delete(caseKey(kind, node));
-  }
-
-  /** Wraps the plugin's `judge`, so that it also reports the recorded refusals. */
-  judge(judge: Judge): Judge {
-    return {
-      ...judge,
-      refused: (change) => this.#changes.get(tryKey(change)),
-      unable: (node) => this.#nodes.get(node.name),
-      forbids: (change, seen) => this.#changes.get(tryKey(change)) ?? judge.forbids(change, seen),
-    };
-  }
-}

@@ -18,10 +18,10 @@ import { viewOf } from "../view/view.ts";
 import { nodeLocksOnly } from "../lease.ts";
 import { type Locks, nodeLocks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
-import { inputOf } from "../read_only_check.ts";
 import type { End } from "../run_lock.ts";
 import { runChange } from "./change.ts";
 import { failureText } from "./runner.ts";
+import { situationOf } from "../decision/situation.ts";
 
 /**
  * The result of work on a host. `reply` is the host's answer to the reboot or command, and is undefined if that was not
@@ -49,7 +49,7 @@ export async function runHostWork(
   const steps = isLast || workIndex < 0 ? all : all.slice(0, workIndex);
   // Check the rules for every service on the host, because the work also affects the services that do not send the
   // command.
-  const input = inputOf(run, seen, { attempts: {} }, false);
+  const input = situationOf(run, seen);
   const [objection] = objectionsToRunning({ ...input, path: "hostWork" }, change);
   const refusal = objection ?? needsLocks(steps, node.name) ?? badOrder(steps, false);
   if (steps.length === 0 && refusal === undefined) return { outcome: "steady", changed: 0 };

@@ -7,7 +7,6 @@
  *
  * @module
  */
-import { classify } from "../../classify/classify.ts";
 import { outageOf } from "../../classify/outage.ts";
 import { silentMember } from "../../classify/crashed_or_wiped.ts";
 import { advised } from "../../classify/advice/refusal_advice.ts";
@@ -30,8 +29,11 @@ import type { Step } from "../../playbook/dsl/step.ts";
 import { observedEvent } from "../view/observed_event.ts";
 import { viewOf, WHOLE_CHECK_MS } from "../view/view.ts";
 import { canVote } from "../election.ts";
-import { inputOf } from "../read_only_check.ts";
 import type { Execution, Monitoring } from "./step_context.ts";
+import { situationOf } from "../decision/situation.ts";
+import { imagine } from "../../classify/imagine.ts";
+import { decide } from "../../classify/decide.ts";
+import type { Input } from "../../classify/input.ts";
 
 /** An unchanged state is reported this often, because some alerts depend on how long a problem has lasted. */
 const REPEAT_MS = 30_000;
@@ -146,7 +148,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     // The change itself explains why these members are down.
     const excused = new Set([...this.#touched, ...this.#busy]);
     const verdict = showsNoQuorum(seen)
-      ? classify(inputOf({ ...run, request: undefined }, seen, this.memory, true))
+      ? decide({ ...this.#situation(seen), request: undefined }).verdict
       : undefined;
     const stopped = this.#membersToStart(seen, verdict).filter(({ name }) =>
       !excused.has(name) && !this.#isSpareInElection(name, seen)
@@ -233,10 +235,14 @@ export class Monitor implements Monitoring, AsyncDisposable {
       !this.#isPlanned(node) &&
       this.execution.run.target.desired.some((other) => other.name === node)
     );
-    const reportOf = (member: Member): Refusal =>
-      advised(inputOf(this.execution.run, seen, this.memory, true), silentMember(member, seen));
+    const reportOf = (member: Member): Refusal => advised(this.#situation(seen), silentMember(member, seen));
     const troubles = [...event.troubles ?? [], ...silent.map(reportOf)];
     this.execution.emit({ ...event, troubles });
+  }
+
+  /** A step cannot wait for `gather`. The view keeps the findings from before the change, and no more are assumed. */
+  #situation(seen: Observation): Input {
+    return imagine({ ...situationOf(this.execution.run, seen, this.memory), mayWait: true });
   }
 
   /** Whether a step of the change acts on the member of this node. */

@@ -152,6 +152,7 @@ export class CurrentObservation {
     return {
       ...seen,
       conflicts: conflictsWithRestoreAdvice(seen),
+      unchecked: true,
       ...this.#stability && { stability: this.#stability },
       ...this.#history,
       ...this.#settings,

@@ -30,13 +30,6 @@ interface Tracked {
   readonly record: PositionRecord | undefined;
 }
 
-/**
- * Adds any rollback to the observation of a single check, and stores nothing. `memory` must have been read before that
- * check began, because another run may record a later position.
- */
-export const withRollback = async (view: View, seen: Observation, memory: Memory): Promise<Observation> =>
-  (await new PositionTracker(view).track(seen, memory)).seen;
-
 export class PositionTracker {
   /**
    * When this run last recorded a position, by the monotonic clock. Facts that were cached before then may show an

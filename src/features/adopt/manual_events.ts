@@ -14,6 +14,7 @@ import { type Member, type Observation, voters } from "../../model/observation.t
 import { needsOperator, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { project } from "../../playbook/projection.ts";
 import { afterFailure, lostHost, stopped, wiped } from "../readiness/failures.ts";
+import { imagine } from "../../classify/imagine.ts";
 
 /** Events that wait for an operator for the same reason. */
 export interface ManualEvents {
@@ -78,7 +79,7 @@ export function manualEvents(present: Input): readonly ManualEvents[] {
       role === "observer" || (role === "voter" && health === "healthy")
     );
   if (!isHealthy || target.policy.readOnly !== undefined) return [];
-  const input = { ...present, seen: afterFirstApply(seen), memory: { attempts: {} }, mayWait: false };
+  const input = imagine({ ...present, seen: afterFirstApply(seen), memory: { attempts: {} } });
   const member = voters(seen).find(({ leader }) => !leader) ?? voters(seen)[0];
   const node = hostNode(input, member?.node);
   const facts = node && input.seen.nodes[node.name];

@@ -7,11 +7,11 @@ import { followProcedure } from "../../model/procedures.ts";
 import type { Problem } from "../../model/problem.ts";
 import { assessAdvice, assessChange } from "../../classify/assess.ts";
 import { nodeObjection } from "../../classify/objections.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import type { AuditFinding } from "../../model/audit.ts";
 import { startFaults, withoutMargin } from "./member_failures.ts";
 import type { HostTests } from "./host_tests.ts";
 import { type Audited, type AuditInput, cannotAct, forVoters, unanswered, unlessGap } from "./situation.ts";
+import { imagine } from "../../classify/imagine.ts";
 
 /** Why the member would not come back after a boot. */
 const bootFaults = (
@@ -61,13 +61,14 @@ function mountFaults({ mounts }: HostTests): readonly AuditFinding[] {
   });
 }
 
-function withRestart({ run, checked: { seen, memory } }: AuditInput, change: string): string {
+function withRestart({ run, checked: { seen, memory, wallMs } }: AuditInput, change: string): string {
   const advice = {
     evidence: "",
     unblock: `${change}, which needs a restart`,
     effect: { does: "restarts" },
   } as const;
-  return assessAdvice(inputOf(run, seen, memory, false), advice).unblock;
+  return assessAdvice(imagine({ target: run.target, judge: run.service, seen, memory, wallMs }), advice)
+    .unblock;
 }
 
 export const powerLoss = (situation: AuditInput): readonly AuditFinding[] =>
@@ -128,7 +129,7 @@ function cannotStop(
 ): Problem | undefined {
   const { member, node, facts } = voter;
   const stop = { case: "task", task: "reboot", member, node, why: "", disturbs: true } as const;
-  const input = { ...inputOf(run, seen, { attempts: {} }, false), wallMs };
+  const input = imagine({ target: run.target, judge: run.service, seen, wallMs });
   return nodeObjection(node, facts) ?? assessChange(input, stop)[0];
 }
 

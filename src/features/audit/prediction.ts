@@ -6,16 +6,16 @@
  */
 import type { Problem } from "../../model/problem.ts";
 import type { Input } from "../../classify/input.ts";
-import { assess, assessChange } from "../../classify/assess.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
+import { assessChange, assessVerdict } from "../../classify/assess.ts";
 import { approving } from "../../model/allowed_work.ts";
 import type { Change } from "../../model/change.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import { planService } from "../../plan/plan.ts";
 import type { ServiceTask } from "../../playbook/dsl/task.ts";
-import { withSpares } from "../../classify/spares/desired.ts";
 import type { AuditInput } from "./situation.ts";
+import { imagine } from "../../classify/imagine.ts";
+import { decide } from "../../classify/decide.ts";
 
 interface Assumed {
   /**
@@ -30,7 +30,7 @@ interface Assumed {
  * Builds the input for assessing a hypothetical observation. It ignores the policy's switches, which `cannotAct`
  * reports, and other pending work, which comes after repairs.
  */
-function imagine(
+function unhindered(
   { run, checked }: AuditInput,
   seen: Observation,
   { spares, tasks = [] }: Assumed = {},
@@ -41,25 +41,27 @@ function imagine(
     ...spares && { spares },
     policy: approving({ ...policy, paused: false, ...spares && { replaceAfterMs: 0 } }),
   };
-  const service = { ...run.service, tasks };
   const { replaced = [] } = checked.memory;
-  return inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false);
+  return imagine({
+    target,
+    judge: run.service,
+    tasks,
+    seen,
+    memory: { attempts: {}, replaced },
+    wallMs: run.outside.clock.wall(),
+  });
 }
 
 /** The limitation of the service that forbids this change on every host. */
 export const limitOf = (situation: AuditInput, change: Change): Problem | undefined =>
-  assessChange(imagine(situation, situation.checked.seen), change).find(({ isLimit }) => isLimit);
+  assessChange(unhindered(situation, situation.checked.seen), change).find(({ isLimit }) => isLimit);
 
 /** The plan for a hypothetical observation. */
 export function planAfter(situation: AuditInput, seen: Observation, assumed: Assumed = {}): ServicePlan {
-  const imagined = imagine(situation, seen, assumed);
+  const { input, verdict } = decide(unhindered(situation, seen, assumed));
   const service = { ...situation.run.service, tasks: assumed.tasks ?? [] };
-  const assessment = assess(imagined);
-  return planService(service, imagined.target, {
-    ...withSpares(imagined).input,
-    verdict: assessment.verdict,
-    assessment,
-  });
+  const assessment = assessVerdict(input, verdict);
+  return planService(service, input.target, { ...input, verdict: assessment.verdict, assessment });
 }
 
 /** Why the plan lacks the wanted change. */

@@ -4,11 +4,8 @@
  * @module
  */
 import { clusterObjections, nodeObjection, objectionsToRunning } from "../../classify/objections.ts";
-import { compareData } from "../../engine/probes/data_and_network_checks.ts";
-import { withRollback } from "../../engine/view/position_tracker.ts";
 import type { View } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import type { Changes } from "../../model/change.ts";
 import { type Member, type Observation, type Target, voters } from "../../model/observation.ts";
 import { plain, type Refusal } from "../../model/refusal.ts";
@@ -18,6 +15,7 @@ import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
 import { notAccepted } from "../../classify/accepted_cluster.ts";
 import { type Backups, readRecord } from "./records.ts";
+import { Decider } from "../../engine/decision/decider.ts";
 
 export type BackupChange = { readonly case: "task" } & Changes["task"];
 
@@ -53,9 +51,9 @@ type Choice =
 /** Checks the nodes, compares the members' data, and gets the steps from the playbook. Changes nothing. */
 export async function chooseSource(run: ServiceRun, backups: Backups, view: View): Promise<Choice> {
   const { target } = run;
-  const memory = await run.outside.store.readMemory();
-  const first = await withRollback(view, await view.observe(true), memory);
-  const input = inputOf(run, first, memory, false);
+  const decider = await Decider.readOnly(view);
+  const first = await decider.gather(await view.observe(true));
+  const input = decider.situation(first);
   // The members that answer may belong to another service, or may be out of date.
   const doubt = clusterObjections(input)[0] ??
     (first.state === "held" ? undefined : noSource("no quorum is seen"));
@@ -65,12 +63,12 @@ export async function chooseSource(run: ServiceRun, backups: Backups, view: View
   const isShared = !backups.isHeld && (dir !== undefined || copyTo !== undefined);
   const unaccepted = isShared ? notAccepted(input) : undefined;
   if (unaccepted !== undefined) return { seen: first, refusal: unaccepted };
-  const compared = await compareData(run, view, first);
-  const seen = view.include(compared);
-  const warning = compared.notices?.[0]?.text;
+  await decider.inspector.compare(run, first);
+  const seen = decider.withFindings(first);
+  const warning = seen.notices?.find(({ code }) => code === "alarm")?.text;
   const [split] = clusterObjections({ ...input, seen, path: "backup" });
   if (split !== undefined) return { seen, refusal: split };
-  if (warning !== undefined && memory.diverged) {
+  if (warning !== undefined && input.memory.diverged) {
     return { seen, refusal: noSource(`${warning}, and an earlier comparison found diverged data`) };
   }
   const change = backupChange(backups, target, seen);

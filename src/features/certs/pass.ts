@@ -9,7 +9,6 @@ import type { Input } from "../../classify/input.ts";
 import { clusterObjections } from "../../classify/objections.ts";
 import { lackingNodes } from "../../engine/probes/join_needs.ts";
 import { nodeLocks } from "../../engine/node_locks.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import type { Ending, Preparation } from "../../engine/run_end.ts";
 import type { Held } from "../../engine/run_lock.ts";
 import { cannotRecord } from "../../engine/run_memory.ts";
@@ -34,6 +33,7 @@ import { installation } from "./installation.ts";
 import { inventoriesIn, type Inventory, runsExpired } from "./inventory.ts";
 import { objectionToInstallation } from "./objection.ts";
 import { amended, type ManagedRun, viewWithFiles } from "./situation.ts";
+import { situationOf } from "../../engine/decision/situation.ts";
 
 /** How long to wait for a restarted member before the next restart is checked against the rules. */
 const REJOIN_MS = 60_000;
@@ -111,7 +111,7 @@ export class CertificatePass implements Preparation {
   }
 
   async #input(seen: Observation): Promise<Input> {
-    return inputOf(this.run, seen, await this.run.outside.store.readMemory(), false);
+    return situationOf(this.run, seen, await this.run.outside.store.readMemory());
   }
 
   #yielded(holder: string): Ending {

@@ -3,8 +3,6 @@
  *
  * @module
  */
-import { classify } from "../../classify/classify.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import { type Observation, showsNoQuorum } from "../../model/observation.ts";
 import type { CheckResult, PlannedStep, ServicePlan } from "../../model/plan.ts";
 import { eachOf, keyOf } from "../../model/refusal.ts";
@@ -18,6 +16,8 @@ import { installation } from "./installation.ts";
 import { loadedUntil } from "./inventory.ts";
 import { objectionToInstallation } from "./objection.ts";
 import { amended, type ManagedRun } from "./situation.ts";
+import { imagine } from "../../classify/imagine.ts";
+import { decide } from "../../classify/decide.ts";
 
 export async function planWithCertificates(
   run: ManagedRun,
@@ -26,7 +26,7 @@ export async function planWithCertificates(
 ): Promise<ShownPlan> {
   const due = dueOn(run, checked.seen);
   const lines = dueText(due);
-  const input = inputOf(run, checked.seen, checked.memory, false);
+  const input = imagine({ ...checked, target: run.target, judge: run.service, request: run.request });
   const objection = lines.length === 0
     ? undefined
     : objectionToInstallation(input, due.situation?.inventories ?? []);
@@ -91,16 +91,13 @@ function afterInstallation(
     nodes[on.node.name] = { ...facts, unit, tasks: { ...facts.tasks, [CERTIFICATES]: next } };
   }
   const seen = { ...checked.seen, nodes };
-  const { verdict, memory, target = run.target } = checked;
+  const { verdict, target = run.target } = checked;
   // Only three verdicts can change with the new files: steady, a task, and a start of the cluster if expired members
   // are restarted.
   const planned = verdict.kind === "change" ? verdict.change.case : verdict.kind;
   const isOpen = planned === "steady" || planned === "task" || (planned === "restart" && expired.length > 0);
-  return {
-    ...checked,
-    seen,
-    ...isOpen && { verdict: classify(inputOf({ ...run, target }, seen, memory, false)) },
-  };
+  const after = imagine({ ...checked, target, seen, judge: run.service, request: run.request });
+  return { ...checked, seen, ...isOpen && { verdict: decide(after).verdict } };
 }
 
 /**

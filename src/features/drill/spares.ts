@@ -4,7 +4,6 @@
  * @module
  */
 import { provisionReason } from "../../classify/provision.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import { nodeLocks } from "../../engine/node_locks.ts";
 import { advise, adviseAll } from "../../model/advise.ts";
 import { type DrillCheck, preflightSubject } from "../../model/drill.ts";
@@ -28,6 +27,7 @@ import {
   timed,
   unproven,
 } from "./test_run.ts";
+import { imagine } from "../../classify/imagine.ts";
 
 export async function testSpares(drill: DrillRun): Promise<readonly DrillCheck[]> {
   const { spares = [] } = drill.run.target;
@@ -80,7 +80,8 @@ function judgeSpare(
       advise({ see: `quorate status ${service}` }),
     );
   }
-  const whyProvision = provisionReason(inputOf(run, seen, { attempts: {} }, false), spare);
+  const input = imagine({ target: run.target, judge: run.service, seen, wallMs: run.outside.clock.wall() });
+  const whyProvision = provisionReason(input, spare);
   if (whyProvision !== undefined) {
     return unproven(
       `${whyProvision}, and a drill does not run the provision command`,

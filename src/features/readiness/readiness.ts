@@ -12,7 +12,6 @@ import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { provisionReason } from "../../classify/provision.ts";
 import { checkNetwork } from "../../engine/probes/data_and_network_checks.ts";
 import { unresolvableAddress } from "../../engine/probes/dns_check.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation, voters } from "../../model/observation.ts";
 import type { Emergency, Readiness, ReadinessResult } from "../../model/readiness.ts";
@@ -27,6 +26,7 @@ import {
   type Voter,
   writeResult,
 } from "./rule_checks.ts";
+import { imagine } from "../../classify/imagine.ts";
 
 /**
  * Runs the readiness checks. Undefined unless all members are healthy, because during a failure the refusals of the
@@ -43,7 +43,7 @@ export async function checkReadiness(
   if (!isHealthy) return undefined;
   const checkedMs = run.outside.clock.wall();
   const possible = possibleIn(run, seen);
-  const input = inputOf(run, seen, { attempts: {} }, false);
+  const input = imagine({ target: run.target, judge: run.service, seen, wallMs: checkedMs });
   const members = run.target.nodes.flatMap((node): readonly Voter[] => {
     const member = memberOn(seen, node.name);
     return member?.role === "voter" ? [{ member, node }] : [];

@@ -6,7 +6,6 @@
 import type { Input } from "../../classify/input.ts";
 import { cannotJoin } from "../../classify/join_objection.ts";
 import { provisionReason } from "../../classify/provision.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import { advise } from "../../model/advise.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
@@ -26,6 +25,7 @@ import {
 } from "../../model/protection.ts";
 import { isOfSpare, problemsOf, resultsIn, UNTESTED } from "./protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
+import { imagine } from "../../classify/imagine.ts";
 
 export function sparesState(run: ProtectedRun, sources: Sources): ProtectionState {
   const { seen } = sources;
@@ -35,7 +35,7 @@ export function sparesState(run: ProtectedRun, sources: Sources): ProtectionStat
   const joining = spares.find(({ name }) => (memberOn(seen, name)?.role ?? "voter") !== "voter");
   if (joining !== undefined) return unknown(`${joining.name} is joining`);
 
-  const input = inputOf(run, seen, { attempts: {} }, false);
+  const input = imagine({ target: run.target, judge: run.service, seen, wallMs: run.outside.clock.wall() });
   const readiness = resultsIn(sources);
   const substitutions = substitutionsIn(run.target, seen);
   const free = spares.filter(({ name }) => memberOn(seen, name) === undefined);

@@ -4,8 +4,6 @@
  *
  * @module
  */
-import { classify } from "../../classify/classify.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import { viewOf } from "../../engine/view/view.ts";
 import { healthyIndex } from "../../features/diagnosis/record.ts";
 import { inTime, LIMIT_MS } from "../../features/diagnosis/time_limit.ts";
@@ -16,6 +14,8 @@ import { nodesOf } from "../../model/problem.ts";
 import { type Diagnosis, SUMMARY_LINES } from "../../model/diagnosis.ts";
 import { ASSESSED, type Assessed, type Failure, type Happening } from "../../model/event.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
+import type { DecisionResult } from "../../classify/decide.ts";
+import { Decider } from "../../engine/decision/decider.ts";
 
 /** The extra time for checking the nodes again before the diagnosis. */
 const CHECK_MS = 2_000;
@@ -52,9 +52,12 @@ const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => asy
       if (run.outside.ask !== undefined) await recordIfDue(run, last, dir);
       return {};
     }
+    const view = viewOf({ ...run, target: assessed?.target ?? run.target });
+    const decider = await Decider.readOnly(view);
     const { stability } = last;
-    const current = isStale ? await viewOf(run).observe() : assessed?.seen ?? last;
-    return await examineEnd(run, { ...current, ...stability && { stability } }, { dir, failure, assessed });
+    const current = isStale ? await decider.gather(await view.observe()) : assessed?.seen ?? last;
+    const decision = decider.decide({ ...current, ...stability && { stability } });
+    return await examineEnd(run, decision, { dir, failure, assessed });
   };
   const findings = seen === undefined || stop.aborted
     ? {}
@@ -70,9 +73,10 @@ const REUSE_MS = 60_000;
 
 async function examineEnd(
   run: ConfiguredRun,
-  seen: Observation,
+  { input, verdict }: DecisionResult,
   { dir, failure, assessed }: { dir: string; failure: Failure | undefined; assessed: Assessed | undefined },
 ): Promise<Findings> {
+  const { seen } = input;
   const unhealthy = unhealthyNodes(run, seen);
   // Also diagnose a node whose service exited during its join, although it is not a member. Other failures of a step
   // say nothing about the service.
@@ -80,9 +84,7 @@ async function examineEnd(
     ? failure.on
     : undefined;
   const nodes = run.target.nodes.filter((node) => unhealthy.includes(node) || node.name === joiner);
-  const target = assessed?.target ?? run.target;
-  const input = inputOf({ ...run, target }, seen, await run.outside.store.readMemory(), false);
-  const checked = { ...input, input, verdict: assessed?.assessment.verdict ?? classify(input) };
+  const checked = { ...input, input, verdict: assessed?.assessment.verdict ?? verdict };
   const { examineAgain } = await import("./examine.ts");
   const scope = { depth: "causes", dir, checked, nodes, refusedCauses: assessed?.refusedCauses } as const;
   const { assessment, diagnoses, hasNews } = await examineAgain(run, scope, {

@@ -5,9 +5,7 @@
  * @module
  */
 import { assessVerdict } from "../../classify/assess.ts";
-import { classify } from "../../classify/classify.ts";
 import { copiesOf } from "../../classify/data_copies.ts";
-import { withSpares } from "../../classify/spares/desired.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { type Checked, checkForPlan } from "../../engine/read_only_check.ts";
 import { checkForReport } from "../../engine/report_check.ts";
@@ -26,6 +24,7 @@ import { BACKUP } from "../../playbook/standard/backup.ts";
 import type { Composition } from "../compose.ts";
 import { DEPTHS, type Evidence, type Inquiry, type Scope } from "./evidence.ts";
 import { type EvidenceSource, SOURCES } from "./sources.ts";
+import { decide } from "../../classify/decide.ts";
 
 /** All that a report shows of one service. */
 export interface Examination extends Checked {
@@ -67,8 +66,8 @@ function withoutDueBackup({ request, target }: ServiceRun, checked: Checked): Ch
     verdict.change.task === BACKUP;
   if (!isBackup || request !== undefined) return checked;
   const tasks = checked.input.tasks?.filter(({ name }) => name !== BACKUP);
-  const { input, explained } = withSpares({ ...checked.input, target, tasks });
-  return { ...checked, input, verdict: explained(classify(input)) };
+  const { input, verdict: hidden } = decide({ ...checked.input, target, tasks });
+  return { ...checked, input, verdict: hidden };
 }
 
 /**

@@ -8,7 +8,6 @@ import { aliasOf, whyNotReplaced } from "../../classify/replaced_line.ts";
 import type { NodeConfig } from "../../config/config.ts";
 import { afterElection } from "../../engine/election.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import { inputOf } from "../../engine/read_only_check.ts";
 import type { FormerHost, HostNode, NodeFacts } from "../../model/node.ts";
 import type { Observation, OutsideHost } from "../../model/observation.ts";
 import { differsByNode, optionsOn } from "../../playbook/contract/node_options.ts";
@@ -18,6 +17,7 @@ import type { Composition, RunIngredients } from "../compose.ts";
 import { recomposed } from "../recompose.ts";
 import { withFormerHost } from "./fleet.ts";
 import { type KnownHost, memberOf } from "./record.ts";
+import { situationOf } from "../../engine/decision/situation.ts";
 
 /**
  * The timeout for checking whether a removed host has returned. It is short, because the host has probably been
@@ -47,7 +47,7 @@ export async function admit(
   const memberIds = hosts.filter(({ removed }) => removed === undefined).map(({ memberId }) => memberId);
   let seen = await view.observe(true);
   if (stop !== undefined && memberIds.length > 0) {
-    seen = await afterElection(view, inputOf(run, seen, { attempts: {} }, true), stop);
+    seen = await afterElection(view, situationOf(run, seen), stop);
   }
   if (seen.state !== "held" || seen.conflicts.length > 0) {
     return { ...run, target: { ...run.target, undecidedMembers: memberIds } };

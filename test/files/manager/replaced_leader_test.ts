@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { removal } from "../../../src/classify/removal.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { viewOf } from "../../../src/engine/view/view.ts";
-import { inputOf } from "../../../src/engine/read_only_check.ts";
 import { compose, type Composed, type Composition } from "../../../src/manager/compose.ts";
 import { withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
 import { hostsRecord } from "../../../src/manager/former_hosts/record.ts";
@@ -13,6 +12,7 @@ import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
 import { memberById } from "../../../src/model/observation.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { clusterId, holds, host, place, recorded, unreachable, view } from "../../unit/core_samples.ts";
+import { situationOf } from "../../../src/engine/decision/situation.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const CONFIG =
@@ -93,7 +93,7 @@ Deno.test("S17 needs no operator if the quorum returns after the run has begun",
   site.leaderlessChecks = 0;
   const seen = await viewOf(run).observe();
   const finding = removal(
-    inputOf(run, seen, { attempts: {} }, false),
+    situationOf(run, seen),
     memberById(seen, "n3") ?? assert.fail(),
   );
   assert.match(JSON.stringify(finding), /"S17".*"actionable":false/);

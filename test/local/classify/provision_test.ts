@@ -4,7 +4,8 @@ import { parse } from "yaml";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { inventoryOf } from "../../../src/classify/inventory.ts";
-import { upcomingProvision, withSpares } from "../../../src/classify/spares/desired.ts";
+import { upcomingProvision } from "../../../src/classify/spares/upcoming.ts";
+import { withSpares } from "../../../src/classify/spares/desired.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { withoutFailures } from "../../../src/engine/stored_memory.ts";
 import { here } from "../../../src/manager/local_exec.ts";
@@ -47,7 +48,7 @@ Deno.test("a node that lacks something is provisioned before the member that it 
   assert.equal(replacing({ ...empty, provisioning: true, fenced: "yes" }), PROVISION);
   assert.equal(replacing(empty), "replace n3→n4 dead");
   const refusal = { rule: "S12", evidence: "n4 lacks a certificate", unblock: "copy it" } as const;
-  assert.equal(replacing(empty, { judge: { ...configured.judge, unable: () => refusal } }), PROVISION);
+  assert.equal(replacing(empty, { exclusions: { lacking: { n4: refusal } } }), PROVISION);
 });
 
 Deno.test("a member whose disk is proven empty is provisioned, and one that has only crashed is not", () => {

@@ -6,7 +6,7 @@
  * @module
  */
 import type { ServiceRun } from "../../../src/engine/outside.ts";
-import { checkReadOnly, inputOf } from "../../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
 import {
   recoveryChange,
@@ -44,6 +44,7 @@ import {
 } from "./judge.ts";
 import { blindedOutside } from "./outside.ts";
 import { statementsOf } from "./statements.ts";
+import { situationOf } from "../../../src/engine/decision/situation.ts";
 
 /** How often a healthy cluster was hidden, a lost quorum was reported, and a new cluster was refused or confirmed. */
 export const counts = ["hidden", "lost", "refused", "confirmed"] as const;
@@ -172,7 +173,7 @@ class Played {
     const before = this.#truth();
     const read = async (): Promise<Statements> => {
       const { seen, memory, verdict } = await checkReadOnly(run);
-      return statementsOf(inputOf(run, seen, memory, false), verdict, await survey(run, seen));
+      return statementsOf(situationOf(run, seen, memory), verdict, await survey(run, seen));
     };
     const said = await this.#finished(read()) ?? {};
     this.world.tell("status", `${said.quorum}: ${said.refusals?.map((r) => `${r.evidence}: ${r.unblock}`)}`);

@@ -115,11 +115,7 @@ Deno.test("a spare takes a vacant place whose node fails the preflight of every 
   let memory: Memory = { attempts: {} };
   const runs = Array.from({ length: 11 }, (_, minute) => {
     const first = decide(seen, memory, NOW + minute * 60_000).input;
-    const judge = {
-      ...first.judge,
-      unable: (node: { readonly name: string }) => node.name === "n2" ? refusal : undefined,
-    };
-    const refused = withSpares({ ...first, target: t, judge });
+    const refused = withSpares({ ...first, target: t, exclusions: { joiners: new Map([["n2", refusal]]) } });
     memory = refused.input.memory;
     return desired(refused);
   });

@@ -13,7 +13,6 @@ import {
   keepsList,
   SERVERS,
 } from "../../../plugins/kafka-kraft/settings/bootstrap_servers.ts";
-import { replacementLimit } from "../../../src/classify/advice/member.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { document } from "../node/document.ts";
 import { observe } from "../../../src/observe/observe.ts";
@@ -264,7 +263,7 @@ Deno.test("the successor of a lost static voter needs its id, and a confirmation
     serviceWith({ ids: {} }).forbids(change, seen)?.unblock ?? "",
     /rebuild \w+ n4 --yes.*never start Kafka again.*every broker.*3003@\S+:9093/,
   );
-  assert.equal(replacementLimit({ seen, judge: service }, member, n3), undefined);
+  assert.equal(service.forbids({ ...change, node: n3 }, seen)?.isLimit, undefined);
   assert.match(
     service.forbids({ ...change, member: healthy, dead: false }, seen)?.unblock ?? "",
     /convertStaticQuorum/,

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { bound } from "../../../../src/authoring/testing/subject.ts";
 import type { Outside } from "../../../../src/engine/outside.ts";
-import { inputOf } from "../../../../src/engine/read_only_check.ts";
 import { auditText } from "../../../../src/features/audit/report.ts";
 import { pathAdvice, quorumOver } from "../../../../src/model/network.ts";
 import { ink } from "../../../../src/report/lines.ts";
@@ -23,6 +22,7 @@ import type { Observation } from "../../../../src/model/observation.ts";
 import { sampleCluster } from "../../../../src/plan/sample.ts";
 import { rules } from "../../../../src/rules/rules.ts";
 import { steadyAudit } from "./steady_audit.ts";
+import { imagine } from "../../../../src/classify/imagine.ts";
 
 const { service, target } = bound({ plugin: etcd });
 const healthy = sampleCluster(target, target.desired);
@@ -62,7 +62,7 @@ const situationOf = (seen: Observation): AuditInput => ({
 function readinessIn(seen: Observation): readonly string[] {
   const situation = situationOf(seen);
   const voter = votersOf(situation)[0] ?? assert.fail();
-  const input = inputOf(situation.run, seen, { attempts: {} }, false);
+  const input = imagine({ target: situation.run.target, judge: situation.run.service, seen, wallMs: 0 });
   return [...repairResult(input, voter), ...recoveryResults(input, voter)].map(({ neededFor, result }) =>
     `${neededFor} ${result}`
   );
@@ -117,7 +117,7 @@ for (const about of ["cluster", "node", "start", "change", "policy"] as const) {
     const spare = target.nodes.at(-1) ?? assert.fail();
     const base = situationOf(healthy);
     const run = { ...base.run, target: { ...target, spares: [spare] } };
-    const input = inputOf(run, healthy, { attempts: {} }, false);
+    const input = imagine({ target: run.target, judge: run.service, seen: healthy, wallMs: 0 });
     const answers = () => [
       hostLoss({ ...base, run })[0]?.outcome,
       replaceResult(input, votersOf(base)[0] ?? assert.fail(), spare)[0]?.result,

@@ -4,26 +4,23 @@
  *
  * @module
  */
-import { type Change, subjectOf } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
-import type { Memory, Observation } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
-import type { Tri } from "../model/tri.ts";
-import type { Probe } from "../playbook/dsl/probe.ts";
-import type { Step } from "../playbook/dsl/step.ts";
-import { badOrder } from "../rules/order.ts";
-import { adopts } from "../rules/s03_other_quorum.ts";
-import { joinsTooEarly } from "../rules/s27_diverged.ts";
-import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
-import { backupsForbid } from "./probes/backups_check.ts";
-import { unresolvableAddress } from "./probes/dns_check.ts";
-import { afterOwnSteps } from "./probes/join_needs.ts";
-import { playbookObjection } from "./probes/not_now.ts";
-import { findOtherQuorum } from "./probes/other_quorums.ts";
-import { refuseWherever, testSettings } from "./probes/settings_preflight.ts";
-import { unfitToRestart } from "./probes/stored_data.ts";
-import type { ServiceRun } from "./outside.ts";
-import type { FailedPreflights } from "./steps/failed_preflight.ts";
+import type { Change } from "../../model/change.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+import { badOrder } from "../../rules/order.ts";
+import { adopts } from "../../rules/s03_other_quorum.ts";
+import { joinsTooEarly } from "../../rules/s27_diverged.ts";
+import { joinersOf, mayOpenPorts, stopsVoter } from "../../rules/s28_network.ts";
+import { backupsForbid } from "../probes/backups_check.ts";
+import { unresolvableAddress } from "../probes/dns_check.ts";
+import { afterOwnSteps, lackingFor } from "../probes/join_needs.ts";
+import { playbookObjection } from "../probes/not_now.ts";
+import { findOtherQuorum } from "../probes/other_quorums.ts";
+import { testSettings } from "../probes/settings_preflight.ts";
+import { unfitToRestart } from "../probes/stored_data.ts";
+import type { ServiceRun } from "../outside.ts";
+import type { Inspector } from "./inspector.ts";
 
 /** The next change, and the state in which it was chosen. */
 export interface NextChange {
@@ -34,27 +31,6 @@ export interface NextChange {
   readonly listedSteps: readonly Step[];
   /** The steps in the order in which they run (S18). */
   readonly steps: readonly Step[];
-}
-
-export interface DataAndNetworkResult {
-  /** Why the joining nodes must not get a vote. */
-  readonly refusal?: Refusal | undefined;
-  /** The observation now has a finding, such as diverged data, that the rules have not judged yet. */
-  readonly hasNewFindings: boolean;
-}
-
-/**
- * The parts of the inspections that differ between `apply` and a read-only check. They cache results differently, and
- * only `apply` may open test ports on a node.
- */
-export interface Inspector {
-  /** Collects the excluded changes, so that the next classification chooses another one. */
-  readonly unable: FailedPreflights;
-  readonly memory: Memory;
-  ask(probe: Probe): Promise<Tri>;
-  warn(text: string): void;
-  testNeeds(candidate: NextChange): Promise<Refusal | undefined>;
-  testDataAndNetwork(candidate: NextChange, joiners: readonly HostNode[]): Promise<DataAndNetworkResult>;
 }
 
 export type InspectionResult =
@@ -72,7 +48,7 @@ const CLASSIFY_AGAIN: InspectionResult = { kind: "classifyAgain" };
 /** Runs all inspections, and returns the result of the first one that the change fails. */
 export async function inspectChange(candidate: NextChange, inspector: Inspector): Promise<InspectionResult> {
   const result = await inspectPrerequisites(candidate, inspector);
-  return result.kind === "passed" ? await inspectDataAndNetwork(candidate, inspector) : result;
+  return result.kind === "passed" ? await inspectDataAndNetwork(candidate, inspector, true) : result;
 }
 
 const PREREQUISITES: readonly Inspect[] = [
@@ -112,9 +88,12 @@ function inspectStepOrder({ run, seen, listedSteps, steps }: NextChange): Inspec
 async function inspectTiming(candidate: NextChange, inspector: Inspector): Promise<InspectionResult> {
   // A restart that another change needs first is the beginning of that change.
   const change = (candidate.change.case === "repairConfig" && candidate.change.neededBy) || candidate.change;
-  const refusal = await playbookObjection({ ...candidate, change }, inspector);
+  const refusal = await playbookObjection({ ...candidate, change }, {
+    memory: inspector.stored.now,
+    ask: (probe) => inspector.view.ask(probe),
+  });
   if (refusal === undefined) return PASSED;
-  inspector.unable.refuse(change, joinersOf(change).map(({ name }) => name).join(), refusal);
+  inspector.exclude(change, refusal);
   return CLASSIFY_AGAIN;
 }
 
@@ -127,34 +106,40 @@ async function inspectBackups({ run, change, seen }: NextChange): Promise<Inspec
 /** S3: no second quorum with the cluster's id may serve when the cluster is adopted. Repairs continue in any case. */
 async function inspectAdoption(
   { run, change, seen, steps }: NextChange,
-  { unable }: Inspector,
+  inspector: Inspector,
 ): Promise<InspectionResult> {
   if (!adopts(change, steps, seen)) return PASSED;
-  unable.adoption ??= await findOtherQuorum(run, seen);
-  if (unable.adoption === undefined) return PASSED;
-  unable.refuse(change, subjectOf(change), unable.adoption);
+  inspector.adoption ??= await findOtherQuorum(run, seen);
+  if (inspector.adoption === undefined) return PASSED;
+  inspector.exclude(change, inspector.adoption);
   return CLASSIFY_AGAIN;
 }
 
 /** S12: the other hosts must be able to resolve the address of a member. */
 async function inspectAddresses(
   { run, change, seen }: NextChange,
-  { unable }: Inspector,
+  inspector: Inspector,
 ): Promise<InspectionResult> {
   const refusal = await unresolvableAddress(run, change, seen);
   if (refusal === undefined) return PASSED;
-  return unable.note(change, refusal) ? CLASSIFY_AGAIN : { kind: "refused", refusal };
+  return inspector.excludeForNode(change, refusal) ? CLASSIFY_AGAIN : { kind: "refused", refusal };
 }
 
 /**
  * S12: a joining node must meet all its requirements. If custom steps of the playbook may supply what it lacks, the
  * test runs after those steps.
  */
-async function inspectNeeds(candidate: NextChange, inspector: Inspector): Promise<InspectionResult> {
-  if (afterOwnSteps(candidate.steps) !== undefined) return PASSED;
-  const refusal = await inspector.testNeeds(candidate);
+async function inspectNeeds(
+  { run, change, seen, steps }: NextChange,
+  inspector: Inspector,
+): Promise<InspectionResult> {
+  // A survey has tested every node that will join, but not a member that an operator asks to rebuild.
+  const isSurveyed = inspector.exclusions.lacking !== undefined &&
+    !(change.case === "rebuild" && change.requested);
+  if (isSurveyed || afterOwnSteps(steps) !== undefined) return PASSED;
+  const refusal = await lackingFor(run, change, seen);
   if (refusal === undefined) return PASSED;
-  if (!inspector.unable.note(candidate.change, refusal)) return { kind: "refused", refusal };
+  if (!inspector.excludeForNode(change, refusal)) return { kind: "refused", refusal };
   return { kind: "classifyAgain", unmetNeeds: refusal };
 }
 
@@ -165,35 +150,48 @@ async function inspectSettings(
 ): Promise<InspectionResult> {
   const { refusal, warning } = await testSettings(run, change, seen);
   if (refusal !== undefined) {
-    refuseWherever(inspector.unable, run, change, refusal);
+    inspector.excludeEverywhere(change, refusal);
     return CLASSIFY_AGAIN;
   }
-  if (warning !== undefined) inspector.warn(warning);
+  if (warning !== undefined) inspector.warn({ code: "tool", certainty: "unknown", text: warning });
   return PASSED;
 }
 
 /** S12: a member that the change interrupts must find the same data in its files. Other changes continue. */
 async function inspectStoredData(
   { run, change, seen, steps }: NextChange,
-  { unable }: Inspector,
+  inspector: Inspector,
 ): Promise<InspectionResult> {
   const refusal = await unfitToRestart(run, seen, steps);
   if (refusal === undefined) return PASSED;
-  unable.refuse(change, joinersOf(change).map(({ name }) => name).join(), refusal);
+  inspector.exclude(change, refusal);
   return CLASSIFY_AGAIN;
 }
 
-/** S27, S28: the members must hold the same data, and reach each other. The two tests run in parallel. */
+/**
+ * S27, S28: the members must hold the same data, and reach each other. The two tests run in parallel. `listen`: see
+ * `PathQuery`.
+ */
 export async function inspectDataAndNetwork(
-  candidate: NextChange,
+  { run, change, seen, steps }: NextChange,
   inspector: Inspector,
+  listen: boolean,
 ): Promise<InspectionResult> {
-  const { change, steps } = candidate;
-  const joiners = checksNetworkLate(change, steps) ? [] : joinersOf(change);
-  const { refusal, hasNewFindings } = await inspector.testDataAndNetwork(candidate, joiners);
-  if (refusal === undefined) return hasNewFindings ? CLASSIFY_AGAIN : PASSED;
-  inspector.unable.refuse(change, joiners.map((node) => node.name).join(), refusal);
-  return CLASSIFY_AGAIN;
+  const isLate = checksNetworkLate(change, steps);
+  const { refusal, hasNewFindings } = await inspector.testFor(run, seen, change, {
+    joiners: isLate && !inspector.isReadOnly ? [] : joinersOf(change),
+    listen,
+    beforeStop: steps.some(({ effect }) => stopsVoter(seen, effect)),
+  });
+  if (refusal !== undefined && !isLate) {
+    inspector.exclude(change, refusal);
+    return CLASSIFY_AGAIN;
+  }
+  if (refusal !== undefined) {
+    const text = `${refusal.evidence}. \`apply\` checks this again after the steps of your playbook`;
+    inspector.warn({ code: "network", certainty: "proven", text });
+  }
+  return hasNewFindings ? CLASSIFY_AGAIN : PASSED;
 }
 
 /**

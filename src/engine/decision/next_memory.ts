@@ -1,0 +1,37 @@
+/**
+ * What a check of the nodes adds to the stored memory. Pure.
+ *
+ * @module
+ */
+import type { Input } from "../../classify/input.ts";
+import { withMemberVersions } from "../../classify/kept_versions.ts";
+import { countStalls } from "../../classify/stalled.ts";
+import type { Memory } from "../../model/observation.ts";
+import { countOutages } from "../../rules/quorum/s06_recent_outage.ts";
+import { unrelatedCluster } from "../../rules/s01_bootstrap.ts";
+import { withRecord } from "../probes/configured_settings.ts";
+import { remember, withUsualVoters } from "../stored_memory.ts";
+
+interface Check extends Pick<Input, "target" | "seen" | "wallMs"> {
+  readonly committed: Memory["committed"];
+  readonly counters: Memory["counters"];
+  /** This run has made no change, so it cannot have caused an outage. */
+  readonly isQuiet: boolean;
+}
+
+/** Returns the same object if nothing has changed, so that a steady run writes nothing. */
+export function nextMemory(stored: Memory, check: Check): Memory {
+  const { target, seen, wallMs, committed, isQuiet } = check;
+  // A cluster that may belong to another service must not be remembered as this one's.
+  const isOwnCluster = seen.conflicts.length === 0 && unrelatedCluster(target, seen).length === 0;
+  let memory = isOwnCluster ? withCluster(stored, check) : stored;
+  if (committed !== undefined && committed !== memory.committed) memory = { ...memory, committed };
+  memory = countStalls(memory, seen, wallMs, target.policy);
+  return countOutages({ seen, memory, target, wallMs }, isQuiet);
+}
+
+function withCluster(stored: Memory, { target, seen, wallMs, counters }: Check): Memory {
+  const counted = counters === undefined || counters === stored.counters ? stored : { ...stored, counters };
+  const withVersions = withMemberVersions(withRecord(counted, seen), seen, target);
+  return remember(withUsualVoters(withVersions, seen, target), seen, wallMs);
+}

@@ -1,0 +1,31 @@
+/**
+ * Builds the input of a decision about the real state. `src/classify/imagine.ts` builds every other input.
+ *
+ * @module
+ */
+import type { Input } from "../../classify/input.ts";
+import { tasksBeside } from "../../classify/tasks.ts";
+import type { Memory, Observation } from "../../model/observation.ts";
+import { removalsIn } from "../../rules/s09_removal_limit.ts";
+import type { ServiceRun } from "../outside.ts";
+
+/**
+ * The situation before a run has learned anything of its own. Outside the `Decider`, it serves the changes that an operator
+ * or a feature has chosen, such as a recovery.
+ */
+export function situationOf(
+  { service, target, outside, request }: ServiceRun,
+  seen: Observation,
+  memory: Memory = { attempts: {} },
+): Input {
+  const known = { target, seen, memory, wallMs: outside.clock.wall() };
+  return {
+    ...known,
+    judge: service,
+    tasks: tasksBeside(request, service),
+    token: outside.token(),
+    removals: removalsIn(known),
+    mayWait: false,
+    request,
+  };
+}

@@ -5,8 +5,9 @@
  */
 import type { AdviceText } from "../model/advice_text.ts";
 import { advise } from "../model/advise.ts";
-import { memberOn, neverStarted, voters } from "../model/observation.ts";
+import { type Member, memberOn, neverStarted, voters } from "../model/observation.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
+import { recordedEntries } from "../model/roster.ts";
 import { unlessAccepted } from "./accepted_risks.ts";
 import { inMaintenance } from "./node_fit.ts";
 import type { Leaving, RuleInput } from "./rule.ts";
@@ -53,7 +54,7 @@ export function cannotBeKeptOut(input: RuleInput, { member, successor }: Leaving
     ? target.notReplaced?.[member.id]
     : whyNotYetReplaced(input, member, successor);
   const unfenced = reasonToKeep === undefined
-    ? cannotFence(member, target.policy.removeUnfenced)
+    ? cannotFence(member, target.policy.removeUnfenced, formerName(input, member))
     : notReplaced(member, reasonToKeep);
   const caution = member.health === "healthy" && fewerVotersText(input);
   return allObjections([
@@ -61,6 +62,12 @@ export function cannotBeKeptOut(input: RuleInput, { member, successor }: Leaving
     stopsForGood(target, seen, member.node),
   ]);
 }
+
+/** The name that the latches have for the member's host, unless the config has given it to another one. */
+const formerName = ({ seen, target }: RuleInput, { id }: Member): string | undefined =>
+  recordedEntries(seen).find(({ member, node }) =>
+    member === id && target.nodes.every(({ name }) => name !== node)
+  )?.node;
 
 /** S9 limits only the removal of voters that have run. */
 export function leavesTooSoon({ seen }: RuleInput, { member, removals }: Leaving): Refusal | undefined {

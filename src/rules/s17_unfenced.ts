@@ -6,18 +6,21 @@
  * @module
  */
 import { advise } from "../model/advise.ts";
+import { endpointIn } from "../model/endpoint.ts";
 import type { Member } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-export function cannotFence(member: Member, removeUnfenced: boolean): Refusal | undefined {
+/** `name` is the name to suggest for the member's host. */
+export function cannotFence(member: Member, removeUnfenced: boolean, name = "old"): Refusal | undefined {
   if (member.node !== undefined || removeUnfenced) return undefined;
+  const host = endpointIn(member.peerUrls[0] ?? "")?.host ?? "ADDRESS";
   return {
     rule: "S17",
     evidence: `member ${member.id} (${member.name || "never started"}, ` +
       `${member.peerUrls.join(", ")}) is not on any node in the config, so Quorate cannot ` +
       "stop it from coming back",
     unblock: advise(
-      { listNonMember: "its host" },
+      { listNonMember: `its host, such as \`${name}: { host: ${host} }\`,` },
       "or",
       { set: "policy.removeUnfenced: true" },
     ),

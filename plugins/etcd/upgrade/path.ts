@@ -60,8 +60,10 @@ export function upgradesOf(
   }));
   const running = members.filter((r): r is RunningMember => r.version !== undefined);
   // An unhealthy member is left out: S26 refuses the upgrade anyway.
-  const withoutVersion = members.find((r) => r.version === undefined && r.member.health === "healthy");
-  if (withoutVersion !== undefined) return versionUnknown(withoutVersion.member);
+  const unknown = members.find((r) => r.version === undefined && r.member.health === "healthy")?.member;
+  if (unknown !== undefined) {
+    return unknown.node === undefined ? notInConfig(unknown, wanted) : versionUnknown(unknown);
+  }
   const stage = stageOf(running.map((r) => r.version), wanted);
   const firstDue = running.find(({ version }) => stage.due(version));
   if (firstDue !== undefined && (stage.down || minorOf(firstDue.version) > wanted.minor)) {

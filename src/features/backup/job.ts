@@ -50,9 +50,10 @@ export const backupWork = (stop: AbortSignal): Work => async (run: BackupRun, em
 /** Runs the due backups, and returns their worst exit code. They run one at a time, which limits the memory use. */
 async function dueBackups(pass: EndedPass): Promise<number> {
   const { runs, serving, clock } = pass;
-  const due = runs.filter(({ service, backups }: BackupRun) => {
+  const due = runs.filter(({ service, target, backups }: BackupRun) => {
     if (!serving.has(service.name) || backups?.policy.everyMs === undefined) return false;
-    if (backups.isDefault && mayBeTemporary(backups)) return false;
+    // A run with `--plan` may be on any machine, and makes only the reviewed changes.
+    if (backups.isDefault && (target.policy.planId !== undefined || mayBeTemporary(backups))) return false;
     const { isDue, dueCopies } = scheduleOf(backups, clock.wall());
     return isDue || dueCopies.length > 0;
   });

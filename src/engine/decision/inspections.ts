@@ -91,6 +91,7 @@ async function inspectTiming(candidate: NextChange, inspector: Inspector): Promi
   const refusal = await playbookObjection({ ...candidate, change }, {
     memory: inspector.stored.now,
     ask: (probe) => inspector.view.ask(probe),
+    warn: (text) => inspector.warn({ code: "tool", certainty: "proven", text }),
   });
   if (refusal === undefined) return PASSED;
   inspector.exclude(change, refusal);

@@ -1,10 +1,11 @@
 /**
  * Asks the playbook's hook `beforeChange` whether a planned change may begin. A repair is never asked about.
+ * An operator's command passes the veto, with a warning.
  *
  * @module
  */
 import { advise } from "../../model/advise.ts";
-import { type Change, changeTitle, namedChange, subjectOf } from "../../model/change.ts";
+import { type Change, changeTitle, disturbs, namedChange, subjectOf } from "../../model/change.ts";
 import { deferral } from "../../model/deferral.ts";
 import { type Memory, type Observation, stepContext } from "../../model/observation.ts";
 import { allObjections, needsOperator, type Refusal } from "../../model/refusal.ts";
@@ -22,6 +23,14 @@ import { notKnown } from "../steps/guard_and_rules.ts";
 interface Questioner {
   readonly memory: Memory;
   ask(probe: Probe): Promise<Tri>;
+  warn(text: string): void;
+}
+
+/** Whether a command such as `maintain` has asked for this interruption of a member, or for this election. */
+function isRequested({ request }: ServiceRun, change: Change): boolean {
+  if (request === undefined) return false;
+  if (change.case === "rebuild") return change.requested === true;
+  return change.case === "task" && (disturbs(change) || change.requested?.do === "transfer");
 }
 
 /**
@@ -29,17 +38,19 @@ interface Questioner {
  * urgent tasks do not queue behind the change.
  */
 export async function playbookObjection(
-  { run: { service, target, outside }, change, seen }: {
+  { run, change, seen }: {
     readonly run: ServiceRun;
     readonly change: Change;
     readonly seen: Observation;
   },
   inspector: Questioner,
 ): Promise<Refusal | undefined> {
+  const { service, target, outside } = run;
   // S33: the hooks of a copy would ask about the original.
   if (!service.hooks?.includes("beforeChange") || isUnconfirmedCopy(target, seen)) return undefined;
   const { memory } = inspector;
-  if (!isPlannedWork({ target, seen, memory, wallMs: outside.clock.wall() }, change)) return undefined;
+  const isPlanned = isPlannedWork({ target, seen, memory, wallMs: outside.clock.wall() }, change);
+  if (!isPlanned && !isRequested(run, change)) return undefined;
 
   const title = changeTitle(namedChange(change));
   const steps = hookSteps({ service, target, context: stepContext(target, seen) }, {
@@ -50,6 +61,10 @@ export async function playbookObjection(
   for (const step of steps) {
     const refusal = await refusalBy(step, inspector);
     if (refusal === undefined) continue;
+    if (!isPlanned) {
+      inspector.warn(`${title} was requested, so it passes the playbook's veto: ${refusal.evidence}`);
+      return undefined;
+    }
     const cause = { work: title, by: "playbook" } as const;
     if (!needsOperator(refusal)) {
       return deferral(cause, `for the playbook: ${refusal.evidence}`, refusal.unblock);

@@ -89,6 +89,7 @@ const HARMS: Readonly<Record<ReasonKind, readonly [Harm, why: string] | undefine
   paused: ["hold", "the operator has forbidden changes"],
   readOnly: ["hold", "another tool manages the members"],
   deferred: ["hold", "the operator wants planned work at another time"],
+  planOverdue: ["hold", "the cluster would stay between two configs, and nobody would know"],
   planDiffers: ["hold", "nobody has reviewed these changes"],
   notAllowed: ["hold", "the operator wants to approve this work"],
   upgradePaused: ["hold", "the last upgrade ends the way back"],

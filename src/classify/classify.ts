@@ -28,6 +28,7 @@ import {
 } from "./maintenance.ts";
 import { clusterObjections, pauseObjections } from "./objections.ts";
 import { withOutdatedConfig } from "./outdated_config.ts";
+import { withPlanWait } from "./plan_wait.ts";
 import { withoutQuorum } from "./requests.ts";
 import { findStrayGuards } from "./stray_guards.ts";
 import { withAdvice } from "./advice/refusal_advice.ts";
@@ -52,7 +53,7 @@ export function classify(input: Input): Verdict {
   if (isExclusive(request)) {
     return unlessRootless(input, explainMaintenance(input, forRequest(input, request)));
   }
-  const verdict = withAlarms(input, explainMaintenance(input, forConfig(input)));
+  const verdict = withAlarms(input, withPlanWait(input, explainMaintenance(input, forConfig(input))));
   return unlessRootless(input, withUnconfirmedConfig(input.target, verdict));
 }
 

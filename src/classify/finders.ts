@@ -13,7 +13,7 @@ import type { Finding, Input } from "./input.ts";
 import { findKeptDisks } from "./kept_disk.ts";
 import { findLateData } from "./late_data.ts";
 import { findExpired, findMaintain, findResume } from "./maintenance.ts";
-import { withPlanRecord } from "./plan_record.ts";
+import { findPlanRequest, withPlanRecord } from "./plan_record.ts";
 import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findLeaderTransfer, findRestart } from "./requests.ts";
@@ -114,6 +114,9 @@ function findRequested(
       return findRestart(input, request.sinceMs);
     case "acceptRollback":
       return findAcceptance(input, request.sinceMs);
+    case "schedulePlan":
+    case "withdrawPlan":
+      return findPlanRequest(input, request);
     case "moveLeader":
       return findLeaderTransfer(input, request.sinceMs, request.to);
   }

@@ -4,8 +4,9 @@
  * @module
  */
 import type { Chosen } from "../config/config.ts";
+import { operator } from "../features/history/origin.ts";
 import { PLAN_ID_LENGTH } from "../model/approved_plan.ts";
-import { UsageError } from "./cli.ts";
+import { type Cli, UsageError } from "./cli.ts";
 
 export type PlanFlag = { readonly plan?: string };
 
@@ -24,13 +25,14 @@ export const planFlag = {
 } as const;
 
 /** Throws a `UsageError` for several services, because an id belongs to one. */
-export function withPlanId(services: readonly Chosen[], { plan }: PlanFlag): readonly Chosen[] {
+export function withPlanId(cli: Cli, services: readonly Chosen[], { plan }: PlanFlag): readonly Chosen[] {
   if (plan === undefined) return services;
   if (services.length > 1) {
     throw new UsageError(`a plan belongs to one service, so name it: quorate apply SERVICE --plan ${plan}`);
   }
+  const approver = operator((name) => cli.env[name]);
   return services.map(({ config, service }) => ({
     config,
-    service: { ...service, policy: { ...service.policy, planId: plan } },
+    service: { ...service, policy: { ...service.policy, planId: plan, approver } },
   }));
 }

@@ -179,8 +179,9 @@ export class Manager {
       keys.set(name, alertKeyOf(own));
       if (isUnconfirmedCopy(own.target)) unconfirmedCopies.add(name);
       else unconfirmedCopies.delete(name);
-      // An operator's command, such as `recover`, acts only on the hosts of the config.
-      const run = configs.length === 0 || stop.aborted ? own : await withFormerHosts(own, stop);
+      // An operator's command, such as `recover`, acts only on the hosts of the config. But an id covers the former hosts too.
+      const isOnlyListed = configs.length === 0 && own.target.policy.planId === undefined;
+      const run = isOnlyListed || stop.aborted ? own : await withFormerHosts(own, stop);
       const log = runLog(run, id, this.settings, isTentative);
       const alerts = notifier && withInterimSignals(notifier, clock);
       const report = (happening: Happening): Event => {

@@ -25,6 +25,7 @@ export type WorkKind = typeof workKinds[number];
 
 interface Permissions {
   readonly allow?: readonly WorkKind[];
+  readonly configuredAllow?: readonly WorkKind[];
   readonly requestedKinds?: readonly WorkKind[];
 }
 
@@ -37,10 +38,11 @@ export function approving<Policy extends Permissions>(
   kinds: readonly WorkKind[] = workKinds,
 ): Policy {
   if (kinds.length === 0) return policy;
-  const { allow, requestedKinds = [] } = policy;
+  const { allow, configuredAllow = allow, requestedKinds = [] } = policy;
   return {
     ...policy,
     ...allow && { allow: [...new Set([...allow, ...kinds])] },
+    ...configuredAllow && { configuredAllow },
     requestedKinds: [...new Set([...requestedKinds, ...kinds])],
   };
 }
@@ -71,4 +73,4 @@ export function approvedBy(request: Request | undefined): readonly WorkKind[] {
 
 /** Whether nothing is wrong except that changes wait for approval, or for their time. */
 export const awaitsApproval = (refusals: readonly Refusal[]): boolean =>
-  refusals.every(({ reason }) => reason?.kind === "notAllowed" || reason?.kind === "deferred");
+  refusals.every(({ reason }) => ["notAllowed", "deferred", "planOverdue"].includes(reason?.kind ?? ""));

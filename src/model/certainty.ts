@@ -80,6 +80,7 @@ const BY_REASON: Readonly<Record<ReasonKind, Certainty>> = {
   notAllowed: "proven",
   deferred: "proven",
   planDiffers: "proven",
+  planOverdue: "proven",
   notDesired: "proven",
   notFenced: "proven",
   notGone: "proven",

@@ -240,11 +240,13 @@ export interface Reasons {
   /** Planned work waits for its time. `work`: the change in words. `until`: ISO 8601 in UTC, if the time is known. */
   readonly deferred: {
     readonly work: string;
-    readonly by: "window" | "plan" | "canary" | "playbook";
+    readonly by: "window" | "plan" | "approval" | "canary" | "playbook";
     readonly until?: string;
   };
   /** The id in `--plan` does not match the present plan, or its plan is finished. */
   readonly planDiffers: { readonly id: string };
+  /** An approved plan is still unfinished, or this manager still has another config. */
+  readonly planOverdue: { readonly id: string };
   /** The node has the last member on the old version, and `policy.upgrade` pauses for an operator before that member. */
   readonly upgradePaused: { readonly node: string; readonly version: string };
   /** A backup, or its copy to `target`, has failed or is overdue. */

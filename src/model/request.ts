@@ -30,6 +30,10 @@ interface Requests {
   readonly rebuild: { readonly node: string; readonly confirmed?: boolean };
   /** Accepts the data that the cluster serves now, although it lacks earlier writes (S32). */
   readonly acceptRollback: Since;
+  /** Only records the plan in `--plan`, so that the scheduler does its work. */
+  readonly schedulePlan: unknown;
+  /** Ends the approval of the plan in `--plan`. */
+  readonly withdrawPlan: unknown;
   /** Replaces the spares that are in use with the configured members again. */
   readonly failback: unknown;
   readonly defrag: Since;
@@ -55,11 +59,17 @@ export type Request<K extends keyof Requests = keyof Requests> = {
  * A request whose run does only the requested work. With any other request, the run also makes the changes that `apply`
  * would make.
  */
-export type ExclusiveRequest = Request<"maintain" | "resume" | "restart" | "moveLeader" | "acceptRollback">;
+export type ExclusiveRequest =
+  | Request<"maintain" | "resume" | "restart" | "moveLeader" | "acceptRollback">
+  | PlanRequest;
+
+/** A request that changes only the record of a plan. */
+export type PlanRequest = Request<"schedulePlan" | "withdrawPlan">;
 
 export const isExclusive = (request: Request | undefined): request is ExclusiveRequest =>
   request?.do === "maintain" || request?.do === "resume" || request?.do === "restart" ||
-  request?.do === "moveLeader" || request?.do === "acceptRollback";
+  request?.do === "moveLeader" || request?.do === "acceptRollback" || request?.do === "schedulePlan" ||
+  request?.do === "withdrawPlan";
 
 /** The node whose member an operator wants rebuilt. */
 export const toRebuild = (request: Request | undefined): string | undefined =>

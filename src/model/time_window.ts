@@ -76,6 +76,25 @@ export function nextOpeningMs(window: string, nowMs: number): number {
   }
 }
 
+/** Whether the window was open for `spanMs` in all between the two times. Without a window, all time counts. */
+export function hasBeenOpenFor(
+  window: string | undefined,
+  fromMs: number,
+  toMs: number,
+  spanMs: number,
+): boolean {
+  let atMs = fromMs;
+  let leftMs = spanMs;
+  while (window !== undefined && leftMs > 0 && atMs + leftMs <= toMs) {
+    const openMs = nextOpeningMs(window, atMs);
+    // A window opens and closes at a full minute.
+    const stepMs = Math.min(leftMs, 60_000 - openMs % 60_000);
+    atMs = openMs + stepMs;
+    leftMs -= stepMs;
+  }
+  return atMs + leftMs <= toMs;
+}
+
 /** Formats a window with its time zone, and adds "UTC" if it names none. */
 export const windowText = (window: string): string => partsOf(window).zone ? window : `${window} UTC`;
 

@@ -1,6 +1,7 @@
 /**
  * The format of the mark `approval`, which has one `ApprovedPlan`. Its texts are percent-encoded, and commas separate
- * the entries of `work`.
+ * the entries of `work`. The lines after `state` are optional. A release that ignores them reads a scheduled plan as one
+ * that needs `--plan`, and a withdrawn plan as a finished one.
  *
  * @module
  */
@@ -19,17 +20,33 @@ export const approvalLines = (plan: ApprovedPlan): readonly string[] => [
   `config=${plan.configDigest}`,
   `work=${plan.work.map(encodeURIComponent).join()}`,
   `state=${plan.isFinished ? "finished" : "open"}`,
+  ...plan.isScheduled ? ["scheduled=yes"] : [],
+  ...plan.approvedBy === undefined ? [] : [`by=${encodeURIComponent(plan.approvedBy)}`],
+  ...plan.withdrawnBy === undefined ? [] : [`withdrawn=${encodeURIComponent(plan.withdrawnBy)}`],
+  ...plan.sinceMs === undefined ? [] : [`since=${plan.sinceMs}`],
 ];
 
 /** Parses the mark. A damaged one counts as missing: it approves nothing, and is replaced with another voter's copy. */
 export function readApproval(text = ""): Pick<NodeFacts, "approvedPlan"> {
   const [, id, serial, cluster = "", configDigest = "", list = "", state] = MARK.exec(text) ?? [];
-  if (id === undefined) return {};
+  if (id === undefined || !text.endsWith("\n")) return {};
+  const [, by] = /^by=(\S+)\n/m.exec(text) ?? [];
+  const [, withdrawn] = /^withdrawn=(\S+)\n/m.exec(text) ?? [];
+  const [, since] = /^since=(\d{1,14})\n/m.exec(text) ?? [];
   try {
-    const clusterId = decodeURIComponent(cluster);
-    const work = list.split(",").map(decodeURIComponent);
-    const isFinished = state === "finished";
-    return { approvedPlan: { id, serial: Number(serial), clusterId, configDigest, work, isFinished } };
+    const approvedPlan: ApprovedPlan = {
+      id,
+      serial: Number(serial),
+      clusterId: decodeURIComponent(cluster),
+      configDigest,
+      work: list.split(",").map(decodeURIComponent),
+      isFinished: state === "finished",
+      ...text.includes("\nscheduled=yes\n") && { isScheduled: true },
+      ...by !== undefined && { approvedBy: decodeURIComponent(by) },
+      ...withdrawn !== undefined && { withdrawnBy: decodeURIComponent(withdrawn) },
+      ...since !== undefined && { sinceMs: Number(since) },
+    };
+    return { approvedPlan };
   } catch (error) {
     if (error instanceof URIError) return {};
     throw error;

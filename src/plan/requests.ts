@@ -7,6 +7,7 @@
 import { memberOrNone, requestedTask } from "../classify/requests.ts";
 import { advise } from "../model/advise.ts";
 import type { ApprovedPlan } from "../model/approval_record.ts";
+import { planState } from "../model/approved_plan.ts";
 import type { Change, Changes } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
@@ -128,7 +129,7 @@ const acceptanceStep = (service: string, host: HostNode, lines: readonly string[
 
 const approvalStep = (service: string, host: HostNode, plan: ApprovedPlan): Step =>
   step(`approval:${host.name}`, run(sh`quorate_mark ${service} ${APPROVAL_MARK} ${approvalLines(plan)}`), {
-    title: `record on ${host.name} that the plan ${plan.id} is ${plan.isFinished ? "finished" : "approved"}`,
+    title: `record on ${host.name} that the plan ${plan.id} is ${planState(plan)}`,
     on: node(host),
     effect: { does: "configures", node: host.name, join: "unchanged" },
     idempotent: true,

@@ -105,6 +105,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return `approval is needed to ${reason.work}`;
     case "planDiffers":
       return `the plan ${reason.id} is outdated`;
+    case "planOverdue":
+      return `the approved plan ${reason.id} is overdue`;
     case "deferred":
       return `${reason.work} waits`;
     case "upgradePaused":

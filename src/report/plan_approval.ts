@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { workText } from "../model/approved_plan.ts";
 import { completedKey } from "../model/change_key.ts";
 import type { PlannedChange } from "../model/plan.ts";
 import type { ShownPlan } from "./impact.ts";
@@ -33,6 +34,12 @@ export function approvalText(plan: ShownPlan, verbose: boolean): readonly Line[]
       `; ${purpose}: `,
       ["cyan", `quorate apply ${name} --plan ${approval.id}`],
     ]);
+    if (approval.unplanned !== undefined) {
+      rows.push([
+        " ".repeat(10),
+        `It also approves work that cannot be planned now: ${workText(approval.unplanned)}`,
+      ]);
+    }
   }
   return [
     ...held.length === 0 ? [] : [blank, ["  Held back now, and approved by the plan's id:"], ...held],

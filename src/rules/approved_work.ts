@@ -3,35 +3,46 @@
  *
  * @module
  */
-import { planOfRun, settingsWork, taskWork } from "../model/approved_plan.ts";
+import { planToApply, settingsWork, taskWork } from "../model/approved_plan.ts";
 import { type Change, type Changes, provisionedBy } from "../model/change.ts";
 import { memberText, type Target } from "../model/observation.ts";
+import { inTimeWindow } from "../model/time_window.ts";
 import type { RuleInput } from "./rule.ts";
 import { kindOfTask, kindsOf } from "./work_kinds.ts";
 
-type Situation = Pick<RuleInput, "target" | "seen" | "memory">;
+type Situation = Pick<RuleInput, "target" | "seen" | "memory" | "wallMs">;
 
-/** Whether the change is approved with `--allow`, with `--plan`, or with a command such as `failback`. */
+/**
+ * Whether the command of this run approves the change: with `--allow`, with `--plan`, or as `failback` does. A scheduled plan
+ * does not count, because it waits for the window, and confirms no file that its approver has not seen.
+ */
 export function isApproved(situation: Situation, change: Change): boolean {
-  const { requestedKinds = [] } = situation.target.policy;
+  const { requestedKinds = [], planId } = situation.target.policy;
   // The approval of a join includes the preparation of its node.
   if (provisionedBy(change) !== undefined && requestedKinds.includes("add")) return true;
-  return isInApprovedPlan(situation, change) ||
+  return (planId !== undefined && isInApprovedPlan(situation, change)) ||
     kindsOf(situation, change).some((kinds) => kinds.every((kind) => requestedKinds.includes(kind)));
 }
 
-/** Whether `--plan` names an unfinished plan that lists the change. Only a plan that is recorded on the nodes counts. */
-export function isInApprovedPlan({ seen, target }: Situation, change: Change): boolean {
-  if (target.policy.planId === undefined) return false;
-  if (change.case === "task" && change.requested?.do === "approval") return true;
-  const plan = planOfRun(seen, target);
+/** Whether this run applies an unfinished plan that lists the change. Only a plan that is recorded on the nodes counts. */
+export function isInApprovedPlan({ seen, target, wallMs }: Situation, change: Change): boolean {
+  const { planId, window } = target.policy;
+  const plan = planToApply(seen, target);
+  if (change.case === "task" && change.requested?.do === "approval") return (planId ?? plan) !== undefined;
+  // Outside the window, a scheduled plan has not stopped the member.
+  if (change.case === "repairCrashed" && planId === undefined && !inTimeWindow(window, wallMs)) return false;
   return plan?.isFinished === false && isListed(plan.work, target, change);
 }
 
 /** Every plan includes the start of a stopped member, because an interrupted run may have left it stopped. */
 export const isListed = (approved: readonly string[], target: Target, change: Change): boolean =>
   change.case === "repairCrashed" ||
-  workOf(target, change)?.every((work) => approved.includes(work)) === true;
+  workOf(target, change)?.every((needed) => approved.some((entry) => covers(entry, needed))) === true;
+
+/** An upgrade may go through other versions. The digest of the config fixes the last one. */
+export const covers = (entry: string, needed: string): boolean =>
+  entry === needed ||
+  ["upgrade ", "downgrade "].some((verb) => entry.startsWith(verb) && needed.startsWith(verb));
 
 /**
  * The entries that a plan needs in order to approve the change. They do not depend on the leader, nor on how far an

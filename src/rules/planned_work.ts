@@ -28,6 +28,7 @@ import { nextOpeningMs } from "../model/time_window.ts";
 import { isPlaybookTask } from "./approved_work.ts";
 import { refusesWrites } from "./reports/refused_writes_and_alarms.ts";
 import type { RuleInput } from "./rule.ts";
+import { undoesPlan } from "./undone_plan.ts";
 
 type Situation = Pick<RuleInput, "target" | "seen" | "memory" | "wallMs">;
 
@@ -36,6 +37,7 @@ const WEEK_MS = 7 * 86_400_000;
 
 /** Whether the change begins work that repairs nothing, and the cluster can stay as it is until that work begins. */
 export function isPlannedWork(situation: Situation, change: Change): boolean {
+  if (undoesPlan(situation, change)) return true;
   switch (change.case) {
     case "add":
       return isPlannedJoin(situation, change.node);

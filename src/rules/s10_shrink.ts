@@ -16,7 +16,7 @@ import type { Change } from "../model/change.ts";
 import { type Member, memberText, type Observation, voters } from "../model/observation.ts";
 import { MIN_MEMBERS } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { isApproved } from "./approved_work.ts";
+import { isApproved, isInApprovedPlan } from "./approved_work.ts";
 import type { RuleInput } from "./rule.ts";
 import { isDead } from "./s05_health.ts";
 
@@ -24,6 +24,7 @@ export function shrinksBelowMinimum(input: RuleInput, change: Change): Refusal |
   const { target, seen, memory, request } = input;
   const listed = target.desired.length;
   if (change.case !== "remove" || listed >= (target.policy.minMembers ?? MIN_MEMBERS)) return undefined;
+  if (isInApprovedPlan(input, change)) return undefined;
   // An operator who asks for a `failback` has not decided on the size of the cluster.
   if (isApproved(input, change) && !approvedBy(request).includes("remove")) return undefined;
   const unlisted = voters(seen).filter(({ node }) => !target.desired.some(({ name }) => name === node));

@@ -14,7 +14,7 @@ import { isInApprovedPlan } from "./approved_work.ts";
 import type { RuleInput } from "./rule.ts";
 import { kindsOf } from "./work_kinds.ts";
 
-type Situation = Pick<RuleInput, "target" | "seen" | "memory" | "path">;
+type Situation = Pick<RuleInput, "target" | "seen" | "memory" | "wallMs" | "path">;
 
 /** Why `policy.allow` holds this change back, or undefined. */
 export function notAllowed(situation: Situation, change: Change): Refusal | undefined {

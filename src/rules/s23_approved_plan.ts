@@ -28,8 +28,9 @@ export function outsidePlan(input: RuleInput, change: Change): Refusal | undefin
 /** The refusal of the id in `--plan`. It sends no alert, because the caller gets the exit code. */
 export function planDiffers({ seen, target }: Pick<RuleInput, "seen" | "target">): Refusal {
   const { service, policy: { planId: id = "" } } = target;
-  const why = planOfRun(seen, target)?.isFinished
-    ? "is finished, and approves no further change"
+  const { isFinished, withdrawnBy } = planOfRun(seen, target) ?? {};
+  const why = isFinished
+    ? `${withdrawnBy ? `was withdrawn by ${withdrawnBy}` : "is finished"}, and approves no further change`
     : "does not match: the cluster, the config, the playbook or the list of changes differs";
   return {
     rule: "S23",

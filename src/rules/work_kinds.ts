@@ -10,6 +10,7 @@ import { EXPIRY_TASK } from "../model/maintenance.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, neverStarted } from "../model/observation.ts";
 import type { RuleInput } from "./rule.ts";
+import { undoesPlan } from "./undone_plan.ts";
 
 type Situation = Pick<RuleInput, "target" | "seen" | "memory">;
 
@@ -22,7 +23,11 @@ const ALWAYS_ALLOWED: Alternatives = [[]];
 
 const anyOf = (...kinds: readonly WorkKind[]): Alternatives => kinds.map((kind) => [kind]);
 
-export function kindsOf({ target, seen, memory }: Situation, change: Change): Alternatives {
+export function kindsOf(situation: Situation, change: Change): Alternatives {
+  const { target, seen, memory } = situation;
+  if ((change.case === "add" || change.case === "remove") && undoesPlan(situation, change)) {
+    return anyOf(change.case);
+  }
   const isSpare = (node: HostNode | undefined): boolean =>
     target.spares?.some(({ name }) => name === node?.name) === true;
   switch (change.case) {

@@ -73,6 +73,7 @@ const memory = object({
   done: v.optional(recordOf(finite)),
   removals: v.optional(recordOf(finite)),
   usualVoters: v.nullish(v.pipe(v.number(), v.integer())),
+  configSince: v.optional(object({ digest: v.string(), serial: finite })),
   versions: v.nullish(recordOf(v.string())),
   unconfirmedRemoval: v.nullish(numbersExcept("member")),
   replaced: v.optional(list),

@@ -1,6 +1,7 @@
 /**
  * One seed of a cluster whose planned changes wait for a generated window, or for the id of a plan. Members fail meanwhile,
- * and runs are killed. `deno run -A test/sim/approval_schedule.ts SERVICE FIRST LAST` plays a range.
+ * and runs are killed. A plan may also be left to the scheduler, while a second scheduler keeps the older config.
+ * `deno run -A test/sim/approval_schedule.ts SERVICE FIRST LAST` plays a range.
  *
  * The checks read only the simulated hosts, so they do not depend on what Quorate counts as planned work.
  */
@@ -8,6 +9,8 @@ import { approvalOf } from "../../src/engine/plan_approval.ts";
 import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import type { HostNode } from "../../src/model/node.ts";
 import type { Policy, Target } from "../../src/model/observation.ts";
+import { needsOperator } from "../../src/model/refusal.ts";
+import type { Request } from "../../src/model/request.ts";
 import { nextOpeningMs } from "../../src/model/time_window.ts";
 import { switchOff, wipe } from "../../src/sim/faults/random_faults.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
@@ -23,15 +26,27 @@ const MOST_RUNS = 12;
 
 export const NO_REPAIR_WAITS = "neither a window nor an approval holds back a repair";
 export const PLANNED_WORK_WAITS = "planned work begins only in the window, or with its id";
+const NO_ALERT = "an approved plan sends no alert before its time";
 
 interface RunEnd {
   readonly outcome: string;
   readonly isWaiting: boolean;
+  /** The reasons of the refusals that need an operator. */
+  readonly alerts: readonly string[];
 }
 
 class Schedule {
   readonly world: World;
-  readonly counts = { repairs: 0, pauses: 0, approvals: 0, continued: 0, replays: 0 };
+  readonly counts = {
+    repairs: 0,
+    pauses: 0,
+    approvals: 0,
+    continued: 0,
+    replays: 0,
+    scheduled: 0,
+    withdrawn: 0,
+    overdue: 0,
+  };
   readonly #random: Random;
   readonly #timer = new SimulatedManager("manager");
   readonly #window: string;
@@ -39,7 +54,7 @@ class Schedule {
   #version: string | undefined;
   #upgrades = 0;
 
-  constructor(readonly subject: SimulatedService, seed: number) {
+  constructor(readonly subject: SimulatedService, seed: number, readonly isScheduled: boolean) {
     const random = this.#random = new Random(seed);
     const { model, service, target } = subject;
     this.world = new World(random.fork(), target.nodes, model, model.versions[0] ?? "", service.dataDir);
@@ -55,6 +70,7 @@ class Schedule {
     await world.settle(3_000);
     if (!await this.#converge({})) return;
     const original = this.#desired;
+    if (this.isScheduled) return await this.#schedule();
     this.#edit();
     const wasReplaced = await this.#failWhileHeldBack();
     if (world.violation !== undefined) return;
@@ -157,6 +173,90 @@ class Schedule {
     return undefined;
   }
 
+  /** Approves an edit for the scheduler, lets a member fail before the window opens, and then withdraws or awaits the work. */
+  async #schedule(): Promise<void> {
+    const { world } = this;
+    const gate = { window: this.#window, allow: ["restart", "rejoin"], alertAfterMs: 60_000 } as const;
+    this.#setClock(OPEN_MS);
+    const lagging = this.#newManager();
+    const older = this.#target(gate);
+    await this.#apply(lagging, older);
+    this.#edit();
+    const planId = await this.#idOfPlan();
+    if (planId === undefined) return;
+    const before = this.#voters().join();
+    const request = (name: "schedulePlan" | "withdrawPlan") =>
+      this.#apply(this.#newManager(), this.#target({ ...gate, planId }), false, { do: name });
+
+    const isRecordedFirst = this.#random.percent(50);
+    if (isRecordedFirst) await request("schedulePlan");
+    const victim = this.#random.pick(older.desired.filter((node) => this.#desired.includes(node)));
+    const host = world.host(victim?.name ?? "");
+    if (this.#random.percent(40) || !wipe(world, host)) world.end(host, "success");
+    world.lastFault = world.time.now;
+    await world.settle(30_000);
+    await this.#mustKeepId(planId);
+    const { outcome } = await request("schedulePlan");
+    if (outcome !== "steady" && outcome !== "converged") world.violate("a plan can be recorded", outcome);
+    // A safety rule may forbid the repair, or the policy may lack its kind.
+    if (!await this.#converge(gate)) return;
+    await this.#mustKeepId(planId);
+    await this.#mustBeSilent(lagging, older);
+    if (this.#voters().join() !== before || this.#upgrades > 0) world.violate(PLANNED_WORK_WAITS, before);
+
+    if (this.#random.percent(25)) {
+      await request("withdrawPlan");
+      this.#setClock(0);
+      await this.#run(this.#timer, gate);
+      this.counts.withdrawn++;
+      if (this.#voters().join() !== before || this.#upgrades > 0 || await this.#idOfPlan() === planId) {
+        world.violate("a withdrawn plan approves nothing", `voters: ${this.#voters()}`);
+      }
+    } else if (await this.#runsInWindows(gate, lagging, older)) {
+      this.counts.scheduled++;
+      await this.#mustBeSilent(lagging, older);
+      lagging.clockMs += 30 * 86_400_000;
+      const { alerts } = await this.#apply(lagging, older);
+      if (alerts.includes("planOverdue")) this.counts.overdue++;
+      else world.violate("an older config is reported", alerts.join());
+    }
+  }
+
+  /** Lets the scheduler work, with a run of the older config after each try. Returns whether the plan has finished. */
+  async #runsInWindows(gate: Partial<Policy>, lagging: SimulatedManager, older: Target): Promise<boolean> {
+    for (let runs = 0; runs < MOST_RUNS && this.world.violation === undefined; runs++) {
+      this.#setClock(0);
+      const { outcome, isWaiting, alerts } = await this.#run(this.#timer, gate, runs < 2);
+      if (alerts.includes("notAllowed")) this.world.violate(NO_ALERT, alerts.join());
+      this.#setClock(OPEN_MS);
+      lagging.clockMs = this.#timer.clockMs;
+      if (outcome === "steady" && !isWaiting) return true;
+      const members = this.#members();
+      const upgrades = this.#upgrades;
+      const isHealthy = this.#servingVoters().length === this.#voters().length;
+      await this.#apply(lagging, older);
+      if (isHealthy && (this.#members() !== members || this.#upgrades > upgrades)) {
+        this.world.violate("an older config undoes no plan", `${members} became ${this.#members()}`);
+      }
+    }
+    if (await this.#converge({})) this.world.violate("the scheduler applies the whole plan", this.#window);
+    return false;
+  }
+
+  async #mustKeepId(planId: string): Promise<void> {
+    const id = await this.#idOfPlan();
+    if (id !== planId) this.world.violate("a fault or its repair changes no id", `${planId} became ${id}`);
+  }
+
+  /** The run changes no member, and reports nothing but an overdue plan. */
+  async #mustBeSilent(manager: SimulatedManager, target: Target): Promise<void> {
+    const members = this.#members();
+    const alerts = (await this.#apply(manager, target)).alerts.filter((kind) => kind !== "planOverdue");
+    if (alerts.length > 0 || this.#members() !== members) {
+      this.world.violate(NO_ALERT, `${alerts}; ${members} became ${this.#members()}`);
+    }
+  }
+
   /** Reverts the edit, and makes it again. */
   async #replay(planId: string, original: readonly HostNode[]): Promise<void> {
     const edited = this.#desired;
@@ -186,20 +286,32 @@ class Schedule {
     return false;
   }
 
-  async #run(manager: SimulatedManager, policy: Partial<Policy>, mayDie = false): Promise<RunEnd> {
+  #run(manager: SimulatedManager, policy: Partial<Policy>, mayDie = false): Promise<RunEnd> {
+    return this.#apply(manager, this.#target(policy), mayDie);
+  }
+
+  async #apply(
+    manager: SimulatedManager,
+    target: Target,
+    mayDie = false,
+    request?: Request,
+  ): Promise<RunEnd> {
     const { world } = this;
-    const target = this.#target(policy);
     const run = newRun(world, manager, this.#random.fork(), target);
     if (mayDie && this.#random.percent(70)) run.diesAt = this.#random.int(1, 200);
     let isWaiting = false;
-    const applied = applyIn(run, { service: this.subject.service, target }, (happening) => {
+    let alerts: readonly string[] = [];
+    const applied = applyIn(run, { service: this.subject.service, target, request }, (happening) => {
+      if (happening.event === "refused") {
+        alerts = happening.refusals.filter(needsOperator).map(({ reason, rule }) => reason?.kind ?? rule);
+      }
       if (happening.event === "changeStarted" && happening.case === "upgrade") this.#upgrades++;
       if (happening.event === "runEnded") isWaiting = happening.waiting !== undefined;
     });
     const outcome = await finished(world, applied) ?? "failed";
     world.write();
     await world.settle(this.#random.int(30_000, 60_000));
-    return { outcome, isWaiting };
+    return { outcome, isWaiting, alerts };
   }
 
   #target(policy: Partial<Policy>): Target {
@@ -231,6 +343,11 @@ class Schedule {
     );
   }
 
+  /** The member list, with the learners. */
+  #members(): string {
+    return (this.world.record() ?? []).map((member) => this.world.nodeOf(member)?.name).sort().join();
+  }
+
   #voters(): readonly string[] {
     const { world } = this;
     const voters = world.record()?.filter(({ role }) => role === "voter") ?? [];
@@ -243,11 +360,21 @@ class Schedule {
 }
 
 export async function playApprovals(subject: SimulatedService, seed: number) {
-  const schedule = new Schedule(subject, seed);
+  const schedule = new Schedule(subject, seed, seed % 3 === 0);
   await schedule.play();
   return { violation: schedule.world.violation, trace: schedule.world.trace, ...schedule.counts };
 }
 
 if (import.meta.main) {
-  await playRange(playApprovals, "repairs", "pauses", "approvals", "continued", "replays");
+  await playRange(
+    playApprovals,
+    "repairs",
+    "pauses",
+    "approvals",
+    "continued",
+    "replays",
+    "scheduled",
+    "withdrawn",
+    "overdue",
+  );
 }

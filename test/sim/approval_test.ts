@@ -5,15 +5,27 @@ import { subjects } from "./subject.ts";
 
 Deno.test("etcd: planned work waits for its window or its id, and no repair does", async () => {
   const played = await allHold(playApprovals, subjects.etcd(), upTo(20));
-  for (const count of ["repairs", "pauses", "approvals", "continued", "replays"] as const) {
+  for (
+    const count of [
+      "repairs",
+      "pauses",
+      "approvals",
+      "continued",
+      "replays",
+      "scheduled",
+      "withdrawn",
+      "overdue",
+    ] as const
+  ) {
     assert.ok(sum(played, count) > 0, count);
   }
 });
 
 for (const name of ["zookeeper", "static", "ceph-mon"] as const) {
   Deno.test(`${name}: planned work waits for its window or its id, and no repair does`, async () => {
-    const played = await allHold(playApprovals, subjects[name](), upTo(8));
+    const played = await allHold(playApprovals, subjects[name](), upTo(12));
     assert.ok(sum(played, "repairs") > 4);
+    assert.ok(sum(played, "scheduled") > 0);
   });
 }
 

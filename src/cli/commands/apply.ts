@@ -71,22 +71,29 @@ export default command("apply", apply, {
     configComplete: toggle("Confirm that you have deleted the last lines of the config on purpose"),
     allow: allowFlag,
     plan: planFlag,
+    recordOnly: toggle("With --plan: only record the approval; the scheduler does the work, in its window"),
+    withdraw: toggle("With --plan: withdraw that approval"),
     accept: acceptFlag,
   },
   positional: services,
 });
 
-function apply(
+async function apply(
   cli: Cli,
   flags: ApplyFlags & {
     readonly retry: boolean;
     readonly dismissHooks: boolean;
     readonly clientsUpdated: boolean;
     readonly configComplete: boolean;
+    readonly recordOnly: boolean;
+    readonly withdraw: boolean;
   },
   ...names: string[]
 ): Promise<number> {
-  return applyTo(cli, flags, names, flags.retry ? { do: "retry" } : undefined);
+  if (flags.recordOnly || flags.withdraw) {
+    return await (await import("../plan_request.ts")).requestForPlan(cli, flags, names);
+  }
+  return await applyTo(cli, flags, names, flags.retry ? { do: "retry" } : undefined);
 }
 
 /** Applies the named services, optionally with an operator's request. */
@@ -136,9 +143,14 @@ export async function applyTo(
   if (rebuild !== undefined) read.services.forEach((one) => requireNode(one, rebuild));
 
   using _unattended = isApply ? await noteUnattendedStart(cli, flags, read, names) : undefined;
-  const composed = compose(withPlanId(withApproved(read.services, flags), flags), dir, cli, (host, why) => {
-    if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
-  });
+  const composed = compose(
+    withPlanId(cli, withApproved(read.services, flags), flags),
+    dir,
+    cli,
+    (host, why) => {
+      if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
+    },
+  );
   const signals = signalsFor(read.services.map(({ service }) => service.name));
   const manager = managerOf(connections.use(composed), dir, withSignals(report, signals), read);
 

@@ -29,7 +29,7 @@ export const manual = {
   },
   apply: {
     usage:
-      "[-o text|json] [--wait] [--retry] [--allow KINDS] [--plan ID] [--jitter DURATION] [--parallel N] [--deadline DURATION] [SERVICE...]",
+      "[-o text|json] [--wait] [--retry] [--allow KINDS] [--plan ID [--record-only|--withdraw]] [--jitter DURATION] [--parallel N] [--deadline DURATION] [SERVICE...]",
     brief: "Make the members match the config, one safe change at a time",
     examples: [
       ["apply", "all services; prints nothing when there is nothing to do"],
@@ -37,6 +37,7 @@ export const manual = {
       ["apply -o json", "one event per line"],
       ["apply metadata --allow add,remove", "approves work that policy.allow does not list"],
       ["apply metadata --plan 3f9a1c07b2e4", "makes exactly the changes of that plan, now"],
+      ["apply metadata --plan 3f9a1c07b2e4 --record-only", "leaves that plan to the scheduler"],
       ["apply --wait", "for scripts: waits for a scheduled run instead of exiting with 5"],
     ],
   },

@@ -9,6 +9,7 @@ import { countStalls } from "../../classify/stalled.ts";
 import type { Memory } from "../../model/observation.ts";
 import { countOutages } from "../../rules/quorum/s06_recent_outage.ts";
 import { unrelatedCluster } from "../../rules/s01_bootstrap.ts";
+import { withConfigSince } from "../../rules/undone_plan.ts";
 import { withRecord } from "../probes/configured_settings.ts";
 import { remember, withUsualVoters } from "../stored_memory.ts";
 
@@ -32,6 +33,7 @@ export function nextMemory(stored: Memory, check: Check): Memory {
 
 function withCluster(stored: Memory, { target, seen, wallMs, counters }: Check): Memory {
   const counted = counters === undefined || counters === stored.counters ? stored : { ...stored, counters };
-  const withVersions = withMemberVersions(withRecord(counted, seen), seen, target);
+  const withConfig = withConfigSince({ target, seen, memory: counted });
+  const withVersions = withMemberVersions(withRecord(withConfig, seen), seen, target);
   return remember(withUsualVoters(withVersions, seen, target), seen, wallMs);
 }

@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { settingsWait } from "../../classify/in_force.ts";
 import { allows } from "../../model/allowed_work.ts";
-import { planOfRun, settingsWork } from "../../model/approved_plan.ts";
+import { planToApply, settingsWork } from "../../model/approved_plan.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Memory, type Observation, type SettingsState } from "../../model/observation.ts";
 import {
@@ -88,7 +88,7 @@ const checksumOf = (secret: string): string =>
   `${HIDDEN_VALUE} ${createHash("sha256").update(secret).digest("hex").slice(0, 4)}`;
 
 function afterApproval({ service: judge, target }: Run, node: HostNode, seen: Observation): NodeRecord {
-  const plan = planOfRun(seen, target);
+  const plan = planToApply(seen, target);
   const isInPlan = plan?.isFinished === false && plan.work.includes(settingsWork(node.name));
   return isInPlan || target.policy.approved?.includes("settings")
     ? recordIfApproved({ judge, target, seen }, node)

@@ -24,6 +24,7 @@ import type { Protection, ProtectionName, SpareUse } from "../../model/protectio
 import { type AssessmentJson, assessmentJson } from "../../report/assessment_json.ts";
 import { expiriesIn } from "../../model/certificate_expiry.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
+import { type ApprovalStatus, approvalStatus } from "./approval.ts";
 import { clientConfigsOf, type ClientConfigStatus, clientsOf, type ClientStatus } from "./clients.ts";
 
 /** One service, with the result of its check. */
@@ -108,6 +109,8 @@ export interface StatusDocument {
     }[];
     /** The evidence about each member that is not healthy. Omitted if there are none. */
     readonly diagnoses?: readonly Diagnosis[];
+    /** The last plan that was approved. Omitted if the nodes have no record of one. */
+    readonly approval?: ApprovalStatus;
     /** `policy.paused` is set. */
     readonly paused?: true;
     /** `policy.allow`. */
@@ -195,6 +198,7 @@ function serviceStatus(checked: CheckedService): StatusDocument["services"][numb
       { readiness: { checked: new Date(readiness.checkedMs).toISOString(), results: readiness.results } }),
     ...configuredOf(protections),
     ...(diagnoses.length === 0 ? {} : { diagnoses }),
+    ...approvalStatus(checked),
     ...(target.policy.paused ? { paused: true } : {}),
     ...(target.policy.allow && { allow: target.policy.allow }),
     ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),

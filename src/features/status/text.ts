@@ -25,6 +25,7 @@ import { pathFindings, pathMatrixText } from "../../report/path_matrix.ts";
 import { PAUSED, warningLines } from "../../report/warning_text.ts";
 import type { CheckedService } from "./json_and_exit_code.ts";
 import { brokenIn, protectionFacts, withProtectionNotices } from "./protections.ts";
+import { approvalFacts } from "./approval.ts";
 import { clientLines } from "./clients.ts";
 import { compareNames, memberTable, nodeTable, shortAge, type TextTable } from "./tables.ts";
 
@@ -63,6 +64,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
       ...(target.policy.allow ? [["allowed", target.policy.allow.join(", ") || "nothing"] as const] : []),
       ...(target.policy.window ? [["window", windowText(target.policy.window)] as const] : []),
+      ...approvalFacts(checked, verbose),
       ...(target.policy.readOnly === undefined
         ? []
         : [["read-only", ["yellow", target.policy.readOnly]] as const]),

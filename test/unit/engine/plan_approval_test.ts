@@ -5,13 +5,14 @@ import { bound } from "../../../src/authoring/testing/subject.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Judge } from "../../../src/classify/input.ts";
 import { approvalOf, matchedPlan } from "../../../src/engine/plan_approval.ts";
+import { approving } from "../../../src/model/allowed_work.ts";
 import type { ApprovedPlan } from "../../../src/model/approval_record.ts";
 import type { Policy, Target } from "../../../src/model/observation.ts";
 import { approvalLines, readApproval } from "../../../src/node/approval_mark.ts";
 import type { Drift } from "../../../src/playbook/contract/capabilities/configuration.ts";
 import type { ServiceTask } from "../../../src/playbook/dsl/task.ts";
-import { crashed, hosts, text, three } from "../classify/judge.ts";
-import { cluster, host, input, type Over, target, unreachable } from "../core_samples.ts";
+import { crashed, hosts, over, text, three } from "../classify/judge.ts";
+import { cluster, empty, host, input, type Over, target, unreachable } from "../core_samples.ts";
 
 const five = "n1 n2 n3 n4 n5";
 const { service: real, target: { nodes } } = bound({ plugin: etcd, spares: ["n4", "n5", "n6"] });
@@ -43,6 +44,30 @@ Deno.test("the id depends on the changes and the cluster, but not on the leader 
   const state = stateOf("n3 n4 n5", three);
   assert.notEqual(approvalOf(service, { ...state, seen: { ...state.seen, clusterId: "other" } })?.id, id);
   assert.notEqual(approvalOf(service, { ...state, target: { ...state.target, configDigest: "a" } })?.id, id);
+});
+
+Deno.test("a member that is stopped, unreachable, wiped or being repaired does not change the id", () => {
+  const allow = ["restart", "rejoin"] as const;
+  const rejoining = { nodes: { n2: { fenced: "yes" } } } as const;
+  for (const desired of [five, "n1 n2 n4"]) {
+    const id = idOf(desired, three);
+    for (const fault of [crashed("n2"), crashed("n3"), over(["n2"], unreachable), over(["n2"], empty)]) {
+      assert.equal(idOf(desired, three, fault, { allow }), id);
+    }
+    assert.equal(idOf(desired, "n1 n3", rejoining, { allow }), id);
+  }
+});
+
+Deno.test("an id names the work that it approves without showing its changes", () => {
+  const approval = approvalOf(service, stateOf(five, three, over(["n4"], unreachable)));
+  assert.deepEqual(approval?.unplanned, ["join n4"]);
+});
+
+Deno.test("a repair that needs an approval is a part of the id, also with --allow all", () => {
+  const wiped = over(["n2"], empty);
+  const id = idOf(five, three, wiped, { allow: ["restart"] });
+  assert.notEqual(id, idOf(five, three));
+  assert.equal(idOf(five, three, wiped, approving({ allow: ["restart"] })), id);
 });
 
 Deno.test("a service that is in sync or paused has no id", () => {
@@ -118,12 +143,40 @@ Deno.test("an id matches although only the planner has found a task due", () => 
 });
 
 Deno.test("the mark keeps a plan, and a damaged mark counts as missing", () => {
-  const plan = { ...recordOf(five, three), clusterId: "adopted 3", work: ["remove a,b (100%)", "join n4"] };
+  const plan = {
+    ...recordOf(five, three),
+    clusterId: "adopted 3",
+    work: ["remove a,b (100%)", "join n4"],
+    isScheduled: true,
+    approvedBy: "a b@ci",
+    withdrawnBy: "ops@mgmt",
+  } as const;
   const mark = `quorate=1\n${approvalLines(plan).join("\n")}\n`;
   assert.deepEqual(readApproval(mark), { approvedPlan: plan });
   for (const damaged of ["", mark.slice(0, -3), mark.replace("%20", "%zz")]) {
     assert.deepEqual(readApproval(damaged), {});
   }
+});
+
+Deno.test("a mark of release 0.9.0 opens, permits its work, and gets a time", () => {
+  const { clusterId, configDigest } = recordOf(five, three);
+  const { approvedPlan = assert.fail() } = readApproval(
+    `quorate=1\nid=3f9a1c07b2e4\nserial=2\ncluster=${clusterId}\nconfig=${configDigest}\n` +
+      "work=join%20n4,join%20n5\nstate=open\n",
+  );
+  const work = ["join n4", "join n5"];
+  assert.deepEqual(approvedPlan, {
+    id: "3f9a1c07b2e4",
+    serial: 2,
+    clusterId,
+    configDigest,
+    work,
+    isFinished: false,
+  });
+  assert.equal(idOf(five, three, holding(approvedPlan)), approvedPlan.id);
+  const policy = { planId: approvedPlan.id, allow: [] };
+  assert.equal(next(five, three, holding(approvedPlan), policy), "task copy-approval on n1");
+  assert.equal(next(five, three, holding({ ...approvedPlan, sinceMs: 1 }), policy), "add n4");
 });
 
 const withOpenPlan = (work: readonly string[], policy: Partial<Policy> = {}) =>

@@ -12,7 +12,7 @@ import { detailsOf } from "../details.ts";
 
 /** The drift key for the leftovers of an upgrade. Its value says what is to be done. */
 export const FORMER = "former";
-const REINSTALL_FORMER = "is what runs";
+const KEEP_FORMER = "is what runs";
 const RECORD_SUCCESS = "is not needed by this member";
 const DELETE_FORMER = "is not needed";
 
@@ -32,22 +32,25 @@ export function leftover(
   if (former === undefined || installed === undefined || version === undefined || health !== "healthy") {
     return {};
   }
-  if (installed !== version) return former === version ? { [FORMER]: REINSTALL_FORMER } : {};
+  if (installed !== version) return former === version ? { [FORMER]: KEEP_FORMER } : {};
   // The check reports the age of the process only while the new version is not yet recorded as working.
   if (age !== undefined) return { [FORMER]: RECORD_SUCCESS };
   const isOver = seen.members.every((member) =>
     member.health === "healthy" && member.version !== undefined &&
     (member.node === node || !runsFormerVersion(member.version, former, version))
   );
-  return isOver ? { [FORMER]: DELETE_FORMER } : {};
+  return isOver ? { [FORMER]: former === version ? KEEP_FORMER : DELETE_FORMER } : {};
 }
 
 /** The steps for what {@linkcode leftover} has found. */
 export function removeLeftovers(node: HostNode, context: Context, drift: string | undefined) {
-  const { installed } = context.seen.nodes[node.name] ?? {};
+  const facts = context.seen.nodes[node.name];
+  const installed = facts?.installed;
   switch (drift) {
-    case REINSTALL_FORMER:
-      return reinstallRunningVersion(node, context);
+    case KEEP_FORMER:
+      return installed === detailsOf(facts).former
+        ? [deleteFormerBinary(node, context)]
+        : reinstallRunningVersion(node, context);
     case RECORD_SUCCESS:
       return given(installed, (version) => [recordUpgradeSuccess(node, version, context)]);
     case DELETE_FORMER:

@@ -34,7 +34,7 @@ import { runsDedicated } from "../limiting_settings.ts";
 import { WORDS } from "../manual_advice.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import { hasNoneToSpare } from "../restart_advice.ts";
-import { growsAgain, idsIn, runningLists, serving, vacated } from "./server_list.ts";
+import { growsAgain, idsIn, runningLists, SERVERS, serving, vacated } from "./server_list.ts";
 
 interface Situation {
   readonly seen: Observation;
@@ -77,7 +77,15 @@ export function withPause(drift: Drift, member: Member, situation: Situation): D
   const isNeeded = Object.keys(settings).length > 0;
   const mayPause = growsAgain(seen) || (options.allowPause && hasNoneToSpare(seen));
   if (isNeeded && mayPause) return { settings, mayStop: true };
-  if (drift.shared) return pauses(situation) ? { ...drift, mayStop: true } : { ...drift, repairs: true };
+  const list = drift.settings[SERVERS];
+  if (list !== undefined) {
+    // The change that finishes a list writes nothing else, so other settings follow in a change of their own.
+    return {
+      ...drift,
+      settings: { [SERVERS]: list },
+      ...pauses(situation) ? { mayStop: true } : { repairs: true },
+    };
+  }
   const hasFailedServer = voters(seen).some((m) => m.health === "unhealthy" && !m.maintenance);
   return isNeeded && hasFailedServer ? { settings, repairs: true } : drift;
 }

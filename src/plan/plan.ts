@@ -6,7 +6,7 @@
 import type { Judge } from "../classify/input.ts";
 import { fulfilsRebuild } from "../classify/rebuild_request.ts";
 import { provisionedBy, refusalsOf, type Verdict } from "../model/change.ts";
-import { memberById, type Memory, stepContext, type Target, voters } from "../model/observation.ts";
+import { memberById, stepContext, type Target, voters } from "../model/observation.ts";
 import type { CheckResult, PlannedChange, ServicePlan } from "../model/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { refusalOf } from "../playbook/dsl/refused.ts";
@@ -41,8 +41,7 @@ export function planService(
   const provisioned: string[] = [];
   const changes: PlannedChange[] = [];
   const settled = new Settled();
-  let { seen, verdict, exclusions = {} } = checked;
-  let memory = withoutWaits(checked.memory, target.policy.deadlineMs);
+  let { seen, verdict, memory, exclusions = {} } = checked;
   let restarted = false;
   let openRequest = request;
   let removals = removalsIn({ ...checked, target });
@@ -148,14 +147,6 @@ const withoutSettledDrift = (service: Service, settled: Settled): Judge => ({
   ...service,
   drift: (facts, node, member, seen) =>
     settled.remainingDrift(member, node.name, () => service.drift(facts, node, member, seen)),
-});
-
-/** The back-off after an earlier failure may end while the run makes its first changes. */
-const withoutWaits = (memory: Memory, runMs: number): Memory => ({
-  ...memory,
-  attempts: Object.fromEntries(
-    Object.entries(memory.attempts).map(([key, tried]) => [key, { ...tried, lastMs: tried.lastMs - runMs }]),
-  ),
 });
 
 /** The refusal of a playbook whose first step refuses the change. */

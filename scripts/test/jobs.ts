@@ -220,7 +220,7 @@ export const ONLY_LONG = "files of long tests";
 
 /** Each of these files is a job, so that no single job decides how long the run takes. */
 const SLOW_SIMULATIONS =
-  /\/(agreement|blind|certs|generated_configs|loss|planned_starts|regressions|schedules|second_fault|spares)_test\.ts$/;
+  /\/(agreement|blind|certs|generated_configs|loss|planned_starts|prediction|regressions|schedules|second_fault|spares)_test\.ts$/;
 
 function sharedName({ name, group, level, scope, files }: Job): string {
   const folder = (depth: number): string => name.split("/").slice(0, depth).join("/");

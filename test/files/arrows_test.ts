@@ -200,6 +200,47 @@ const importersOf = (names: RegExp, folder: string): readonly string[] =>
       .some(([, list = "", from = ""]) => from.includes(folder) && names.test(list))
   ).toSorted();
 
+/** The files of `src` that import this name. */
+const usersOf = (name: string): readonly string[] =>
+  files.filter((file) =>
+    file.startsWith("src/") &&
+    new RegExp(`^import \\{[^}]*\\b${name}\\b[^}]*\\} from`, "m").test(codeOf(file))
+  ).toSorted();
+const sourcesWith = (...patterns: readonly RegExp[]): readonly string[] =>
+  files.filter((file) =>
+    /^src\/(?!sim\/)/.test(file) && patterns.every((pattern) => pattern.test(codeOf(file)))
+  ).toSorted();
+
+Deno.test("every verdict comes from `decide`", () => {
+  assert.deepEqual(usersOf("withSpares"), ["src/classify/decide.ts"]);
+  // The choice of a spare is a part of `decide`.
+  assert.deepEqual(usersOf("classify"), ["src/classify/decide.ts", "src/classify/spares/choice.ts"]);
+});
+
+Deno.test("one file builds the input of a real decision, and one that of an imagined decision", () => {
+  // The type of the input requires these fields, so a file that builds one has to name them.
+  assert.deepEqual(sourcesWith(/(?<!readonly )\btoken[:,]/, /(?<!readonly )\bmayWait[:,]/), [
+    "src/classify/imagine.ts",
+    "src/engine/decision/situation.ts",
+  ]);
+  const users = imports.filter(({ to }) => to === "src/engine/decision/situation.ts").map(({ from }) => from);
+  // The others choose no change from it: they judge one that is already chosen, or ask whether an election may run.
+  assert.deepEqual(users.toSorted(), [
+    "src/engine/decision/decider.ts",
+    "src/engine/recover_and_restore.ts",
+    "src/engine/recovery_proposal.ts",
+    "src/engine/steps/host_work.ts",
+    "src/engine/steps/monitor.ts",
+    "src/features/certs/pass.ts",
+    "src/manager/former_hosts/admission.ts",
+  ]);
+});
+
+Deno.test("one rule asks the plugin's `forbids` for a decision", () => {
+  const asking = sourcesWith(/\bjudge\.forbids\b/);
+  assert.deepEqual(asking, ["src/rules/plugin_objection.ts"]);
+});
+
 Deno.test("only the examination and the end of a run assess the present state", () => {
   assert.deepEqual(importersOf(/\b(assess|assessVerdict|assessUnmanaged)\b/, "/classify/"), [
     "src/engine/observer.ts",

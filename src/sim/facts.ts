@@ -14,6 +14,7 @@ import type {
   RecordedMember,
   ServiceView,
 } from "../model/node.ts";
+import { type GivenSettings, type Settings, withoutSecrets } from "../model/settings.ts";
 import { known, type Tri } from "../model/tri.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
 import { canonicalIp } from "../playbook/formats/ip_address.ts";
@@ -89,6 +90,7 @@ export function factsOf(world: World, host: Host): NodeFacts {
     fenced: known(host.fence && host.marks.has("fenced") && !host.process),
     view,
     settings: world.cluster.settings(host),
+    ...runningOn(world, host),
     details: world.cluster.details(host),
     installed: world.cluster.installed(host),
     missing: [],
@@ -109,6 +111,19 @@ const answerOf = (world: World, host: Host): ServiceView =>
   host.suspended
     ? { ...noAnswer, local: "unknown", trouble: "it did not answer in time" }
     : world.cluster.view(host);
+
+function runningOn({ cluster }: World, host: Host): Pick<NodeFacts, "running"> {
+  const settings = host.process ? cluster.running(host) : undefined;
+  return settings === undefined ? {} : { running: givenByFile(settings) };
+}
+
+/** These settings as a check reports them. */
+export const givenByFile = (settings: Settings): GivenSettings =>
+  withoutSecrets(
+    Object.fromEntries(
+      Object.entries(settings).map(([name, value]) => [name, { value, source: "its settings file" }]),
+    ),
+  );
 
 /** A process moves a megabyte a second while it loads or fetches data. One whose start hangs moves nothing. */
 const workOf = ({ time }: World, { peer, loadedAt }: Host): number =>

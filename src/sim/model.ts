@@ -7,6 +7,7 @@
  */
 import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { Settings } from "../model/settings.ts";
 import type { Host } from "./host.ts";
 import type { RunHistory } from "./checks/invariants.ts";
 import type { Disk, Entry, SimulatedPeer } from "./peer.ts";
@@ -147,6 +148,14 @@ export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
   /** What the process on a host reports. Only called for a host that has one. */
   abstract view(host: Host): ServiceView;
   abstract settings(host: Host): Readonly<Record<string, string>>;
+  /** The settings of a process that starts with these files: `Host.told` for the running one, `Host.env` for the next. */
+  settingsFrom(files: ReadonlyMap<string, string>): Settings {
+    return Object.fromEntries([...files].filter(([, value]) => value !== ""));
+  }
+  /** The settings of the process on a host, as far as a check can read them. Only called for a host that has one. */
+  running(host: Host): Settings | undefined {
+    return host.told && this.settingsFrom(host.told);
+  }
   abstract details(host: Host): PluginDetails;
   /** The owner of the host's data; undefined if a check cannot read it. */
   identity(host: Host, _view?: ServiceView): Identity | undefined {

@@ -36,7 +36,7 @@ const MAX_TRIES = 5;
 const DEFAULT_MODEL_NOTES = [
   "the plugin ran on the default Raft model, which applies the effect that each step declares",
   "the model cannot prove that a command does what it declares: test that on real hosts",
-  "the plugin's node check, `drift`, `forbids` and probes that run a command were not used",
+  "the plugin's node check, `forbids` and probes that run a command were not used, and `drift` only for `configured` settings",
 ];
 
 const MISSING_FEATURE_NOTES: Readonly<Record<Feature, string>> = {

@@ -13,8 +13,10 @@ import type { ServiceConfig } from "../../src/config/config.ts";
 import { modelOf } from "../../src/manager/simulator_models.ts";
 import type { Policy, Target } from "../../src/model/observation.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
+import { givenByFile } from "../../src/sim/facts.ts";
 import { withoutInput } from "../../src/sim/input.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
+import type { FileDetails } from "../../src/sim/raft/model.ts";
 import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { bound, withDefaults } from "../../src/authoring/testing/subject.ts";
 import { target } from "../unit/core_samples.ts";
@@ -144,11 +146,14 @@ export const monitorsOnFive = (): Subject => {
   };
 };
 
+/** The check of a controller reports the properties that its next start would get. */
+export const controllerFiles: FileDetails = ({ env }) => ({ given: givenByFile(Object.fromEntries(env)) });
+
 const controllersOnFive = (): Subject => ({
   plugin: kafkaKraft,
   options: withDefaults(kafkaKraft.options, {}),
   fit: (service, target) => onDefaultModel(service, target).service,
-  ...onDefaultModel(bound({ plugin: kafkaKraft, spares: ["n4", "n5"] }).service, onFive()),
+  ...onDefaultModel(bound({ plugin: kafkaKraft, spares: ["n4", "n5"] }).service, onFive(), controllerFiles),
 });
 
 /**

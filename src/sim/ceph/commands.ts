@@ -13,6 +13,7 @@ import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Ceph } from "./model.ts";
 import { type Mon, monitorAt } from "./monitor.ts";
+import { setFlags } from "./settings.ts";
 import { MonitorStore, type MonMap, names, storeOf } from "./store.ts";
 
 /** The timeout of a command to the cluster. It ends before a new quorum can form, which takes more than 10 s. */
@@ -47,6 +48,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       host.marks.set("name", pairs([`name=${name}`]));
       return ok;
     }),
+    ceph_set_flags: soon(([, , ...flags]) => setFlags(host, flags)),
     ceph_try: () => preflight(world, host),
     quorate_given: async ([, node = "", ...words]) => {
       const [manager = ""] = by.who.split(":");

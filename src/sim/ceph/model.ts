@@ -5,6 +5,7 @@
  * @module
  */
 import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { Settings } from "../../model/settings.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { Cluster, type Commands, type Model } from "../model.ts";
@@ -16,6 +17,7 @@ import { judgeElection, judgeStart } from "./invariants.ts";
 import { Mon, monitorAt } from "./monitor.ts";
 import { Paxos, type PaxosMedium } from "./paxos.ts";
 import { Releases, releases } from "./releases.ts";
+import { optionsFrom } from "./settings.ts";
 import { clusterOf, type MonMap, names, storeOf } from "./store.ts";
 import { detailsOf, viewOf } from "./view.ts";
 import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
@@ -159,6 +161,13 @@ export class Ceph extends Cluster<Mon> implements PaxosMedium {
   settings(): Readonly<Record<string, string>> {
     return {};
   }
+  override settingsFrom(files: ReadonlyMap<string, string>): Settings {
+    return optionsFrom(files);
+  }
+  /** A monitor reports its options on its admin socket. */
+  override running(host: Host): Settings | undefined {
+    return (this.on(host)?.listensAt ?? Infinity) <= this.world.time.now ? super.running(host) : undefined;
+  }
   details(host: Host): MonitorDetails {
     return detailsOf(this, host);
   }
@@ -169,7 +178,7 @@ export class Ceph extends Cluster<Mon> implements PaxosMedium {
   form(nodes: readonly HostNode[]): void {
     form(this, nodes);
   }
-  /** A monitor has no settings file, so there is nothing to edit. */
+  /** Quorate corrects no option of a running monitor, so an edit would test nothing. */
   edit(): boolean {
     return false;
   }

@@ -11,8 +11,8 @@ import { leaderFrom, removeMonitor, stamp } from "./commands.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import { releases } from "./releases.ts";
+import { CONFIG } from "./settings.ts";
 import { MonitorStore } from "./store.ts";
-import { CONFIG } from "./view.ts";
 
 /** Creates a storage cluster whose monitors have run for a while. */
 export function form(ceph: Ceph, nodes: readonly HostNode[]): void {

@@ -8,6 +8,7 @@ import type { ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
+import { CONFIG, inConfigFile, inDropIn } from "./settings.ts";
 import { clusterOf } from "./store.ts";
 import { noAnswer } from "../model.ts";
 import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
@@ -18,9 +19,6 @@ function stateOf(mon: Mon): "leader" | "peon" | "synchronizing" | "electing" | "
   if (mon.fetchedAt !== undefined) return "synchronizing";
   return mon.stands === undefined ? "probing" : "electing";
 }
-
-/** The config file of Ceph's clients. An operator creates it before the first monitor. */
-export const CONFIG = "/etc/ceph/ceph.conf";
 
 const silent: ServiceView = { ...noAnswer, local: "unknown", trouble: "its admin socket gives no answer" };
 
@@ -53,7 +51,12 @@ export function viewOf(ceph: Ceph, host: Host): ServiceView {
 
 export function detailsOf(ceph: Ceph, host: Host): MonitorDetails {
   const mon = ceph.on(host);
+  const written = inDropIn(host.env);
   return {
+    ...!host.process && {
+      hostSettings: inConfigFile(host.env),
+      writtenSettings: Object.keys(written).length === 0 ? undefined : written,
+    },
     trace: host.marks.has("latch") ? undefined : host.env.get(CONFIG) ?? "",
     former: host.marks.get("former")?.get("version"),
     failed: host.marks.get("failed")?.get("program"),

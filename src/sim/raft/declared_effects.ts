@@ -3,14 +3,18 @@
  * that does what the step declares. Steps keep their order, guards, retries and late values.
  *
  * Only commands that consist of `quorate_*` functions really run, and probes that run a command pass. The model supplies
- * the facts, so it does not call the plugin's `check`, `read`, `claims`, `caughtUp`, `drift` or `forbids`. Steps that
+ * the facts, so it does not call the plugin's `check`, `read`, `claims`, `caughtUp` or `forbids`. Steps that
  * need `settings` or `details` get them from `sampleSettings` or `sampleDetails`.
+ *
+ * If the plugin declares the config's settings with `configured`, they are simulated too. A step that configures a node
+ * writes what `writes` returns, and the next start runs with that.
  *
  * @module
  */
-import type { Case } from "../../model/change.ts";
+import type { Case, Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
+import type { Settings } from "../../model/settings.ts";
 import { sampleCase } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { ServiceLayout } from "../../playbook/contract/service_layout.ts";
@@ -25,10 +29,10 @@ import * as shared from "../../playbook/standard/fence_latch_steps.ts";
 import * as starting from "../../playbook/standard/start_steps.ts";
 import type { Feature, Model } from "../model.ts";
 import type { SimulatedService } from "../scenario.ts";
-import { defaultModel, urlOf } from "./model.ts";
+import { defaultModel, type FileDetails, urlOf } from "./model.ts";
 
-/** The service on the default model. The plugin's node check is not run, so its settings, versions and URLs are unknown. */
-export function onDefaultModel(plugin: Service, target: Target): SimulatedService {
+/** The service on the default model. The plugin's node check is not run, so its versions and URLs are unknown. */
+export function onDefaultModel(plugin: Service, target: Target, fileDetails?: FileDetails): SimulatedService {
   const { placeOn: _placeOn, prelude: _prelude, recordIn: _recordIn, ...rest } = plugin;
   const layout = { ...rest, service: plugin.name, diskId: "disk_id" };
   const service: Service = {
@@ -36,20 +40,47 @@ export function onDefaultModel(plugin: Service, target: Target): SimulatedServic
     shell: "",
     claims: (member, node) => member.peerUrls.includes(urlOf(node)),
     caughtUp: (learner, leader) => learner.term === leader.term ? learner.local : "no",
-    drift: () => ({ settings: {} }),
+    drift: configuredDrift(plugin),
     forbids: () => undefined,
     steps: (change, context) => {
       const all = plugin.steps(change, context);
+      const writes = (node: HostNode): Settings => writtenBy(plugin, change, node, context.seen);
       return all.flatMap((step) =>
-        simulated(step, { kind: change.case, all, seen: context.seen, nodes: target.nodes, layout })
+        simulated(step, { kind: change.case, all, seen: context.seen, nodes: target.nodes, layout, writes })
       );
     },
   };
-  return { service, target, model: modelFor(plugin, target) };
+  return { service, target, model: modelFor(plugin, target, fileDetails) };
+}
+
+/** The plugin's drift in the config's settings. Any other drift depends on facts that only its node check has. */
+const configuredDrift = (plugin: Service): Service["drift"] => (facts, node, member, seen) => {
+  const keys = Object.keys(plugin.configured?.(node) ?? {});
+  if (keys.length === 0) return { settings: {} };
+  const differing = Object.entries(plugin.drift(facts, node, member, seen).settings)
+    .filter(([key, value]) => keys.includes(key) && facts.settings?.[key] !== value);
+  return { settings: Object.fromEntries(differing) };
+};
+
+const CONFIGURING_CASES: readonly Case[] = [
+  "bootstrap",
+  "add",
+  "replace",
+  "repairWiped",
+  "repairCrashed",
+  "rebuild",
+];
+
+/** The settings that a change writes on a node. */
+function writtenBy(plugin: Service, change: Change, node: HostNode, seen: Observation): Settings {
+  if (plugin.configured === undefined) return {};
+  if (change.case === "repairConfig") return { ...change.settings, ...plugin.writes?.(change, node, seen) };
+  if (!CONFIGURING_CASES.includes(change.case)) return {};
+  return plugin.writes?.(change, node, seen) ?? plugin.configured(node);
 }
 
 /** The model for this plugin. Its features follow from the plans for sample changes. */
-function modelFor(plugin: Service, target: Target): Model {
+function modelFor(plugin: Service, target: Target, fileDetails?: FileDetails): Model {
   const stepsOf = (kind: Case): readonly Step[] => {
     const { seen, change } = sampleCase({ ...target, desired: target.nodes }, kind);
     return plugin.steps(change, { seen, desired: target.nodes, backup: false, joinTimeoutMs: 0 });
@@ -64,7 +95,12 @@ function modelFor(plugin: Service, target: Target): Model {
   ];
   const handsOver = !stepsOf("remove").some(({ effect }) => "elects" in effect);
   const registers = stepsOf("add").some(({ effect }) => effect.does === "registersLearner");
-  return defaultModel(plugin, { handsOver, registers }, lacking.filter((feature) => feature !== false));
+  return defaultModel(
+    plugin,
+    { handsOver, registers },
+    lacking.filter((feature) => feature !== false),
+    fileDetails,
+  );
 }
 
 /** The change that a step belongs to. */
@@ -74,6 +110,7 @@ interface Context {
   readonly seen: Observation;
   readonly nodes: readonly HostNode[];
   readonly layout: ServiceLayout;
+  readonly writes: (node: HostNode) => Settings;
 }
 
 /** The model cannot answer a probe that runs a command. Such a guard never skips its step, and such a check always passes. */
@@ -107,7 +144,7 @@ function simulated(step: Step, context: Context): readonly Step[] {
   const command = commandFor(action.command, effect, context);
   return [{
     ...rest,
-    action: run(command),
+    action: run(withSettings(command, effect, context)),
     on: placeOf(step),
     ...guardOf(unless, onlyIf),
     ...isAnswerable(verify) && { verify },
@@ -121,6 +158,15 @@ function simulated(step: Step, context: Context): readonly Step[] {
       },
     },
   }];
+}
+
+function withSettings(command: Command, effect: Effect, { nodes, writes }: Context): Command {
+  if (effect.does !== "configures" || effect.program !== undefined) return command;
+  const node = nodes.find(({ name }) => name === effect.node);
+  const lines = Object.entries(node === undefined ? {} : writes(node)).map(([key, value]) =>
+    `${key}=${value}`
+  );
+  return lines.length === 0 ? command : sh`raft_set ${lines} && ${command}`;
 }
 
 /** The text of a command without its arguments. */

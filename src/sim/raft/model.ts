@@ -8,7 +8,7 @@ import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts"
 import type { PluginDetails } from "../../playbook/contract/details.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { RunHistory } from "../checks/invariants.ts";
-import { preflight } from "../commands.ts";
+import { preflight, setKeys } from "../commands.ts";
 import { failed, ok, type Program, type ShellResult } from "../shell.ts";
 import type { Host } from "../host.ts";
 import { type Commands, type Feature, type Model, noAnswer } from "../model.ts";
@@ -26,13 +26,21 @@ interface Abilities {
   readonly registers: boolean;
 }
 
-export const defaultModel = (service: Service, abilities: Abilities, lacks: readonly Feature[]): Model => ({
+/** Adds the plugin's details about the files on a host, which its node check would read. */
+export type FileDetails = (host: Host) => object;
+
+export const defaultModel = (
+  service: Service,
+  abilities: Abilities,
+  lacks: readonly Feature[],
+  fileDetails?: FileDetails,
+): Model => ({
   versions: ["1.0"],
   peerUrl: urlOf,
   clientUrl: urlOf,
   lacks,
   isIdeal: true,
-  members: (world, version) => new DefaultRaft(world, new Programs(version), abilities, service),
+  members: (world, version) => new DefaultRaft(world, new Programs(version), abilities, service, fileDetails),
 });
 
 /**
@@ -63,6 +71,7 @@ class DefaultRaft extends RaftCluster {
     readonly programs: Programs,
     { handsOver, registers }: Abilities,
     readonly service: Service,
+    readonly fileDetails?: FileDetails,
   ) {
     super(world);
     this.handsOver = handsOver;
@@ -156,11 +165,13 @@ class DefaultRaft extends RaftCluster {
     const isLeaderless = peer !== undefined && peer.listensAt <= this.world.time.now && !peer.hearing;
     return { ...noAnswer, ...isLeaderless && { leaderless: "yes" }, trouble: "it does not serve yet" };
   }
-  settings({ env, peer }: Host): Readonly<Record<string, string>> {
-    return { ...this.service.sampleSettings?.(peer?.members ?? []), ...Object.fromEntries(env) };
+  /** The settings of the running process, or else those of the next start. */
+  settings({ env, told, process, peer }: Host): Readonly<Record<string, string>> {
+    const files = process ? told ?? env : env;
+    return { ...this.service.sampleSettings?.(peer?.members ?? []), ...Object.fromEntries(files) };
   }
-  details({ peer }: Host): PluginDetails {
-    return { ...this.service.sampleDetails?.(peer?.members ?? []) };
+  details(host: Host): PluginDetails {
+    return { ...this.service.sampleDetails?.(host.peer?.members ?? []), ...this.fileDetails?.(host) };
   }
   /** No step declares that it writes a file, so each file that is fetched is a snapshot of the host's data. */
   override fileOn({ volume }: Host): Entry | undefined {
@@ -189,6 +200,7 @@ class DefaultRaft extends RaftCluster {
       members.find((member) => member.role === "learner" && world.nodeOf(member)?.name === name);
     return {
       raft_preflight: () => preflight(world, host),
+      raft_set: ([, ...lines]) => setKeys(host, lines),
       raft_install: ([, version = ""]) => {
         this.programs.install(host.name, version);
         return ok;

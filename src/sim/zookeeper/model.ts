@@ -6,6 +6,7 @@
  */
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import type { Settings } from "../../model/settings.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { Cluster, type Commands, type ManualTask, type Model } from "../model.ts";
@@ -186,6 +187,10 @@ export class ZooKeeper extends Cluster<Server> implements ZabMedium {
   }
   settings(host: Host): Readonly<Record<string, string>> {
     return Object.fromEntries([...host.env].filter(([key]) => key !== SERVERS));
+  }
+  /** ZooKeeper does not report the file that it has started with, so a check can only read the present one. */
+  override running(host: Host): Settings {
+    return this.settings(host);
   }
   details(host: Host): ZooKeeperDetails {
     return detailsOf(this, host);

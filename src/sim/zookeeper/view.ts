@@ -95,7 +95,9 @@ export function viewOf(zk: ZooKeeper, host: Host): ServiceView {
 
 export function detailsOf(zk: ZooKeeper, host: Host): ZooKeeperDetails {
   const at = session(zk, host);
+  const ids = readList(host.env.get(SERVERS) ?? "").map(({ id }) => Number(id));
   return {
+    listed: ids.length === 0 ? undefined : String(Math.max(...ids)),
     restartDue: host.marks.has("restart") || undefined,
     ...(zk.fixed
       ? listsOf(host, at?.server)

@@ -14,7 +14,8 @@ import {
   screenOf,
   wordsOf,
 } from "./screen.ts";
-import type { Output, Scenario, Site as LoadedSite } from "./site.ts";
+import type { Output } from "./command_line.ts";
+import type { Scenario, Site as LoadedSite } from "./site.ts";
 
 export interface Violation {
   readonly invariant: string;

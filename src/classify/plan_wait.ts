@@ -124,17 +124,19 @@ function overdue(input: Input, plan: ApprovedPlan, isOwn: boolean): Refusal {
   const span = `${spanText(patienceMs(input))}${window === undefined ? "" : " of open window"}`;
   const apply = ["apply", service, "--plan", plan.id];
   const withdrawal = { to: "withdraw it", run: [...apply, "--withdraw"] } as const;
-  const common = { rule: "S23", reason: { kind: "planOverdue", id: plan.id } } as const;
+  const reason = { kind: "planOverdue", id: plan.id, config: isOwn ? "same" : "other" } as const;
   if (isOwn) {
     return {
-      ...common,
+      rule: "S23",
+      reason,
       evidence: `${planText(plan)} is approved, but unfinished after ${span}`,
       unblock: advise({ to: "continue it", run: apply }, withdrawal),
       preconditions: [{ kind: "configured", key: "members" }],
     };
   }
   return {
-    ...common,
+    rule: "S23",
+    reason,
     evidence: `${planText(plan)} is ${planState(plan)}, but after ${span}, ` +
       "this management node still has another config",
     unblock: advise({ use: "the config of that plan" }, withdrawal),

@@ -246,7 +246,7 @@ export interface Reasons {
   /** The id in `--plan` does not match the present plan, or its plan is finished. */
   readonly planDiffers: { readonly id: string };
   /** An approved plan is still unfinished, or this manager still has another config. */
-  readonly planOverdue: { readonly id: string };
+  readonly planOverdue: { readonly id: string; readonly config: "same" | "other" };
   /** The node has the last member on the old version, and `policy.upgrade` pauses for an operator before that member. */
   readonly upgradePaused: { readonly node: string; readonly version: string };
   /** A backup, or its copy to `target`, has failed or is overdue. */

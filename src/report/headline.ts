@@ -106,7 +106,9 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "planDiffers":
       return `the plan ${reason.id} is outdated`;
     case "planOverdue":
-      return `the approved plan ${reason.id} is overdue`;
+      return reason.config === "same"
+        ? `the approved plan ${reason.id} is still unfinished`
+        : `the config is not that of the approved plan ${reason.id}`;
     case "deferred":
       return `${reason.work} waits`;
     case "upgradePaused":

@@ -152,7 +152,7 @@ function recordOf(preview: Input, changes: readonly Change[], tasks: readonly st
   const entriesOf = (some: readonly Change[]) => some.flatMap((change) => workOf(target, change) ?? []);
   const reviewed = edits.length === 0 ? entriesOf(changes.filter((change) => !isRecurring(change))) : [
     ...edits,
-    ...entriesOf(others.filter((change) => change.case !== "repairConfig" && needsApproval(preview, change))),
+    ...entriesOf(others.filter((change) => !isFollowUp(change) && needsApproval(preview, change))),
   ];
   const record = {
     serial: (recordedPlan(seen)?.serial ?? 0) + 1,
@@ -161,20 +161,24 @@ function recordOf(preview: Input, changes: readonly Change[], tasks: readonly st
   };
   const versions = sortedSet(withVersions(seen).map(({ version = "" }) => version));
   const hash = createHash("sha256").update(JSON.stringify([record, versions, sortedSet(reviewed)]));
-  const restarts = [
-    ...entriesOf(others.filter((change) => change.case === "repairConfig")),
+  const further = [
+    ...entriesOf(others.filter(isFollowUp)),
     ...objectsOf(edits, "set").length > 0 ? nodesToConfigure(preview).map(settingsWork) : [],
   ];
   const { approver } = target.policy;
   return {
     id: hash.digest("hex").slice(0, PLAN_ID_LENGTH),
     ...record,
-    work: sortedSet([...reviewed, ...restarts]),
+    work: sortedSet([...reviewed, ...further]),
     isFinished: false,
     ...approver !== undefined && { approvedBy: approver },
     sinceMs: Math.floor(wallMs),
   };
 }
+
+/** A joiner may need the config's settings or version afterwards. The digest fixes both, so the id need not. */
+const isFollowUp = (change: Change): boolean =>
+  ["repairConfig", "upgrade", "downgrade"].includes(change.case);
 
 /** The nodes that lack the new settings, and those that a repair may still give the former ones. */
 const nodesToConfigure = (preview: Input): readonly string[] =>

@@ -6,7 +6,7 @@
  */
 import { type Member, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Change } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Input, isDesired } from "../classify/input.ts";
 import { namesIn } from "../playbook/contract/capabilities/configuration.ts";
 import { kindsOf } from "../rules/work_kinds.ts";
@@ -32,13 +32,15 @@ function membershipWork(input: Input, changes: readonly Change[]): readonly stri
   return [...joining.map(({ name }) => `join ${name}`), ...leaving.map((one) => `remove ${memberText(one)}`)];
 }
 
+/** Such a host has lost the settings and the version of its member, and a repair restores them. */
+const isReinstalled = (facts: NodeFacts | undefined): boolean => typeof facts?.latch !== "object";
+
 /** The settings that the config changes on this node. Their values are left out: the digest has them, and they may be secrets. */
 export function settingNames({ seen, judge }: Input, node: HostNode): readonly string[] {
   const facts = seen.nodes[node.name];
   const member = memberOn(seen, node.name);
   if (member?.role !== "voter" || !facts?.reached) return [];
-  // A reinstalled host has lost its settings, and its repair restores them.
-  if (member.health !== "healthy" && typeof facts.latch !== "object") return [];
+  if (member.health !== "healthy" && isReinstalled(facts)) return [];
   const drift = judge.drift(facts, node, member, seen);
   if (drift.repairs || drift.mayStop) return [];
   return [...namesIn(drift), ...drift.peerUrl === undefined ? [] : ["the peer URL"]];
@@ -47,7 +49,8 @@ export function settingNames({ seen, judge }: Input, node: HostNode): readonly s
 /** The voters whose version is known. A member that is down has the version with which it will start. */
 export const withVersions = (seen: Observation): readonly Member[] =>
   voters(seen).flatMap((member) => {
-    const version = member.version ?? seen.nodes[member.node ?? ""]?.installed;
+    const facts = seen.nodes[member.node ?? ""];
+    const version = member.version ?? (isReinstalled(facts) ? undefined : facts?.installed);
     return version === undefined ? [] : { ...member, version };
   });
 

@@ -63,6 +63,19 @@ Deno.test("an id names the work that it approves without showing its changes", (
   assert.deepEqual(approval?.unplanned, ["join n4"]);
 });
 
+Deno.test("the upgrade of a joiner is approved with its join, and is no part of the id", () => {
+  const upgrades: Judge["upgrades"] = (_version, { members }) =>
+    members.filter(({ node, version }) => node === "n4" && version !== "3.5.33")
+      .map((member) => ({ member, node: nodes[3] ?? assert.fail(), from: "3.5.30", to: "3.5.33" }));
+  const planId = idOf("n1 n2 n4", three);
+  const state = stateOf("n1 n2 n4", three, {}, { planId });
+  const plan = matchedPlan({ ...service, upgrades }, {
+    ...state,
+    target: { ...state.target, version: "3.5.33" },
+  });
+  assert.deepEqual(plan?.work, ["join n4", "remove n3", "upgrade to 3.5.33"]);
+});
+
 Deno.test("a repair that needs an approval is a part of the id, also with --allow all", () => {
   const wiped = over(["n2"], empty);
   const id = idOf(five, three, wiped, { allow: ["restart"] });

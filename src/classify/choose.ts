@@ -8,7 +8,6 @@ import { tryKey } from "../model/change_key.ts";
 import { holdsPlannedWork, verdictOf } from "../model/deferral.ts";
 import { distinct, eachOf, plain, type Refusal } from "../model/refusal.ts";
 import { isPlannedWork } from "../rules/planned_work.ts";
-import { isDead } from "../rules/s05_health.ts";
 import { isAboutShrinking } from "../rules/s10_shrink.ts";
 import { due, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
 import { withKeptVersions } from "./kept_versions.ts";
@@ -21,17 +20,16 @@ import { findSettingsNeededBy } from "./settings_drift.ts";
  */
 export function choose(input: Input, findings: readonly Finding[]): Verdict {
   const refusals: Refusal[] = [];
-  let joinAwaitsApproval = false;
   let isJoinHeld = false;
   for (const finding of failingLast(input, withKeptVersions(input, findings))) {
     const results = finding.kind === "change" ? askRules(input, finding.change) : [finding];
-    // A healthy member stays until all new members have joined.
-    if (joinAwaitsApproval && results.some(removesHealthyVoter)) continue;
-    if (isChangeOf(finding, "add", "replace") && results.some(awaitsApproval)) joinAwaitsApproval = true;
+    // A member stays until all new members have joined.
     if (isJoinHeld && results.some((one) => isChangeOf(one, "remove") && isPlannedWork(input, one.change))) {
       continue;
     }
-    if (isChangeOf(finding, "add", "replace") && results.some(isHold)) isJoinHeld = true;
+    if (isChangeOf(finding, "add", "replace") && results.some((one) => isHold(one) || awaitsApproval(one))) {
+      isJoinHeld = true;
+    }
 
     for (const result of results) {
       if (result.kind === "change") return result;
@@ -88,9 +86,6 @@ const mayHaveToWait = (input: Input, change: Change, ofPolicy: readonly Refusal[
 
 const awaitsApproval = (finding: Finding): boolean =>
   finding.kind === "refusal" && finding.refusal.reason?.kind === "notAllowed";
-
-const removesHealthyVoter = (finding: Finding): boolean =>
-  isChangeOf(finding, "remove") && finding.change.member.role === "voter" && !isDead(finding.change.member);
 
 /**
  * Moves the changes that keep failing to the end, where they take turns. A failure ends the run, so if runs are further

@@ -5,6 +5,10 @@
  */
 import type { Verdict } from "../model/change.ts";
 import type { Notice } from "../model/node.ts";
+import { asProposed } from "../model/observation.ts";
+import { distinct, type Refusal } from "../model/refusal.ts";
+import { holdsPlannedWork } from "../model/deferral.ts";
+import { withMembersInForce } from "./in_force.ts";
 import { classify } from "./classify.ts";
 import type { Input } from "./input.ts";
 import { withSpares } from "./spares/desired.ts";
@@ -17,14 +21,37 @@ export interface DecisionResult {
 }
 
 /**
- * Turns the state that the config asks for into the state that a run aims at now. A prediction begins with the input of a
- * decision, so an input may come through here again.
+ * Turns the state that the config asks for into the state that a run aims at first: the members in force, and their spares.
+ * A prediction begins with the input of a decision, so an input may come through here again.
  */
 export function resolve(situation: Input): ReturnType<typeof withSpares> {
-  return withSpares(situation);
+  const proposed = withProposedMembers(situation);
+  return withSpares(withMembersInForce(proposed) ?? proposed);
 }
 
+/** Restores what is in force first. An edit that waits is only reported, unless the policy has an exception for it. */
 export function decide(situation: Input): DecisionResult {
-  const { input, notices, explained } = resolve(situation);
-  return { input, verdict: explained(classify(input)), notices };
+  const first = decisionOn(resolve(situation));
+  const { verdict, input: { target } } = first;
+  if (target.waitingEdit === undefined || (verdict.kind !== "refused" && verdict.kind !== "steady")) {
+    return first;
+  }
+
+  const proposal = decisionOn(withSpares(withProposedMembers(situation)));
+  if (verdict.kind === "steady" || proposal.verdict.kind === "change") return proposal;
+  const { verdict: ofEdit } = proposal;
+  const others = "refusals" in ofEdit ? ofEdit.refusals : ofEdit.kind === "steady" ? ofEdit.deferred : [];
+  const refusals = distinct([...verdict.refusals, ...others?.filter(isOfPolicy) ?? []]);
+  return { ...first, verdict: { kind: "refused", refusals } };
 }
+
+/** The safety rules would only object to the edit because a member is down, which is reported anyway. */
+const isOfPolicy = (refusal: Refusal): boolean => refusal.rule === "S23" || holdsPlannedWork(refusal);
+
+const withProposedMembers = (input: Input): Input => ({ ...input, target: asProposed(input.target) });
+
+const decisionOn = ({ input, notices, explained }: ReturnType<typeof withSpares>): DecisionResult => ({
+  input,
+  verdict: explained(classify(input)),
+  notices,
+});

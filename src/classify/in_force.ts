@@ -1,17 +1,35 @@
 /**
- * Separates what is in force from what the config proposes. docs/design/membership.md has the argument.
+ * Separates what is in force from what the config proposes. In force are the recorded members, and the settings that
+ * they have. An edit waits if the policy would hold it back on the repaired cluster, so no fault can let it through.
+ * docs/design/membership.md has the argument.
  *
  * @module
  */
 import type { Change } from "../model/change.ts";
 import { holdsPlannedWork } from "../model/deferral.ts";
-import { voters } from "../model/observation.ts";
-import type { RuleInput } from "../rules/rule.ts";
+import type { HostNode } from "../model/node.ts";
+import {
+  type Member,
+  memberOn,
+  type Memory,
+  type Observation,
+  type Target,
+  voters,
+} from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
 import { isPlannedWork } from "../rules/planned_work.ts";
-import type { Input } from "./input.ts";
+import { isRejoining } from "../rules/rejoining.ts";
+import type { RuleInput } from "../rules/rule.ts";
+import { hostNode, type Input } from "./input.ts";
 import { policyObjections } from "./objections.ts";
+import { memberOrNone } from "./requests.ts";
+import { substituted, substitutionsIn } from "./spares/substitution.ts";
+import { isJoining } from "./unfinished_joins.ts";
 
 type Situation = RuleInput & { readonly judge: Pick<Input["judge"], "hooks"> };
+
+const isAmong = (nodes: readonly HostNode[], node: string | undefined): boolean =>
+  nodes.some(({ name }) => name === node);
 
 /** Whether an edit of the settings would have to wait, on every healthy voter. */
 export function settingsWait(situation: Situation): boolean {
@@ -22,15 +40,89 @@ export function settingsWait(situation: Situation): boolean {
       ? []
       : [{ case: "repairConfig", member, node, settings: {}, latchOnly: false }];
   });
-  return restarts.length > 0 && restarts.every((restart) => mayHaveToWait(situation, restart));
+  return restarts.length > 0 &&
+    restarts.every((restart) => holdOn(situation, restart) !== undefined || mayBeVetoed(situation, restart));
 }
 
-/** The playbook's veto is asked only about a chosen change, so its answer is unknown here. */
-function mayHaveToWait(situation: Situation, change: Change): boolean {
-  const isHeld = policyObjections(situation, change).some((refusal) =>
-    holdsPlannedWork(refusal) || refusal.reason?.kind === "notAllowed"
+/**
+ * The situation without the edit of `members:`, if that edit waits while a member in force needs a repair. Otherwise
+ * undefined.
+ */
+export function withMembersInForce(input: Input): Input | undefined {
+  const { target, seen, request } = input;
+  const isAboutEdit = request?.do === "failback" || request?.do === "schedulePlan" ||
+    request?.do === "withdrawPlan";
+  if (seen.state !== "held" || isAboutEdit) return undefined;
+  const standIns = substitutionsIn(target, seen).filter(({ member }) => !isRejoining(input, member.name));
+  const proposed = substituted(target.desired, standIns);
+  const inForce = target.nodes.filter((node) => isInForce(input, node, isAmong(proposed, node.name)));
+  const isWhole = inForce.every(({ name }) => memberOn(seen, name)?.health === "healthy");
+  if (isWhole) return undefined;
+
+  const repaired = { ...input, target: { ...target, desired: proposed }, seen: afterRepairs(seen, inForce) };
+  const edit = firstChange(repaired, inForce);
+  const hold = edit && holdOn(repaired, edit);
+  if (edit === undefined || (hold === undefined && !mayBeVetoed(repaired, edit))) return undefined;
+  const desired = inForce.map((node) =>
+    standIns.find(({ spare }) => spare.name === node.name)?.member ?? node
   );
-  const mayBeVetoed = situation.judge.hooks?.includes("beforeChange") === true &&
-    !situation.target.policy.previewsPlan;
-  return isHeld || (mayBeVetoed && isPlannedWork(situation, change));
+  const { hasSparesPlaced: _, ...rest } = target;
+  return { ...input, target: { ...rest, desired, waitingEdit: { desired: target.desired, hold } } };
+}
+
+/** A join that has begun is finished, unless the config has given it up. */
+function isInForce(input: Input, { name }: HostNode, isProposed: boolean): boolean {
+  const member = memberOn(input.seen, name);
+  if (isRejoining(input, name)) return true;
+  return member !== undefined && (isJoining(member) ? isProposed : member.role === "voter");
+}
+
+function afterRepairs(seen: Observation, inForce: readonly HostNode[]): Observation {
+  const repaired = inForce.map((node): Member => ({
+    ...memberOrNone(seen, node),
+    name: node.name,
+    role: "voter",
+    health: "healthy",
+  }));
+  const others = seen.members.filter(({ node }) => !isAmong(inForce, node));
+  return { ...seen, members: [...repaired, ...others] };
+}
+
+/** A change with which the edit could begin. The policy's answer does not depend on the order of its changes. */
+function firstChange(repaired: Input, inForce: readonly HostNode[]): Change | undefined {
+  const { target: { desired, spares }, seen } = repaired;
+  const node = desired.find((one) => !isAmong(inForce, one.name));
+  // A prediction has put this spare in, and no edit.
+  if (node !== undefined && isAmong(spares ?? [], node.name)) return undefined;
+  const member = voters(seen).find((voter) => !isAmong(desired, voter.node));
+  if (member === undefined) return node && { case: "add", node };
+  const oldNode = hostNode(repaired, member.node);
+  return node === undefined
+    ? { case: "remove", member, ...oldNode && { node: oldNode } }
+    : { case: "replace", member, node, dead: false, ...oldNode && { oldNode } };
+}
+
+const holdOn = (situation: Situation, change: Change): Refusal | undefined =>
+  policyObjections(situation, change).find((one) =>
+    holdsPlannedWork(one) || one.reason?.kind === "notAllowed"
+  );
+
+/** The playbook is asked only about a chosen change, so its answer is unknown here. */
+const mayBeVetoed = (situation: Situation, change: Change): boolean =>
+  situation.judge.hooks?.includes("beforeChange") === true && !situation.target.policy.previewsPlan &&
+  isPlannedWork(situation, change);
+
+/**
+ * Records the voters that were still healthy when the config no longer listed them. Such an edit is no answer to their
+ * later failure. Returns the same object if nothing changed.
+ */
+export function withLeavingVoters(memory: Memory, seen: Observation, target: Target): Memory {
+  if (seen.state !== "held") return memory;
+  const { leaving: before = [], ...rest } = memory;
+  const staying = substituted(target.desired, substitutionsIn(target, seen));
+  const leaving = voters(seen).filter(({ id, node, health }) =>
+    !isAmong(staying, node) && (health === "healthy" || before.includes(node ?? id))
+  ).map(({ id, node }) => node ?? id).toSorted();
+  if (leaving.join() === before.join()) return memory;
+  return leaving.length === 0 ? rest : { ...rest, leaving };
 }

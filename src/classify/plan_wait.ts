@@ -28,6 +28,7 @@ export function withPlanWait(input: Input, verdict: Verdict): Verdict {
   const { planId, requestedKinds, previewsPlan } = input.target.policy;
   // An operator who asks for work gets the real refusals.
   if (planId !== undefined || requestedKinds !== undefined || previewsPlan) return verdict;
+  if (input.target.waitingEdit !== undefined) return verdict;
   const newer = newerPlan(input);
   const plan = newer ?? recordedPlan(input.seen);
   if (plan?.sinceMs === undefined || (plan.isFinished && newer === undefined)) return verdict;

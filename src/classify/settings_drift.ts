@@ -150,7 +150,7 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   // A leaving member is restarted only for settings that all members must share.
   const needsRestart = Object.keys(settings).length > 0 || peerUrl !== undefined;
   if (needsRestart && (isStaying || shared)) {
-    found.push({
+    found.push(apartFromEdit(input, {
       member,
       node,
       settings,
@@ -158,9 +158,33 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
       ...mayStop && { mayStop },
       ...repairs && { repairs },
       latchOnly: false,
-    });
+    }));
   }
   return found;
+}
+
+/** A correction that repairs something does not take a waiting edit along. The edit follows as a change of its own. */
+function apartFromEdit(input: Input, drift: MemberDrift): MemberDrift {
+  const isRepair = drift.repairs || drift.mayStop || drift.member.health !== "healthy";
+  if (!input.seen.settingsWait || !isRepair) return drift;
+  const edited = editedKeys(input);
+  const others = Object.entries(drift.settings).filter(([key]) => !edited.includes(key));
+  return others.length > 0 || drift.peerUrl !== undefined
+    ? { ...drift, settings: Object.fromEntries(others) }
+    : { ...drift, isEdit: true };
+}
+
+/** The keys of the config that healthy voters lack. A key that differs only on a failed member is a fault of its node. */
+function editedKeys(input: Input): readonly string[] {
+  const { seen, judge } = input;
+  return voters(seen).filter(({ health }) => health === "healthy").flatMap((member) => {
+    const node = hostNode(input, member.node);
+    const facts = node && seen.nodes[node.name];
+    if (node === undefined || !facts?.reached) return [];
+    const { settings, repairs, mayStop, shared } = judge.drift(facts, node, member, seen);
+    const configured = judge.configured?.(node) ?? {};
+    return Object.keys(settings).filter((key) => !(repairs || mayStop || shared) || key in configured);
+  });
 }
 
 /** Whether a leaving member needs a latch with the cluster's size. Without it, its removal would look like a shrink (S10). */

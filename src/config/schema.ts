@@ -103,7 +103,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
       ),
       window: optional(
         timeWindow(
-          "Begin planned changes only in this window, such as `02:00-05:00` (UTC) or `Sat,Sun 02:00-05:00 Europe/Berlin`. These never wait: a repair and its settings; the rest of a join, a replacement or one member's upgrade; the change that ends an unusual even number of voters; settings while the service refuses writes; and work for a certificate that would expire first. Backups, renewals, defragmentation and reboots have their own schedules. Default: any time.",
+          "Begin planned changes only in this window, such as `02:00-05:00` (UTC) or `Sat,Sun 02:00-05:00 Europe/Berlin`. These never wait: a repair; edited settings for a member that has failed to start without them; the replacement of a member that was lost before the edit; the rest of a join, a replacement or one member's upgrade; the change that ends an unusual even number of voters; settings while the service refuses writes; and work for a certificate that would expire first. Backups, renewals, defragmentation and reboots have their own schedules. Default: any time.",
         ),
       ),
       readOnly: setting(

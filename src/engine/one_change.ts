@@ -35,6 +35,7 @@ import { snapshotOfDowntime, snapshotOfEarlierTry } from "./snapshot_reuse.ts";
 import { stepChecksOf } from "./step_checks.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, monitorOf, runSteps } from "./steps/runner.ts";
+import { withRejoining } from "../rules/rejoining.ts";
 import { bootBefore, failedOnce, joinTimeLeft, unprovenOnce } from "./stored_memory.ts";
 import { warnOfStranding } from "./client_review.ts";
 
@@ -102,7 +103,8 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
   warnOfStranding(state, change, seen);
   const cures = change.case === "task" && change.cures;
   const reportDone = reportStart(state, { ...namedChange(change), ...cures && { cures } }, steps);
-  await state.stored.write(state.window.begin(steps, seen, state.stored.now));
+  const memory = withRejoining({ target: candidate.run.target, seen, memory: state.stored.now }, change);
+  await state.stored.write(state.window.begin(steps, seen, memory));
   const end = await execute(state, candidate);
   const hadActed = state.end.hasActed;
   state.end.hasActed ||= end.acted;

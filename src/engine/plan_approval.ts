@@ -9,7 +9,7 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import { decide } from "../classify/decide.ts";
+import { decide, resolve } from "../classify/decide.ts";
 import { imagine } from "../classify/imagine.ts";
 import type { Input } from "../classify/input.ts";
 import type { ApprovedPlan } from "../model/approval_record.ts";
@@ -46,8 +46,8 @@ const MOST_TASKS = 10;
 /** What `plan` offers for approval. Undefined if there is nothing to approve. */
 export function approvalOf(service: Service, state: CheckedState): PlanApproval | undefined {
   if (!canBeApproved(state)) return undefined;
-  const { seen, target } = state;
   const preview = previewOf(service, state);
+  const { seen, target } = preview;
   const planned = changesToApprove(service, preview);
   const all = planned.map(({ change }) => change);
   // On a healthy cluster, only a refusal or a pause can leave a difference without a change.
@@ -99,23 +99,21 @@ const isTaskIn = (changes: readonly Change[]) => (task: string): boolean =>
   changes.some((change) => change.case === "task" && change.task === task);
 
 /** The state without what only one state directory knows: its failed tries, and which keys of the config it has seen edited. */
-function previewOf(service: Service, state: CheckedState): Input {
-  const target: Target = { ...state.target, policy: { ...state.target.policy, previewsPlan: true } };
-  const ordered = target.desired.map((node) => [
-    node.name,
-    recordIfApproved({ judge: service, target, seen: state.seen }, node),
-  ]);
+function previewOf(judge: Service, state: CheckedState): Input {
   const { settingsWait: _, ...checked } = state.seen;
-  const seen = { ...checked, ...checked.configured && { configured: Object.fromEntries(ordered) } };
-  return imagine({
-    target,
-    seen,
+  const { input } = resolve(imagine({
+    target: { ...state.target, policy: { ...state.target.policy, previewsPlan: true } },
+    seen: checked,
     memory: { ...state.memory, attempts: {} },
     wallMs: state.wallMs,
-    judge: service,
-
-    removals: { done: 0, votersAtStart: voters(seen).length },
-  });
+    judge,
+    removals: { done: 0, votersAtStart: voters(checked).length },
+  }));
+  const ordered = input.target.desired.map((node) => [node.name, recordIfApproved(input, node)]);
+  return {
+    ...input,
+    seen: { ...input.seen, ...checked.configured && { configured: Object.fromEntries(ordered) } },
+  };
 }
 
 function changesToApprove(service: Service, preview: Input): readonly PlannedChange[] {

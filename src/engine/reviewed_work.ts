@@ -9,6 +9,7 @@ import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Input, isDesired } from "../classify/input.ts";
 import { namesIn } from "../playbook/contract/capabilities/configuration.ts";
+import { isRejoining } from "../rules/rejoining.ts";
 import { kindsOf } from "../rules/work_kinds.ts";
 
 /** The entries of `ApprovedPlan.work` that the config asks for. `changes` show which members a spare is about to replace. */
@@ -21,15 +22,22 @@ export const reviewedWork = (input: Input, changes: readonly Change[]): readonly
 function membershipWork(input: Input, changes: readonly Change[]): readonly string[] {
   const { seen, target } = input;
   const isSpare = ({ name }: HostNode): boolean => target.spares?.some((one) => one.name === name) === true;
+  // Each state directory has to give the same id.
+  const fromNodes = { ...input, memory: { attempts: {} } };
   const isRepaired = (node: HostNode): boolean =>
-    isSpare(node) || kindsOf(input, { case: "add", node }).some((kinds) => kinds.includes("rejoin"));
+    isSpare(node) || kindsOf(fromNodes, { case: "add", node }).some((kinds) => kinds.includes("rejoin"));
   const getsSpare = ({ id }: Member): boolean =>
     changes.some((one) => one.case === "replace" && one.dead && one.member.id === id && isSpare(one.node));
   const joining = target.desired.filter((node) =>
     memberOn(seen, node.name)?.role !== "voter" && !isRepaired(node)
   );
   const leaving = voters(seen).filter((member) => !isDesired(input, member.node) && !getsSpare(member));
-  return [...joining.map(({ name }) => `join ${name}`), ...leaving.map((one) => `remove ${memberText(one)}`)];
+  const rejoining = target.nodes.map(({ name }) => name)
+    .filter((name) => !isDesired(input, name) && isRejoining(fromNodes, name));
+  return [
+    ...joining.map(({ name }) => `join ${name}`),
+    ...[...leaving.map(memberText), ...rejoining].map((name) => `remove ${name}`),
+  ];
 }
 
 /** Such a host has lost the settings and the version of its member, and a repair restores them. */

@@ -9,6 +9,7 @@ import type { Failure } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
 import { MIN_MEMBERS } from "../model/quorum.ts";
 import { PROVISION } from "../model/request.ts";
+import { isRejoining } from "../rules/rejoining.ts";
 import { shortened } from "../node/last_error.ts";
 import {
   formerClusters,
@@ -53,8 +54,9 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
 }
 
 /** Records the number of voters whenever it is the desired one. Returns the same object if nothing changed. */
-export function withUsualVoters(memory: Memory, seen: Observation, { desired }: Target): Memory {
-  const isComplete = seen.state === "held" && voters(seen).length === desired.length;
+export function withUsualVoters(memory: Memory, seen: Observation, { desired, nodes }: Target): Memory {
+  const isComplete = seen.state === "held" && voters(seen).length === desired.length &&
+    !nodes.some(({ name }) => isRejoining({ seen, memory }, name));
   if (!isComplete || memory.usualVoters === desired.length) return memory;
   // S10: a config that has lost a line may by chance have as many members as a cluster that has lost a voter.
   const isShrinking = desired.length < Math.min(memory.usualVoters ?? 0, MIN_MEMBERS);
@@ -69,9 +71,13 @@ export function afterComparison(memory: Memory, isDiverged: boolean): Memory {
   return isDiverged ? { ...rest, diverged: true } : rest;
 }
 
-/** Forgets all tries, because the service matches its config. */
-export const withoutAttempts = (memory: Memory): Memory =>
-  Object.keys(memory.attempts).length === 0 ? memory : { ...memory, attempts: {} };
+/** Forgets all tries and any unfinished repair, because the service matches its config. */
+export function withoutAttempts(memory: Memory): Memory {
+  const { rejoining, ...rest } = memory;
+  return Object.keys(memory.attempts).length === 0 && rejoining === undefined
+    ? memory
+    : { ...rest, attempts: {} };
+}
 
 /**
  * Whether the failed tries of a change no longer count, because its voter is healthy. Health proves nothing about settings,

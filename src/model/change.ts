@@ -81,6 +81,8 @@ export interface Changes {
     readonly mayStop?: true;
     /** The restart is part of a repair, or must happen before a repair (S30). */
     readonly repairs?: true;
+    /** The settings are those of an edit that the policy holds back, whatever else the restart would do. */
+    readonly isEdit?: true;
     /** Set if another change needs these settings, and the config does not name them. */
     readonly why?: string;
     /** That other change. */

@@ -100,6 +100,11 @@ export interface Target {
   readonly service: string;
   /** Desired members, in config order. */
   readonly desired: readonly HostNode[];
+  /**
+   * Set if `desired` has the members in force, because an edit of the config's list waits. `hold` is unknown for a
+   * playbook's veto.
+   */
+  readonly waitingEdit?: { readonly desired: readonly HostNode[]; readonly hold: Refusal | undefined };
   /** Nodes that may replace a dead member. */
   readonly spares?: readonly HostNode[];
   /** `desired` already has the spares in place of the members that they replace. */
@@ -131,6 +136,12 @@ export interface Target {
   readonly policy: Policy;
   /** Identifies the effective config and playbook in the id of a plan. Omitted if no file has this config. */
   readonly configDigest?: string;
+}
+
+/** The target with the members that the config lists, whether or not that edit waits. */
+export function asProposed(target: Target): Target {
+  const { waitingEdit, hasSparesPlaced: _, ...rest } = target;
+  return waitingEdit === undefined ? target : { ...rest, desired: waitingEdit.desired };
 }
 
 /** A host that the config no longer has. */
@@ -270,6 +281,10 @@ export interface Memory {
   readonly usualVoters?: number;
   /** The digest of this manager's config, and the serial number of the newest plan when it first had that config. */
   readonly configSince?: { readonly digest: string; readonly serial: number };
+  /** The voters, by node or else by id, that were seen healthy while the config no longer listed them. */
+  readonly leaving?: readonly string[];
+  /** The node whose repair takes it out of the member list, and the number of voters before that. */
+  readonly rejoining?: { readonly node: string; readonly voters: number };
   /** By node: the version that its member last ran. Only recorded while `policy.upgrade.pause` is set. */
   readonly versions?: Readonly<Record<string, string>>;
   /** The wall-clock time of each recent replacement by a spare. */

@@ -42,6 +42,14 @@ const hasJoinedAgain = (seen: Observation, { peerUrl }: RosterEntry): boolean =>
 export const departedEntries = (seen: Observation): readonly RosterEntry[] =>
   removedEntries(seen).filter((entry) => !hasJoinedAgain(seen, entry));
 
+/** False only for a host that shows no trace of a member, and that no voter's roster has as a former member. */
+export function mayHaveLeft(seen: Observation, name: string): boolean {
+  const facts = seen.nodes[name];
+  if (seen.state !== "held" || !facts?.reached || recordedEntries(seen).length === 0) return true;
+  return facts.latch !== "none" || facts.aside.length > 0 ||
+    recordedEntries(seen).some(({ node }) => node === name);
+}
+
 /**
  * The roster to record in a latch that is written now. It keeps the member names that Quorate has assigned, so that no
  * name is used twice.

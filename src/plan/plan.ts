@@ -22,7 +22,8 @@ import { planChange } from "./steps.ts";
 import { afterTask, tasksBeside } from "../classify/tasks.ts";
 import { hostChange, stepsFor } from "./requests.ts";
 import { strandedBy } from "../rules/clients/s31_last_address.ts";
-import { decide } from "../classify/decide.ts";
+import { withRejoining } from "../rules/rejoining.ts";
+import { decide, type DecisionResult } from "../classify/decide.ts";
 import { imagine } from "../classify/imagine.ts";
 import { afterProvision } from "../model/exclusions.ts";
 import { inWindow, removalsIn } from "../rules/s09_removal_limit.ts";
@@ -37,7 +38,8 @@ export function planService(
   checked: CheckResult,
   request?: Request,
 ): ServicePlan {
-  const { target = configured, wallMs } = checked;
+  const { wallMs } = checked;
+  let { target = configured } = checked;
   const provisioned: string[] = [];
   const changes: PlannedChange[] = [];
   const settled = new Settled();
@@ -48,7 +50,7 @@ export function planService(
   // A run that has removed no voter waits for the end of an earlier run's window, if that comes before its deadline.
   let mayAwaitWindow = removals.done > 0 &&
     !inWindow(memory, target.policy, wallMs + target.policy.deadlineMs);
-  const nextVerdict = (): Verdict =>
+  const decideNext = (): DecisionResult =>
     decide(imagine({
       target,
       seen,
@@ -61,13 +63,13 @@ export function planService(
       assumed: { provisioned },
       // An id also approves the removals that have to wait for a later run (S9).
       removals: target.policy.previewsPlan ? { ...removals, done: 0 } : removals,
-    })).verdict;
+    }));
 
   while (changes.length < MOST_CHANGES) {
     if (mayAwaitWindow && refusalsOf(verdict).some(({ rule }) => rule === "S9")) {
       mayAwaitWindow = false;
       removals = { done: 0, votersAtStart: voters(seen).length };
-      verdict = nextVerdict();
+      ({ verdict, input: { target } } = decideNext());
     }
     if (verdict.kind !== "change") break;
     const { change } = verdict;
@@ -96,7 +98,7 @@ export function planService(
       exclusions = afterProvision(exclusions, prepared);
     }
     if (fulfilsRebuild(openRequest, change, seen)) openRequest = undefined;
-    memory = afterTask(memory, change, wallMs);
+    memory = afterTask(withRejoining({ target, seen, memory }, change), change, wallMs);
     if (change.case === "remove" && memberById(seen, change.member.id)?.role === "voter") {
       removals = { ...removals, done: removals.done + 1 };
       mayAwaitWindow = false;
@@ -108,7 +110,7 @@ export function planService(
     settled.record(change, steps, expected.known);
     seen = change.case === "task" ? afterMarks(expected.seen, change.requested) : expected.seen;
     removals = { ...removals, votersAtStart: removals.votersAtStart || voters(seen).length };
-    verdict = nextVerdict();
+    ({ verdict, input: { target } } = decideNext());
   }
 
   // The work on the host follows when its member is in maintenance.

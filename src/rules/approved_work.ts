@@ -66,8 +66,10 @@ export function workOf(target: Target, change: Change): readonly string[] | unde
     case "repairCrashed":
       return [`start ${change.node.name}`];
     case "repairConfig": {
-      const { latchOnly, repairs, mayStop, why, node } = change;
-      return latchOnly || repairs || mayStop || why !== undefined ? [] : [settingsWork(node.name)];
+      const { latchOnly, repairs, mayStop, isEdit, why, node } = change;
+      return latchOnly || (!isEdit && (repairs || mayStop)) || why !== undefined
+        ? []
+        : [settingsWork(node.name)];
     }
     case "upgrade":
     case "downgrade":

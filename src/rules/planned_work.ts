@@ -1,12 +1,9 @@
 /**
- * Separates planned work on healthy members, which may wait, from repairs and urgent tasks, which may not. The case of a
- * change does not decide that: an `add` may be the second half of a dead member's replacement. The number of voters
- * does:
+ * Separates planned work on healthy members, which may wait, from repairs and urgent tasks, which may not. The
+ * effect of a change decides that, and not its case: an `add` may be the second half of a repair (`cluster_size.ts`).
  *
- * - The memory has the usual number: the last one that equalled the number of desired members. A join below it is a
- *   repair, and a removal from one above it finishes a replacement.
- * - Without that memory, an even number counts as unfinished work. So a new state directory may begin a change of a
- *   cluster of two or four voters early, but does not leave a repair unfinished.
+ * An edit that takes a failed voter out counts as a repair if the cluster then tolerates more failures, unless the
+ * manager has seen that edit before the failure.
  *
  * Windows and approvals (S23) are evaluated after the safety rules, and between changes. So they can only hold a safe
  * change back, and leave no member stopped.
@@ -15,17 +12,13 @@
  */
 import { expiriesIn } from "../model/certificate_expiry.ts";
 import type { Change, Changes } from "../model/change.ts";
+import { caseKey } from "../model/change_key.ts";
 import type { HostNode } from "../model/node.ts";
-import {
-  formerClusters,
-  type Member,
-  memberOn,
-  neverStarted,
-  type Observation,
-  voters,
-} from "../model/observation.ts";
+import { type Member, memberOn, neverStarted, type Observation, voters } from "../model/observation.ts";
+import { quorumOf } from "../model/quorum.ts";
 import { nextOpeningMs } from "../model/time_window.ts";
 import { isPlaybookTask } from "./approved_work.ts";
+import { isBetweenSizes, isPlannedJoin } from "./cluster_size.ts";
 import { refusesWrites } from "./reports/refused_writes_and_alarms.ts";
 import type { RuleInput } from "./rule.ts";
 import { undoesPlan } from "./undone_plan.ts";
@@ -44,7 +37,7 @@ export function isPlannedWork(situation: Situation, change: Change): boolean {
     case "remove":
       return change.why === undefined && isPlannedRemoval(situation, change.member);
     case "replace":
-      return change.member.health === "healthy";
+      return !answersFailure(situation, change.member);
     case "repairConfig":
       return isPlannedRestart(situation, change);
     case "upgrade":
@@ -57,39 +50,39 @@ export function isPlannedWork(situation: Situation, change: Change): boolean {
   }
 }
 
-function isPlannedJoin(situation: Situation, { name }: HostNode): boolean {
-  const { seen, target, memory: { usualVoters } } = situation;
-  const hasBegun = memberOn(seen, name) !== undefined;
-  if (hasBegun || target.spares?.some((spare) => spare.name === name)) return false;
-  const count = voters(seen).length;
-  if (usualVoters !== undefined && count < usualVoters) return false;
-  // The node takes the place of a healthy member, unless it is unknown whether the cluster lacks a voter.
-  if (count >= target.desired.length) return usualVoters !== undefined || !isBetweenSizes(situation);
-  // A cluster that a bootstrap or a recovery has started with one member still grows to its size.
-  if (count === 1) return usualVoters !== undefined && formerClusters(seen.nodes).size === 0;
-  // Two voters tolerate no failure, even if the config has listed only those for a while.
-  return count > 2 && !isBetweenSizes(situation);
-}
+const isListed = ({ target }: Pick<Situation, "target">, { node }: Member): boolean =>
+  target.desired.some(({ name }) => name === node);
+
+/** Whether the member has failed, and was not to leave before that. */
+const answersFailure = ({ memory }: Situation, { id, node, health }: Member): boolean =>
+  health !== "healthy" && !memory.leaving?.includes(node ?? id);
 
 function isPlannedRemoval(situation: Situation, member: Member): boolean {
   const { seen, target, memory } = situation;
-  if (member.role !== "voter" || neverStarted(member) || member.health !== "healthy") return false;
+  if (member.role !== "voter" || neverStarted(member) || isListed(situation, member)) return false;
+  if (answersFailure(situation, member) && gainsTolerance(situation)) return false;
   const finishesReplacement = voters(seen).length - 1 === memory.usualVoters;
   // If a desired node is missing, its repair has made the number even, and will make it odd again.
   const hasAllDesired = target.desired.every(({ name }) => memberOn(seen, name)?.role === "voter");
   return !finishesReplacement && !(hasAllDesired && isBetweenSizes(situation));
 }
 
-/** An even number of voters tolerates no more failures than one voter fewer, so it is only kept if the config has asked for it. */
-function isBetweenSizes({ seen, memory }: Situation): boolean {
-  const count = voters(seen).length;
-  return count % 2 === 0 && count !== memory.usualVoters;
+/** Whether the failed voters that the config does not list get successors, or the quorum is smaller without them. */
+function gainsTolerance(situation: Situation): boolean {
+  const all = voters(situation.seen);
+  const staying = all.filter((member) => member.health === "healthy" || isListed(situation, member));
+  return situation.target.desired.length >= all.length ||
+    quorumOf(staying.length, 0).needed < quorumOf(all.length, 0).needed;
 }
 
 function isPlannedRestart(situation: Situation, change: Changes["repairConfig"]): boolean {
-  const { member, node, settings, latchOnly, repairs, mayStop, why } = change;
+  const { member, node, settings, latchOnly, repairs, mayStop, why, isEdit } = change;
   // With `why`, the settings belong to another change, which the policy has already permitted.
-  if (latchOnly || repairs || mayStop || why !== undefined || member.health !== "healthy") return false;
+  if (latchOnly || why !== undefined) return false;
+  if (!isEdit && (repairs || mayStop || member.health !== "healthy")) return false;
+  const hasFailedToStart =
+    situation.memory.attempts[caseKey("repairCrashed", node.name)]?.error !== undefined;
+  if (member.health !== "healthy" && hasFailedToStart) return false;
   // A higher quota is the cure for NOSPACE.
   if (refusesWrites(situation.seen).length > 0) return false;
   const present = situation.seen.nodes[node.name]?.settings ?? {};
@@ -112,7 +105,7 @@ function isPlannedTask(situation: Situation, change: Changes["task"]): boolean {
   const { task, node, requested, cures } = change;
   if (requested?.do === "provision") {
     const replaced = requested.replaces && memberOn(situation.seen, requested.replaces);
-    return (!replaced || replaced.health === "healthy") && isPlannedJoin(situation, node);
+    return !(replaced && answersFailure(situation, replaced)) && isPlannedJoin(situation, node);
   }
   if (requested !== undefined || !isPlaybookTask({ name: task, cures })) return false;
   // If Quorate does not renew a certificate, a task of the playbook may do that.

@@ -1,6 +1,6 @@
 /**
- * S10: a config that has lost lines of `members:` is still valid. So no healthy voter is removed for a list of fewer than
- * three members, unless an operator has permitted that. This needs no stored record, so it also holds in CI. The
+ * S10: a config that has lost lines of `members:` is still valid. So no voter is removed for a list of fewer than three
+ * members, unless an operator has permitted that. A voter that is down may only be rebooting. This needs no stored record, so it also holds in CI. The
  * permission names a size or a list, so it does not cover a further lost line.
  *
  * A replacement adds a voter first, and then looks like a shrink. The latch of the leaving member shows the difference:
@@ -13,12 +13,11 @@
 import { advise } from "../model/advise.ts";
 import { approvedBy } from "../model/allowed_work.ts";
 import type { Change } from "../model/change.ts";
-import { type Member, memberText, type Observation, voters } from "../model/observation.ts";
+import { type Member, memberText, neverStarted, type Observation, voters } from "../model/observation.ts";
 import { MIN_MEMBERS } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isApproved, isInApprovedPlan } from "./approved_work.ts";
 import type { RuleInput } from "./rule.ts";
-import { isDead } from "./s05_health.ts";
 
 export function shrinksBelowMinimum(input: RuleInput, change: Change): Refusal | undefined {
   const { target, seen, memory, request } = input;
@@ -28,19 +27,19 @@ export function shrinksBelowMinimum(input: RuleInput, change: Change): Refusal |
   // An operator who asks for a `failback` has not decided on the size of the cluster.
   if (isApproved(input, change) && !approvedBy(request).includes("remove")) return undefined;
   const unlisted = voters(seen).filter(({ node }) => !target.desired.some(({ name }) => name === node));
-  const healthy = unlisted.filter((member) => !isDead(member));
-  if (!healthy.some(({ id }) => id === change.member.id)) return undefined;
+  if (change.member.role !== "voter" || neverStarted(change.member)) return undefined;
+  if (!unlisted.some(({ id }) => id === change.member.id)) return undefined;
 
   // A latch may be from a moment at which the cluster lacked a voter. That voter's return is no replacement.
   const formerSize = Math.max(
-    ...healthy.map((member) => sizeWhenListed(seen, member)),
+    ...unlisted.map((member) => sizeWhenListed(seen, member)),
     memory.usualVoters ?? 0,
   );
   // A replacement adds the new voter first. Its removal only returns the cluster to its former size.
   if (listed >= formerSize || voters(seen).length > formerSize) return undefined;
   if (endsChainOfReplacements(input, change.member)) return undefined;
 
-  const names = healthy.map(memberText).join(", ");
+  const names = unlisted.map(memberText).join(", ");
   const approval = ["apply", target.service, "--allow", "remove"];
   return {
     rule: "S10",

@@ -9,6 +9,9 @@ import { caseKey } from "../model/change_key.ts";
 import { EXPIRY_TASK } from "../model/maintenance.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, neverStarted } from "../model/observation.ts";
+import { mayHaveLeft } from "../model/roster.ts";
+import { isPlannedJoin } from "./cluster_size.ts";
+import { isRejoining } from "./rejoining.ts";
 import type { RuleInput } from "./rule.ts";
 import { undoesPlan } from "./undone_plan.ts";
 
@@ -43,8 +46,9 @@ export function kindsOf(situation: Situation, change: Change): Alternatives {
       // A rejoin removes the member first. If it is interrupted there, the next run sees only an add.
       const { name } = change.node;
       const facts = seen.nodes[name];
-      const isRejoin = memberOn(seen, name) !== undefined || facts?.fenced === "yes" ||
+      const wasMember = memberOn(seen, name) !== undefined || facts?.fenced === "yes" ||
         typeof facts?.latch === "object" || caseKey("repairWiped", name) in memory.attempts;
+      const isRejoin = isRejoining(situation, name) || (wasMember && !isPlannedJoin(situation, change.node));
       return [
         ...isSpare(change.node) ? anyOf("spare") : [],
         ...anyOf("add"),
@@ -56,11 +60,13 @@ export function kindsOf(situation: Situation, change: Change): Alternatives {
       return change.member.role === "learner" || neverStarted(change.member)
         ? anyOf("remove", "add", "rejoin", "spare")
         : anyOf("remove");
-    case "replace":
-      return [
-        ...change.dead && (isSpare(change.node) || isSpare(change.oldNode)) ? anyOf("spare") : [],
-        ["add", "remove"],
-      ];
+    case "replace": {
+      const endsStandIn = isSpare(change.oldNode) && mayHaveLeft(seen, change.node.name);
+      return [...change.dead && (isSpare(change.node) || endsStandIn) ? anyOf("spare") : [], [
+        "add",
+        "remove",
+      ]];
+    }
     case "retire":
     case "prune":
       // A second cluster accepts writes that are lost later, so any entry in `policy.allow` permits fencing it.

@@ -74,6 +74,8 @@ const memory = object({
   removals: v.optional(recordOf(finite)),
   usualVoters: v.nullish(v.pipe(v.number(), v.integer())),
   configSince: v.optional(object({ digest: v.string(), serial: finite })),
+  leaving: v.optional(list),
+  rejoining: v.optional(object({ node: v.string(), voters: v.number() })),
   versions: v.nullish(recordOf(v.string())),
   unconfirmedRemoval: v.nullish(numbersExcept("member")),
   replaced: v.optional(list),

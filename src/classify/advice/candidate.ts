@@ -25,6 +25,7 @@ export type Actions = Commands & Cures & Returns & Processes & Decisions & Fallb
 /** The advice of a refusal. Its steps are of the same five kinds (`src/model/advice_steps.ts`). */
 interface OfRefusals {
   readonly follow: { readonly refusal: Refusal };
+  readonly waitingEdit: { readonly node: string; readonly hold: Refusal };
   readonly liftObjections: { readonly objections: readonly Refusal[] };
 }
 

@@ -195,6 +195,8 @@ function rejoin(input: Input, member: Member, node: HostNode): Attempt {
 
 function replacement(input: Input, member: Member, oldNode: HostNode): Attempt {
   const { name } = oldNode;
+  const waiting = waitingRemoval(input, oldNode);
+  if (waiting !== undefined) return waiting;
   const freeNode = input.target.nodes.find((node) => memberOn(input.seen, node.name) === undefined);
   // The rules are asked about one example node. Objections to that particular node are ignored, because the operator
   // may choose any host.
@@ -209,5 +211,16 @@ function replacement(input: Input, member: Member, oldNode: HostNode): Attempt {
     ...wayFor(input, oldNode, "replace", { kind: "replace", node: name }),
     preconditions: freeNode === undefined ? [{ kind: "freeNode" }] : [],
     remedies: [{ do: "removeMember", node: name, replace: true }],
+  };
+}
+
+/** The config may take the node out already. Then the operator only has to let that edit through. */
+function waitingRemoval(input: Input, node: HostNode): Attempt | undefined {
+  const { desired, hold } = input.target.waitingEdit ?? {};
+  if (hold === undefined || desired?.some(({ name }) => name === node.name)) return undefined;
+  return {
+    ...wayFor(input, node, "replace", { kind: "waitingEdit", node: node.name, hold }),
+    preconditions: hold.preconditions ?? [],
+    remedies: hold.remedies ?? [],
   };
 }

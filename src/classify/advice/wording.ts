@@ -108,6 +108,8 @@ function wordsOf(input: Input, way: CandidateWay): Words {
     }
     case "explain":
       return byHand(findCause(action.node));
+    case "waitingEdit":
+      return byHand(`an edit of the config that takes ${action.node} out waits: ${action.hold.unblock}`);
     case "liftObjections":
       if (way.rung === "correct") return byHand(objectionsText(action.objections));
       // Name the refused command, because the advice of these objections refers to its flags.

@@ -6,6 +6,7 @@
  */
 import type { HostNode } from "../../model/node.ts";
 import type { Observation, Target } from "../../model/observation.ts";
+import { mayHaveLeft } from "../../model/roster.ts";
 import { votersOf } from "../../model/voters.ts";
 
 export interface Substitution {
@@ -19,7 +20,8 @@ export const recordedNodes = (seen: Observation): ReadonlySet<string> =>
 
 /**
  * Each spare in the member list stands in for a configured member that is not in it. If more members are missing, the
- * unreachable ones are taken first, so that the others can join. A spare that replaces no member is removed.
+ * unreachable ones are taken first, so that the others can join. A spare that replaces no member is removed, as after
+ * an edit that swaps a member with a spare.
  */
 export function substitutionsIn(
   { desired, spares = [] }: Target,
@@ -27,13 +29,17 @@ export function substitutionsIn(
 ): readonly Substitution[] {
   const recorded = recordedNodes(seen);
   const isReached = (node: HostNode): number => Number(seen.nodes[node.name]?.reached === true);
-  const missing = desired.filter((node) => !recorded.has(node.name)).toSorted((one, other) =>
-    isReached(one) - isReached(other)
+  const missing = desired.filter((node) => !recorded.has(node.name) && mayHaveLeft(seen, node.name)).toSorted(
+    (
+      one,
+      other,
+    ) => isReached(one) - isReached(other),
   );
-  return spares.filter((node) => recorded.has(node.name)).flatMap((spare, at) => {
-    const member = missing[at];
-    return member === undefined ? [] : [{ spare, member }];
-  });
+  return spares.filter((node) => recorded.has(node.name) && desired.every(({ name }) => name !== node.name))
+    .flatMap((spare, at) => {
+      const member = missing[at];
+      return member === undefined ? [] : [{ spare, member }];
+    });
 }
 
 /** The configured members, with each replaced member exchanged for its spare. */

@@ -3,11 +3,13 @@
  *
  * @module
  */
+import { withLeavingVoters } from "../../classify/in_force.ts";
 import type { Input } from "../../classify/input.ts";
 import { withMemberVersions } from "../../classify/kept_versions.ts";
 import { countStalls } from "../../classify/stalled.ts";
-import type { Memory } from "../../model/observation.ts";
+import { asProposed, type Memory } from "../../model/observation.ts";
 import { countOutages } from "../../rules/quorum/s06_recent_outage.ts";
+import { withoutFinishedRejoin } from "../../rules/rejoining.ts";
 import { unrelatedCluster } from "../../rules/s01_bootstrap.ts";
 import { withConfigSince } from "../../rules/undone_plan.ts";
 import { withRecord } from "../probes/configured_settings.ts";
@@ -33,7 +35,9 @@ export function nextMemory(stored: Memory, check: Check): Memory {
 
 function withCluster(stored: Memory, { target, seen, wallMs, counters }: Check): Memory {
   const counted = counters === undefined || counters === stored.counters ? stored : { ...stored, counters };
-  const withConfig = withConfigSince({ target, seen, memory: counted });
+  const proposed = asProposed(target);
+  const withConfig = withConfigSince({ target: proposed, seen, memory: counted });
   const withVersions = withMemberVersions(withRecord(withConfig, seen), seen, target);
-  return remember(withUsualVoters(withVersions, seen, target), seen, wallMs);
+  const withMembers = withLeavingVoters(withoutFinishedRejoin(seen, withVersions), seen, proposed);
+  return remember(withUsualVoters(withMembers, seen, proposed), seen, wallMs);
 }

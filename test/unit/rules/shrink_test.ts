@@ -62,8 +62,8 @@ Deno.test("the permission for two members is none for one", () => {
   assert.equal(judge("n1", three, {}, under({ minMembers: 2 })), "refused S10");
 });
 
-Deno.test("a dead voter leaves, and a listed one is repaired, while the shrink is refused", () => {
-  assert.equal(judge("n1 n2", three, crashed("n3")), "remove n3");
+Deno.test("a dead voter stays, and a listed one is repaired, while the shrink is refused", () => {
+  assert.equal(judge("n1 n2", three, crashed("n3")), "refused S10");
   assert.equal(judge("n1 n2", three, crashed("n2")), "repairCrashed n2");
 });
 

@@ -33,6 +33,18 @@ export function configPage(): string {
       MAX_TOKENS.toLocaleString("en")
     } YAML tokens, which is about 7,000 services. A folder may have any number of files. Quorate reports its first ${MAX_PROBLEMS} errors, and as many warnings.`,
 
+    "## A truncated file",
+    "A YAML file that has lost its end is often still valid. So end the file with the line `# end`, as `quorate init` does. " +
+    "Quorate compares each file with the one that a run has last accepted, and treats it as unconfirmed in two cases, " +
+    "whatever else has changed:",
+    "- It has lost the line `# end`.\n" +
+    "- Its last line is not `# end`, and the last keys or members of the accepted file are gone, with nothing in their place.",
+    "Lines after `# end` are valid. If they set limits or members, and the file loses them all, it is unconfirmed too. So move " +
+    "`# end` to the end.",
+    "While a file is unconfirmed, Quorate sends an alert, and begins no planned change. It repairs the accepted members " +
+    "within the accepted limits, and only checks a new service. To confirm the file, save it with `quorate edit`, run " +
+    "`quorate apply --config-complete`, or append `# end`. A new state directory has no accepted file to compare with.",
+
     "## The file",
     file,
     "## ssh",

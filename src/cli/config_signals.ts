@@ -8,9 +8,9 @@ import type { LoadedFile } from "../alerts/config_incidents.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import { loadRefusal } from "../config/load_error.ts";
 import { readableParts } from "../config/readable_parts.ts";
+import { cutOffRefusalOf } from "../manager/accepted_config.ts";
 import { clock } from "../manager/compose.ts";
 import type { Manager } from "../manager/manager.ts";
-import { cutOffRefusal } from "../model/cut_off_config.ts";
 import type { Event } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
@@ -120,12 +120,6 @@ export const withSignals = (
 /** The refusal for a config file that does not load. Undefined if the file has loaded. */
 export function refusalOfFile({ errors: [error], checkable }: ReadFile): Refusal | undefined {
   return error && loadRefusal(checkable === undefined ? "the config" : "the playbook", error);
-}
-
-function cutOffRefusalOf({ services }: Config): Refusal | undefined {
-  // Only the last service can have lost its playbook.
-  const last = services.at(-1);
-  return last?.policy.cutOff && cutOffRefusal(last.policy.cutOff, last.name);
 }
 
 function loadedFile(file: ReadFile, cwd: string, textfile: string | undefined): LoadedFile {

@@ -5,21 +5,29 @@
  */
 import { resolve } from "node:path";
 import { withService } from "../features/adopt/add_service.ts";
-import { type Cli, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
+import { comparedWithAccepted, cutOffRefusalOf } from "../manager/accepted_config.ts";
+import { type Cli, EXIT, Exit, type GlobalFlags, stateDir, UsageError } from "./cli.ts";
 import { loadFiles } from "./config.ts";
 import { DraftError, draftOf } from "./config_draft.ts";
 
 /**
  * The config file to which the service is added: the one that other commands would read. Throws unless that is a single
- * valid config.
+ * valid config that does not look cut off.
  */
 export async function configToExtend(cli: Cli, flags: GlobalFlags): Promise<string> {
   const { path, files } = await loadFiles(cli, flags);
   if (files.some((file) => file.path !== path)) {
     throw new UsageError(`${path} is a folder: name one of its files, or a new one without --add`);
   }
-  if (files[0]?.config !== undefined) return path;
-  throw new Exit(EXIT.config, `--add needs a valid config: see \`quorate validate -c ${path}\``);
+  const [{ config, text = "" } = {}] = files;
+  if (config === undefined) {
+    throw new Exit(EXIT.config, `--add needs a valid config: see \`quorate validate -c ${path}\``);
+  }
+  // The added service would take the place of a lost end, and so confirm the file.
+  const file = { path: resolve(cli.cwd, path), text, config };
+  const refusal = cutOffRefusalOf(comparedWithAccepted(file, stateDir(cli, flags), false));
+  if (refusal !== undefined) throw new Exit(EXIT.config, `${refusal.evidence}. Fix: ${refusal.unblock}`);
+  return path;
 }
 
 export const cannotAdd = (file: string, why: string): Exit =>

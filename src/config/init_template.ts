@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { END_LINE } from "../model/cut_off_config.ts";
 import type { OptionSpec, OptionsSpec } from "../playbook/contract/options.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 
@@ -35,6 +36,8 @@ ${maintenanceLines(plugin)}
 
 # alerts:
 #   webhook: https://hooks.example.org/services/XXXX
+
+${END_LINE}
 `;
 }
 

@@ -206,7 +206,7 @@ function readValue(
     services,
     ...(top?.metrics === undefined ? {} : { metrics: top.metrics }),
     ...(top?.alerts === undefined ? {} : { alerts: alertsOf(top.alerts, folder) }),
-    written: new WrittenConfig(written),
+    written: new WrittenConfig(written, source.last),
   };
   const isComplete = entries(written.nodes).length === nodes.length &&
     entries(written.services).length === services.length &&

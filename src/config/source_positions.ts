@@ -5,6 +5,7 @@
  */
 import { type Document, isMap, isScalar, isSeq, type Node } from "yaml";
 import type { ConfigProblem, Said } from "./config.ts";
+import { type LastEntries, lastEntriesOf } from "./last_entries.ts";
 import { MAX_TOKENS, TOO_LARGE_HINT, withLineFeeds } from "./size_limit.ts";
 import { pastedHint } from "./pasted_characters.ts";
 import { firstMistake } from "./syntax_errors.ts";
@@ -35,6 +36,7 @@ export const badKey = (place: Place, message: string, expected?: string): Config
 
 export interface Source {
   readonly value: unknown;
+  readonly last: LastEntries;
   /** A problem at the value or the key of a place. If the file lacks that place, its nearest parent is marked. */
   problem(severity: ConfigProblem["severity"], place: Place, said: Said, on?: "value" | "key"): ConfigProblem;
   /** How a value is written, for messages: its own text, "a list", "a map", "nothing". */
@@ -116,6 +118,7 @@ export function readSource(
     problems,
     source: {
       value,
+      last: lastEntriesOf(doc, text),
       problem(severity, place, said, on = "value") {
         for (let above = place; above.length > 0; above = above.slice(0, -1)) {
           const found = tree.find(above);

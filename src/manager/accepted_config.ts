@@ -8,9 +8,18 @@ import { join } from "node:path";
 import * as v from "valibot";
 import { hashOf } from "../alerts/problems.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
-import { limitsOf, type ServiceLimits, withLostLimits, withLostMembers } from "../config/lost_limits.ts";
-import { type ConfigOutline, keysCutOff, type KeySizes, outlineOf } from "../config/outline.ts";
+import { limitsOf, type ServiceLimits, type UnconfirmedFile, withLostLimits } from "../config/lost_limits.ts";
+import {
+  changedKeys,
+  type ConfigOutline,
+  isCut,
+  type KeyTree,
+  lostEndOf,
+  outlineOf,
+} from "../config/outline.ts";
+import { cutOffRefusal } from "../model/cut_off_config.ts";
 import { MIN_MEMBERS } from "../model/quorum.ts";
+import type { Refusal } from "../model/refusal.ts";
 import { statePaths } from "../state/paths.ts";
 import { storedRecord } from "../state/record.ts";
 
@@ -29,9 +38,10 @@ interface ConfigFile {
   readonly config: Config;
 }
 
-const keySizes: v.GenericSchema<KeySizes> = v.union([
+const keyTree: v.GenericSchema<KeyTree> = v.union([
+  v.string(),
   v.number(),
-  v.record(v.string(), v.lazy(() => keySizes)),
+  v.record(v.string(), v.lazy(() => keyTree)),
 ]);
 const limitsShape = v.object({
   policy: v.object({ paused: v.boolean(), allow: v.optional(v.array(v.string())) }),
@@ -44,7 +54,13 @@ const schema = v.object({
   outline: v.object({
     lines: v.array(v.tuple([v.number(), v.number()])),
     endsWithNewline: v.boolean(),
-    keys: keySizes,
+    keys: keyTree,
+    last: v.optional(v.object({
+      levels: v.array(v.array(v.string())),
+      openLevels: v.number(),
+      lastLength: v.number(),
+      isUnterminated: v.boolean(),
+    })),
   }),
   services: v.record(v.string(), v.custom<ServiceLimits>((value) => v.is(limitsShape, value))),
   confirmedMembers: v.record(v.string(), v.string()),
@@ -70,33 +86,57 @@ export const withShrinkConfirmed = (service: ServiceConfig): ServiceConfig =>
  * an operator says that the file is not cut off. Without a readable record, the config is returned as it is.
  */
 export function comparedWithAccepted(file: ConfigFile, dir: string, isComplete: boolean): Config {
-  const { path, text, config } = file;
-  const accepted = recordOf(dir, path).read().value;
+  const { config } = file;
+  const accepted = recordOf(dir, file.path).read().value;
   if (accepted === undefined) return config;
-  const outline = outlineOf(text, config);
-  const lost = isComplete ? [] : keysCutOff(accepted.outline, outline);
-  const lostServices = Object.keys(accepted.services).filter((name) =>
-    config.services.every((service) => service.name !== name)
+  const unconfirmed = isComplete ? undefined : unconfirmedFile(file, accepted);
+  if (unconfirmed === undefined) {
+    const services = config.services.map((service) =>
+      accepted.confirmedMembers[service.name] === membersOf(service) ? withShrinkConfirmed(service) : service
+    );
+    return { ...config, services };
+  }
+  const limits = new Map(Object.entries(accepted.services));
+  const services = config.services.map((service) =>
+    withLostLimits(service, limits.get(service.name), unconfirmed)
   );
-  const services = config.services.map((service) => {
-    const limits = accepted.services[service.name];
-    if (lost.length > 0 && limits !== undefined) {
-      return withLostLimits(
-        withLostMembers(service, limits, config.nodes),
-        limits,
-        { path, lostServices },
-        lost,
-      );
-    }
-    const isConfirmed = accepted.confirmedMembers[service.name] === membersOf(service);
-    return isConfirmed ? withShrinkConfirmed(service) : service;
-  });
   // Half a URL may name another host, and half a command may do anything.
-  const hasHalfReceiver = lost.some(({ path, cut }) =>
-    cut !== undefined && /^alerts\.(?!(receivers\.[^.]+\.)?(on|timeout)$)/.test(path)
+  const hasHalfReceiver = unconfirmed.changed.some((key) =>
+    isCut(key) && /^alerts\.(?!(receivers\.[^.]+\.)?(on|timeout)$)/.test(key.path)
   );
   const { alerts, ...others } = config;
   return { ...others, services, ...alerts && !hasHalfReceiver && { alerts } };
+}
+
+/** Undefined unless the file looks cut off. */
+function unconfirmedFile(
+  { path, text, config }: ConfigFile,
+  accepted: AcceptedConfig,
+): UnconfirmedFile | undefined {
+  const outline = outlineOf(text, config);
+  const lostEnd = lostEndOf(accepted.outline, outline, text);
+  if (lostEnd === undefined) return undefined;
+  const changed = changedKeys(accepted.outline, outline);
+  const services = new Map(config.services.map((service) => [service.name, service]));
+  const lostMembers = Object.entries(accepted.services).filter(([name, { members }]) =>
+    members.some((member) => services.get(name)?.members.every((node) => node.name !== member))
+  );
+  const lost = [
+    ...lostMembers.map(([name]) => `services.${name}.members`),
+    ...changed.filter(({ how }) => how !== "edited").map((key) => key.path),
+  ];
+  if (lostEnd === "lastEntries" && lost.length === 0) return undefined;
+  // A file that ends with `# end` is trusted, unless that would end a limit or remove a member.
+  if (lostEnd === "appendedEntries" && lost.every((key) => /^(alerts|metrics)\b/.test(key))) return undefined;
+  const lostServices = Object.keys(accepted.services).filter((name) => !services.has(name));
+  const cutOff = { path, lost, lostServices, ...lostEnd === "endLine" && { hasLostEndLine: true as const } };
+  return { cutOff, changed, nodes: config.nodes };
+}
+
+/** The problem of a compared config that looks cut off. It is that of the last service, which a cut damages. */
+export function cutOffRefusalOf({ services }: Config): Refusal | undefined {
+  const last = services.at(-1);
+  return last?.policy.cutOff && cutOffRefusal(last.policy.cutOff, last.name);
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * A config that is the last accepted one with its end cut off. It is unconfirmed until an operator says that it is
+ * A config that has lost the end of the last accepted one. It is unconfirmed until an operator says that it is
  * complete. A YAML file without its end is often valid. The limits of the accepted policy stay in force meanwhile, but
  * no lost permission does. A false match costs one confirmation.
  *
@@ -8,22 +8,27 @@
 import { advise } from "./advise.ts";
 import type { Refusal } from "./refusal.ts";
 
+/** The last line of a whole config. */
+export const END_LINE = "# end";
+
 export interface CutOffConfig {
   /** The absolute path of the file. */
   readonly path: string;
   /** The keys that the file has lost, such as `alerts` or `services.db.policy.paused`. */
   readonly lost: readonly string[];
+  /** The file has lost the line `# end`, and perhaps no key. */
+  readonly hasLostEndLine?: true;
   /** The services that the file has lost as a whole. */
   readonly lostServices?: readonly string[];
   /** The nodes that the service no longer lists. Lost members are put back, so these are spares, which may be in use. */
   readonly lostNodes?: readonly string[];
-  /** The service has lost an option or a node's address, so the default may be wrong for its members. */
+  /** The service has lost or changed an option or a node's address, so the value may be wrong for its members. */
   readonly hasLostOptions?: true;
   /** Only the beginning of an option is left, such as of the command or the names for certificates. */
   readonly hasPartialOption?: true;
-  /** An option ends within a line, or a node has lost its address. A joiner would be configured with that value. */
+  /** An option ends within a line, or a node's address is lost or changed. A joiner would be configured with that value. */
   readonly hasWrongValue?: true;
-  /** The service has lost its `playbook:`, whose steps a repair may need. */
+  /** The service has lost or changed its `playbook:`, whose steps a repair may need. */
   readonly hasLostPlaybook?: true;
 }
 
@@ -32,20 +37,22 @@ const MOST_NAMED = 5;
 
 /** `service` is any service of the file. */
 export function cutOffRefusal(cutOff: CutOffConfig, service: string): Refusal {
-  const { path, lost } = cutOff;
+  const { path, lost, hasLostEndLine } = cutOff;
+  const endLine = `the line \`${END_LINE}\``;
   const more = lost.length - MOST_NAMED;
-  const keys = lost.slice(0, MOST_NAMED).join(", ") + (more > 0 ? `, and ${more} more` : "");
+  const named = [...hasLostEndLine ? [endLine] : [], ...lost.slice(0, MOST_NAMED)].join(", ") +
+    (more > 0 ? `, and ${more} more` : "");
   const confirmation = ["apply", service, "--config-complete"];
   return {
     rule: "config",
     evidence:
-      `${path} may be truncated: it is the last accepted config without its end, and has lost ${keys}. ` +
+      `${path} may be truncated: it lacks the end of the last accepted config, and has lost ${named}. ` +
       consequenceOf(cutOff, service),
     unblock: advise(
       { if: "the file is damaged", restore: "its lost lines" },
       { if: "you have deleted them", run: confirmation },
       "or",
-      { add: ["the line `# end`", "the end of the file"] },
+      { add: [endLine, "the end of the file"] },
     ),
     reason: { kind: "configCutOff" },
     // The confirmation is no remedy, because a screen would offer it for a damaged file too.
@@ -61,9 +68,11 @@ function consequenceOf(
     ? `. It no longer checks or repairs ${lostServices.join(", ")}`
     : "";
   if (hasLostPlaybook) {
-    return `Quorate changes and repairs nothing in ${service} without its playbook${unmanaged}`;
+    return `Quorate changes and repairs nothing in ${service} without its accepted playbook${unmanaged}`;
   }
-  const repairs = hasWrongValue ? `lets no node join ${service}` : "repairs only what the whole file allowed";
+  const repairs = hasWrongValue
+    ? `lets no node join ${service}`
+    : "repairs only what the accepted config allowed";
   return `Quorate begins no planned change, and ${repairs}${unmanaged}`;
 }
 

@@ -51,13 +51,13 @@ releaseTest("a damaged config shrinks no cluster", async (test) => {
   });
 
   await test.step("--allow remove permits the shrink", async () => {
-    write(listing(["n1", "n2"]));
+    write(listing(["n1", "n2"], "# end\n"));
     await site.exits(config, 0, "apply --wait --allow remove");
     await site.mustBe("n1", "n2");
   });
 
   await test.step("a replacement that is killed before the promotion is finished by any manager", async () => {
-    write(listing(["n1", "n3"]));
+    write(listing(["n1", "n3"], "# end\n"));
     await site.killApplyAt(config, /"event":"stepDone"[^\n]*"id":"start[a-z-]*:n3/);
     site.forget();
     await site.applied(config, 60_000);

@@ -35,7 +35,7 @@ async function set(site: TheirZooKeeper, key: string, value: object): Promise<vo
   const [parent, last] = key === "settings" ? [service.options, key] : [service, key];
   parent[last] = Array.isArray(value) ? value : { ...parent[last], ...value };
   for (const name of service.members) config.nodes[name] ??= { host: site.address(name) };
-  await Deno.writeTextFile(site.config, stringify(config));
+  await Deno.writeTextFile(site.config, `${stringify(config)}# end\n`);
 }
 
 /** Applies until the refusal has this advice, as a timer would; returns the output on one line. */

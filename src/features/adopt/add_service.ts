@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { parseDocument } from "yaml";
-import { documentText } from "./yaml.ts";
+import { documentOf, documentText } from "./yaml.ts";
 
 /** The parts of a valid config that the merge reads. */
 interface Written {
@@ -23,8 +22,8 @@ export function withService(
   existingText: string,
   adoptedText: string,
 ): { readonly text: string } | { readonly conflict: string } {
-  const target = parseDocument(existingText);
-  const source = parseDocument(adoptedText);
+  const target = documentOf(existingText);
+  const source = documentOf(adoptedText);
   const existing: Written = target.toJS();
   const adopted: Written = source.toJS();
   // Each service checks all nodes of its file, so an additional node would affect the existing services.
@@ -39,5 +38,5 @@ export function withService(
     if (Object.hasOwn(existing.services, name)) return { conflict: `it already has a service ${name}` };
     target.setIn(["services", name], source.getIn(["services", name], true));
   }
-  return { text: documentText(target) };
+  return { text: documentText(target, existingText) };
 }

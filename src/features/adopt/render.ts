@@ -6,6 +6,7 @@
  */
 import { isIP } from "node:net";
 import { stringify, type ToStringOptions } from "yaml";
+import { END_LINE } from "../../model/cut_off_config.ts";
 import type { SetupProblem, WrittenOptions } from "../../playbook/contract/adopt.ts";
 import type { SshLogin } from "./probe.ts";
 
@@ -68,6 +69,7 @@ export function adoptedText(
     `    members: [${nodes.map(({ name }) => scalar(name)).join(", ")}]`,
     "    existing: true # never start an empty cluster in its place",
     block({ policy: readOnly === "" ? undefined : { readOnly }, options, nodeOptions }, "    "),
+    `${END_LINE}\n`,
   ].join("\n");
 }
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { isMap, isScalar, parseDocument } from "yaml";
+import { isMap, isScalar } from "yaml";
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { Spare } from "./spare_host.ts";
-import { documentText } from "./yaml.ts";
+import { documentOf, documentText } from "./yaml.ts";
 
 /**
  * The operator's choices for unattended operation, with values in the config's own format. An omitted feature stays
@@ -36,7 +36,7 @@ export interface Choices {
 /** Adds the choices to `text`, a config that `init --from` has generated for the single service `service`. */
 export function withChoices(text: string, service: string, choices: Choices): string {
   const { spares = [], zones = {}, backupEvery, copyTo, encryptTo, defrag, rebootWindow, drill } = choices;
-  const doc = parseDocument(text);
+  const doc = documentOf(text);
   const own = ["services", service];
   const set = (path: readonly string[], value: unknown, { flow = false, comment = "" } = {}): void => {
     if (value === undefined) return;
@@ -63,5 +63,5 @@ export function withChoices(text: string, service: string, choices: Choices): st
   set([...own, "policy", "drill"], drill);
   set(["alerts"], choices.alerts);
   set(["metrics"], choices.metrics === undefined ? undefined : { textfile: choices.metrics });
-  return documentText(doc).replaceAll(/^(?=alerts:|metrics:)/gm, "\n");
+  return documentText(doc, text).replaceAll(/^(?=alerts:|metrics:)/gm, "\n");
 }

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type Document, parse } from "yaml";
+import { type Document, parse, parseDocument } from "yaml";
+import { END_LINE } from "../../model/cut_off_config.ts";
 
 /** Parses a config file, with integers as bigints. Undefined if it is neither YAML nor JSON, and null if it is empty. */
 export function readYaml(text: string): unknown {
@@ -15,6 +16,17 @@ export function readYaml(text: string): unknown {
   }
 }
 
-/** Serializes a YAML document in the style of the manual, which pads the braces of maps, but not the brackets of lists. */
-export const documentText = (document: Document): string =>
-  document.toString({ lineWidth: 0 }).replaceAll(/^( {4}(?:members|spares): )\[ (.*) \]$/gm, "$1[$2]");
+const END_LINES = new RegExp(`^${END_LINE}[ \\t]*(\\r?\\n|$)`, "gm");
+
+/** Parses a config of Quorate for an edit. It leaves out `# end`, which an added key would follow or indent. */
+export const documentOf = (text: string): Document => parseDocument(text.replaceAll(END_LINES, ""));
+
+/**
+ * Serializes an edited config in the style of the manual, which pads the braces of maps, but not the brackets of lists. It
+ * ends with `# end` if the `original` text had that line.
+ */
+export function documentText(document: Document, original: string): string {
+  const text = document.toString({ lineWidth: 0 })
+    .replaceAll(/^( {4}(?:members|spares): )\[ (.*) \]$/gm, "$1[$2]");
+  return original.search(END_LINES) < 0 ? text : `${text}\n${END_LINE}\n`;
+}

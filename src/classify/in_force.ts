@@ -17,6 +17,8 @@ import {
   voters,
 } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { departedEntries } from "../model/roster.ts";
+import { isPlannedJoin } from "../rules/cluster_size.ts";
 import { isPlannedWork } from "../rules/planned_work.ts";
 import { isRejoining } from "../rules/rejoining.ts";
 import type { RuleInput } from "../rules/rule.ts";
@@ -70,11 +72,14 @@ export function withMembersInForce(input: Input): Input | undefined {
   return { ...input, target: { ...rest, desired, waitingEdit: { desired: target.desired, hold } } };
 }
 
-/** A join that has begun is finished, unless the config has given it up. */
-function isInForce(input: Input, { name }: HostNode, isProposed: boolean): boolean {
-  const member = memberOn(input.seen, name);
-  if (isRejoining(input, name)) return true;
-  return member !== undefined && (isJoining(member) ? isProposed : member.role === "voter");
+function isInForce(input: Input, node: HostNode, isProposed: boolean): boolean {
+  if (isRejoining(input, node.name)) return true;
+  const member = memberOn(input.seen, node.name);
+  // A join that has begun is finished, unless the config has given it up.
+  if (member !== undefined) return isJoining(member) ? isProposed : member.role === "voter";
+  // No edit has taken this former member out, and the cluster lacks its vote.
+  return isProposed && !isPlannedJoin(input, node) &&
+    departedEntries(input.seen).some((entry) => entry.node === node.name);
 }
 
 function afterRepairs(seen: Observation, inForce: readonly HostNode[]): Observation {

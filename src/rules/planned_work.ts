@@ -19,6 +19,7 @@ import { quorumOf } from "../model/quorum.ts";
 import { nextOpeningMs } from "../model/time_window.ts";
 import { isPlaybookTask } from "./approved_work.ts";
 import { isBetweenSizes, isPlannedJoin } from "./cluster_size.ts";
+import { isForSpare } from "./rejoining.ts";
 import { refusesWrites } from "./reports/refused_writes_and_alarms.ts";
 import type { RuleInput } from "./rule.ts";
 import { undoesPlan } from "./undone_plan.ts";
@@ -37,7 +38,7 @@ export function isPlannedWork(situation: Situation, change: Change): boolean {
     case "remove":
       return change.why === undefined && isPlannedRemoval(situation, change.member);
     case "replace":
-      return !answersFailure(situation, change.member);
+      return !answersFailure(situation, change.member) && !isForSpare(situation.target, change);
     case "repairConfig":
       return isPlannedRestart(situation, change);
     case "upgrade":

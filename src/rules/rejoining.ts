@@ -8,8 +8,15 @@
  * @module
  */
 import { recordedPlan } from "../model/approved_plan.ts";
-import type { Change } from "../model/change.ts";
-import { memberOn, type Memory, neverStarted, type Observation, voters } from "../model/observation.ts";
+import type { Change, Changes } from "../model/change.ts";
+import {
+  memberOn,
+  type Memory,
+  neverStarted,
+  type Observation,
+  type Target,
+  voters,
+} from "../model/observation.ts";
 import type { RuleInput } from "./rule.ts";
 
 type Situation = Pick<RuleInput, "seen" | "memory">;
@@ -41,14 +48,24 @@ function hasLostData(seen: Observation, node: string): boolean {
 /** The memory to store before this change begins. */
 export function withRejoining(input: Situation & Pick<RuleInput, "target">, change: Change): Memory {
   const { seen, target, memory } = input;
-  if (change.case !== "remove" && change.case !== "repairWiped" && change.case !== "retire") return memory;
-  const node = target.desired.find(({ name }) => name === change.node?.name)?.name;
+  const node = nodeInRepair(target, change);
   if (node === undefined) return memory;
   if (isRejoining(input, node)) return { ...memory, rejoining: { node, voters: sizeWith(input, node) } };
   const member = memberOn(seen, node);
   const takesVoterOut = member?.role === "voter" && !neverStarted(member) && change.case !== "retire";
   return takesVoterOut ? { ...memory, rejoining: { node, voters: countVoters(seen) } } : memory;
 }
+
+/** The node that stays in force although the change takes it out, or cleans it up. */
+function nodeInRepair(target: Target, change: Change): string | undefined {
+  if (change.case === "replace") return isForSpare(target, change) ? change.member.node : undefined;
+  if (change.case !== "remove" && change.case !== "repairWiped" && change.case !== "retire") return undefined;
+  return target.desired.find(({ name }) => name === change.node?.name)?.name;
+}
+
+/** Whether a spare takes the place of a dead member. */
+export const isForSpare = ({ spares = [] }: Target, { dead, node }: Changes["replace"]): boolean =>
+  dead && spares.some(({ name }) => name === node.name);
 
 /** Forgets the repair once the cluster has its size again. Returns the same object if nothing changed. */
 export function withoutFinishedRejoin(seen: Observation, memory: Memory): Memory {

@@ -63,9 +63,11 @@ function nodeInRepair(target: Target, change: Change): string | undefined {
   return target.desired.find(({ name }) => name === change.node?.name)?.name;
 }
 
-/** Whether a spare takes the place of a dead member. */
-export const isForSpare = ({ spares = [] }: Target, { dead, node }: Changes["replace"]): boolean =>
-  dead && spares.some(({ name }) => name === node.name);
+/** Whether a spare takes the place of a dead member. Among the members in force, no other node can. */
+export const isForSpare = (
+  { spares = [], waitingEdit }: Target,
+  { dead, node }: Changes["replace"],
+): boolean => dead && (waitingEdit !== undefined || spares.some(({ name }) => name === node.name));
 
 /** Forgets the repair once the cluster has its size again. Returns the same object if nothing changed. */
 export function withoutFinishedRejoin(seen: Observation, memory: Memory): Memory {

@@ -230,7 +230,7 @@ export interface Reasons {
   /** This manager does not hold the locks of a majority of the nodes, or cannot take the lock of `node`. */
   readonly notLocked: { readonly node?: string | undefined };
   readonly leaseUnknown: Readonly<Record<never, never>>;
-  /** The config is the last accepted one without its end, and no operator has confirmed that. */
+  /** The config has lost the end of the last accepted one, and no operator has confirmed that. */
   readonly configCutOff: Readonly<Record<never, never>>;
   readonly paused: Readonly<Record<never, never>>;
   /** A change is due, and `policy.readOnly` is set. */

@@ -12,17 +12,24 @@ import type { Policy, Target } from "../../src/model/observation.ts";
 import { needsOperator } from "../../src/model/refusal.ts";
 import type { Request } from "../../src/model/request.ts";
 import { nextOpeningMs } from "../../src/model/time_window.ts";
+import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { switchOff, wipe } from "../../src/sim/faults/random_faults.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { SimulatedService } from "../../src/sim/scenario.ts";
+
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun, switchOn } from "./runs.ts";
 import { playRange } from "./seeds.ts";
+import type { Subject } from "./subject.ts";
 
 const OPEN_MS = 120_000;
 const OUTDATED_ID = "0123456789ab";
 const MOST_RUNS = 12;
+/** By plugin: the option that has the settings, and a setting that an edit adds. */
+const SETTINGS: Readonly<Record<string, readonly [option: string, name: string]>> = {
+  etcd: ["env", "ETCD_SNAPSHOT_COUNT"],
+  zookeeper: ["settings", "snapCount"],
+};
 
 export const NO_REPAIR_WAITS = "neither a window nor an approval holds back a repair";
 export const PLANNED_WORK_WAITS = "planned work begins only in the window, or with its id";
@@ -53,8 +60,10 @@ class Schedule {
   #desired: readonly HostNode[];
   #version: string | undefined;
   #upgrades = 0;
+  /** The service of the edited config, if that has another setting. */
+  #reconfigured: Service | undefined;
 
-  constructor(readonly subject: SimulatedService, seed: number, readonly isScheduled: boolean) {
+  constructor(readonly subject: Subject, seed: number, readonly isScheduled: boolean) {
     const random = this.#random = new Random(seed);
     const { model, service, target } = subject;
     this.world = new World(random.fork(), target.nodes, model, model.versions[0] ?? "", service.dataDir);
@@ -88,6 +97,19 @@ class Schedule {
     else if (kind === "member" && free !== undefined) this.#desired = [...this.#desired.slice(1), free];
     else this.#desired = nodes.slice(0, this.#desired.length === 3 ? 5 : 3);
     this.world.tell("config", `members: ${this.#desired.map(({ name }) => name)}, version: ${this.#version}`);
+  }
+
+  #editSetting(): void {
+    const { plugin, options, target: { service, nodes } } = this.subject;
+    const [option, name] = SETTINGS[plugin.name] ?? [];
+    if (option === undefined || name === undefined) return;
+    const settings = { ...Object(options[option]), [name]: "5000" };
+    this.#reconfigured = plugin.bind({ name: service, nodes, options: { ...options, [option]: settings } });
+    this.world.tell("config", `${name}: 5000`);
+  }
+
+  #serviceOf({ configDigest }: Target): Service {
+    return (configDigest?.endsWith("edited") ? this.#reconfigured : undefined) ?? this.subject.service;
   }
 
   /** Lets a member fail while the edit is held back. Returns whether another host has replaced that member. */
@@ -181,7 +203,8 @@ class Schedule {
     const lagging = this.#newManager();
     const older = this.#target(gate);
     await this.#apply(lagging, older);
-    this.#edit();
+    if (this.#random.percent(50)) this.#editSetting();
+    if (this.#reconfigured === undefined || this.#random.percent(50)) this.#edit();
     const planId = await this.#idOfPlan();
     if (planId === undefined) return;
     const before = this.#voters().join();
@@ -198,6 +221,8 @@ class Schedule {
     await this.#mustKeepId(planId);
     const { outcome } = await request("schedulePlan");
     if (outcome !== "steady" && outcome !== "converged") world.violate("a plan can be recorded", outcome);
+    await this.#run(this.#timer, gate, true);
+    await this.#mustKeepId(planId);
     // A safety rule may forbid the repair, or the policy may lack its kind.
     if (!await this.#converge(gate)) return;
     await this.#mustKeepId(planId);
@@ -214,6 +239,8 @@ class Schedule {
       }
     } else if (await this.#runsInWindows(gate, lagging, older)) {
       this.counts.scheduled++;
+      const left = await this.#idOfPlan();
+      if (left !== undefined) world.violate("the scheduler applies the whole plan", `${left} is left`);
       await this.#mustBeSilent(lagging, older);
       lagging.clockMs += 30 * 86_400_000;
       const { alerts } = await this.#apply(lagging, older);
@@ -272,8 +299,8 @@ class Schedule {
   }
 
   async #idOfPlan(): Promise<string | undefined> {
-    const { service } = this.subject;
     const target = this.#target({ window: this.#window });
+    const service = this.#serviceOf(target);
     const outside = newRun(this.world, this.#newManager(), this.#random.fork(), target).outside();
     const checked = await finished(this.world, checkReadOnly({ service, target, outside }));
     return checked && approvalOf(service, { ...checked, target })?.id;
@@ -301,7 +328,7 @@ class Schedule {
     if (mayDie && this.#random.percent(70)) run.diesAt = this.#random.int(1, 200);
     let isWaiting = false;
     let alerts: readonly string[] = [];
-    const applied = applyIn(run, { service: this.subject.service, target, request }, (happening) => {
+    const applied = applyIn(run, { service: this.#serviceOf(target), target, request }, (happening) => {
       if (happening.event === "refused") {
         alerts = happening.refusals.filter(needsOperator).map(({ reason, rule }) => reason?.kind ?? rule);
       }
@@ -322,7 +349,9 @@ class Schedule {
       desired: this.#desired,
       ...version !== undefined && { version },
       policy: { ...target.policy, ...policy },
-      configDigest: [...this.#desired.map(({ name }) => name), version].join("_").replaceAll(".", "_"),
+      configDigest: [...this.#desired.map(({ name }) => name), version, this.#reconfigured && "edited"].join(
+        "_",
+      ).replaceAll(".", "_"),
     };
   }
 
@@ -359,7 +388,7 @@ class Schedule {
   }
 }
 
-export async function playApprovals(subject: SimulatedService, seed: number) {
+export async function playApprovals(subject: Subject, seed: number) {
   const schedule = new Schedule(subject, seed, seed % 3 === 0);
   await schedule.play();
   return { violation: schedule.world.violation, trace: schedule.world.trace, ...schedule.counts };

@@ -10,7 +10,6 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Input, isDesired } from "../classify/input.ts";
 import { namesIn } from "../playbook/contract/capabilities/configuration.ts";
 import { isRejoining } from "../rules/rejoining.ts";
-import { kindsOf } from "../rules/work_kinds.ts";
 
 /** The entries of `ApprovedPlan.work` that the config asks for. `changes` show which members a spare is about to replace. */
 export const reviewedWork = (input: Input, changes: readonly Change[]): readonly string[] => [
@@ -24,8 +23,7 @@ function membershipWork(input: Input, changes: readonly Change[]): readonly stri
   const isSpare = ({ name }: HostNode): boolean => target.spares?.some((one) => one.name === name) === true;
   // Each state directory has to give the same id.
   const fromNodes = { ...input, memory: { attempts: {} } };
-  const isRepaired = (node: HostNode): boolean =>
-    isSpare(node) || kindsOf(fromNodes, { case: "add", node }).some((kinds) => kinds.includes("rejoin"));
+  const isRepaired = (node: HostNode): boolean => isSpare(node) || isRejoining(fromNodes, node.name);
   const getsSpare = ({ id }: Member): boolean =>
     changes.some((one) => one.case === "replace" && one.dead && one.member.id === id && isSpare(one.node));
   const joining = target.desired.filter((node) =>

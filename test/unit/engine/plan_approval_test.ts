@@ -7,6 +7,7 @@ import type { Judge } from "../../../src/classify/input.ts";
 import { approvalOf, matchedPlan } from "../../../src/engine/plan_approval.ts";
 import { approving } from "../../../src/model/allowed_work.ts";
 import type { ApprovedPlan } from "../../../src/model/approval_record.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Policy, Target } from "../../../src/model/observation.ts";
 import { approvalLines, readApproval } from "../../../src/node/approval_mark.ts";
 import type { Drift } from "../../../src/playbook/contract/capabilities/configuration.ts";
@@ -48,7 +49,9 @@ Deno.test("the id depends on the changes and the cluster, but not on the leader 
 
 Deno.test("a member that is stopped, unreachable, wiped or being repaired does not change the id", () => {
   const allow = ["restart", "rejoin"] as const;
-  const rejoining = { nodes: { n2: { fenced: "yes" } } } as const;
+  const { n1, n2, n3 } = stateOf(three, three).seen.nodes;
+  const latchOf = (facts: NodeFacts | undefined) => ({ latch: facts?.latch ?? assert.fail() });
+  const rejoining = { nodes: { n1: latchOf(n1), n2: { ...latchOf(n2), ...empty }, n3: latchOf(n3) } };
   for (const desired of [five, "n1 n2 n4"]) {
     const id = idOf(desired, three);
     for (const fault of [crashed("n2"), crashed("n3"), over(["n2"], unreachable), over(["n2"], empty)]) {
@@ -56,6 +59,11 @@ Deno.test("a member that is stopped, unreachable, wiped or being repaired does n
     }
     assert.equal(idOf(desired, "n1 n3", rejoining, { allow }), id);
   }
+});
+
+Deno.test("the return of a former member is reviewed like any other join", () => {
+  const [desired, recorded] = ["n1 n2 n3 n5 n6", "n1 n2 n3 n4"];
+  assert.equal(idOf(desired, recorded, { nodes: { n5: { fenced: "yes" } } }), idOf(desired, recorded));
 });
 
 Deno.test("an id names the work that it approves without showing its changes", () => {

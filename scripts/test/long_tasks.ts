@@ -104,6 +104,11 @@ export function simulatedSeeds(share: number, processes = ""): Tasks {
       (name) => `${RUN} test/sim/approval_schedule.ts ${name} ${many}`,
     ),
     ...each(
+      "seeds/interference",
+      "etcd zookeeper static ceph-mon kafka-kraft metad",
+      (name) => `${RUN} test/sim/interference/property.ts ${name} ${few}`,
+    ),
+    ...each(
       "seeds/blind",
       "etcd zookeeper static ceph-mon kafka-kraft",
       (name) => `${RUN} test/sim/blind/schedule.ts ${name} ${many}`,

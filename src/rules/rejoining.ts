@@ -23,15 +23,17 @@ type Situation = Pick<RuleInput, "seen" | "memory">;
 
 const countVoters = (seen: Observation): number => voters(seen).filter((one) => !neverStarted(one)).length;
 
-export function isRejoining(situation: Situation, node: string): boolean {
-  const member = memberOn(situation.seen, node);
-  if (member?.role === "voter" && !neverStarted(member)) return false;
-  return countVoters(situation.seen) < sizeWith(situation, node);
+function hasVote(seen: Observation, node: string): boolean {
+  const member = memberOn(seen, node);
+  return member?.role === "voter" && !neverStarted(member);
 }
+
+export const isRejoining = (situation: Situation, node: string): boolean =>
+  !hasVote(situation.seen, node) && countVoters(situation.seen) < sizeWith(situation, node);
 
 /** The number of voters before the repair of this node began. 0 if nothing shows such a repair. */
 function sizeWith({ seen, memory: { rejoining } }: Situation, node: string): number {
-  if (rejoining?.node === node) return rejoining.voters;
+  if (rejoining?.nodes.includes(node)) return rejoining.voters;
   if (memberOn(seen, node) === undefined && !hasLostData(seen, node)) return 0;
   const sizes = voters(seen).map((voter) => seen.nodes[voter.node ?? ""]?.latch)
     .map((one) => typeof one === "object" && one.voters.includes(node) ? one.voters.length : 0);
@@ -50,10 +52,11 @@ export function withRejoining(input: Situation & Pick<RuleInput, "target">, chan
   const { seen, target, memory } = input;
   const node = nodeInRepair(target, change);
   if (node === undefined) return memory;
-  if (isRejoining(input, node)) return { ...memory, rejoining: { node, voters: sizeWith(input, node) } };
-  const member = memberOn(seen, node);
-  const takesVoterOut = member?.role === "voter" && !neverStarted(member) && change.case !== "retire";
-  return takesVoterOut ? { ...memory, rejoining: { node, voters: countVoters(seen) } } : memory;
+  const takesVoterOut = hasVote(seen, node) && change.case !== "retire";
+  if (!takesVoterOut && !isRejoining(input, node)) return memory;
+  const { nodes = [], voters = 0 } = memory.rejoining ?? {};
+  const size = Math.max(voters, countVoters(seen), sizeWith(input, node));
+  return { ...memory, rejoining: { nodes: [...new Set([...nodes, node])], voters: size } };
 }
 
 /** The node that stays in force although the change takes it out, or cleans it up. */
@@ -69,10 +72,11 @@ export const isForSpare = (
   { dead, node }: Changes["replace"],
 ): boolean => dead && (waitingEdit !== undefined || spares.some(({ name }) => name === node.name));
 
-/** Forgets the repair once the cluster has its size again. Returns the same object if nothing changed. */
+/** Forgets a repair once its node votes again, or the cluster has its size. Returns the same object if nothing changed. */
 export function withoutFinishedRejoin(seen: Observation, memory: Memory): Memory {
   const { rejoining, ...rest } = memory;
-  const isOver = rejoining !== undefined && seen.state === "held" &&
-    !isRejoining({ seen, memory }, rejoining.node);
-  return isOver ? rest : memory;
+  if (rejoining === undefined || seen.state !== "held") return memory;
+  const nodes = rejoining.nodes.filter((node) => isRejoining({ seen, memory }, node));
+  if (nodes.length === rejoining.nodes.length) return memory;
+  return nodes.length === 0 ? rest : { ...rest, rejoining: { ...rejoining, nodes } };
 }

@@ -51,7 +51,7 @@ Deno.test("with the default policy, an edit replaces a failed member at once", (
 });
 
 Deno.test("an interrupted repair is finished on the node that is in force", () => {
-  const rejoining = { node: "n3", voters: 3 };
+  const rejoining = { nodes: ["n3"], voters: 3 };
   assert.equal(next("n1 n2 n4", "n1 n2", REPAIRS, {}, { rejoining }), "add n3");
   const own = latch({ clusterId, memberId: "former" });
   const { n1, n2 } = situation(three, "n1 n2", {}).seen.nodes;

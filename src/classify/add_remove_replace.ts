@@ -47,8 +47,10 @@ interface Joiners {
 /** Finds the pending membership changes, in the order in which they should be made. */
 export function findMembership(input: Input): readonly Finding[] {
   const { target, seen } = input;
-  const unwanted = seen.members.filter((member) =>
-    !isDesired(input, member.node) && member.role === "voter" && !neverStarted(member)
+  // A voter whose host has left the config is in force too, although no target can name it.
+  const isInForce = ({ node }: Member): boolean => node === undefined && target.waitingEdit !== undefined;
+  const unwanted = voters(seen).filter((member) =>
+    !isDesired(input, member.node) && !neverStarted(member) && !isInForce(member)
   );
   const absent = target.desired.filter(({ name }) =>
     memberOn(seen, name) === undefined || hasObserver(input, name)

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Verdict } from "../model/change.ts";
+import { refusalsOf, type Verdict } from "../model/change.ts";
 import type { Notice } from "../model/node.ts";
 import { asProposed } from "../model/observation.ts";
 import { distinct, type Refusal } from "../model/refusal.ts";
-import { holdsPlannedWork } from "../model/deferral.ts";
-import { withMembersInForce } from "./in_force.ts";
+import { holdsPlannedWork, verdictOf } from "../model/deferral.ts";
+import { answersFailure, withMembersInForce } from "./in_force.ts";
 import { classify } from "./classify.ts";
 import type { Input } from "./input.ts";
 import { withSpares } from "./spares/desired.ts";
@@ -38,15 +38,20 @@ export function decide(situation: Input): DecisionResult {
   }
 
   const proposal = decisionOn(withSpares(withProposedMembers(situation)));
-  if (verdict.kind === "steady" || proposal.verdict.kind === "change") return proposal;
   const { verdict: ofEdit } = proposal;
-  const others = "refusals" in ofEdit ? ofEdit.refusals : ofEdit.kind === "steady" ? ofEdit.deferred : [];
-  const refusals = distinct([...verdict.refusals, ...others?.filter(isOfPolicy) ?? []]);
-  return { ...first, verdict: { kind: "refused", refusals } };
+  if (ofEdit.kind === "change" ? answersFailure(first.input, ofEdit.change) : verdict.kind === "steady") {
+    return proposal;
+  }
+  const refusals = distinct([...refusalsOf(verdict), ...holdsIn(ofEdit) ?? [target.waitingEdit.hold]]);
+  return { ...first, verdict: verdictOf(refusals) };
 }
 
 /** The safety rules would only object to the edit because a member is down, which is reported anyway. */
-const isOfPolicy = (refusal: Refusal): boolean => refusal.rule === "S23" || holdsPlannedWork(refusal);
+function holdsIn(verdict: Verdict): readonly Refusal[] | undefined {
+  if (verdict.kind === "change") return undefined;
+  const refusals = verdict.kind === "steady" ? verdict.deferred ?? [] : refusalsOf(verdict);
+  return refusals.filter((refusal) => refusal.rule === "S23" || holdsPlannedWork(refusal));
+}
 
 const withProposedMembers = (input: Input): Input => ({ ...input, target: asProposed(input.target) });
 

@@ -9,7 +9,7 @@ import { findUnfinishedBootstrap } from "./bootstrap.ts";
 import { isHeldBack } from "./choose.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
 import { findImpostors } from "./impostors.ts";
-import { type Finding, type Input, isChangeOf } from "./input.ts";
+import type { Finding, Input } from "./input.ts";
 import { findKeptDisks } from "./kept_disk.ts";
 import { findLateData } from "./late_data.ts";
 import { findExpired, findMaintain, findResume } from "./maintenance.ts";
@@ -35,7 +35,7 @@ import { findUpgrades } from "./upgrades.ts";
 
 type Finder = (input: Input) => readonly Finding[];
 
-const URGENT_FINDERS: readonly Finder[] = [
+const FINDERS: readonly Finder[] = [
   // A second cluster gives clients wrong data, so it is fenced first.
   findImpostors,
   findReplacedClusters,
@@ -54,10 +54,6 @@ const URGENT_FINDERS: readonly Finder[] = [
   // A node must be cleaned up before it can join again.
   findRetirees,
   findSurplusOfFailedJoins,
-];
-
-const FINDERS: readonly Finder[] = [
-  ...URGENT_FINDERS,
   // The remaining finders apply what the config asks for.
   findLatchesAndSettings,
   // An unfinished start must complete before the next membership change begins.
@@ -65,18 +61,6 @@ const FINDERS: readonly Finder[] = [
   findMembership,
   findDriftOfLeavingMembers,
   findUpgrades,
-];
-
-/** The finders for the members in force. A change of the members then only brings a voter back, or a spare in. */
-const REPAIR_FINDERS: readonly Finder[] = [
-  ...URGENT_FINDERS,
-  findLatchesAndSettings,
-  findUnfinishedStarts,
-  // A voter whose host has left the config is in force too, although no target can name it.
-  (input) =>
-    findMembership(input).filter((one) =>
-      !isChangeOf(one, "remove", "replace") || one.change.member.node !== undefined
-    ),
 ];
 
 /**
@@ -102,7 +86,6 @@ export function findAll(input: Input): readonly Finding[] {
     return [...findWith([findReplacedClusters, findFirstLatches, findJoinsToConfirm]), rebuild];
   }
   if (isExclusive(input.request)) return findRequested(input, input.request, findWith(FINDERS));
-  if (input.target.waitingEdit !== undefined) return findWith(REPAIR_FINDERS);
 
   const differences = findWith([...FINDERS, findLateData]);
   // Planned work may wait for days, and the renewal of a certificate must not wait behind it.

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
+import { type Change, provisionedBy } from "../model/change.ts";
 import { holdsPlannedWork } from "../model/deferral.ts";
 import type { HostNode } from "../model/node.ts";
 import {
@@ -118,16 +118,29 @@ const mayBeVetoed = (situation: Situation, change: Change): boolean =>
   isPlannedWork(situation, change);
 
 /**
- * Records the voters that were still healthy when the config no longer listed them. Such an edit is no answer to their
- * later failure. Returns the same object if nothing changed.
+ * Whether a change of the waiting edit may fill the place of a member that cannot be repaired. The edit must take that
+ * member out, and must not be older than its failure.
  */
+export function answersFailure({ target, seen, memory }: Input, change: Change): boolean {
+  const isAnswered = (node: string): boolean =>
+    !isAmong(target.waitingEdit?.desired ?? [], node) && !memory.leaving?.includes(node);
+  if (change.case === "remove" || change.case === "replace") return isAnswered(nameOf(change.member));
+  if (change.case !== "add" && provisionedBy(change) === undefined) return true;
+  return target.desired.every(({ name }) => memberOn(seen, name)?.health === "healthy" || isAnswered(name));
+}
+
+const nameOf = ({ node, id }: Member): string => node ?? id;
+
+/** Records the voters that were still healthy when the config no longer listed them. Returns the same object if nothing changed. */
 export function withLeavingVoters(memory: Memory, seen: Observation, target: Target): Memory {
   if (seen.state !== "held") return memory;
   const { leaving: before = [], ...rest } = memory;
   const staying = substituted(target.desired, substitutionsIn(target, seen));
-  const leaving = voters(seen).filter(({ id, node, health }) =>
-    !isAmong(staying, node) && (health === "healthy" || before.includes(node ?? id))
-  ).map(({ id, node }) => node ?? id).toSorted();
+  const isStillInForce = (node: string): boolean =>
+    voters(seen).map(nameOf).includes(node) || isRejoining({ seen, memory }, node);
+  const healthy = voters(seen).filter(({ health }) => health === "healthy").map(nameOf);
+  const leaving = [...new Set([...healthy, ...before.filter(isStillInForce)])]
+    .filter((node) => !isAmong(staying, node)).toSorted();
   if (leaving.join() === before.join()) return memory;
   return leaving.length === 0 ? rest : { ...rest, leaving };
 }

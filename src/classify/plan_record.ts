@@ -39,7 +39,8 @@ export function withPlanRecord(
   const findings = [...differences, ...upkeep];
   const { seen, target } = input;
   const { planId, paused, allow, previewsPlan } = target.policy;
-  if (previewsPlan) return findings;
+  // A plan is about the members of the config.
+  if (previewsPlan || target.waitingEdit !== undefined) return findings;
   // The record comes even before a repair, because the id matches only as long as none of its changes is made.
   if (seen.matchedPlan !== undefined) {
     return [...write(input, "record-approval", seen.matchedPlan), ...findings];

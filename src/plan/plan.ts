@@ -5,7 +5,7 @@
  */
 import type { Judge } from "../classify/input.ts";
 import { fulfilsRebuild } from "../classify/rebuild_request.ts";
-import { provisionedBy, refusalsOf, type Verdict } from "../model/change.ts";
+import { provisionedBy, refusalsOf } from "../model/change.ts";
 import { memberById, stepContext, type Target, voters } from "../model/observation.ts";
 import type { CheckResult, PlannedChange, ServicePlan } from "../model/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";

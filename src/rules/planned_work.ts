@@ -2,8 +2,8 @@
  * Separates planned work on healthy members, which may wait, from repairs and urgent tasks, which may not. The
  * effect of a change decides that, and not its case: an `add` may be the second half of a repair (`cluster_size.ts`).
  *
- * An edit that takes a failed voter out counts as a repair if the cluster then tolerates more failures, unless the
- * manager has seen that edit before the failure.
+ * An edit that takes a failed voter out counts as a repair if the cluster then tolerates more failures.
+ * `src/classify/in_force.ts` offers such a change only if the member cannot be repaired, and has failed before the edit.
  *
  * Windows and approvals (S23) are evaluated after the safety rules, and between changes. So they can only hold a safe
  * change back, and leave no member stopped.
@@ -19,7 +19,6 @@ import { quorumOf } from "../model/quorum.ts";
 import { nextOpeningMs } from "../model/time_window.ts";
 import { isPlaybookTask } from "./approved_work.ts";
 import { isBetweenSizes, isPlannedJoin } from "./cluster_size.ts";
-import { isForSpare } from "./rejoining.ts";
 import { refusesWrites } from "./reports/refused_writes_and_alarms.ts";
 import type { RuleInput } from "./rule.ts";
 import { undoesPlan } from "./undone_plan.ts";
@@ -38,7 +37,7 @@ export function isPlannedWork(situation: Situation, change: Change): boolean {
     case "remove":
       return change.why === undefined && isPlannedRemoval(situation, change.member);
     case "replace":
-      return !answersFailure(situation, change.member) && !isForSpare(situation.target, change);
+      return change.member.health === "healthy";
     case "repairConfig":
       return isPlannedRestart(situation, change);
     case "upgrade":
@@ -54,14 +53,10 @@ export function isPlannedWork(situation: Situation, change: Change): boolean {
 const isListed = ({ target }: Pick<Situation, "target">, { node }: Member): boolean =>
   target.desired.some(({ name }) => name === node);
 
-/** Whether the member has failed, and was not to leave before that. */
-const answersFailure = ({ memory }: Situation, { id, node, health }: Member): boolean =>
-  health !== "healthy" && !memory.leaving?.includes(node ?? id);
-
 function isPlannedRemoval(situation: Situation, member: Member): boolean {
   const { seen, target, memory } = situation;
   if (member.role !== "voter" || neverStarted(member) || isListed(situation, member)) return false;
-  if (answersFailure(situation, member) && gainsTolerance(situation)) return false;
+  if (member.health !== "healthy" && gainsTolerance(situation)) return false;
   const finishesReplacement = voters(seen).length - 1 === memory.usualVoters;
   // If a desired node is missing, its repair has made the number even, and will make it odd again.
   const hasAllDesired = target.desired.every(({ name }) => memberOn(seen, name)?.role === "voter");
@@ -106,7 +101,7 @@ function isPlannedTask(situation: Situation, change: Changes["task"]): boolean {
   const { task, node, requested, cures } = change;
   if (requested?.do === "provision") {
     const replaced = requested.replaces && memberOn(situation.seen, requested.replaces);
-    return !(replaced && answersFailure(situation, replaced)) && isPlannedJoin(situation, node);
+    return (!replaced || replaced.health === "healthy") && isPlannedJoin(situation, node);
   }
   if (requested !== undefined || !isPlaybookTask({ name: task, cures })) return false;
   // If Quorate does not renew a certificate, a task of the playbook may do that.

@@ -67,7 +67,7 @@ function nodeInRepair(target: Target, change: Change): string | undefined {
 }
 
 /** Whether a spare takes the place of a dead member. Among the members in force, no other node can. */
-export const isForSpare = (
+const isForSpare = (
   { spares = [], waitingEdit }: Target,
   { dead, node }: Changes["replace"],
 ): boolean => dead && (waitingEdit !== undefined || spares.some(({ name }) => name === node.name));

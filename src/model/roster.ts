@@ -45,9 +45,12 @@ export const departedEntries = (seen: Observation): readonly RosterEntry[] =>
 /** False only for a host that shows no trace of a member, and that no voter's roster has as a former member. */
 export function mayHaveLeft(seen: Observation, name: string): boolean {
   const facts = seen.nodes[name];
-  if (seen.state !== "held" || !facts?.reached || recordedEntries(seen).length === 0) return true;
-  return facts.latch !== "none" || facts.aside.length > 0 ||
-    recordedEntries(seen).some(({ node }) => node === name);
+  if (seen.state !== "held" || !facts?.reached || facts.latch !== "none" || facts.aside.length > 0) {
+    return true;
+  }
+  const entries = recordedEntries(seen);
+  // A provisioned spare is fenced too, so the fence counts only without a roster.
+  return entries.length === 0 ? facts.fenced !== "no" : entries.some(({ node }) => node === name);
 }
 
 /**

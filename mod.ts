@@ -305,27 +305,27 @@ export {
   isLoopbackAddress,
   readKernelAddress,
 } from "./src/playbook/formats/ip_address.ts";
-export type { GivenSetting, GivenSettings, Settings } from "./src/model/settings.ts";
+export type { GivenSetting, GivenSettings, Settings } from "./src/model/settings/settings.ts";
 export {
   type SettingRow,
   type SettingsTable,
   settingsTable,
   type ValueType,
-} from "./src/model/settings_table.ts";
-export { isOrdered, type Joiner, settingsLikePeers } from "./src/model/joiner_settings.ts";
-export type { Generated, OwnerDetails } from "./src/model/owner.ts";
+} from "./src/model/settings/settings_table.ts";
+export { isOrdered, type Joiner, settingsLikePeers } from "./src/model/settings/joiner_settings.ts";
+export type { Generated, OwnerDetails } from "./src/model/facts/owner.ts";
 export { hostLike, type Peer, peersOf, sharedSettings } from "./src/playbook/checks/peer_settings.ts";
 export { askUnusedSample, isUnusedSample } from "./src/playbook/checks/sample_settings.ts";
 export { mayBeSecret } from "./src/playbook/checks/secret_settings.ts";
 export { askSettings, JAVA_FLAGS, propertiesOf, settingsOf } from "./src/playbook/checks/setting_lines.ts";
 export type { ServiceLayout } from "./src/playbook/contract/service_layout.ts";
 export type { SnapshotSight } from "./src/playbook/contract/snapshot.ts";
-export type { SnapshotBytes } from "./src/model/store.ts";
+export type { SnapshotBytes } from "./src/model/io/store.ts";
 export type { Supervisor, SupervisorCapabilities, UnitReading } from "./src/playbook/contract/supervisor.ts";
 
 // Facts about nodes, members and changes.
-export type { Beginning, Case, Change, Changes, Due, KeptSnapshot } from "./src/model/change.ts";
-export type { DefragPolicy } from "./src/model/defrag_thresholds.ts";
+export type { Beginning, Case, Change, Changes, Due, KeptSnapshot } from "./src/model/work/change.ts";
+export type { DefragPolicy } from "./src/model/policy/defrag_thresholds.ts";
 export type {
   DataFacts,
   DataPlace,
@@ -340,8 +340,8 @@ export type {
   ServiceView,
   UnitFacts,
   WriteFault,
-} from "./src/model/node.ts";
-export type { Position } from "./src/model/position.ts";
+} from "./src/model/facts/node.ts";
+export type { Position } from "./src/model/history/position.ts";
 export {
   formerClusters,
   type Member,
@@ -352,29 +352,29 @@ export {
   type Observation,
   takesPart,
   voters,
-} from "./src/model/observation.ts";
+} from "./src/model/facts/observation.ts";
 export {
   CHANGING_MEMBERS,
   type ManualEffect,
   movingDataAside,
   oneAtATime,
   ONLY_ON_OWN_DATA,
-} from "./src/model/manual_work.ts";
-export type { AdviceText } from "./src/model/advice_text.ts";
-export { type AdviceStep, advise, adviseAll, adviseOn } from "./src/model/advise.ts";
-export { afterFailedUpgrade, NEXT_RUN, NO_RESTART } from "./src/model/usual_advice.ts";
-export { decide } from "./src/model/decision.ts";
-export { followProcedure } from "./src/model/procedures.ts";
-export { type Quorum, quorumOf } from "./src/model/quorum.ts";
-export type { Emergency } from "./src/model/readiness.ts";
-export type { Reason, ReasonKind, Reasons } from "./src/model/reason.ts";
-export type { Objection, Refusal } from "./src/model/refusal.ts";
-export type { Certainty, Problem } from "./src/model/problem.ts";
-export { allObjections } from "./src/model/refusal.ts";
-export type { Precondition } from "./src/model/precondition.ts";
-export type { Remedy } from "./src/model/remedy.ts";
-export { inTimeWindow } from "./src/model/time_window.ts";
-export { allTri, anyTri, known, notTri, type Tri } from "./src/model/tri.ts";
+} from "./src/model/advice/manual_work.ts";
+export type { AdviceText } from "./src/model/advice/advice_text.ts";
+export { type AdviceStep, advise, adviseAll, adviseOn } from "./src/model/advice/advise.ts";
+export { afterFailedUpgrade, NEXT_RUN, NO_RESTART } from "./src/model/advice/usual_advice.ts";
+export { decide } from "./src/model/advice/decision.ts";
+export { followProcedure } from "./src/model/advice/procedures.ts";
+export { type Quorum, quorumOf } from "./src/model/quorum/quorum.ts";
+export type { Emergency } from "./src/model/problems/readiness.ts";
+export type { Reason, ReasonKind, Reasons } from "./src/model/problems/reason.ts";
+export type { Objection, Refusal } from "./src/model/problems/refusal.ts";
+export type { Certainty, Problem } from "./src/model/problems/problem.ts";
+export { allObjections } from "./src/model/problems/refusal.ts";
+export type { Precondition } from "./src/model/advice/precondition.ts";
+export type { Remedy } from "./src/model/advice/remedy.ts";
+export { inTimeWindow } from "./src/model/policy/time_window.ts";
+export { allTri, anyTri, known, notTri, type Tri } from "./src/model/facts/tri.ts";
 
 // Helpers for checks, and parsers of common formats.
 export { namesInsteadOf, type Validity, validityOf } from "./src/playbook/formats/certificate_fields.ts";

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { ReasonKind } from "../src/model/reason.ts";
-import { needsOperator, type Refusal } from "../src/model/refusal.ts";
+import type { ReasonKind } from "../src/model/problems/reason.ts";
+import { needsOperator, type Refusal } from "../src/model/problems/refusal.ts";
 
 export type Harm =
   | "quorum"

@@ -17,7 +17,7 @@ const RESERVED_KEYS = [
   "metadata\\.max\\.idle\\.interval\\.ms",
 ];
 /**
- * Keys of secrets that the config format rejects. This pattern does no masking (src/model/secret.ts does). It must not grow, because a
+ * Keys of secrets that the config format rejects. This pattern does no masking (src/model/text/secret.ts does). It must not grow, because a
  * valid config has to keep loading.
  */
 const SECRET_KEYS = ".*(password|secret|jaas\\.config|\\.key)";

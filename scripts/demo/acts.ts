@@ -5,7 +5,7 @@
  */
 import type { Line } from "../../src/report/lines.ts";
 import { count } from "../../src/report/format.ts";
-import { duration } from "../../src/model/duration.ts";
+import { duration } from "../../src/model/text/duration.ts";
 import type { Stage, Wish } from "./stage.ts";
 
 interface Act {

@@ -8,7 +8,7 @@ import { metricFamilies } from "../../src/alerts/metrics.ts";
 import { groups } from "../../src/cli/help/groups.ts";
 import { type HelpRow, usageLines } from "../../src/cli/help/layout.ts";
 import { allCommands, exits, files, variables } from "../../src/cli/help/manual_sections.ts";
-import { endpointFormats } from "../../src/model/endpoints.ts";
+import { endpointFormats } from "../../src/model/network/endpoints.ts";
 import { alertFields, alertKinds, assessmentFields, journalFields } from "./formats.ts";
 import { code, row } from "./markdown.ts";
 

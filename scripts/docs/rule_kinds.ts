@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type RuleName, ruleNames } from "../../src/model/refusal.ts";
-import { riskTexts, ruleKinds } from "../../src/model/risk.ts";
+import { type RuleName, ruleNames } from "../../src/model/problems/refusal.ts";
+import { riskTexts, ruleKinds } from "../../src/model/problems/risk.ts";
 import { row } from "./markdown.ts";
 
 /** The page with both tables up to date. */

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Receivers } from "../config/alerts.ts";
-import type { ProtectionName } from "../model/protection.ts";
+import type { ProtectionName } from "../model/problems/protection.ts";
 import { sentence } from "../report/sentence.ts";
 import { sendInBatches } from "./batches.ts";
 import { afterDelivery, audienceOf, resolve, SERVICE } from "./incident.ts";

@@ -5,9 +5,9 @@
  */
 import type { Receivers } from "../config/alerts.ts";
 import { receiversOf } from "../config/receivers.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { type Risk, riskTexts } from "../model/risk.ts";
-import type { ServiceState } from "../model/service_state.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import { type Risk, riskTexts } from "../model/problems/risk.ts";
+import type { ServiceState } from "../model/problems/service_state.ts";
 import { serviceStateText } from "../report/state_text.ts";
 import { deliver } from "./delivery.ts";
 import type { Message } from "./message.ts";

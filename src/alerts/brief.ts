@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { summaryOf } from "../model/diagnosis.ts";
-import type { Assessed } from "../model/event.ts";
-import { errorOf } from "../model/failure.ts";
-import { nodesOf, type Problem } from "../model/problem.ts";
-import type { ProtectionProblem } from "../model/protection.ts";
-import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
+import { summaryOf } from "../model/problems/diagnosis.ts";
+import type { Assessed } from "../model/work/event.ts";
+import { errorOf } from "../model/work/failure.ts";
+import { nodesOf, type Problem } from "../model/problems/problem.ts";
+import type { ProtectionProblem } from "../model/problems/protection.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import { sectionsOf } from "../report/first_screen.ts";
 import { count } from "../report/format.ts";
 import { isRecovery, remedyOf, situationOf } from "../report/headline.ts";

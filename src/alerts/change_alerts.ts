@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { NamedChange } from "../model/change.ts";
-import { EXPIRY_TASK } from "../model/maintenance.ts";
+import type { NamedChange } from "../model/work/change.ts";
+import { EXPIRY_TASK } from "../model/policy/maintenance.ts";
 import type { AlertOptions } from "./alert_options.ts";
 import { isUpgradePause } from "../report/headline.ts";
 import type { Alert, AlertChannel } from "./incident.ts";

@@ -7,10 +7,10 @@
  * @module
  */
 import type { ReadableParts } from "../config/readable_parts.ts";
-import { advise } from "../model/advise.ts";
-import { isAboutCutOff } from "../model/cut_off_config.ts";
-import type { Refusal } from "../model/refusal.ts";
-import type { ServiceState } from "../model/service_state.ts";
+import { advise } from "../model/advice/advise.ts";
+import { isAboutCutOff } from "../model/policy/cut_off_config.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import type { ServiceState } from "../model/problems/service_state.ts";
 import { sentence } from "../report/sentence.ts";
 import { serviceStateText, statesText } from "../report/state_text.ts";
 import type { ConfigRecord, Destinations, FileRecord } from "./config_record.ts";

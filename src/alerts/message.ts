@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Diagnosis } from "../model/diagnosis.ts";
-import type { Failure, Outcome } from "../model/event.ts";
-import type { Problem } from "../model/problem.ts";
-import type { Protection, ProtectionName } from "../model/protection.ts";
-import type { Refusal } from "../model/refusal.ts";
+import type { Diagnosis } from "../model/problems/diagnosis.ts";
+import type { Failure, Outcome } from "../model/work/event.ts";
+import type { Problem } from "../model/problems/problem.ts";
+import type { Protection, ProtectionName } from "../model/problems/protection.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 import { sentence } from "../report/sentence.ts";
 import { statesText } from "../report/state_text.ts";
 import { failureBrief, protectionBrief, refusalBrief, remainingBrief } from "./brief.ts";

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { caseNames } from "../model/change.ts";
+import { caseNames } from "../model/work/change.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
-import type { Outcome } from "../model/event.ts";
-import type { BackupStatus } from "../model/backup_policy.ts";
+import type { Outcome } from "../model/work/event.ts";
+import type { BackupStatus } from "../model/policy/backup_policy.ts";
 import { matchesConfig, type RunSummary } from "./run_summary.ts";
-import { preconditionsOf } from "../model/refusal.ts";
+import { preconditionsOf } from "../model/problems/refusal.ts";
 
 /** The metric families, each with its type and its help text, in the order of the file. */
 export const metricFamilies = {

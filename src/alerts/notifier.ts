@@ -7,8 +7,8 @@ import { resolve } from "node:path";
 import type { Receivers } from "../config/alerts.ts";
 import type { Config } from "../config/config.ts";
 import { reasonOf } from "../state/state_error.ts";
-import type { Event } from "../model/event.ts";
-import type { Policy } from "../model/observation.ts";
+import type { Event } from "../model/work/event.ts";
+import type { Policy } from "../model/facts/observation.ts";
 import { add, interimOf, type RunSummary } from "./run_summary.ts";
 import { type AbandonedIncidents, endAbandoned } from "./abandoned_incidents.ts";
 import type { AlertedRun } from "./due_alerts.ts";
@@ -21,7 +21,7 @@ import { updateMetricsFile } from "./metrics_file.ts";
 import { type AlertRound, Outbox } from "./outbox.ts";
 import type { SentRecord } from "./sent_format.ts";
 import { openSentRecord } from "./sent_record.ts";
-import type { Protection } from "../model/protection.ts";
+import type { Protection } from "../model/problems/protection.ts";
 import { servicePaths } from "../state/paths.ts";
 
 export interface Signals {

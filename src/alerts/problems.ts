@@ -8,9 +8,9 @@
  */
 import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
-import { hasUntrustedHostKey, isUrgent, nodesOf, type Problem } from "../model/problem.ts";
-import { isAboutCutOff } from "../model/cut_off_config.ts";
-import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
+import { hasUntrustedHostKey, isUrgent, nodesOf, type Problem } from "../model/problems/problem.ts";
+import { isAboutCutOff } from "../model/policy/cut_off_config.ts";
+import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/problems/refusal.ts";
 import { failedByHook, type RunSummary } from "./run_summary.ts";
 import { isUpgradePause } from "../report/headline.ts";
 

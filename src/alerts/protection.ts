@@ -4,12 +4,18 @@
  * @module
  */
 import { dirname } from "node:path";
-import type { AdviceText } from "../model/advice_text.ts";
-import { advise } from "../model/advise.ts";
+import type { AdviceText } from "../model/advice/advice_text.ts";
+import { advise } from "../model/advice/advise.ts";
 import { pathExists } from "../state/path_exists.ts";
 import { metricsFailure } from "./metrics_failure.ts";
 import { openSentRecord } from "./sent_record.ts";
-import { broken, notConfigured, type ProtectionState, unknown, working } from "../model/protection.ts";
+import {
+  broken,
+  notConfigured,
+  type ProtectionState,
+  unknown,
+  working,
+} from "../model/problems/protection.ts";
 import type { Config } from "../config/config.ts";
 import { receiversOf } from "../config/receivers.ts";
 

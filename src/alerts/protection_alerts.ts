@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { NamedChange } from "../model/change.ts";
-import { keyOf } from "../model/refusal.ts";
-import type { Protection } from "../model/protection.ts";
+import type { NamedChange } from "../model/work/change.ts";
+import { keyOf } from "../model/problems/refusal.ts";
+import type { Protection } from "../model/problems/protection.ts";
 import type { AlertOptions } from "./alert_options.ts";
 import {
   ageOf,

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
-import { type NamedChange, nameIn } from "../model/change.ts";
-import type { Diagnosis } from "../model/diagnosis.ts";
+import { advise } from "../model/advice/advise.ts";
+import { type NamedChange, nameIn } from "../model/work/change.ts";
+import type { Diagnosis } from "../model/problems/diagnosis.ts";
 import {
   ASSESSED,
   type Assessed,
@@ -13,12 +13,12 @@ import {
   type Failure,
   outageAfter,
   type Outcome,
-} from "../model/event.ts";
-import type { Quorum } from "../model/quorum.ts";
-import type { Refusal } from "../model/refusal.ts";
-import type { Protection, SpareUse } from "../model/protection.ts";
-import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
-import { SEE_STATUS } from "../model/usual_advice.ts";
+} from "../model/work/event.ts";
+import type { Quorum } from "../model/quorum/quorum.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import type { Protection, SpareUse } from "../model/problems/protection.ts";
+import { type ServiceState, stateAtCheck } from "../model/problems/service_state.ts";
+import { SEE_STATUS } from "../model/advice/usual_advice.ts";
 import { isRecovery } from "../report/headline.ts";
 
 /** A lost quorum. Times are ISO 8601 in UTC. */

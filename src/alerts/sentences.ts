@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { changeTitle, type NamedChange } from "../model/change.ts";
-import { summaryOf } from "../model/diagnosis.ts";
-import { duration } from "../model/duration.ts";
-import type { Assessed } from "../model/event.ts";
-import { errorOf } from "../model/failure.ts";
-import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
+import { changeTitle, type NamedChange } from "../model/work/change.ts";
+import { summaryOf } from "../model/problems/diagnosis.ts";
+import { duration } from "../model/text/duration.ts";
+import type { Assessed } from "../model/work/event.ts";
+import { errorOf } from "../model/work/failure.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import { sectionsOf } from "../report/first_screen.ts";
 import { headlineOf, isRecovery, isUpgradePause, remedySentence, situationOf } from "../report/headline.ts";
 import { sentence } from "../report/sentence.ts";

@@ -5,7 +5,7 @@
  */
 import type { AlertOptions } from "./alert_options.ts";
 import { changeAlerts } from "./change_alerts.ts";
-import { isDeferral } from "../model/deferral.ts";
+import { isDeferral } from "../model/policy/deferral.ts";
 import { isRecovery, isUpgradePause } from "../report/headline.ts";
 import {
   ageOf,

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../model/change.ts";
-import { tryKey } from "../model/change_key.ts";
-import { holdsPlannedWork, verdictOf } from "../model/deferral.ts";
-import { distinct, eachOf, plain, type Refusal } from "../model/refusal.ts";
-import { isPlannedWork } from "../rules/planned_work.ts";
-import { isAboutShrinking } from "../rules/s10_shrink.ts";
+import type { Change, Verdict } from "../model/work/change.ts";
+import { tryKey } from "../model/work/change_key.ts";
+import { holdsPlannedWork, verdictOf } from "../model/policy/deferral.ts";
+import { distinct, eachOf, plain, type Refusal } from "../model/problems/refusal.ts";
+import { isPlannedWork } from "../rules/policy/planned_work.ts";
+import { isAboutShrinking } from "../rules/policy/s10_shrink.ts";
 import { due, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
-import { withKeptVersions } from "./kept_versions.ts";
+import { withKeptVersions } from "./repairs/kept_versions.ts";
 import { objectionsTo, policyObjections } from "./objections.ts";
-import { findSettingsNeededBy } from "./settings_drift.ts";
+import { findSettingsNeededBy } from "./upkeep/settings_drift.ts";
 
 /**
  * Returns the first change that the rules permit, or else all refusals. A finding of the kind `wait` blocks the

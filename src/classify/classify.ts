@@ -3,34 +3,34 @@
  *
  * @module
  */
-import { stoppedIn, type Verdict } from "../model/change.ts";
-import { showsNoQuorum } from "../model/observation.ts";
-import { keyOf, preconditionsOf, type Refusal } from "../model/refusal.ts";
-import { type ExclusiveRequest, isExclusive } from "../model/request.ts";
-import { withUnconfirmedConfig } from "../rules/cut_off_config.ts";
-import { lacksRootEverywhere } from "../rules/node_fit.ts";
+import { stoppedIn, type Verdict } from "../model/work/change.ts";
+import { showsNoQuorum } from "../model/facts/observation.ts";
+import { keyOf, preconditionsOf, type Refusal } from "../model/problems/refusal.ts";
+import { type ExclusiveRequest, isExclusive } from "../model/work/request.ts";
+import { withUnconfirmedConfig } from "../rules/policy/cut_off_config.ts";
+import { lacksRootEverywhere } from "../rules/hosts/node_fit.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";
-import { undeclaredEffect } from "../rules/s13_undeclared_effect.ts";
-import { readOnly } from "../rules/s23_paused.ts";
-import { servesOldData } from "../rules/s32_rollback.ts";
-import { bootstrapOrRefuse } from "./bootstrap.ts";
+import { undeclaredEffect } from "../rules/steps/s13_undeclared_effect.ts";
+import { readOnly } from "../rules/policy/s23_paused.ts";
+import { servesOldData } from "../rules/data/s32_rollback.ts";
+import { bootstrapOrRefuse } from "./no_quorum/bootstrap.ts";
 import { choose } from "./choose.ts";
 import { findAll } from "./finders.ts";
-import { findImpostors } from "./impostors.ts";
+import { findImpostors } from "./repairs/impostors.ts";
 import { due, type Input, lacks } from "./input.ts";
-import { restartOrLost, unreadMemberList } from "./lost_quorum.ts";
+import { restartOrLost, unreadMemberList } from "./no_quorum/lost_quorum.ts";
 import {
   explainMaintenance,
   findUnmark,
   isBystander,
   isMaintained,
   overdueMaintenances,
-} from "./maintenance.ts";
+} from "./upkeep/maintenance.ts";
 import { clusterObjections, pauseObjections } from "./objections.ts";
-import { withOutdatedConfig } from "./outdated_config.ts";
-import { withPlanWait } from "./plan_wait.ts";
-import { withoutQuorum } from "./requests.ts";
-import { findStrayGuards } from "./stray_guards.ts";
+import { withOutdatedConfig } from "./assessment/outdated_config.ts";
+import { withPlanWait } from "./upkeep/plan_wait.ts";
+import { withoutQuorum } from "./upkeep/requests.ts";
+import { findStrayGuards } from "./upkeep/stray_guards.ts";
 import { withAdvice } from "./advice/refusal_advice.ts";
 
 export function classify(input: Input): Verdict {

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { refusalsOf, type Verdict } from "../model/change.ts";
-import type { Notice } from "../model/node.ts";
-import { asProposed } from "../model/observation.ts";
-import { distinct, type Refusal } from "../model/refusal.ts";
-import { holdsPlannedWork, verdictOf } from "../model/deferral.ts";
+import { refusalsOf, type Verdict } from "../model/work/change.ts";
+import type { Notice } from "../model/facts/node.ts";
+import { asProposed } from "../model/facts/observation.ts";
+import { distinct, type Refusal } from "../model/problems/refusal.ts";
+import { holdsPlannedWork, verdictOf } from "../model/policy/deferral.ts";
 import { answersFailure, withMembersInForce } from "./in_force.ts";
 import { classify } from "./classify.ts";
 import type { Input } from "./input.ts";

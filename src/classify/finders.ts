@@ -3,35 +3,35 @@
  *
  * @module
  */
-import { type ExclusiveRequest, isExclusive } from "../model/request.ts";
-import { findMembership } from "./add_remove_replace.ts";
-import { findUnfinishedBootstrap } from "./bootstrap.ts";
+import { type ExclusiveRequest, isExclusive } from "../model/work/request.ts";
+import { findMembership } from "./membership/add_remove_replace.ts";
+import { findUnfinishedBootstrap } from "./no_quorum/bootstrap.ts";
 import { isHeldBack } from "./choose.ts";
-import { findRepairs } from "./crashed_or_wiped.ts";
-import { findImpostors } from "./impostors.ts";
+import { findRepairs } from "./repairs/crashed_or_wiped.ts";
+import { findImpostors } from "./repairs/impostors.ts";
 import type { Finding, Input } from "./input.ts";
-import { findKeptDisks } from "./kept_disk.ts";
-import { findLateData } from "./late_data.ts";
-import { findExpired, findMaintain, findResume } from "./maintenance.ts";
-import { findPlanRequest, withPlanRecord } from "./plan_record.ts";
-import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
-import { requestedRebuild } from "./rebuild.ts";
-import { findLeaderTransfer, findRestart } from "./requests.ts";
-import { findReplacedClusters, findRetirees } from "./retire.ts";
-import { findAcceptance, findGivenUpVoters } from "./rollback_acceptance.ts";
+import { findKeptDisks } from "./repairs/kept_disk.ts";
+import { findLateData } from "./repairs/late_data.ts";
+import { findExpired, findMaintain, findResume } from "./upkeep/maintenance.ts";
+import { findPlanRequest, withPlanRecord } from "./upkeep/plan_record.ts";
+import { findSurplus, findSurplusOfFailedJoins } from "./upkeep/prune.ts";
+import { requestedRebuild } from "./repairs/rebuild.ts";
+import { findLeaderTransfer, findRestart } from "./upkeep/requests.ts";
+import { findReplacedClusters, findRetirees } from "./membership/retire.ts";
+import { findAcceptance, findGivenUpVoters } from "./upkeep/rollback_acceptance.ts";
 import {
   findDriftOfLeavingMembers,
   findFirstLatches,
   findJoinsToConfirm,
   findLatchesAndSettings,
   findLatchesBeforeJoin,
-} from "./settings_drift.ts";
-import { findStrandedMembers } from "./stranded_members.ts";
-import { findTasks } from "./tasks.ts";
-import { findUnfinishedJoins } from "./unfinished_joins.ts";
-import { findUnfinishedStarts } from "./unfinished_starts.ts";
-import { findUnrecordedMembers } from "./unrecorded_members.ts";
-import { findUpgrades } from "./upgrades.ts";
+} from "./upkeep/settings_drift.ts";
+import { findStrandedMembers } from "./repairs/stranded_members.ts";
+import { findTasks } from "./upkeep/tasks.ts";
+import { findUnfinishedJoins } from "./membership/unfinished_joins.ts";
+import { findUnfinishedStarts } from "./repairs/unfinished_starts.ts";
+import { findUnrecordedMembers } from "./membership/unrecorded_members.ts";
+import { findUpgrades } from "./upkeep/upgrades.ts";
 
 type Finder = (input: Input) => readonly Finding[];
 

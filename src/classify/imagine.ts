@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { removalsIn } from "../rules/s09_removal_limit.ts";
+import { removalsIn } from "../rules/membership/s09_removal_limit.ts";
 import type { Input, Judge } from "./input.ts";
-import { tasksBeside } from "./tasks.ts";
+import { tasksBeside } from "./upkeep/tasks.ts";
 
 /** What is known of the situation. It may be another situation, with some parts replaced. */
 type Known =

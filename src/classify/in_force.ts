@@ -5,9 +5,9 @@
  *
  * @module
  */
-import { type Change, provisionedBy } from "../model/change.ts";
-import { holdsPlannedWork } from "../model/deferral.ts";
-import type { HostNode } from "../model/node.ts";
+import { type Change, provisionedBy } from "../model/work/change.ts";
+import { holdsPlannedWork } from "../model/policy/deferral.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import {
   type Member,
   memberOn,
@@ -15,18 +15,18 @@ import {
   type Observation,
   type Target,
   voters,
-} from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { departedEntries } from "../model/roster.ts";
-import { isPlannedJoin } from "../rules/cluster_size.ts";
-import { isPlannedWork } from "../rules/planned_work.ts";
-import { isRejoining } from "../rules/rejoining.ts";
+} from "../model/facts/observation.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import { departedEntries } from "../model/quorum/roster.ts";
+import { isPlannedJoin } from "../rules/policy/cluster_size.ts";
+import { isPlannedWork } from "../rules/policy/planned_work.ts";
+import { isRejoining } from "../rules/membership/rejoining.ts";
 import type { RuleInput } from "../rules/rule.ts";
 import { hostNode, type Input } from "./input.ts";
 import { policyObjections } from "./objections.ts";
-import { memberOrNone } from "./requests.ts";
+import { memberOrNone } from "./upkeep/requests.ts";
 import { substituted, substitutionsIn } from "./spares/substitution.ts";
-import { isJoining } from "./unfinished_joins.ts";
+import { isJoining } from "./membership/unfinished_joins.ts";
 
 type Situation = RuleInput & { readonly judge: Pick<Input["judge"], "hooks"> };
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Change, subjectOf } from "../model/change.ts";
-import type { HostNode, NodeFacts } from "../model/node.ts";
-import type { Member } from "../model/observation.ts";
+import { type Change, subjectOf } from "../model/work/change.ts";
+import type { HostNode, NodeFacts } from "../model/facts/node.ts";
+import type { Member } from "../model/facts/observation.ts";
 import {
   allObjections,
   distinct,
@@ -13,8 +13,8 @@ import {
   needsOperator,
   type Objection,
   type Refusal,
-} from "../model/refusal.ts";
-import { unlessAccepted } from "../rules/accepted_risks.ts";
+} from "../model/problems/refusal.ts";
+import { unlessAccepted } from "../rules/policy/accepted_risks.ts";
 import type { ChangePath, ChangeRule, Leaving, RuleInput, RuleScope } from "../rules/rule.ts";
 import { rules } from "../rules/rules.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Chosen } from "../config/config.ts";
-import { approving, type WorkKind, workKinds } from "../model/allowed_work.ts";
+import { approving, type WorkKind, workKinds } from "../model/policy/allowed_work.ts";
 
 export type AllowFlag = { readonly allow?: readonly WorkKind[] };
 

@@ -11,7 +11,7 @@ import { installedFor, localMachine } from "../features/schedule/protection.ts";
 import type { Composition } from "../manager/compose.ts";
 import type { Examination } from "../manager/examination/examine.ts";
 import { here } from "../manager/local_exec.ts";
-import type { Audit } from "../model/audit.ts";
+import type { Audit } from "../model/problems/audit.ts";
 import type { ServiceStatus } from "./status_results.ts";
 
 /** Whether the installed `watch` of this config has `--listen`. */

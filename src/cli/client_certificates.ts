@@ -11,7 +11,7 @@ import type { CertificateListing } from "../features/certs/listing.ts";
 import { mustBeNew, writeNew } from "../features/certs/new_files.ts";
 import { type ManagedRun, observe, situationOf } from "../features/certs/situation.ts";
 import { track, trackedClients, untrack } from "../features/certs/tracked_clients.ts";
-import { advise } from "../model/advise.ts";
+import { advise } from "../model/advice/advise.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { agreedCas } from "../features/certs/due_files.ts";
 import {

@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import type { Chosen, Config, ConfigProblem, OwnFiles, ServiceConfig } from "../config/config.ts";
 import { loadConfigs } from "../config/folder.ts";
 import type { Loaded } from "../config/find_file.ts";
-import { nearest } from "../model/did_you_mean.ts";
+import { nearest } from "../model/advice/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
 import { type ConfigFinding, limited } from "../config/source_positions.ts";
 import { type Cli, coloured, EXIT, Exit, type GlobalFlags, stateDir, UsageError } from "./cli.ts";

@@ -7,10 +7,10 @@ import type { ServiceRun } from "../engine/outside.ts";
 import { adopt } from "../features/adopt/adopt.ts";
 import { withoutCache } from "../features/audit/tool_cache.ts";
 import { compose, type Composition } from "../manager/compose.ts";
-import { findCause } from "../model/diagnosis.ts";
-import type { HostNode } from "../model/node.ts";
-import { memberOn, type Observation } from "../model/observation.ts";
-import { withCaution } from "../model/manual_work.ts";
+import { findCause } from "../model/problems/diagnosis.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import { memberOn, type Observation } from "../model/facts/observation.ts";
+import { withCaution } from "../model/advice/manual_work.ts";
 import { remarkLines } from "../features/adopt/report.ts";
 import { diagnosisText } from "../report/diagnosis_text.ts";
 import { blank, type Line } from "../report/lines.ts";
@@ -24,7 +24,7 @@ import { type Cli, errorLine, EXIT, printDocument, say, stateDir, UsageError, vi
 import { selectServices } from "./config.ts";
 import { firstAnswers } from "./first_answers.ts";
 import { connectionsOf, type FromFlags, refusalCodes, searchOf } from "./from_hosts.ts";
-import { checkForReport } from "../engine/report_check.ts";
+import { checkForReport } from "../engine/decision/report_check.ts";
 import type { Scope } from "../manager/examination/evidence.ts";
 import { examine } from "../manager/examination/examine.ts";
 

@@ -7,7 +7,7 @@
 import type { Outside } from "../engine/outside.ts";
 import type { Adopting } from "../features/adopt/adopt.ts";
 import { diagnosesOf } from "../features/diagnosis/unhealthy.ts";
-import type { Observation } from "../model/observation.ts";
+import type { Observation } from "../model/facts/observation.ts";
 import { sectionLines } from "../report/first_screen.ts";
 import { stateText } from "../report/format.ts";
 import { blank, type Line } from "../report/lines.ts";

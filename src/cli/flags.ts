@@ -4,7 +4,7 @@
  * @module
  */
 import type { FlagParametersForType, TypedPositionalParameters } from "@stricli/core";
-import { A_DURATION, durationHint, LONGEST_MS, millis } from "../model/duration.ts";
+import { A_DURATION, durationHint, LONGEST_MS, millis } from "../model/text/duration.ts";
 import type { Cli, GlobalFlags } from "./cli.ts";
 
 /**

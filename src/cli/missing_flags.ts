@@ -8,8 +8,8 @@
 import { snapshotHosts } from "../manager/former_hosts/old_cluster.ts";
 import { inStateOfGoneHosts } from "../manager/former_hosts/gone_hosts.ts";
 import { SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
-import { addressOf, type OldHost, type UnlistedCluster } from "../model/old_cluster.ts";
-import type { Target } from "../model/observation.ts";
+import { addressOf, type OldHost, type UnlistedCluster } from "../model/history/old_cluster.ts";
+import type { Target } from "../model/facts/observation.ts";
 import { goneFlagsText, goneOrTestLines } from "../report/succession_text.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say } from "./cli.ts";
 

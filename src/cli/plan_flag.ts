@@ -5,7 +5,7 @@
  */
 import type { Chosen } from "../config/config.ts";
 import { operator } from "../features/history/origin.ts";
-import { PLAN_ID_LENGTH } from "../model/approved_plan.ts";
+import { PLAN_ID_LENGTH } from "../model/policy/approved_plan.ts";
 import { type Cli, UsageError } from "./cli.ts";
 
 export type PlanFlag = { readonly plan?: string };

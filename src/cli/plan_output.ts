@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { worstExit } from "../model/exit_codes.ts";
+import { worstExit } from "../model/problems/exit_codes.ts";
 import { jsonText, yamlText } from "../report/json.ts";
 import type { ShownPlan } from "../report/impact.ts";
 import { blank, type Line } from "../report/lines.ts";

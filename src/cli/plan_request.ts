@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { windowText } from "../model/time_window.ts";
+import { windowText } from "../model/policy/time_window.ts";
 import type { AllowFlag } from "./allow_flag.ts";
 import { type Cli, EXIT, UsageError } from "./cli.ts";
 import { selectServices } from "./config.ts";

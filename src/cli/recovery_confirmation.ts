@@ -5,25 +5,25 @@
  * @module
  */
 import { signals } from "../alerts/notifier.ts";
-import { type chooseRecovery, recoveryRuledOut } from "../classify/recovery.ts";
+import { type chooseRecovery, recoveryRuledOut } from "../classify/no_quorum/recovery.ts";
 import type { Chosen, Config } from "../config/config.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import { runRecovery } from "../engine/recover_and_restore.ts";
+import { runRecovery } from "../engine/recovery/recover_and_restore.ts";
 import {
   isRefused,
   type Proposal,
   proposeRecovery,
   proposeRollback,
   type RecoveryMethod,
-} from "../engine/recovery_proposal.ts";
+} from "../engine/recovery/recovery_proposal.ts";
 import { hasSigner } from "../features/certs/job.ts";
 import type { Work } from "../features/job.ts";
 import { compose, type Composed, type Composition } from "../manager/compose.ts";
-import { duration } from "../model/duration.ts";
-import type { Event } from "../model/event.ts";
-import { exitCodeOf } from "../model/exit_codes.ts";
-import { type Observation, replacedClusters } from "../model/observation.ts";
-import { distinct, type Refusal } from "../model/refusal.ts";
+import { duration } from "../model/text/duration.ts";
+import type { Event } from "../model/work/event.ts";
+import { exitCodeOf } from "../model/problems/exit_codes.ts";
+import { type Observation, replacedClusters } from "../model/facts/observation.ts";
+import { distinct, type Refusal } from "../model/problems/refusal.ts";
 import { isRecovery } from "../report/headline.ts";
 import type { ShownPlan } from "../report/impact.ts";
 import { blank, type Line } from "../report/lines.ts";
@@ -35,7 +35,7 @@ import {
   sourceLines,
   statement,
 } from "../report/recovery_prompt.ts";
-import type { CommandFlags } from "../model/command_line.ts";
+import type { CommandFlags } from "../model/advice/command_line.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
 import {
   type Cli,

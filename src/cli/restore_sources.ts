@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CommandFlags } from "../model/command_line.ts";
+import type { CommandFlags } from "../model/advice/command_line.ts";
 import { basename, dirname, resolve } from "node:path";
 import type { ServiceRun } from "../engine/outside.ts";
 import { backupsOf } from "../features/backup/paths_of_service.ts";
@@ -12,9 +12,9 @@ import { localBackups } from "../features/backup/records.ts";
 import { doubtAboutNewest, laterBackupText } from "../features/backup/restore_choice.ts";
 import { restorePoints, type SnapshotReader } from "../features/backup/restore_points.ts";
 import { isFuture } from "../features/backup/retention.ts";
-import { Descent } from "../model/descent.ts";
-import type { Memory } from "../model/observation.ts";
-import type { StoredBackup } from "../model/stored_backups.ts";
+import { Descent } from "../model/history/descent.ts";
+import type { Memory } from "../model/facts/observation.ts";
+import type { StoredBackup } from "../model/history/stored_backups.ts";
 import type { HashedPrefix } from "../state/snapshot_file.ts";
 import { allSnapshots, type SnapshotKept } from "../state/snapshots.ts";
 import { type Cli, EXIT, Exit, say } from "./cli.ts";

@@ -5,9 +5,9 @@
  *
  * @module
  */
-import type {} from "../model/advice_text.ts";
+import type {} from "../model/advice/advice_text.ts";
 
-declare module "../model/advice_text.ts" {
+declare module "../model/advice/advice_text.ts" {
   interface Compiled {
     readonly executable: true;
   }

@@ -4,8 +4,8 @@
  * @module
  */
 import { whyStopped } from "../engine/steps/step_context.ts";
-import { CHECK_MS, type OtherRun, otherRunText } from "../engine/lock_wait.ts";
-import { duration } from "../model/duration.ts";
+import { CHECK_MS, type OtherRun, otherRunText } from "../engine/locks/lock_wait.ts";
+import { duration } from "../model/text/duration.ts";
 
 export interface ApplyWait {
   /** True with `--wait`: wait until the other run ends. */

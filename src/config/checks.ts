@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { HostNode } from "../model/node.ts";
-import type { Policy } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { Policy } from "../model/facts/observation.ts";
+import { quorumOf } from "../model/quorum/quorum.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { NodeConfig, ServiceConfig } from "./config.ts";
 import { isMap } from "./unknown_keys.ts";
-import { nearest } from "../model/did_you_mean.ts";
+import { nearest } from "../model/advice/did_you_mean.ts";
 import type { WrittenLock } from "./schema.ts";
 import { badKey, badValue, type ConfigFinding, type Place, type Said } from "./source_positions.ts";
 

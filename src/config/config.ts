@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { InventoryFormat, Provision } from "../model/inventory.ts";
-import type { HostNode } from "../model/node.ts";
-import type { Policy } from "../model/observation.ts";
+import type { InventoryFormat, Provision } from "../model/network/inventory.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { Policy } from "../model/facts/observation.ts";
 import type { Options } from "../playbook/contract/options.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { Cases } from "../playbook/dsl/playbook.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { SshSettings } from "../ssh/config/settings.ts";
-import type { Publication } from "../model/endpoints.ts";
+import type { Publication } from "../model/network/endpoints.ts";
 import type { WrittenConfig } from "./written.ts";
 
 export interface Config {

@@ -5,7 +5,7 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import type { HostNode } from "../model/node.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import { checksumLine } from "../playbook/standard/install_source.ts";
 import type { ServiceConfig } from "./config.ts";
 import { hideEvidentSecrets } from "./secrets.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { durationText } from "../model/duration.ts";
+import { durationText } from "../model/text/duration.ts";
 import { ALERTS, receiverBlocks, type WrittenAlerts } from "./alerts.ts";
 import type { ServiceConfig } from "./config.ts";
 import type { ConfigFinding, Place } from "./source_positions.ts";

@@ -5,7 +5,7 @@
  */
 import type * as v from "valibot";
 import { Document, isCollection } from "yaml";
-import { type BackupPolicy, RETENTION_DEFAULTS, wantsDefaultBackups } from "../model/backup_policy.ts";
+import { type BackupPolicy, RETENTION_DEFAULTS, wantsDefaultBackups } from "../model/policy/backup_policy.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import type { ConfigFormat, PolicySection } from "./format.ts";
 import { fileSchema, nodeSchema, serviceSchema } from "./schema.ts";

@@ -5,7 +5,7 @@
  */
 import * as v from "valibot";
 import { isSecretUrl } from "./secrets.ts";
-import { A_DURATION, durationHint } from "../model/duration.ts";
+import { A_DURATION, durationHint } from "../model/text/duration.ts";
 import type { ConfigFinding, Place, Source } from "./source_positions.ts";
 import { keyProblems, labelOf } from "./unknown_keys.ts";
 

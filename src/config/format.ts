@@ -4,7 +4,7 @@
  * @module
  */
 import * as v from "valibot";
-import type { Policy } from "../model/observation.ts";
+import type { Policy } from "../model/facts/observation.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { ServiceConfig } from "./config.ts";
 import type { ConfigFinding, Place } from "./source_positions.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { END_LINE } from "../model/cut_off_config.ts";
+import { END_LINE } from "../model/policy/cut_off_config.ts";
 import type { OptionSpec, OptionsSpec } from "../playbook/contract/options.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 

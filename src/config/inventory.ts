@@ -4,14 +4,14 @@
  * @module
  */
 import * as v from "valibot";
-import { nearest } from "../model/did_you_mean.ts";
+import { nearest } from "../model/advice/did_you_mean.ts";
 import {
   defaultInventory,
   type InventoryFormat,
   placeholders,
   placeholdersIn,
   type Provision,
-} from "../model/inventory.ts";
+} from "../model/network/inventory.ts";
 import { badKey, badValue, type ConfigFinding, type Place } from "./source_positions.ts";
 import { commandWords, duration, setting, text } from "./value_types.ts";
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 import type { Config, ConfigProblem } from "./config.ts";
 
 /** The message of an error in a line may quote a secret, so only its position is given. */

@@ -10,9 +10,9 @@
  * @module
  */
 import { resolve } from "node:path";
-import type { BackupPolicy } from "../model/backup_policy.ts";
-import type { CutOffConfig } from "../model/cut_off_config.ts";
-import type { Policy } from "../model/observation.ts";
+import type { BackupPolicy } from "../model/policy/backup_policy.ts";
+import type { CutOffConfig } from "../model/policy/cut_off_config.ts";
+import type { Policy } from "../model/facts/observation.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import { type ChangedKey, isCut } from "./outline.ts";
 import { hostsOf } from "./shared_ports_and_paths.ts";

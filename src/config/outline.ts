@@ -13,7 +13,7 @@
  *
  * @module
  */
-import { END_LINE } from "../model/cut_off_config.ts";
+import { END_LINE } from "../model/policy/cut_off_config.ts";
 import type { Config } from "./config.ts";
 import { checksumOf, endsWithin, hasLostLastEntry, type LastEntries } from "./last_entries.ts";
 import { withLineFeeds } from "./size_limit.ts";

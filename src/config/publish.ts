@@ -4,7 +4,7 @@
  * @module
  */
 import * as v from "valibot";
-import { endpointFormats, type Publication } from "../model/endpoints.ts";
+import { endpointFormats, type Publication } from "../model/network/endpoints.ts";
 import { commandProblems } from "./alerts.ts";
 import { badValue, type ConfigFinding } from "./source_positions.ts";
 import { commandWords, path, setting } from "./value_types.ts";

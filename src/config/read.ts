@@ -6,7 +6,7 @@
 import { digestOf } from "./digest.ts";
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
-import type { Policy } from "../model/observation.ts";
+import type { Policy } from "../model/facts/observation.ts";
 import type { SshSettings } from "../ssh/config/settings.ts";
 import { alertProblems, alertsOf } from "./alerts.ts";
 import {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { DURATION } from "../model/duration.ts";
+import { DURATION } from "../model/text/duration.ts";
 import type { ConfigFormat } from "./format.ts";
 import { configJsonSchema } from "./json_schema.ts";
 

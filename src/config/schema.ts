@@ -22,7 +22,7 @@ import {
   versionText,
   WORD,
 } from "./value_types.ts";
-import { workKinds } from "../model/allowed_work.ts";
+import { workKinds } from "../model/policy/allowed_work.ts";
 import { type PolicySection, sectionEntries } from "./format.ts";
 import { inventorySchema, provisionSchema } from "./inventory.ts";
 import { nodeOptionsSchema, optionsSchema } from "./options.ts";

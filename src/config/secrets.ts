@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { INNER_KEY, isSecret, isSecretName, isUsualPath } from "../model/secret.ts";
+import { INNER_KEY, isSecret, isSecretName, isUsualPath } from "../model/text/secret.ts";
 import { isMap } from "./unknown_keys.ts";
 
 /** `KEY: VALUE` in one line. A value in a flow map ends at a comma with a space. A URL is masked in parts. */

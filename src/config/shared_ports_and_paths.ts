@@ -7,7 +7,7 @@ import { posix } from "node:path";
 import { isOptions, type Options, type OptionsSpec } from "../playbook/contract/options.ts";
 import type { ServiceConfig } from "./config.ts";
 import { badKey, type ConfigFinding, type Place } from "./source_positions.ts";
-import type { HostNode } from "../model/node.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";
 
 /** Reports options that are set without the option that they need. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../model/node.ts";
-import type { Target } from "../model/observation.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { Target } from "../model/facts/observation.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import { claimKeys, hostsOf } from "./shared_ports_and_paths.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 import * as v from "valibot";
-import { nearest } from "../model/did_you_mean.ts";
+import { nearest } from "../model/advice/did_you_mean.ts";
 import { badKey, type ConfigFinding, type Place } from "./source_positions.ts";
 
 /** The fields of a valibot schema that describe keys. */

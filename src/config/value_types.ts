@@ -4,8 +4,8 @@
  * @module
  */
 import * as v from "valibot";
-import { A_DURATION, DURATION, durationText, LONGEST_MS, millis } from "../model/duration.ts";
-import { hasKnownZone, mayEndInAfternoon, WINDOW } from "../model/time_window.ts";
+import { A_DURATION, DURATION, durationText, LONGEST_MS, millis } from "../model/text/duration.ts";
+import { hasKnownZone, mayEndInAfternoon, WINDOW } from "../model/policy/time_window.ts";
 import { AS_WRITTEN } from "./pasted_characters.ts";
 
 const CONTROL = "\\x00-\\x1f\\x7f";

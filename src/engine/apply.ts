@@ -11,34 +11,34 @@ import {
   refusalsOf,
   subjectOf,
   type Verdict,
-} from "../model/change.ts";
-import { completedKey, SAME_CHANGE_LIMIT } from "../model/change_key.ts";
-import { waitingText } from "../model/deferral.ts";
-import type { Failure, Happening } from "../model/event.ts";
-import { errorOf } from "../model/failure.ts";
-import { exitedAgainText } from "../model/member_process.ts";
-import type { HostNode } from "../model/node.ts";
-import { type Observation, takesPart } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { isExclusive } from "../model/request.ts";
-import { dismissHooks, retryHooks } from "./failed_hooks.ts";
-import { Observer } from "./observer.ts";
-import { makeChange } from "./one_change.ts";
+} from "../model/work/change.ts";
+import { completedKey, SAME_CHANGE_LIMIT } from "../model/work/change_key.ts";
+import { waitingText } from "../model/policy/deferral.ts";
+import type { Failure, Happening } from "../model/work/event.ts";
+import { errorOf } from "../model/work/failure.ts";
+import { exitedAgainText } from "../model/facts/member_process.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import { type Observation, takesPart } from "../model/facts/observation.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import { isExclusive } from "../model/work/request.ts";
+import { dismissHooks, retryHooks } from "./change/failed_hooks.ts";
+import { Observer } from "./decision/observer.ts";
+import { makeChange } from "./change/one_change.ts";
 import type { ServiceRun } from "./outside.ts";
-import { takeOwedSnapshot } from "./owed_snapshot.ts";
-import { publish } from "./publish.ts";
-import { RepeatedHooks } from "./repeated_hooks.ts";
+import { takeOwedSnapshot } from "./recovery/owed_snapshot.ts";
+import { publish } from "./change/publish.ts";
+import { RepeatedHooks } from "./change/repeated_hooks.ts";
 import type { Ending, Next, Preparation } from "./run_end.ts";
-import { type ApplyResult, begin, type End, type Held } from "./run_lock.ts";
+import { type ApplyResult, begin, type End, type Held } from "./locks/run_lock.ts";
 import { RunState } from "./run_state.ts";
-import { reviewSettings } from "./settings_review.ts";
-import { ShortWaits } from "./short_waits.ts";
-import { Spares } from "./spares.ts";
-import { stabilize } from "./stabilize.ts";
-import { failedOnce, withoutAttempts, withoutFailures } from "./stored_memory.ts";
-import { recordClients, reportClients } from "./client_review.ts";
+import { reviewSettings } from "./change/settings_review.ts";
+import { ShortWaits } from "./waits/short_waits.ts";
+import { Spares } from "./change/spares.ts";
+import { stabilize } from "./waits/stabilize.ts";
+import { failedOnce, withoutAttempts, withoutFailures } from "./memory/stored_memory.ts";
+import { recordClients, reportClients } from "./change/client_review.ts";
 import type { DecisionResult } from "../classify/decide.ts";
-import { afterProvision } from "../model/exclusions.ts";
+import { afterProvision } from "../model/work/exclusions.ts";
 
 /**
  * Brings one service in line with its config, as far as is safe now. A problem on a node is returned as an outcome,

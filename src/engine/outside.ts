@@ -3,21 +3,21 @@
  *
  * @module
  */
-import type { FailedHooks } from "../model/failed_hook.ts";
-import type { Fleet, Reply } from "../model/fleet.ts";
-import type { BackupStatus } from "../model/backup_policy.ts";
-import type { HostNode } from "../model/node.ts";
-import type { Refusal } from "../model/refusal.ts";
-import type { Disturbance } from "../model/stability.ts";
-import type { Request } from "../model/request.ts";
-import type { Acceptances } from "../model/risk.ts";
-import type { Member, Observation, Target } from "../model/observation.ts";
+import type { FailedHooks } from "../model/work/failed_hook.ts";
+import type { Fleet, Reply } from "../model/io/fleet.ts";
+import type { BackupStatus } from "../model/policy/backup_policy.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import type { Disturbance } from "../model/facts/stability.ts";
+import type { Request } from "../model/work/request.ts";
+import type { Acceptances } from "../model/problems/risk.ts";
+import type { Member, Observation, Target } from "../model/facts/observation.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
-import type { Store } from "../model/store.ts";
-import type { ExistingBackups } from "../model/existing_backups.ts";
-import type { StoredBackups } from "../model/stored_backups.ts";
+import type { Store } from "../model/io/store.ts";
+import type { ExistingBackups } from "../model/history/existing_backups.ts";
+import type { StoredBackups } from "../model/history/stored_backups.ts";
 import type { Clock } from "./clock.ts";
-import type { Leases } from "./lease.ts";
+import type { Leases } from "./locks/lease.ts";
 import type { Checks } from "./view/node_checks.ts";
 
 export type { Clock };

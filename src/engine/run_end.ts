@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
-import type { Verdict } from "../model/change.ts";
-import type { Happening } from "../model/event.ts";
-import type { Observation } from "../model/observation.ts";
-import { eachOf, type Refusal } from "../model/refusal.ts";
-import type { Lease } from "./lease.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { Verdict } from "../model/work/change.ts";
+import type { Happening } from "../model/work/event.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import { eachOf, type Refusal } from "../model/problems/refusal.ts";
+import type { Lease } from "./locks/lease.ts";
 import type { ServiceRun } from "./outside.ts";
-import type { End } from "./run_lock.ts";
+import type { End } from "./locks/run_lock.ts";
 import { whyStopped } from "./steps/step_context.ts";
 
 export type Ending = Omit<End, "changed">;

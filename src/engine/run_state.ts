@@ -4,21 +4,21 @@
  *
  * @module
  */
-import { SAME_CHANGE_LIMIT } from "../model/change_key.ts";
-import type { HostNode } from "../model/node.ts";
-import { type Happening, outageAfter, type SideEffect } from "../model/event.ts";
-import type { Observation } from "../model/observation.ts";
-import { isExclusive, type Request } from "../model/request.ts";
+import { SAME_CHANGE_LIMIT } from "../model/work/change_key.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import { type Happening, outageAfter, type SideEffect } from "../model/work/event.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import { isExclusive, type Request } from "../model/work/request.ts";
 import type { Step } from "../playbook/dsl/step.ts";
-import { notAccepted } from "../classify/accepted_cluster.ts";
+import { notAccepted } from "../classify/assessment/accepted_cluster.ts";
 import { type View, viewOf } from "./view/view.ts";
-import { GracePeriod } from "./grace_period.ts";
-import { type Locks, nodeLocks } from "./node_locks.ts";
+import { GracePeriod } from "./waits/grace_period.ts";
+import { type Locks, nodeLocks } from "./locks/node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
-import type { RemovalWindow } from "./removal_window.ts";
+import type { RemovalWindow } from "./memory/removal_window.ts";
 import { type Next, type Preparation, RunEnd } from "./run_end.ts";
-import type { Held } from "./run_lock.ts";
-import { cannotRecord, RunMemory } from "./run_memory.ts";
+import type { Held } from "./locks/run_lock.ts";
+import { cannotRecord, RunMemory } from "./memory/run_memory.ts";
 import type { Execution } from "./steps/step_context.ts";
 import { Decider } from "./decision/decider.ts";
 import type { Inspector } from "./decision/inspector.ts";

@@ -7,10 +7,10 @@
  */
 import type { Config } from "../config/config.ts";
 import type { Clock, ServiceRun } from "../engine/outside.ts";
-import type { ApplyResult } from "../engine/run_lock.ts";
-import type { Event, Happening } from "../model/event.ts";
-import type { Policy } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
+import type { ApplyResult } from "../engine/locks/run_lock.ts";
+import type { Event, Happening } from "../model/work/event.ts";
+import type { Policy } from "../model/facts/observation.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 import type { Requester } from "./requester.ts";
 
 /** Unattended work. A job implements a method for each stage of a pass in which it has something to do. */

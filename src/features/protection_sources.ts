@@ -5,8 +5,8 @@
  */
 import type { Config } from "../config/config.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import type { Observation } from "../model/observation.ts";
-import type { Readiness } from "../model/readiness.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import type { Readiness } from "../model/problems/readiness.ts";
 
 /** A service, and the config that it is in. */
 export interface ProtectedRun extends ServiceRun {

@@ -12,10 +12,16 @@
  *
  * @module
  */
-import { type Lease, type LeaseHold, type LeaseReply, type Leases, nodeLocksOnly } from "../engine/lease.ts";
+import {
+  type Lease,
+  type LeaseHold,
+  type LeaseReply,
+  type Leases,
+  nodeLocksOnly,
+} from "../engine/locks/lease.ts";
 import type { Clock } from "../engine/outside.ts";
-import { advise } from "../model/advise.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 import type { EtcdConnection, Owner } from "./etcd.ts";
 import { Unreachable } from "./unreachable.ts";
 

@@ -17,9 +17,9 @@ import {
   lostEndOf,
   outlineOf,
 } from "../config/outline.ts";
-import { cutOffRefusal } from "../model/cut_off_config.ts";
-import { MIN_MEMBERS } from "../model/quorum.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { cutOffRefusal } from "../model/policy/cut_off_config.ts";
+import { MIN_MEMBERS } from "../model/quorum/quorum.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 import { statePaths } from "../state/paths.ts";
 import { storedRecord } from "../state/record.ts";
 

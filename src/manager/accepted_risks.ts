@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { caseTraits, isCase } from "../model/change.ts";
+import { caseTraits, isCase } from "../model/work/change.ts";
 import { acceptedText, alertAccepted } from "../alerts/accepted_risk.ts";
 import type { Work } from "../features/job.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { Acceptances, type Risk } from "../model/risk.ts";
-import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import { Acceptances, type Risk } from "../model/problems/risk.ts";
+import { type ServiceState, stateAtCheck } from "../model/problems/service_state.ts";
 import type { Manager } from "./manager.ts";
 
 type RiskyRefusal = Refusal & { readonly risk: Risk };

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ConfiguredRun, Work } from "../features/job.ts";
-import { worstExit } from "../model/exit_codes.ts";
+import { worstExit } from "../model/problems/exit_codes.ts";
 import { whileRepairing } from "./while_repairing.ts";
 
 export interface Rounds {

@@ -8,8 +8,8 @@ import { observedEvent } from "../engine/view/observed_event.ts";
 import { viewOf } from "../engine/view/view.ts";
 import { inTime, LIMIT_MS } from "../features/diagnosis/time_limit.ts";
 import type { Job, JobPass, Work } from "../features/job.ts";
-import type { Happening } from "../model/event.ts";
-import { stateAtCheck } from "../model/service_state.ts";
+import type { Happening } from "../model/work/event.ts";
+import { stateAtCheck } from "../model/problems/service_state.ts";
 
 const withLastCheck = (work: Work, { stop }: JobPass): Work => async (run, emit) => {
   if (run.config?.alerts === undefined) return await work(run, emit);

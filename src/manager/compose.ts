@@ -6,9 +6,9 @@
 import { dirname } from "node:path";
 import { targetIn } from "../config/targets.ts";
 import type { Clock, Outside } from "../engine/outside.ts";
-import type { Fleet } from "../model/fleet.ts";
-import type { Observation } from "../model/observation.ts";
-import type { Request } from "../model/request.ts";
+import type { Fleet } from "../model/io/fleet.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import type { Request } from "../model/work/request.ts";
 import { askOn, type Checks, nodeChecks, peerAsker } from "../engine/view/node_checks.ts";
 import { RenewedPeerReports } from "../engine/view/peer_renewal.ts";
 import { fileStore } from "../state/store.ts";
@@ -31,10 +31,10 @@ import { Freezes } from "./freezes.ts";
 import { returnNotes } from "./return_notes.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
-import { defaultInventory } from "../model/inventory.ts";
+import { defaultInventory } from "../model/network/inventory.ts";
 import { publisher } from "./publisher.ts";
 import { snapshotFolders } from "../state/cluster_dirs.ts";
-import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
+import { isUnconfirmedCopy } from "../model/policy/unconfirmed_copy.ts";
 import { copyNameOf, findState, type OwnedState } from "./own_state/owner.ts";
 
 export interface Composed extends AsyncDisposable {

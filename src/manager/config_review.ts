@@ -11,7 +11,7 @@ import { signerOf } from "../features/certs/signer.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import { misreadValues } from "../config/misread_values.ts";
 import type { ConfigFinding } from "../config/source_positions.ts";
-import { durationText } from "../model/duration.ts";
+import { durationText } from "../model/text/duration.ts";
 import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
 import { bundlesOf } from "../playbook/certificates.ts";
 import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Fleet } from "../model/fleet.ts";
+import type { Fleet } from "../model/io/fleet.ts";
 import { quote } from "../playbook/dsl/render.ts";
 
 /** The disk usage of a directory in bytes. Undefined if the node does not answer. */

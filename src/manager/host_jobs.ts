@@ -5,8 +5,8 @@
  */
 import type { Chosen } from "../config/config.ts";
 import type { HostPass } from "../features/job.ts";
-import type { Event } from "../model/event.ts";
-import { worstExit } from "../model/exit_codes.ts";
+import type { Event } from "../model/work/event.ts";
+import { worstExit } from "../model/problems/exit_codes.ts";
 import { clock } from "./compose.ts";
 import { jobs } from "./jobs.ts";
 import { Manager } from "./manager.ts";

@@ -5,14 +5,14 @@
  */
 import { playbookRefusal } from "../config/load_error.ts";
 import { applyService } from "../engine/apply.ts";
-import type { ApplyResult } from "../engine/run_lock.ts";
+import type { ApplyResult } from "../engine/locks/run_lock.ts";
 import { backupJob } from "../features/backup/job.ts";
 import { certificateJob } from "../features/certs/job.ts";
 import { drillJob } from "../features/drill/job.ts";
 import type { ConfiguredRun, Job } from "../features/job.ts";
 import { rebootJob } from "../features/maintenance/job.ts";
 import { readinessJob } from "../features/readiness/job.ts";
-import type { Happening } from "../model/event.ts";
+import type { Happening } from "../model/work/event.ts";
 import { checkAfterChangeJob } from "./check_after_change.ts";
 import { diagnosisJob } from "./examination/after_run.ts";
 

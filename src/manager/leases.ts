@@ -5,13 +5,13 @@
  */
 import { join } from "node:path";
 import type { Config, LockSettings, ServiceConfig } from "../config/config.ts";
-import type { Leases } from "../engine/lease.ts";
+import type { Leases } from "../engine/locks/lease.ts";
 import type { Clock } from "../engine/outside.ts";
 import type { EtcdAccess } from "../lease/etcd.ts";
 import { EtcdLeases } from "../lease/leases.ts";
 import type { Options } from "../playbook/contract/options.ts";
 import { clientUrl, type EtcdOptions } from "../../plugins/etcd/options.ts";
-import type { HostNode } from "../model/node.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import { optionsOn } from "../playbook/contract/node_options.ts";
 
 interface ConfigLeases {

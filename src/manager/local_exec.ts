@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { VARIABLES } from "../model/environment.ts";
-import type { Reply } from "../model/fleet.ts";
+import { VARIABLES } from "../model/io/environment.ts";
+import type { Reply } from "../model/io/fleet.ts";
 
 const GRACE_S = 2;
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Happening } from "../model/event.ts";
+import type { Happening } from "../model/work/event.ts";
 import type { Work } from "../features/job.ts";
-import { formerClusters, type Observation, originalClusters } from "../model/observation.ts";
-import type { Store } from "../model/store.ts";
-import { servesThisService } from "../classify/ownership.ts";
+import { formerClusters, type Observation, originalClusters } from "../model/facts/observation.ts";
+import type { Store } from "../model/io/store.ts";
+import { servesThisService } from "../classify/no_quorum/ownership.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
 import { recordHosts, withFormerHosts } from "./former_hosts/mod.ts";

@@ -12,7 +12,7 @@ import {
   type ProtectionName,
   type ProtectionState,
   unknown,
-} from "../model/protection.ts";
+} from "../model/problems/protection.ts";
 import { readinessState } from "../features/readiness/protection.ts";
 import { backupsState, copiesState } from "../features/backup/protection.ts";
 import { drillState } from "../features/drill/protection.ts";
@@ -23,7 +23,7 @@ import { hooksState } from "../features/hooks/protection.ts";
 import { defragState } from "../features/defrag/protection.ts";
 import { rebootsInWindowState } from "../features/maintenance/protection.ts";
 import { ownershipState } from "./former_hosts/protection.ts";
-import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
+import { isUnconfirmedCopy } from "../model/policy/unconfirmed_copy.ts";
 
 type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<ProtectionState>;
 

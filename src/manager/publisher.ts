@@ -5,9 +5,9 @@
  */
 import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
-import { inventoryOf } from "../classify/inventory.ts";
+import { inventoryOf } from "../classify/membership/inventory.ts";
 import type { Outside } from "../engine/outside.ts";
-import { endpointsText, noEndpoints, type Publication } from "../model/endpoints.ts";
+import { endpointsText, noEndpoints, type Publication } from "../model/network/endpoints.ts";
 import { whyNot } from "../features/maintenance/host.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { writeAside } from "../state/atomic_write.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Chosen } from "../config/config.ts";
-import type { Fleet } from "../model/fleet.ts";
+import type { Fleet } from "../model/io/fleet.ts";
 import type { Composition, RunIngredients } from "./compose.ts";
 import type { OwnedState } from "./own_state/owner.ts";
 

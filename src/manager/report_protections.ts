@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Observation } from "../model/observation.ts";
-import type { Protection } from "../model/protection.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import type { Protection } from "../model/problems/protection.ts";
 import { protectionsOf } from "./protections.ts";
 import { localMachine } from "../features/schedule/protection.ts";
 import { readReadiness } from "../features/readiness/record.ts";
-import { awaitsApproval } from "../model/allowed_work.ts";
+import { awaitsApproval } from "../model/policy/allowed_work.ts";
 import { here } from "./local_exec.ts";
 import type { Work } from "../features/job.ts";
 

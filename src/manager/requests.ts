@@ -4,11 +4,11 @@
  * @module
  */
 import { applyService } from "../engine/apply.ts";
-import { inTurn, otherRunText, type Patience } from "../engine/lock_wait.ts";
+import { inTurn, otherRunText, type Patience } from "../engine/locks/lock_wait.ts";
 import { type HostWorkEnd, runHostWork } from "../engine/steps/host_work.ts";
 import type { Requester } from "../features/requester.ts";
-import { exitCodeOf } from "../model/exit_codes.ts";
-import type { Request } from "../model/request.ts";
+import { exitCodeOf } from "../model/problems/exit_codes.ts";
+import type { Request } from "../model/work/request.ts";
 import { type AcceptingOperator, passAccepting } from "./accepted_risks.ts";
 import type { Composition } from "./compose.ts";
 import type { Manager } from "./manager.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import type { ReturnNotes } from "../engine/outside.ts";
-import type { Fleet } from "../model/fleet.ts";
+import type { Fleet } from "../model/io/fleet.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { fileNameOf } from "../state/paths.ts";
 

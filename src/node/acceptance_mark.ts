@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Identity, NodeFacts } from "../model/node.ts";
+import type { Identity, NodeFacts } from "../model/facts/node.ts";
 
 export const ACCEPTANCE_MARK = "accepted";
 

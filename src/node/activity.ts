@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NodeFacts } from "../model/node.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import type { Document } from "./document.ts";
 import { fatalLineOf, shortened } from "./last_error.ts";

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { ApprovedPlan } from "../model/approval_record.ts";
-import type { NodeFacts } from "../model/node.ts";
+import type { ApprovedPlan } from "../model/policy/approval_record.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
 
 export const APPROVAL_MARK = "approval";
 

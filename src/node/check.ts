@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { HostNode } from "../model/node.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { ProcessReading, StartList } from "../model/clients.ts";
-import type { HostNode } from "../model/node.ts";
+import type { ProcessReading, StartList } from "../model/network/clients.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import { canonicalIp, isLoopbackAddress } from "../playbook/formats/ip_address.ts";
 
 const ARGUMENTS = "its arguments";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Connections } from "../model/clients.ts";
-import type { HostNode } from "../model/node.ts";
+import type { Connections } from "../model/network/clients.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import { canonicalIp, readKernelAddress } from "../playbook/formats/ip_address.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DataPlace } from "../model/node.ts";
+import type { DataPlace } from "../model/facts/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 import { memoryType } from "./disk_and_clock.ts";

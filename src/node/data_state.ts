@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { DataFacts, DataPlace, Latch } from "../model/node.ts";
-import type { Tri } from "../model/tri.ts";
+import type { DataFacts, DataPlace, Latch } from "../model/facts/node.ts";
+import type { Tri } from "../model/facts/tri.ts";
 import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
 import { contradictionOfEmpty } from "./contradicted_data.ts";
 import { foundPlace, placeOf, withoutFinalSlashes } from "./data_place.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import prettyBytes from "pretty-bytes";
-import { followProcedure } from "../model/procedures.ts";
-import type { NodeFacts, Notice } from "../model/node.ts";
+import { followProcedure } from "../model/advice/procedures.ts";
+import type { NodeFacts, Notice } from "../model/facts/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 

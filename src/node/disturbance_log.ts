@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { NodeFacts } from "../model/node.ts";
-import type { ElectionTraits, Logged } from "../model/stability.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
+import type { ElectionTraits, Logged } from "../model/facts/stability.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { CLD_EXITED, CLD_KILLED, exitText } from "../supervisors/systemd/exit.ts";
 import leaderlessShell from "./leaderless_log.sh" with { type: "text" };

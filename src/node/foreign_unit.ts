@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { NodeFacts } from "../model/node.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
 import { linesOf } from "../playbook/checks/discovery.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 

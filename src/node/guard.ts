@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Notice } from "../model/node.ts";
+import type { Notice } from "../model/facts/node.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 
 /** Whether the start guard is missing or outdated. Writing the latch again installs it. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Notice } from "../model/node.ts";
+import type { Notice } from "../model/facts/node.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 
 export function hiddenUnitNotices(asks: Asks): readonly Notice[] {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isCounter, type LatchHistory } from "../model/position.ts";
+import { isCounter, type LatchHistory } from "../model/history/position.ts";
 
 /** Parses the line `history`. A line that is damaged, or belongs to another cluster than the latch, counts as missing. */
 export function readHistory(line: string | undefined, clusterId: string): LatchHistory | undefined {

@@ -4,7 +4,7 @@
  * @module
  */
 import { canonicalIp, isLoopbackAddress } from "../playbook/formats/ip_address.ts";
-import type { NodeFacts } from "../model/node.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 

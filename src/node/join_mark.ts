@@ -6,9 +6,9 @@
  *
  * @module
  */
-import type { JoinRecord } from "../model/join_record.ts";
-import type { NodeFacts } from "../model/node.ts";
-import { isCounter } from "../model/position.ts";
+import type { JoinRecord } from "../model/quorum/join_record.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
+import { isCounter } from "../model/history/position.ts";
 
 export const JOIN_MARK = "witnesses";
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { wholeSentences } from "../model/log_text.ts";
-import { scrubbed } from "../model/scrub.ts";
+import { wholeSentences } from "../model/text/log_text.ts";
+import { scrubbed } from "../model/text/scrub.ts";
 import type { Asks, FatalLine, Service } from "../playbook/contract/plugin.ts";
 
 /** A word of at least three letters, perhaps with punctuation around it: `panic:`, but not `main.go:12`. */

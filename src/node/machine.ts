@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DataPlace, Machine, MountedDisk, NodeFacts } from "../model/node.ts";
+import type { DataPlace, Machine, MountedDisk, NodeFacts } from "../model/facts/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asked, Asks, Service } from "../playbook/contract/plugin.ts";
 

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Hold, MaintenanceEntry } from "../model/maintenance.ts";
+import type { Hold, MaintenanceEntry } from "../model/policy/maintenance.ts";
 import type { Asked } from "../playbook/contract/plugin.ts";
 
 type Entries = Readonly<Record<string, MaintenanceEntry>>;

@@ -16,7 +16,7 @@
  *
  * @module
  */
-import type { DataPlace, Intent, Latch } from "../model/node.ts";
+import type { DataPlace, Intent, Latch } from "../model/facts/node.ts";
 import type { Asked } from "../playbook/contract/plugin.ts";
 import { readHistory } from "./history_line.ts";
 import { readRoster } from "./roster_line.ts";

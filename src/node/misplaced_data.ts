@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NodeFacts, Notice } from "../model/node.ts";
+import type { NodeFacts, Notice } from "../model/facts/node.ts";
 import type { Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
 import { withoutFinalSlashes } from "./data_place.ts";
 

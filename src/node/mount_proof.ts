@@ -20,7 +20,7 @@
  *
  * @module
  */
-import type { DataPlace } from "../model/node.ts";
+import type { DataPlace } from "../model/facts/node.ts";
 
 /** A mount is written as `ROOT POINT`. `/ /data` is a whole file system that is mounted somewhere other than at `/`. */
 const WHOLE_NON_ROOT_MOUNT = /^\/ \/./;

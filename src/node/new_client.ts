@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ConnectResult, StartList } from "../model/clients.ts";
-import type { HostNode } from "../model/node.ts";
+import type { ConnectResult, StartList } from "../model/network/clients.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import { lastErrorOf } from "../playbook/checks/answers.ts";
 import type { Asked, Asks, NewClient, Service } from "../playbook/contract/plugin.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";

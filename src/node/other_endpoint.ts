@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Notice } from "../model/node.ts";
+import type { Notice } from "../model/facts/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 

@@ -4,12 +4,20 @@
  *
  * @module
  */
-import type { AdviceText } from "../model/advice_text.ts";
-import { advise } from "../model/advise.ts";
-import type { Reply } from "../model/fleet.ts";
-import type { DataFacts, HostNode, Latch, NodeFacts, Notice, ServiceView, UnitFacts } from "../model/node.ts";
-import { withoutSecrets } from "../model/settings.ts";
-import { notTri, type Tri } from "../model/tri.ts";
+import type { AdviceText } from "../model/advice/advice_text.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { Reply } from "../model/io/fleet.ts";
+import type {
+  DataFacts,
+  HostNode,
+  Latch,
+  NodeFacts,
+  Notice,
+  ServiceView,
+  UnitFacts,
+} from "../model/facts/node.ts";
+import { withoutSecrets } from "../model/settings/settings.ts";
+import { notTri, type Tri } from "../model/facts/tri.ts";
 import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { UnitReading } from "../playbook/contract/supervisor.ts";

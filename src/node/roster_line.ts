@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RosterEntry } from "../model/node.ts";
+import type { RosterEntry } from "../model/facts/node.ts";
 
 /** Parses the line `roster`. A damaged line counts as missing, so it permits nothing, and the next run writes it again. */
 export function readRoster(line: string | undefined): readonly RosterEntry[] | undefined {

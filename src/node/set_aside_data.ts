@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Aside } from "../model/node.ts";
+import type { Aside } from "../model/facts/node.ts";
 import type { Asked, Service } from "../playbook/contract/plugin.ts";
 
 /** `.quorate-TIME-CLUSTER-MEMBER`, as `quorate_set_aside` writes it. The cluster id may be a UUID. */

@@ -7,7 +7,14 @@
  *
  * @module
  */
-import { ABOUT_SECRET, SECRET_KEY, SECRET_VALUE, SUSPECT_NAME, SWITCH, USUAL_PATH } from "../model/secret.ts";
+import {
+  ABOUT_SECRET,
+  SECRET_KEY,
+  SECRET_VALUE,
+  SUSPECT_NAME,
+  SWITCH,
+  USUAL_PATH,
+} from "../model/text/secret.ts";
 import { type Launched, launchVariables } from "../playbook/contract/launch.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";

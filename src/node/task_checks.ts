@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { HostNode, NodeFacts } from "../model/facts/node.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import { quoteScript } from "../playbook/dsl/render.ts";
 import { secretsIn } from "../playbook/dsl/secret.ts";

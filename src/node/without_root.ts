@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { DataFacts, Latch, NodeFacts } from "../model/node.ts";
+import type { DataFacts, Latch, NodeFacts } from "../model/facts/node.ts";
 
 /**
  * Lists the facts that remain true without root, so that a new fact is unknown until it is added here. The marks are

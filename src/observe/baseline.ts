@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Member, memberOn, type Observation } from "../model/observation.ts";
+import { type Member, memberOn, type Observation } from "../model/facts/observation.ts";
 import { PLANNED_ELECTION_MS } from "./election_limits.ts";
 
 /** How a service is worse than its baseline. */

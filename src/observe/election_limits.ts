@@ -15,7 +15,7 @@
  *
  * @module
  */
-import type { Observation, Policy } from "../model/observation.ts";
+import type { Observation, Policy } from "../model/facts/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 

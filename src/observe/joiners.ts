@@ -1,11 +1,11 @@
 /**
- * Discards what a joiner reports if it has started a cluster of its own (S3). `src/rules/s03_joiner.ts` has the proof.
+ * Discards what a joiner reports if it has started a cluster of its own (S3). `src/rules/identity/s03_joiner.ts` has the proof.
  *
  * @module
  */
-import type { NodeFacts } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
-import { hasOwnCluster } from "../rules/s03_joiner.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import { hasOwnCluster } from "../rules/identity/s03_joiner.ts";
 
 /** `startedEmpty`: the nodes that this run has found empty, and whose join it has begun. */
 export function withOwnClusters(

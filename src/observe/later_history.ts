@@ -9,10 +9,10 @@
  *
  * @module
  */
-import { hasAcceptedHistory, knownMemberIds, latchedAcceptance } from "../model/latch_history.ts";
-import type { Latch, NodeFacts } from "../model/node.ts";
-import { memberById, memberOn, type Observation, takesPart } from "../model/observation.ts";
-import { isCounter, type Position, type Rollback } from "../model/position.ts";
+import { hasAcceptedHistory, knownMemberIds, latchedAcceptance } from "../model/history/latch_history.ts";
+import type { Latch, NodeFacts } from "../model/facts/node.ts";
+import { memberById, memberOn, type Observation, takesPart } from "../model/facts/observation.ts";
+import { isCounter, type Position, type Rollback } from "../model/history/position.ts";
 import { rollbackOfCounters } from "./position.ts";
 
 /** What one node has stored about the cluster's history. */

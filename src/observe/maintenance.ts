@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { NodeFacts } from "../model/node.ts";
-import { formerClusters, type Observation } from "../model/observation.ts";
-import type { Hold, Maintenance, MaintenanceEntry } from "../model/maintenance.ts";
-import { quorumOver } from "../model/network.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
+import { formerClusters, type Observation } from "../model/facts/observation.ts";
+import type { Hold, Maintenance, MaintenanceEntry } from "../model/policy/maintenance.ts";
+import { quorumOver } from "../model/network/network.ts";
 
 /**
  * Adds the maintenance state to an observation. A member in maintenance counts as unhealthy even while it runs, because

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
-import { serves } from "../model/member_lists.ts";
-import type { NodeFacts } from "../model/node.ts";
-import { formerClusters, type Observation } from "../model/observation.ts";
-import { ACCEPT_ROLLBACK } from "../model/position.ts";
-import { quorumOf } from "../model/quorum.ts";
+import { advise } from "../model/advice/advise.ts";
+import { serves } from "../model/quorum/member_lists.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
+import { formerClusters, type Observation } from "../model/facts/observation.ts";
+import { ACCEPT_ROLLBACK } from "../model/history/position.ts";
+import { quorumOf } from "../model/quorum/quorum.ts";
 
 type Nodes = Observation["nodes"];
 

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { HostNode, Identity, NodeFacts, RecordedMember } from "../model/node.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { twoNodesOneMember } from "../rules/s03_identity.ts";
+import type { HostNode, Identity, NodeFacts, RecordedMember } from "../model/facts/node.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import { twoNodesOneMember } from "../rules/identity/s03_identity.ts";
 
 interface Matched {
   /** Member id → node name. */

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { RecordedMember, ServiceView } from "../model/node.ts";
-import type { Member, Observation } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
-import type { Tri } from "../model/tri.ts";
+import type { RecordedMember, ServiceView } from "../model/facts/node.ts";
+import type { Member, Observation } from "../model/facts/observation.ts";
+import { quorumOf } from "../model/quorum/quorum.ts";
+import type { Tri } from "../model/facts/tri.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { healthOf, unprovenOf, writeFaultOf } from "../rules/s05_health.ts";
+import { healthOf, unprovenOf, writeFaultOf } from "../rules/quorum/s05_health.ts";
 import { newestView, type SortedViews } from "./views.ts";
 
 interface HealthEvidence {

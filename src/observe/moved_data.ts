@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { endpointIn } from "../model/endpoint.ts";
-import type { HostNode, Identity, NodeFacts, PossibleCopy, RosterEntry } from "../model/node.ts";
-import { formerClusters, memberById, type Observation, voters } from "../model/observation.ts";
-import { hasPlaceholder } from "../model/roster.ts";
+import { endpointIn } from "../model/network/endpoint.ts";
+import type { HostNode, Identity, NodeFacts, PossibleCopy, RosterEntry } from "../model/facts/node.ts";
+import { formerClusters, memberById, type Observation, voters } from "../model/facts/observation.ts";
+import { hasPlaceholder } from "../model/quorum/roster.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { canonicalIp, isLoopbackAddress } from "../playbook/formats/ip_address.ts";
 

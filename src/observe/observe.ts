@@ -4,17 +4,17 @@
  *
  * @module
  */
-import { quorumOver } from "../model/network.ts";
-import type { HostNode, NodeFacts, PossibleCopy, RecordedMember, ServiceView } from "../model/node.ts";
-import { formerClusters, type Member, neverStarted, type Observation } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
-import type { Tri } from "../model/tri.ts";
+import { quorumOver } from "../model/network/network.ts";
+import type { HostNode, NodeFacts, PossibleCopy, RecordedMember, ServiceView } from "../model/facts/node.ts";
+import { formerClusters, type Member, neverStarted, type Observation } from "../model/facts/observation.ts";
+import { quorumOf } from "../model/quorum/quorum.ts";
+import type { Tri } from "../model/facts/tri.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { hasTrustedList } from "../model/member_lists.ts";
-import { foreignData, selfContradiction, withIdsCompared } from "../rules/s03_identity.ts";
-import { latchedClusters, likeliestCluster } from "../model/cluster_ids.ts";
-import { leaderGroups } from "../rules/s03_leaders.ts";
-import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
+import { hasTrustedList } from "../model/quorum/member_lists.ts";
+import { foreignData, selfContradiction, withIdsCompared } from "../rules/identity/s03_identity.ts";
+import { latchedClusters, likeliestCluster } from "../model/quorum/cluster_ids.ts";
+import { leaderGroups } from "../rules/identity/s03_leaders.ts";
+import { amongMembers, divergenceOf, type Fingerprints } from "../model/history/divergence.ts";
 import { withOwnClusters } from "./joiners.ts";
 import { matchMembers } from "./match.ts";
 import { withMaintenance } from "./maintenance.ts";
@@ -23,7 +23,7 @@ import { judgeMembers } from "./member_health.ts";
 import { currentViews, newestView, sortViews } from "./views.ts";
 import { withoutQuorum } from "./without_quorum.ts";
 import { withPossibleCopies } from "./moved_data.ts";
-import { runningCopies } from "../rules/s03_possible_copy.ts";
+import { runningCopies } from "../rules/identity/s03_possible_copy.ts";
 
 /** The part of a service that an observation needs. */
 export type ObservedService = Pick<

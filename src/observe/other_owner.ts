@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Observation } from "../model/observation.ts";
-import { generatedOn, generatedText, memberFacts, sharedCertificates, toolOf } from "../model/owner.ts";
-import type { Problem } from "../model/problem.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import { generatedOn, generatedText, memberFacts, sharedCertificates, toolOf } from "../model/facts/owner.ts";
+import type { Problem } from "../model/problems/problem.ts";
 
 export const hasGeneratedFiles = (seen: Observation): boolean => generatedOn(memberFacts(seen)).length > 0;
 

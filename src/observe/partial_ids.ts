@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NodeFacts } from "../model/node.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
 type Facts = Readonly<Record<string, NodeFacts>>;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { acceptanceOnNodes } from "../model/latch_history.ts";
-import type { NodeFacts } from "../model/node.ts";
-import { formerClusters, type Observation, voters } from "../model/observation.ts";
-import { isCounter, type Position, type PositionRecord, type Rollback } from "../model/position.ts";
+import { acceptanceOnNodes } from "../model/history/latch_history.ts";
+import type { NodeFacts } from "../model/facts/node.ts";
+import { formerClusters, type Observation, voters } from "../model/facts/observation.ts";
+import { isCounter, type Position, type PositionRecord, type Rollback } from "../model/history/position.ts";
 
 /** What one check says about the history of a serving cluster. */
 export interface PositionReading {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ServiceView } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
-import { quorumNodes } from "../rules/s03_leaders.ts";
+import type { ServiceView } from "../model/facts/node.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import { quorumNodes } from "../rules/identity/s03_leaders.ts";
 
 export type NodeView = readonly [node: string, view: ServiceView];
 

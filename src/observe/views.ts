@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { hasTrustedList, listsDiffer } from "../model/member_lists.ts";
-import type { ServiceView } from "../model/node.ts";
-import { formerClusters, type Observation } from "../model/observation.ts";
-import { sameIdsOtherData, twoClusters } from "../rules/s03_identity.ts";
-import { leaderGroups, twoLeaders } from "../rules/s03_leaders.ts";
-import { isRunningCopy } from "../rules/s03_possible_copy.ts";
-import { isConfirmed, withLoneJoiners } from "../rules/s03_joiner.ts";
+import { hasTrustedList, listsDiffer } from "../model/quorum/member_lists.ts";
+import type { ServiceView } from "../model/facts/node.ts";
+import { formerClusters, type Observation } from "../model/facts/observation.ts";
+import { sameIdsOtherData, twoClusters } from "../rules/identity/s03_identity.ts";
+import { leaderGroups, twoLeaders } from "../rules/identity/s03_leaders.ts";
+import { isRunningCopy } from "../rules/identity/s03_possible_copy.ts";
+import { isConfirmed, withLoneJoiners } from "../rules/identity/s03_joiner.ts";
 import { type NodeView, sideOrder } from "./sides.ts";
 
 export interface SortedViews {

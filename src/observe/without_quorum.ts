@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts } from "../model/node.ts";
-import { formerClusters, type Member, type Observation } from "../model/observation.ts";
+import type { HostNode, NodeFacts } from "../model/facts/node.ts";
+import { formerClusters, type Member, type Observation } from "../model/facts/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { serves } from "../model/member_lists.ts";
-import { hasMember, possibleQuorum } from "../rules/s24_unknown_quorum.ts";
+import { serves } from "../model/quorum/member_lists.ts";
+import { hasMember, possibleQuorum } from "../rules/quorum/s24_unknown_quorum.ts";
 import { matchMembers } from "./match.ts";
 
 /**

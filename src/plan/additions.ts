@@ -5,7 +5,7 @@
  * @module
  */
 import type { Step } from "../playbook/dsl/step.ts";
-import { inOrderAfterRecovery, inRunOrder } from "../rules/s18_snapshot.ts";
+import { inOrderAfterRecovery, inRunOrder } from "../rules/data/s18_snapshot.ts";
 import type { ChangeToPlan } from "./change_to_plan.ts";
 import { withDamageTests } from "./damage_tests.ts";
 import { withFinalWait } from "./final_wait.ts";
@@ -21,7 +21,7 @@ import { withStopConfirmation } from "./stop_confirmation.ts";
 type Rewrite = (steps: readonly Step[], subject: ChangeToPlan) => readonly Step[];
 
 /**
- * The checks that the step runner makes before each step. `src/engine/step_checks.ts` implements them, except
+ * The checks that the step runner makes before each step. `src/engine/change/step_checks.ts` implements them, except
  * for `src/engine/steps/drain_record.ts`.
  */
 export type StepCheckName =
@@ -36,7 +36,7 @@ export type StepCheckName =
 type Addition =
   & { readonly text: string }
   & (
-    /** Adds steps. `src/rules/order.ts` then checks the order of the whole list. */
+    /** Adds steps. `src/rules/steps/order.ts` then checks the order of the whole list. */
     | { readonly insert: Rewrite }
     /** Changes the list after that check. */
     | { readonly arrange: Rewrite }

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { Target } from "../model/observation.ts";
+import type { Change } from "../model/work/change.ts";
+import type { Target } from "../model/facts/observation.ts";
 import type { Service, StepContext } from "../playbook/contract/plugin.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation, Target } from "../model/observation.ts";
+import type { Observation, Target } from "../model/facts/observation.ts";
 import { preambleFor } from "../node/shell.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";

@@ -8,13 +8,13 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
+import { advise } from "../model/advice/advise.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
 import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
 import { node as onNode } from "../playbook/dsl/where.ts";
-import { damageError } from "../model/member_process.ts";
+import { damageError } from "../model/facts/member_process.ts";
 import { numberedId, testsFor } from "../playbook/contract/node_tests.ts";
 import type { ChangeToPlan } from "./change_to_plan.ts";
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Case } from "../model/change.ts";
-import type { Target } from "../model/observation.ts";
-import type { ServicePlan } from "../model/plan.ts";
+import type { Case } from "../model/work/change.ts";
+import type { Target } from "../model/facts/observation.ts";
+import type { ServicePlan } from "../model/work/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { ofTasks, sampleCase } from "./sample.ts";
 import { planChange } from "./steps.ts";

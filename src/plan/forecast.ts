@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { HostNode, NodeFacts } from "../model/node.ts";
-import { memberOn, type Observation } from "../model/observation.ts";
-import type { RequestedWork } from "../model/request.ts";
+import type { Change } from "../model/work/change.ts";
+import type { HostNode, NodeFacts } from "../model/facts/node.ts";
+import { memberOn, type Observation } from "../model/facts/observation.ts";
+import type { RequestedWork } from "../model/work/request.ts";
 import { withMaintenance } from "../observe/maintenance.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import type { Service } from "../playbook/contract/plugin.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { copyNameIn, isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
-import { SEE_STATUS } from "../model/usual_advice.ts";
+import { copyNameIn, isUnconfirmedCopy } from "../model/policy/unconfirmed_copy.ts";
+import { SEE_STATUS } from "../model/advice/usual_advice.ts";
 import { all } from "../playbook/dsl/probe.ts";
 import { must, type Step, step } from "../playbook/dsl/step.ts";
 import type { ChangeToPlan } from "./change_to_plan.ts";

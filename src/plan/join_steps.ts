@@ -1,12 +1,12 @@
 /**
- * The steps that keep a joiner from serving a cluster of its own (`src/rules/s03_joiner.ts`). They record the earlier voters on the
+ * The steps that keep a joiner from serving a cluster of its own (`src/rules/identity/s03_joiner.ts`). They record the earlier voters on the
  * node, delete that record once those voters confirm the join, and stop a joiner that has elected itself.
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
-import { type Observation, voters } from "../model/observation.ts";
+import type { Change } from "../model/work/change.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import { type Observation, voters } from "../model/facts/observation.ts";
 import { JOIN_MARK, joinLines } from "../node/join_mark.ts";
 import { readPosition } from "../observe/position.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
@@ -17,7 +17,7 @@ import { all, healthy, voter } from "../playbook/dsl/probe.ts";
 import { renderCommand } from "../playbook/dsl/render.ts";
 import { given, run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
-import { setsOwnClusterAside } from "../rules/s03_joiner.ts";
+import { setsOwnClusterAside } from "../rules/identity/s03_joiner.ts";
 import { type ChangeToPlan, refusesAtOnce } from "./change_to_plan.ts";
 
 export function withJoinRecord(

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { HostNode } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { Observation } from "../model/facts/observation.ts";
 import type { Need, Service } from "../playbook/contract/plugin.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import {

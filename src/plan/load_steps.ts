@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
+import type { Change } from "../model/work/change.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { Observation } from "../model/facts/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { nothing } from "../playbook/dsl/effect.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import { memberOn, type Observation } from "../model/observation.ts";
-import { type Generated, generatedOn, generatedText, toolOf } from "../model/owner.ts";
-import { settingChanges } from "../model/settings.ts";
+import type { Change } from "../model/work/change.ts";
+import { memberOn, type Observation } from "../model/facts/observation.ts";
+import { type Generated, generatedOn, generatedText, toolOf } from "../model/facts/owner.ts";
+import { settingChanges } from "../model/settings/settings.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
 export function ownerWarnings(service: Service, change: Change, seen: Observation): readonly string[] {

@@ -4,29 +4,29 @@
  * @module
  */
 import type { Judge } from "../classify/input.ts";
-import { fulfilsRebuild } from "../classify/rebuild_request.ts";
-import { provisionedBy, refusalsOf } from "../model/change.ts";
-import { memberById, stepContext, type Target, voters } from "../model/observation.ts";
-import type { CheckResult, PlannedChange, ServicePlan } from "../model/plan.ts";
+import { fulfilsRebuild } from "../classify/repairs/rebuild_request.ts";
+import { provisionedBy, refusalsOf } from "../model/work/change.ts";
+import { memberById, stepContext, type Target, voters } from "../model/facts/observation.ts";
+import type { CheckResult, PlannedChange, ServicePlan } from "../model/work/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { refusalOf } from "../playbook/dsl/refused.ts";
 import type { Step } from "../playbook/dsl/step.ts";
-import { badOrder } from "../rules/order.ts";
-import { concerns, type Refusal, withMore } from "../model/refusal.ts";
-import type { Request } from "../model/request.ts";
+import { badOrder } from "../rules/steps/order.ts";
+import { concerns, type Refusal, withMore } from "../model/problems/refusal.ts";
+import type { Request } from "../model/work/request.ts";
 import { runsAgain } from "./step_expectations.ts";
 import { afterMarks, afterStarts } from "./forecast.ts";
 import { repetitionOf } from "./repetition.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
-import { afterTask, tasksBeside } from "../classify/tasks.ts";
+import { afterTask, tasksBeside } from "../classify/upkeep/tasks.ts";
 import { hostChange, stepsFor } from "./requests.ts";
 import { strandedBy } from "../rules/clients/s31_last_address.ts";
-import { withRejoining } from "../rules/rejoining.ts";
+import { withRejoining } from "../rules/membership/rejoining.ts";
 import { decide, type DecisionResult } from "../classify/decide.ts";
 import { imagine } from "../classify/imagine.ts";
-import { afterProvision } from "../model/exclusions.ts";
-import { inWindow, removalsIn } from "../rules/s09_removal_limit.ts";
+import { afterProvision } from "../model/work/exclusions.ts";
+import { inWindow, removalsIn } from "../rules/membership/s09_removal_limit.ts";
 
 /** The limit for a playbook that never converges. It is enough to move nine members to TLS and through four versions. */
 const MOST_CHANGES = 128;

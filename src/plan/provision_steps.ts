@@ -5,11 +5,11 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
-import type { Provision } from "../model/inventory.ts";
-import type { HostNode } from "../model/node.ts";
-import { memberOn, type Observation } from "../model/observation.ts";
-import type { ProvisionWork } from "../model/request.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { Provision } from "../model/network/inventory.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import { memberOn, type Observation } from "../model/facts/observation.ts";
+import type { ProvisionWork } from "../model/work/request.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
-import { type Change, subjectOf } from "../model/change.ts";
-import { completedKey, SAME_CHANGE_LIMIT } from "../model/change_key.ts";
-import { memberOn, type Observation } from "../model/observation.ts";
-import type { PlannedChange } from "../model/plan.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { advise } from "../model/advice/advise.ts";
+import { type Change, subjectOf } from "../model/work/change.ts";
+import { completedKey, SAME_CHANGE_LIMIT } from "../model/work/change_key.ts";
+import { memberOn, type Observation } from "../model/facts/observation.ts";
+import type { PlannedChange } from "../model/work/plan.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 
 interface Repetition {
   /** The position of the first change that only repeats an earlier one. */

@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { memberOrNone, requestedTask } from "../classify/requests.ts";
-import { advise } from "../model/advise.ts";
-import type { ApprovedPlan } from "../model/approval_record.ts";
-import { planState } from "../model/approved_plan.ts";
-import type { Change, Changes } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
-import type { Observation, Target } from "../model/observation.ts";
-import type { HostWork, RequestedWork } from "../model/request.ts";
+import { memberOrNone, requestedTask } from "../classify/upkeep/requests.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { ApprovedPlan } from "../model/policy/approval_record.ts";
+import { planState } from "../model/policy/approved_plan.ts";
+import type { Change, Changes } from "../model/work/change.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { Observation, Target } from "../model/facts/observation.ts";
+import type { HostWork, RequestedWork } from "../model/work/request.ts";
 import { ACCEPTANCE_MARK, acceptanceLines } from "../node/acceptance_mark.ts";
 import { APPROVAL_MARK, approvalLines } from "../node/approval_mark.ts";
 import { sh } from "../playbook/dsl/command.ts";

@@ -10,9 +10,9 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
-import { memberOn, type Observation } from "../model/observation.ts";
+import type { Change } from "../model/work/change.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import { memberOn, type Observation } from "../model/facts/observation.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";
 import { type Effect, preflightOn } from "../playbook/dsl/effect.ts";
 import { hostOf, interrupts } from "../playbook/dsl/effect_traits.ts";

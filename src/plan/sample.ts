@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
-import type { Case, Change } from "../model/change.ts";
-import type { HostNode, Latch, NodeFacts } from "../model/node.ts";
-import type { Member, Observation, Policy, Target } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { Case, Change } from "../model/work/change.ts";
+import type { HostNode, Latch, NodeFacts } from "../model/facts/node.ts";
+import type { Member, Observation, Policy, Target } from "../model/facts/observation.ts";
+import { quorumOf } from "../model/quorum/quorum.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { recount } from "../playbook/projection.ts";
 

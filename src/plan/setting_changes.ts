@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { Observation } from "../model/observation.ts";
-import { type SettingChange, settingChanges } from "../model/settings.ts";
+import type { Change } from "../model/work/change.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import { type SettingChange, settingChanges } from "../model/settings/settings.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
 export function plannedSettings(

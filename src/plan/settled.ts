@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { Member } from "../model/observation.ts";
+import type { Change } from "../model/work/change.ts";
+import type { Member } from "../model/facts/observation.ts";
 import type { Drift } from "../playbook/contract/plugin.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { isFuture } from "../playbook/projection.ts";

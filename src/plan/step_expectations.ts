@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { HostNode, Latch } from "../model/node.ts";
-import { formerClusters, type Member, memberOn, type Observation } from "../model/observation.ts";
-import { type Quorum, quorumOf } from "../model/quorum.ts";
+import type { HostNode, Latch } from "../model/facts/node.ts";
+import { formerClusters, type Member, memberOn, type Observation } from "../model/facts/observation.ts";
+import { type Quorum, quorumOf } from "../model/quorum/quorum.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import type { Probe } from "../playbook/dsl/probe.ts";

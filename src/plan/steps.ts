@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
-import { type Observation, stepContext, type Target } from "../model/observation.ts";
-import type { PlannedChange, PlannedStep } from "../model/plan.ts";
+import type { Change } from "../model/work/change.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import { type Observation, stepContext, type Target } from "../model/facts/observation.ts";
+import type { PlannedChange, PlannedStep } from "../model/work/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { evaluate } from "../playbook/dsl/evaluate.ts";
@@ -16,7 +16,7 @@ import { type Probe, probeText } from "../playbook/dsl/probe.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { type Step, titleOf, transferText } from "../playbook/dsl/step.ts";
 import { whereText } from "../playbook/dsl/where.ts";
-import { stoppedBy } from "../rules/s29_dependents.ts";
+import { stoppedBy } from "../rules/hosts/s29_dependents.ts";
 import { arranged } from "./additions.ts";
 import { commandText, inputText, inSubshell, retryLoop, runbookText } from "./command_text.ts";
 import { afterMarks } from "./forecast.ts";

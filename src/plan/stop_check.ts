@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { Observation } from "../model/observation.ts";
+import type { Change } from "../model/work/change.ts";
+import type { Observation } from "../model/facts/observation.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
 import { hostOf } from "../playbook/dsl/effect_traits.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";

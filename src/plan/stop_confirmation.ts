@@ -1,16 +1,16 @@
 /**
  * Starts a member again unless the others hold the quorum after its planned stop. The rules allow a stop by what the other
  * members have shown so far; only a quorum that serves afterwards proves that they can do without the member
- * (`src/model/quorum_without.ts`).
+ * (`src/model/quorum/quorum_without.ts`).
  *
  * A restart needs no confirmation, because the same command starts the member again.
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
-import { type Member, memberOn, type Observation, takesPart, voters } from "../model/observation.ts";
-import { isStillCounted } from "../model/quorum_without.ts";
+import type { Change } from "../model/work/change.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import { type Member, memberOn, type Observation, takesPart, voters } from "../model/facts/observation.ts";
+import { isStillCounted } from "../model/quorum/quorum_without.ts";
 import { stopConfirmationMs } from "../observe/election_limits.ts";
 import { numberedId } from "../playbook/contract/node_tests.ts";
 import { sh } from "../playbook/dsl/command.ts";
@@ -18,7 +18,7 @@ import type { Effect } from "../playbook/dsl/effect.ts";
 import { hostOf } from "../playbook/dsl/effect_traits.ts";
 import { any, healthy, not, probeText, quorumWithout, running } from "../playbook/dsl/probe.ts";
 import { isActing, type Step, step, wait } from "../playbook/dsl/step.ts";
-import { isOutageAccepted } from "../rules/accepted_risks.ts";
+import { isOutageAccepted } from "../rules/policy/accepted_risks.ts";
 import type { ChangeToPlan } from "./change_to_plan.ts";
 import { maintainedWithoutStop } from "./stop_check.ts";
 

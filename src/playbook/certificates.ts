@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode } from "../model/node.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import type { Certificates, Leaf } from "./contract/capabilities/certificates.ts";
 import shell from "./certificates.sh" with { type: "text" };
 import { type Command, sh } from "./dsl/command.ts";

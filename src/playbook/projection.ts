@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { amongMembers } from "../model/divergence.ts";
-import { quorumOver } from "../model/network.ts";
-import type { Latch, NodeFacts } from "../model/node.ts";
-import { formerClusters, type Member, memberOn, type Observation } from "../model/observation.ts";
+import { amongMembers } from "../model/history/divergence.ts";
+import { quorumOver } from "../model/network/network.ts";
+import type { Latch, NodeFacts } from "../model/facts/node.ts";
+import { formerClusters, type Member, memberOn, type Observation } from "../model/facts/observation.ts";
 import type { Effect, Join } from "./dsl/effect.ts";
 import { interrupts, votesByItself } from "./dsl/effect_traits.ts";
-import { historyOf } from "../model/latch_history.ts";
-import { rosterOf } from "../model/roster.ts";
+import { historyOf } from "../model/history/latch_history.ts";
+import { rosterOf } from "../model/quorum/roster.ts";
 
 /** The placeholder that a plan shows for the id of a new member. */
 const futureId = (node: string): string => `<id of ${node}>`;

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { isSecret, type Settings } from "../model/settings.ts";
+import { isSecret, type Settings } from "../model/settings/settings.ts";
 import { type Command, sh } from "./dsl/command.ts";
 import { configures } from "./dsl/effect.ts";
 import { run, step } from "./dsl/step.ts";

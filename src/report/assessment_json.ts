@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type Assessment, type Availability, outOfSync } from "../model/assessment.ts";
-import { certaintyOf } from "../model/certainty.ts";
-import { type Certainty, nodesOf, type Problem } from "../model/problem.ts";
-import { isRefusal } from "../model/refusal.ts";
-import type { Way } from "../model/way.ts";
+import { type Assessment, type Availability, outOfSync } from "../model/problems/assessment.ts";
+import { certaintyOf } from "../model/problems/certainty.ts";
+import { type Certainty, nodesOf, type Problem } from "../model/problems/problem.ts";
+import { isRefusal } from "../model/problems/refusal.ts";
+import type { Way } from "../model/advice/way.ts";
 import { type Invocation, withSearch } from "./next_action.ts";
 
 interface ProblemJson extends Pick<Problem, "evidence" | "reason" | "unblock"> {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Diagnosis, Lead } from "../model/diagnosis.ts";
+import type { Diagnosis, Lead } from "../model/problems/diagnosis.ts";
 
 const MOST_CAUSES = 2;
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { duration } from "../model/duration.ts";
+import { duration } from "../model/text/duration.ts";
 import { count, placeText } from "./format.ts";
 import type { Line, Span } from "./lines.ts";
 

@@ -5,9 +5,9 @@
  */
 import { receiversOf } from "../config/receivers.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
-import { undecidedTargets, wantsDefaultBackups } from "../model/backup_policy.ts";
-import { durationText } from "../model/duration.ts";
-import { windowText } from "../model/time_window.ts";
+import { undecidedTargets, wantsDefaultBackups } from "../model/policy/backup_policy.ts";
+import { durationText } from "../model/text/duration.ts";
+import { windowText } from "../model/policy/time_window.ts";
 import { isOptions } from "../playbook/contract/options.ts";
 import { count } from "./format.ts";
 import { columns, type Line } from "./lines.ts";

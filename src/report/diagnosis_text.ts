@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Diagnosis, type DiagnosisFinding, SUMMARY_LINES } from "../model/diagnosis.ts";
+import { type Diagnosis, type DiagnosisFinding, SUMMARY_LINES } from "../model/problems/diagnosis.ts";
 import { blank, type Line } from "./lines.ts";
 
 const findingLine = (indent: string) => ({ kind, text, time }: DiagnosisFinding): Line => [

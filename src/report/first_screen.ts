@@ -5,17 +5,17 @@
  * @module
  */
 import { UNKNOWN_LOSS } from "../classify/advice/loss.ts";
-import type { Assessment, Availability } from "../model/assessment.ts";
-import { statesCause } from "../model/causes.ts";
-import { goneCondition } from "../model/command_line.ts";
-import type { Diagnosis } from "../model/diagnosis.ts";
-import { leaderLimitOf, leaderLimitText } from "../model/eligible_leaders.ts";
-import { sentencesOf } from "../model/log_text.ts";
-import type { Observation } from "../model/observation.ts";
-import { isSplit, nodesOf, type Problem } from "../model/problem.ts";
-import type { Quorum } from "../model/quorum.ts";
-import { isRefusal } from "../model/refusal.ts";
-import { type Rung, startsNewCluster, type Way } from "../model/way.ts";
+import type { Assessment, Availability } from "../model/problems/assessment.ts";
+import { statesCause } from "../model/problems/causes.ts";
+import { goneCondition } from "../model/advice/command_line.ts";
+import type { Diagnosis } from "../model/problems/diagnosis.ts";
+import { leaderLimitOf, leaderLimitText } from "../model/quorum/eligible_leaders.ts";
+import { sentencesOf } from "../model/text/log_text.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import { isSplit, nodesOf, type Problem } from "../model/problems/problem.ts";
+import type { Quorum } from "../model/quorum/quorum.ts";
+import { isRefusal } from "../model/problems/refusal.ts";
+import { type Rung, startsNewCluster, type Way } from "../model/advice/way.ts";
 import { probableCause } from "./cause.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { failures } from "./format.ts";

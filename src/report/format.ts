@@ -4,7 +4,7 @@
  * @module
  */
 import prettyBytes from "pretty-bytes";
-import type { Quorum } from "../model/quorum.ts";
+import type { Quorum } from "../model/quorum/quorum.ts";
 
 const states: Readonly<Record<string, string>> = {
   held: "quorum held",

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { AdviceText } from "../model/advice_text.ts";
-import { advise } from "../model/advise.ts";
-import type { NamedChange } from "../model/change.ts";
-import type { Quorum } from "../model/quorum.ts";
-import { gistOf, needsOperator, type Refusal, RULED_OUT } from "../model/refusal.ts";
+import type { AdviceText } from "../model/advice/advice_text.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { NamedChange } from "../model/work/change.ts";
+import type { Quorum } from "../model/quorum/quorum.ts";
+import { gistOf, needsOperator, type Refusal, RULED_OUT } from "../model/problems/refusal.ts";
 import { sentence } from "./sentence.ts";
 
 /** Whether this change has started a new cluster in place of a lost one. */

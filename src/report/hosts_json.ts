@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type BlockedPath, pathAdvice, pathsText } from "../model/network.ts";
-import type { HostNode, NodeFacts } from "../model/node.ts";
-import { allObjections, eachOf, type Refusal } from "../model/refusal.ts";
+import { type BlockedPath, pathAdvice, pathsText } from "../model/network/network.ts";
+import type { HostNode, NodeFacts } from "../model/facts/node.ts";
+import { allObjections, eachOf, type Refusal } from "../model/problems/refusal.ts";
 import { diskNotices } from "../node/disk_and_clock.ts";
 import { nodeObjection } from "../classify/objections.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Diagnosis } from "../model/diagnosis.ts";
+import type { Diagnosis } from "../model/problems/diagnosis.ts";
 import {
   type Member,
   memberById,
@@ -11,9 +11,9 @@ import {
   type Observation,
   stepContext,
   type Target,
-} from "../model/observation.ts";
-import type { PlanApproval, PlannedStep, ServicePlan } from "../model/plan.ts";
-import type { Quorum } from "../model/quorum.ts";
+} from "../model/facts/observation.ts";
+import type { PlanApproval, PlannedStep, ServicePlan } from "../model/work/plan.ts";
+import type { Quorum } from "../model/quorum/quorum.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { stops } from "../plan/restart_preflight.ts";
 import { outcome } from "../plan/step_expectations.ts";

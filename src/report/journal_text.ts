@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { changeTitle } from "../model/change.ts";
+import { changeTitle } from "../model/work/change.ts";
 import type { JournalRun } from "../state/journal_reader.ts";
-import { type Event, isRoutineDeletion } from "../model/event.ts";
+import { type Event, isRoutineDeletion } from "../model/work/event.ts";
 import { lasting } from "./format.ts";
 import { labelOf } from "./headline.ts";
-import { needsOperator } from "../model/refusal.ts";
-import { settingChangeText } from "../model/settings.ts";
+import { needsOperator } from "../model/problems/refusal.ts";
+import { settingChangeText } from "../model/settings/settings.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";
 import { blank, columns, type Line, type Span, widthOf } from "./lines.ts";
 import { plain } from "./run_log_lines.ts";
-import { duration } from "../model/duration.ts";
+import { duration } from "../model/text/duration.ts";
 import { wrap } from "./wrap.ts";
 
 const clock = (time: string): string => time.replace("T", " ").replace(/\.\d+Z$/, "Z");

@@ -4,14 +4,14 @@
  * @module
  */
 import { headlineOf, isPause, marginOf, remedySentence, rulesOf } from "./headline.ts";
-import { ASSESSED, type Event, type SideEffect } from "../model/event.ts";
-import type { Quorum } from "../model/quorum.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { ASSESSED, type Event, type SideEffect } from "../model/work/event.ts";
+import type { Quorum } from "../model/quorum/quorum.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 import { count } from "./format.ts";
-import { duration } from "../model/duration.ts";
+import { duration } from "../model/text/duration.ts";
 import type { Line } from "./lines.ts";
-import { outOfSync } from "../model/assessment.ts";
-import { isAboutClients } from "../model/clients.ts";
+import { outOfSync } from "../model/problems/assessment.ts";
+import { isAboutClients } from "../model/network/clients.ts";
 
 type End = Extract<Event, { readonly event: "runEnded" }>;
 

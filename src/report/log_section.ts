@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Diagnosis, ERROR_KINDS, type LoggedError } from "../model/diagnosis.ts";
-import { shapeOf } from "../model/log_text.ts";
+import { type Diagnosis, ERROR_KINDS, type LoggedError } from "../model/problems/diagnosis.ts";
+import { shapeOf } from "../model/text/log_text.ts";
 
 /** A quoted log message, with a heading that says who logged it and how often. */
 export interface Quotation {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { WayBack } from "../model/audit.ts";
-import { PROCEDURES } from "../model/advice_steps.ts";
-import type { Way } from "../model/way.ts";
+import type { WayBack } from "../model/problems/audit.ts";
+import { PROCEDURES } from "../model/advice/advice_steps.ts";
+import type { Way } from "../model/advice/way.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { sentence } from "./sentence.ts";
 

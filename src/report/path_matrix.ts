@@ -11,7 +11,7 @@ import {
   type PathCell,
   type PathFault,
   type PathMatrix,
-} from "../model/path_matrix.ts";
+} from "../model/network/path_matrix.ts";
 import { columns, type Line, type Span } from "./lines.ts";
 
 /** What was measured on some paths, and a guess at its cause. */

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { workText } from "../model/approved_plan.ts";
-import { completedKey } from "../model/change_key.ts";
-import type { PlannedChange } from "../model/plan.ts";
+import { workText } from "../model/policy/approved_plan.ts";
+import { completedKey } from "../model/work/change_key.ts";
+import type { PlannedChange } from "../model/work/plan.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line } from "./lines.ts";
 import { changeText } from "./plan_change_block.ts";

@@ -4,18 +4,18 @@
  *
  * @module
  */
-import { type Change, changeTitle, namedChange } from "../model/change.ts";
-import { memberText } from "../model/observation.ts";
-import type { PlannedChange, PlannedStep } from "../model/plan.ts";
-import type { Quorum } from "../model/quorum.ts";
-import { settingChangeText } from "../model/settings.ts";
+import { type Change, changeTitle, namedChange } from "../model/work/change.ts";
+import { memberText } from "../model/facts/observation.ts";
+import type { PlannedChange, PlannedStep } from "../model/work/plan.ts";
+import type { Quorum } from "../model/quorum/quorum.ts";
+import { settingChangeText } from "../model/settings/settings.ts";
 import { count, failures, placeText } from "./format.ts";
 import type { Impact } from "./impact.ts";
 import { hang, type Line, type Span, type Style } from "./lines.ts";
-import type { Observation } from "../model/observation.ts";
-import { damageError } from "../model/member_process.ts";
+import type { Observation } from "../model/facts/observation.ts";
+import { damageError } from "../model/facts/member_process.ts";
 import { COLUMNS, wrapAroundCommands } from "./wrap.ts";
-import { strandingText } from "../model/client_text.ts";
+import { strandingText } from "../model/network/client_text.ts";
 
 /** The replacement of the only voter just adds the new member. A later change removes the old one. */
 export function shownChange({ change, steps }: PlannedChange): Change {

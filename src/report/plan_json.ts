@@ -4,15 +4,15 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { PlannedChange, PlannedStep } from "../model/plan.ts";
+import type { Change } from "../model/work/change.ts";
+import type { PlannedChange, PlannedStep } from "../model/work/plan.ts";
 import { type AssessmentJson, assessmentJson } from "./assessment_json.ts";
 import type { ShownPlan } from "./impact.ts";
 import { heldChanges } from "./plan_approval.ts";
-import type { Quorum } from "../model/quorum.ts";
-import { plain, type Refusal, withPreconditions } from "../model/refusal.ts";
-import type { SettingChange } from "../model/settings.ts";
-import type { Stranding } from "../model/clients.ts";
+import type { Quorum } from "../model/quorum/quorum.ts";
+import { plain, type Refusal, withPreconditions } from "../model/problems/refusal.ts";
+import type { SettingChange } from "../model/settings/settings.ts";
+import type { Stranding } from "../model/network/clients.ts";
 
 export interface PlanDocument {
   readonly schemaVersion: 1;

@@ -4,10 +4,10 @@
  * @module
  */
 import { labelOf } from "./headline.ts";
-import { ENVIRONMENT } from "../model/environment.ts";
-import { subjectOf } from "../model/change.ts";
-import type { HostNode } from "../model/node.ts";
-import type { PlannedStep, ServicePlan } from "../model/plan.ts";
+import { ENVIRONMENT } from "../model/io/environment.ts";
+import { subjectOf } from "../model/work/change.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { PlannedStep, ServicePlan } from "../model/work/plan.ts";
 import { quorumLine, votersText } from "./format.ts";
 
 /** The head of the script. The steps must run on different hosts, so the script exits at once if it is run as a whole. */

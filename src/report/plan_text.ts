@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { outOfSync } from "../model/assessment.ts";
-import { waitingText } from "../model/deferral.ts";
-import { windowText } from "../model/time_window.ts";
+import { outOfSync } from "../model/problems/assessment.ts";
+import { waitingText } from "../model/policy/deferral.ts";
+import { windowText } from "../model/policy/time_window.ts";
 import { screenBody, type ScreenOptions } from "./first_screen.ts";
 import { headlineOf, problemText } from "./headline.ts";
-import type { ServicePlan } from "../model/plan.ts";
-import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
+import type { ServicePlan } from "../model/work/plan.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import { acceptanceLines, refusalBlock } from "./refusal_text.ts";
 import { approvalText, heldChanges } from "./plan_approval.ts";
 import { changeText, shownChange, stepsText, tallyOf } from "./plan_change_block.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Happening } from "../model/event.ts";
+import type { Happening } from "../model/work/event.ts";
 import { bytes } from "./format.ts";
-import { duration } from "../model/duration.ts";
+import { duration } from "../model/text/duration.ts";
 
 /** The amount, the rate, and the time left if the total is known. */
 export function progressText(progress: Extract<Happening, { event: "stepProgress" }>): string {

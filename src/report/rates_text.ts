@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { MeasuredRate, Rates, Resource } from "../model/diagnosis.ts";
-import { duration } from "../model/duration.ts";
+import type { MeasuredRate, Rates, Resource } from "../model/problems/diagnosis.ts";
+import { duration } from "../model/text/duration.ts";
 import { columns, type Line, type Span } from "./lines.ts";
 
 /** The resources that every member uses, so a missing measurement of them is worth mentioning. */

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Begins } from "../engine/recovery_proposal.ts";
-import { causesIn } from "../model/causes.ts";
-import { duration } from "../model/duration.ts";
-import { type Observation, replacedClusters } from "../model/observation.ts";
+import type { Begins } from "../engine/recovery/recovery_proposal.ts";
+import { causesIn } from "../model/problems/causes.ts";
+import { duration } from "../model/text/duration.ts";
+import { type Observation, replacedClusters } from "../model/facts/observation.ts";
 import type { Consequences } from "../playbook/contract/plugin.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
-import { meetsEveryMajority } from "../model/quorum.ts";
+import { meetsEveryMajority } from "../model/quorum/quorum.ts";
 import {
   droppedData,
   hasEveryWrite,
@@ -19,7 +19,7 @@ import {
 } from "../playbook/survey/lost_writes.ts";
 import type { FromDisk } from "../playbook/survey/source.ts";
 import type { Survivor } from "../playbook/survey/survivors.ts";
-import { isStoppedJoiner, stoppedJoinerText } from "../model/stopped_joiner.ts";
+import { isStoppedJoiner, stoppedJoinerText } from "../model/quorum/stopped_joiner.ts";
 import { hang, type Line, type Style } from "./lines.ts";
 
 /** The snapshot of a restore. */

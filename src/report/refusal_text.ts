@@ -4,8 +4,8 @@
  * @module
  */
 import { labelOf } from "./headline.ts";
-import type { Failure } from "../model/event.ts";
-import { needsOperator, type Refusal } from "../model/refusal.ts";
+import type { Failure } from "../model/work/event.ts";
+import { needsOperator, type Refusal } from "../model/problems/refusal.ts";
 import { hang, type Line } from "./lines.ts";
 
 /** The node, the command, its error and output, and the fix. */

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { duration } from "../model/duration.ts";
-import { ASSESSED, type Event } from "../model/event.ts";
-import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
+import { duration } from "../model/text/duration.ts";
+import { ASSESSED, type Event } from "../model/work/event.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import { firstScreen, type ScreenOptions } from "./first_screen.ts";
 import { count } from "./format.ts";
 import { unchangedText } from "./last_line.ts";

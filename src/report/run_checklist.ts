@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { changeTitle } from "../model/change.ts";
-import type { Event } from "../model/event.ts";
+import { changeTitle } from "../model/work/change.ts";
+import type { Event } from "../model/work/event.ts";
 import {
   asciiSigns,
   type ChecklistRow,
@@ -21,7 +21,7 @@ import { progressText } from "./progress.ts";
 import { plain } from "./run_log_lines.ts";
 import type { Line } from "./lines.ts";
 import { count } from "./format.ts";
-import { duration } from "../model/duration.ts";
+import { duration } from "../model/text/duration.ts";
 
 export interface Size {
   readonly columns: number;

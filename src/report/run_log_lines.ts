@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { changeTitle, type NamedChange } from "../model/change.ts";
-import { type Deleting, type Event, isRoutineDeletion, type StepName } from "../model/event.ts";
+import { changeTitle, type NamedChange } from "../model/work/change.ts";
+import { type Deleting, type Event, isRoutineDeletion, type StepName } from "../model/work/event.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { headlineOf, isRecovery, problemText } from "./headline.ts";
 import { type Course, lastLine } from "./last_line.ts";
@@ -13,7 +13,7 @@ import { failureBlock, refusalBlock } from "./refusal_text.ts";
 import { hang, type Line } from "./lines.ts";
 import { count, placeText, quorumLine } from "./format.ts";
 import { progressText } from "./progress.ts";
-import { duration } from "../model/duration.ts";
+import { duration } from "../model/text/duration.ts";
 
 interface Loudness {
   /** Prints only what went wrong. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ServiceState, VoterFault, VoterFaults } from "../model/service_state.ts";
+import type { ServiceState, VoterFault, VoterFaults } from "../model/problems/service_state.ts";
 import { failures } from "./format.ts";
 
 const FAULTS: readonly (readonly [VoterFault, one: string, several: string])[] = [

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { OutsideHost, Target } from "../model/observation.ts";
+import type { OutsideHost, Target } from "../model/facts/observation.ts";
 import {
   addressOf,
   type Lineage,
   type OldHost,
   oldHostText,
   type UnlistedCluster,
-} from "../model/old_cluster.ts";
+} from "../model/history/old_cluster.ts";
 import { hang, type Line } from "./lines.ts";
 
 const row = (label: string, text: string): readonly Line[] => hang(`  ${label.padEnd(13)}`, text, "yellow");

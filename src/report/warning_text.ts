@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Warning } from "../model/assessment.ts";
+import type { Warning } from "../model/problems/assessment.ts";
 import type { Line } from "./lines.ts";
 
 export const PAUSED = "nothing is changed or repaired until you remove policy.paused";

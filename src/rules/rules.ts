@@ -1,39 +1,44 @@
 /**
  * The one list of rules, in the order in which their objections are reported. `src/classify/objections.ts` evaluates it for
- * every command. To add a rule, write its function in a file of this folder, and add one line here.
+ * every command. To add a rule, write its function in a file of a folder here, and add one line here.
  *
- * The step runner also judges the effect of each step right before it runs (`effects.ts`).
+ * The step runner also judges the effect of each step right before it runs (`steps/effects.ts`).
  *
  * @module
  */
-import { endangersQuorum } from "./changes.ts";
-import { needsWholeConfig } from "./cut_off_config.ts";
-import { touchesForeignUnit } from "./foreign_unit.ts";
-import { cannotBeKeptOut, leavesAsWitness, leavesInMaintenance, leavesTooSoon } from "./leaving.ts";
-import { full, heldByPerson, lacksRoom, unfit } from "./node_fit.ts";
+import { endangersQuorum } from "./quorum/changes.ts";
+import { needsWholeConfig } from "./policy/cut_off_config.ts";
+import { touchesForeignUnit } from "./hosts/foreign_unit.ts";
+import {
+  cannotBeKeptOut,
+  leavesAsWitness,
+  leavesInMaintenance,
+  leavesTooSoon,
+} from "./membership/leaving.ts";
+import { full, heldByPerson, lacksRoom, unfit } from "./hosts/node_fit.ts";
 import { breaksServiceLimit } from "./plugin_objection.ts";
 import { forbidsExpiredRestart } from "./quorum/s06_expired_restart.ts";
 import { forbidsHostWork } from "./quorum/s06_maintenance.ts";
 import { reliesOnRecoveredVoter } from "./quorum/s06_recent_outage.ts";
-import { revertedTwice } from "./reverted_settings.ts";
+import { revertedTwice } from "./steps/reverted_settings.ts";
 import type { Rule } from "./rule.ts";
-import { shrinksBelowMinimum } from "./s10_shrink.ts";
-import { joinsUnlikePeers } from "./s12_joiner_settings.ts";
-import { mightNotReturn } from "./s12_restart_preflight.ts";
-import { afterUndeclaredEffect } from "./s13_undeclared_effect.ts";
-import { notAllowed } from "./s23_allowed_work.ts";
-import { outsidePlan } from "./s23_approved_plan.ts";
-import { paused, readOnly } from "./s23_paused.ts";
-import { outsideWindow } from "./s23_window.ts";
-import { restsOnUncheckedState } from "./s24_unchecked.ts";
-import { copiesLeaderInDoubt, dropsCopyInDoubt, noAgreedData } from "./s27_diverged.ts";
-import { waitsForStability } from "./s30_unstable.ts";
-import { discardsAfterRollback } from "./s32_rollback.ts";
-import { unclearCluster } from "./unclear_cluster.ts";
+import { shrinksBelowMinimum } from "./policy/s10_shrink.ts";
+import { joinsUnlikePeers } from "./membership/s12_joiner_settings.ts";
+import { mightNotReturn } from "./hosts/s12_restart_preflight.ts";
+import { afterUndeclaredEffect } from "./steps/s13_undeclared_effect.ts";
+import { notAllowed } from "./policy/s23_allowed_work.ts";
+import { outsidePlan } from "./policy/s23_approved_plan.ts";
+import { paused, readOnly } from "./policy/s23_paused.ts";
+import { outsideWindow } from "./policy/s23_window.ts";
+import { restsOnUncheckedState } from "./quorum/s24_unchecked.ts";
+import { copiesLeaderInDoubt, dropsCopyInDoubt, noAgreedData } from "./data/s27_diverged.ts";
+import { waitsForStability } from "./quorum/s30_unstable.ts";
+import { discardsAfterRollback } from "./data/s32_rollback.ts";
+import { unclearCluster } from "./identity/unclear_cluster.ts";
 import { removesLastAddress } from "./clients/s31_last_address.ts";
-import { formatsOtherDisk } from "./s03_recorded_disks.ts";
-import { afterOwnCluster } from "./s03_stopped_joiner.ts";
-import { usesPossibleCopy } from "./s03_possible_copy.ts";
+import { formatsOtherDisk } from "./identity/s03_recorded_disks.ts";
+import { afterOwnCluster } from "./identity/s03_stopped_joiner.ts";
+import { usesPossibleCopy } from "./identity/s03_possible_copy.ts";
 
 export const rules: Rule[] = [
   // `recover` and `forget` resolve doubts about the cluster's identity, and have their own proofs. Work on a host

@@ -3,13 +3,17 @@
  *
  * @module
  */
-import { chooseRecovery, recoveryRuledOut } from "../classify/recovery.ts";
+import { chooseRecovery, recoveryRuledOut } from "../classify/no_quorum/recovery.ts";
 import { applyService } from "../engine/apply.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import { runRecovery } from "../engine/recover_and_restore.ts";
-import { recoveryChange, type RecoveryMethod, type SuccessionJudge } from "../engine/recovery_proposal.ts";
-import type { ApplyResult } from "../engine/run_lock.ts";
-import type { Happening } from "../model/event.ts";
+import { runRecovery } from "../engine/recovery/recover_and_restore.ts";
+import {
+  recoveryChange,
+  type RecoveryMethod,
+  type SuccessionJudge,
+} from "../engine/recovery/recovery_proposal.ts";
+import type { ApplyResult } from "../engine/locks/run_lock.ts";
+import type { Happening } from "../model/work/event.ts";
 
 /** The advice that the simulated operator follows. No random fault destroys all data, so `restore` and `forget` are never needed. */
 export const simulatedCommands: readonly string[] = ["apply", "rebuild", "recover"];

@@ -13,9 +13,9 @@ import type {
   NodeFacts,
   RecordedMember,
   ServiceView,
-} from "../model/node.ts";
-import { type GivenSettings, type Settings, withoutSecrets } from "../model/settings.ts";
-import { known, type Tri } from "../model/tri.ts";
+} from "../model/facts/node.ts";
+import { type GivenSettings, type Settings, withoutSecrets } from "../model/settings/settings.ts";
+import { known, type Tri } from "../model/facts/tri.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
 import { canonicalIp } from "../playbook/formats/ip_address.ts";
 import { whyNotGone } from "../node/mount_proof.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DataPlace, HostNode } from "../model/node.ts";
+import type { DataPlace, HostNode } from "../model/facts/node.ts";
 import type { RunHistory } from "./checks/invariants.ts";
 import type { OwnCluster } from "./faults/own_cluster.ts";
 import type { Disk, Entry, SimulatedPeer } from "./peer.ts";

@@ -4,12 +4,12 @@
  * @module
  */
 import type { PathQuery, PathResult } from "../engine/probes/port_probe.ts";
-import type { Fingerprint } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
+import type { Fingerprint } from "../model/facts/node.ts";
+import type { Observation } from "../model/facts/observation.ts";
 import type { Host } from "./host.ts";
 import type { Disk, SimulatedPeer } from "./peer.ts";
 import type { World } from "./world.ts";
-import type { Path } from "../model/network.ts";
+import type { Path } from "../model/network/network.ts";
 
 /** A counter like etcd's revision. It does not reflect the missing writes that only a hash reveals. */
 export const countOf = ({ commit, gaps = [] }: Disk): number =>

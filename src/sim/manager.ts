@@ -6,11 +6,11 @@
  */
 import type { Checks } from "../engine/view/node_checks.ts";
 import type { Outside, ReturnNotes } from "../engine/outside.ts";
-import type { Store } from "../model/store.ts";
+import type { Store } from "../model/io/store.ts";
 import type { PathQuery, PathResult } from "../engine/probes/port_probe.ts";
-import type { Fleet, Reply, SessionReply } from "../model/fleet.ts";
-import type { Fingerprint, HostNode, NodeFacts } from "../model/node.ts";
-import type { Memory, Observation, Target } from "../model/observation.ts";
+import type { Fleet, Reply, SessionReply } from "../model/io/fleet.ts";
+import type { Fingerprint, HostNode, NodeFacts } from "../model/facts/node.ts";
+import type { Memory, Observation, Target } from "../model/facts/observation.ts";
 import { memoryOf } from "../state/memory_format.ts";
 import { unreached } from "../node/parse.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
@@ -24,8 +24,8 @@ import type { Random } from "./random.ts";
 import { exited, SimSession, unreachable } from "./session.ts";
 import type { World } from "./world.ts";
 import { told } from "./story.ts";
-import type { Case } from "../model/change.ts";
-import type { Happening } from "../model/event.ts";
+import type { Case } from "../model/work/change.ts";
+import type { Happening } from "../model/work/event.ts";
 
 const CONNECT_MS = 3_000;
 const lucks = {

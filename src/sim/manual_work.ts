@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Refusal } from "../model/refusal.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 import type { Host } from "./host.ts";
 import type { ManualTask } from "./model.ts";
 import type { World } from "./world.ts";

@@ -5,9 +5,9 @@
  *
  * @module
  */
-import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
-import type { Refusal } from "../model/refusal.ts";
-import type { Settings } from "../model/settings.ts";
+import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../model/facts/node.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
+import type { Settings } from "../model/settings/settings.ts";
 import type { Host } from "./host.ts";
 import type { RunHistory } from "./checks/invariants.ts";
 import type { Disk, Entry, SimulatedPeer } from "./peer.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { durationText } from "../model/duration.ts";
-import type { Policy } from "../model/observation.ts";
+import { durationText } from "../model/text/duration.ts";
+import type { Policy } from "../model/facts/observation.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { withoutInput } from "./input.ts";
 import type { Feature, Model } from "./model.ts";

@@ -5,10 +5,10 @@
  *
  * @module
  */
-import { advise } from "../model/advise.ts";
-import type { Outcome } from "../model/event.ts";
-import { keyOf, preconditionsOf, type Refusal } from "../model/refusal.ts";
-import { quorate, type Remedy } from "../model/remedy.ts";
+import { advise } from "../model/advice/advise.ts";
+import type { Outcome } from "../model/work/event.ts";
+import { keyOf, preconditionsOf, type Refusal } from "../model/problems/refusal.ts";
+import { quorate, type Remedy } from "../model/advice/remedy.ts";
 import { simulatedCommands, valuesOf } from "./command_line.ts";
 import type { EditedConfig } from "./faults/config_edits.ts";
 import type { Host } from "./host.ts";

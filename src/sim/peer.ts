@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../model/node.ts";
+import type { RecordedMember } from "../model/facts/node.ts";
 import type { Random } from "./random.ts";
 
 export interface Entry {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Precondition } from "../model/precondition.ts";
+import type { Precondition } from "../model/advice/precondition.ts";
 import { setFirewall } from "./faults/lasting_faults.ts";
 import { mount, switchOn } from "./faults/random_faults.ts";
 import { erase, type Host } from "./host.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Happening } from "../model/event.ts";
-import type { Refusal } from "../model/refusal.ts";
+import type { Happening } from "../model/work/event.ts";
+import type { Refusal } from "../model/problems/refusal.ts";
 
 export class RunEvents {
   refusals: readonly Refusal[] = [];

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Happening, Outcome } from "../model/event.ts";
-import type { HostNode } from "../model/node.ts";
-import type { Target } from "../model/observation.ts";
-import { keyOf, type Refusal } from "../model/refusal.ts";
+import type { Happening, Outcome } from "../model/work/event.ts";
+import type { HostNode } from "../model/facts/node.ts";
+import type { Target } from "../model/facts/observation.ts";
+import { keyOf, type Refusal } from "../model/problems/refusal.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { begin } from "./beginning.ts";
 import { runCommand, valuesOf } from "./command_line.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { About, Reply, Session } from "../model/fleet.ts";
+import type { About, Reply, Session } from "../model/io/fleet.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { programs } from "./commands.ts";
 import { judgeProgress } from "./checks/hazards.ts";

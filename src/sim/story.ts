@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../model/event.ts";
+import type { Happening } from "../model/work/event.ts";
 
 /** The line of an event, unless the trace omits it. */
 export const told = (happening: Happening): string | undefined => {

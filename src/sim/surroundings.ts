@@ -5,9 +5,9 @@
  * @module
  */
 import type { ServiceRun } from "../engine/outside.ts";
-import type { SuccessionJudge } from "../engine/recovery_proposal.ts";
-import type { ApplyResult } from "../engine/run_lock.ts";
-import type { HostNode } from "../model/node.ts";
+import type { SuccessionJudge } from "../engine/recovery/recovery_proposal.ts";
+import type { ApplyResult } from "../engine/locks/run_lock.ts";
+import type { HostNode } from "../model/facts/node.ts";
 import type { Run } from "./manager.ts";
 import type { World } from "./world.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember } from "../model/node.ts";
+import type { HostNode, RecordedMember } from "../model/facts/node.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { judgeBoot } from "./checks/copies.ts";
 import { startsOwnCluster } from "./faults/own_cluster.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Reply } from "../model/fleet.ts";
+import type { Reply } from "../model/io/fleet.ts";
 
 /** Decides when the connections of a fleet end. */
 export interface ConnectionLifetime {

@@ -14,7 +14,7 @@ import { passesConnection, type SshEndpoint, variable } from "./config/endpoint.
 import type { HostKeys } from "./builtin/host_keys.ts";
 import { isOn, isSet } from "./config/ssh_config.ts";
 import { NO_COMMON_ALGORITHM } from "./trouble.ts";
-import type { Trouble } from "../model/fleet.ts";
+import type { Trouble } from "../model/io/fleet.ts";
 
 /** The client for a host, with the reason for OpenSSH, or with the reasons to fall back to it. */
 export type Choice =

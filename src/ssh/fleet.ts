@@ -19,7 +19,7 @@ import { type ExecSettings, runScript } from "./session/exec.ts";
 import { withSystemLog } from "./session/system_log.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
-import type { Dialog, Fleet, Reply, RunOptions, Session, SessionReply, Trouble } from "../model/fleet.ts";
+import type { Dialog, Fleet, Reply, RunOptions, Session, SessionReply, Trouble } from "../model/io/fleet.ts";
 import type { SshTarget } from "./config/settings.ts";
 import type { AnswerReader } from "./session/reply_frames.ts";
 import { together } from "./session/together.ts";

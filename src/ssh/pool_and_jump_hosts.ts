@@ -14,7 +14,7 @@ import { connectWithRetries } from "./retry_dropped_logins.ts";
 import type { Limit } from "./limit.ts";
 import { Masters } from "./openssh/masters.ts";
 import type { OpenSsh } from "./openssh/client.ts";
-import type { Trouble } from "../model/fleet.ts";
+import type { Trouble } from "../model/io/fleet.ts";
 
 /** Holds at most one connection to an endpoint, and reopens it after a failure. */
 export class PooledConnection<C extends Connection = Connection> {

@@ -7,7 +7,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isTrouble } from "./trouble.ts";
-import type { Trouble } from "../model/fleet.ts";
+import type { Trouble } from "../model/io/fleet.ts";
 
 /** The advice if a server keeps dropping connections. It also marks a `Trouble` as worth a retry. */
 export const TURNED_AWAY =

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Fleet, Session } from "../model/fleet.ts";
+import type { Fleet, Session } from "../model/io/fleet.ts";
 import { sshFleet, type SshFleetOptions } from "./fleet.ts";
 import type { SshTarget } from "./config/settings.ts";
 

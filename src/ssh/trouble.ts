@@ -1,4 +1,4 @@
-import type { Reply, Trouble } from "../model/fleet.ts";
+import type { Reply, Trouble } from "../model/io/fleet.ts";
 
 /** The reply for a script that was not sent. */
 export function unreachable(trouble: Trouble): Reply {

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { LockNote } from "../model/store.ts";
+import type { LockNote } from "../model/io/store.ts";
 
 interface LockFile {
   /** Takes the lock without waiting. Undefined if another process holds it. Throws the file system's error. */

@@ -5,8 +5,8 @@
  * @module
  */
 import * as v from "valibot";
-import type { Memory } from "../model/observation.ts";
-import { isCounter } from "../model/position.ts";
+import type { Memory } from "../model/facts/observation.ts";
+import { isCounter } from "../model/history/position.ts";
 import { clientRecord } from "./client_record_format.ts";
 
 /** Parses the stored memory. Undefined if the text is damaged. */

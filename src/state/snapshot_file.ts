@@ -4,7 +4,7 @@
  * @module
  */
 import { createHash, type Hash } from "node:crypto";
-import type { SnapshotBytes } from "../model/store.ts";
+import type { SnapshotBytes } from "../model/io/store.ts";
 
 const PIECE = 1024 * 1024;
 

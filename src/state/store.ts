@@ -6,12 +6,12 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 import * as v from "valibot";
-import type { Memory } from "../model/observation.ts";
+import type { Memory } from "../model/facts/observation.ts";
 import { syncDir, writeAll } from "./atomic_write.ts";
 import { openSnapshot } from "./snapshot_file.ts";
 import { isMemory } from "./memory_format.ts";
 import { lockFile } from "./lock_file.ts";
-import type { SnapshotFile, Store } from "../model/store.ts";
+import type { SnapshotFile, Store } from "../model/io/store.ts";
 import { reasonOf, StateError } from "./state_error.ts";
 import { listSnapshots } from "./snapshots.ts";
 import { servicePaths, snapshotsDir, statePaths } from "./paths.ts";

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { until } from "../hosts/mod.ts";
 import { exists } from "../hosts/place.ts";
-import type { Outage } from "../../src/model/audit.ts";
+import type { Outage } from "../../src/model/problems/audit.ts";
 import { Manager } from "../explore/manager.ts";
 import { programAt } from "../explore/program.ts";
 import { scenarioOf, simplest } from "../explore/scenario.ts";

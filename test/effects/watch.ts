@@ -13,8 +13,8 @@ import {
 } from "../../src/authoring/conformance/effects.ts";
 import { applyService } from "../../src/engine/apply.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
-import { checkReadOnly } from "../../src/engine/read_only_check.ts";
-import type { Happening } from "../../src/model/event.ts";
+import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
+import type { Happening } from "../../src/model/work/event.ts";
 import { planChange } from "../../src/plan/steps.ts";
 import type { Effect } from "../../src/playbook/dsl/effect.ts";
 

@@ -7,8 +7,8 @@
  */
 import { provide } from "../hosts/setup.ts";
 import type { StatusDocument } from "../../src/features/status/json_and_exit_code.ts";
-import type { Audit } from "../../src/model/audit.ts";
-import { quorate } from "../../src/model/remedy.ts";
+import type { Audit } from "../../src/model/problems/audit.ts";
+import { quorate } from "../../src/model/advice/remedy.ts";
 import { falsehoodsIn, isHealthy, serves, type Statements, type Truth } from "../sim/blind/judge.ts";
 import { surveyed } from "./checks.ts";
 import { Violation } from "./findings.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Precondition } from "../../src/model/precondition.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
-import type { Remedy } from "../../src/model/remedy.ts";
+import type { Precondition } from "../../src/model/advice/precondition.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
+import type { Remedy } from "../../src/model/advice/remedy.ts";
 import { endOf } from "./manager.ts";
 import type { Stage } from "./stage.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { exists } from "../hosts/place.ts";
-import { needsOperator, type Refusal } from "../../src/model/refusal.ts";
+import { needsOperator, type Refusal } from "../../src/model/problems/refusal.ts";
 import { needlessAmong } from "../harms.ts";
 import { playBlinded } from "./blinded.ts";
 import { Bystander } from "./bystander.ts";

@@ -1,7 +1,7 @@
 /** Finds the steps of advice in a source file, so that the checks of messages see the text that they print. */
 import ts from "typescript";
-import { STEPS } from "../../src/model/advice_steps.ts";
-import { type AdviceStep, advise } from "../../src/model/advise.ts";
+import { STEPS } from "../../src/model/advice/advice_steps.ts";
+import { type AdviceStep, advise } from "../../src/model/advice/advise.ts";
 
 const VERBS = [...Object.keys(STEPS).filter((verb) => verb !== "restoreAccess"), "note", "do"];
 const OTHER_KEYS = [

@@ -107,7 +107,7 @@ const bound = [
   "src/manager/playbook_sources.ts",
   "src/manager/registry.ts",
   "src/cli/help/texts.ts",
-  "src/model/endpoints.ts",
+  "src/model/network/endpoints.ts",
 ];
 /** These files may mention etcd, because `lock:` in the config always names an etcd cluster. */
 const locks = [
@@ -227,8 +227,8 @@ Deno.test("one file builds the input of a real decision, and one that of an imag
   // The others choose no change from it: they judge one that is already chosen, or ask whether an election may run.
   assert.deepEqual(users.toSorted(), [
     "src/engine/decision/decider.ts",
-    "src/engine/recover_and_restore.ts",
-    "src/engine/recovery_proposal.ts",
+    "src/engine/recovery/recover_and_restore.ts",
+    "src/engine/recovery/recovery_proposal.ts",
     "src/engine/steps/host_work.ts",
     "src/engine/steps/monitor.ts",
     "src/features/certs/pass.ts",
@@ -243,7 +243,7 @@ Deno.test("one rule asks the plugin's `forbids` for a decision", () => {
 
 Deno.test("only the examination and the end of a run assess the present state", () => {
   assert.deepEqual(importersOf(/\b(assess|assessVerdict|assessUnmanaged)\b/, "/classify/"), [
-    "src/engine/observer.ts",
+    "src/engine/decision/observer.ts",
     // This file assesses imagined failures.
     "src/features/audit/prediction.ts",
     "src/manager/examination/examine.ts",

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { PROCEDURES } from "../../src/model/advice_steps.ts";
+import { PROCEDURES } from "../../src/model/advice/advice_steps.ts";
 import { stepsIn, withStepTexts } from "./advice_steps.ts";
 import { sourceFiles } from "./source_files.ts";
 
@@ -139,18 +139,18 @@ const COMPUTED = [
   "plugins/kafka-kraft/static/refusals.ts: tool",
   "plugins/zookeeper/adopt/unsupported.ts: settings.initLimit", // Chooses two settings.
   "plugins/zookeeper/manual_advice.ts: command", // The callers of `inShell` are searched.
-  "src/classify/data_fault.ts: systemctl", // Acts on a unit.
-  "src/classify/maintenance.ts: end", // Ends a maintenance.
-  "src/classify/reinstalled.ts: systemctl", // Acts on a unit.
+  "src/classify/repairs/data_fault.ts: systemctl", // Acts on a unit.
+  "src/classify/upkeep/maintenance.ts: end", // Ends a maintenance.
+  "src/classify/repairs/reinstalled.ts: systemctl", // Acts on a unit.
   "src/features/diagnosis/requirements/handshakes.ts: service.shell", // Not a step.
   "src/playbook/checks/without_unit.ts: members.flatMap", // Saves and replaces the variables, and restarts the member.
   "src/rules/clients/reports.ts: command", // Restarts a client.
-  "src/rules/node_fit.ts: enable", // Acts on a unit.
-  "src/rules/node_fit.ts: systemctl",
+  "src/rules/hosts/node_fit.ts: enable", // Acts on a unit.
+  "src/rules/hosts/node_fit.ts: systemctl",
   "src/rules/recovery/s19_recover_not_needed.ts: commandText", // A Quorate command.
-  "src/rules/s24_unknown_quorum.ts: restart", // Acts on a unit.
-  "src/rules/s27_diverged.ts: disable",
-  "src/rules/s27_stored_histories.ts: disable",
+  "src/rules/quorum/s24_unknown_quorum.ts: restart", // Acts on a unit.
+  "src/rules/data/s27_diverged.ts: disable",
+  "src/rules/data/s27_stored_histories.ts: disable",
   "src/supervisors/container/adoption.ts: cli", // Only the name of a program.
 ];
 

@@ -1,4 +1,4 @@
-/** Advice for work by hand states the conditions under which that work is safe (src/model/manual_work.ts). */
+/** Advice for work by hand states the conditions under which that work is safe (src/model/advice/manual_work.ts). */
 import assert from "node:assert/strict";
 import { withStepTexts } from "./advice_steps.ts";
 import { files } from "./imports.ts";

@@ -13,8 +13,8 @@ import { sampleConfig } from "../../src/config/init_template.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { targetIn } from "../../src/config/targets.ts";
 import { configFormat, loadPlugins, plugins, serviceOf } from "../../src/manager/registry.ts";
-import { caseNames } from "../../src/model/change.ts";
-import type { SettingsTable } from "../../src/model/settings_table.ts";
+import { caseNames } from "../../src/model/work/change.ts";
+import type { SettingsTable } from "../../src/model/settings/settings_table.ts";
 import { planChange } from "../../src/plan/steps.ts";
 import { sourceFiles } from "./source_files.ts";
 

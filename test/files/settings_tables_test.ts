@@ -4,7 +4,7 @@ import { cephMonSettings } from "../../plugins/ceph-mon/settings/table.ts";
 import { etcdSettings } from "../../plugins/etcd/settings/table.ts";
 import { kafkaKraftSettings } from "../../plugins/kafka-kraft/settings/table.ts";
 import { zookeeperSettings } from "../../plugins/zookeeper/settings/table.ts";
-import { isSecret } from "../../src/model/secret.ts";
+import { isSecret } from "../../src/model/text/secret.ts";
 
 const tables = {
   "ceph-mon": cephMonSettings,

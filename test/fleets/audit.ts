@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import type { Lab } from "../hosts/mod.ts";
 import { exists } from "../hosts/place.ts";
 import { sh } from "../hosts/process.ts";
-import type { Audit } from "../../src/model/audit.ts";
+import type { Audit } from "../../src/model/problems/audit.ts";
 import { type Theirs, THREE } from "../lab/adopt_kit.ts";
 
 /** Matches the files that a login, systemd or a container runtime writes. */

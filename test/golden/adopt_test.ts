@@ -10,7 +10,7 @@ import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts"
 import { configFormat, loadPlugins, plugins } from "../../src/manager/registry.ts";
 import { discoveryOf } from "../../src/playbook/checks/remarks.ts";
 import { parseConfig } from "../../src/config/read.ts";
-import type { RecordedMember } from "../../src/model/node.ts";
+import type { RecordedMember } from "../../src/model/facts/node.ts";
 import type { Discovery, Wishes } from "../../src/playbook/contract/adopt.ts";
 import type { Asked, Asks } from "../../src/playbook/contract/plugin.ts";
 

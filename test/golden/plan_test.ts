@@ -5,13 +5,13 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { assess } from "../../src/classify/assess.ts";
+import { assess } from "../../src/classify/assessment/assess.ts";
 import * as v from "valibot";
 import { loadPlugins, plugins } from "../../src/manager/registry.ts";
 import { optionsSchema } from "../../src/config/options.ts";
-import type { HostNode, NodeFacts } from "../../src/model/node.ts";
-import type { Member, Memory, Observation, Policy, Target } from "../../src/model/observation.ts";
-import { voters } from "../../src/model/observation.ts";
+import type { HostNode, NodeFacts } from "../../src/model/facts/node.ts";
+import type { Member, Memory, Observation, Policy, Target } from "../../src/model/facts/observation.ts";
+import { voters } from "../../src/model/facts/observation.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { sampleCluster, sampleNever, samplePolicy } from "../../src/plan/sample.ts";
 import { type ShownPlan, withImpacts } from "../../src/report/impact.ts";

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { type Running, until } from "../hosts/mod.ts";
-import type { Audit, AuditEvent, AuditOutcome } from "../../src/model/audit.ts";
+import type { Audit, AuditEvent, AuditOutcome } from "../../src/model/problems/audit.ts";
 import type { Theirs } from "./adopt_kit.ts";
 import { editConfig, startTool } from "./managed.ts";
 import { withSignals } from "./backup_defrag_kit.ts";

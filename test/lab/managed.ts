@@ -8,7 +8,7 @@ import { parse, stringify } from "yaml";
 import { quorateCommand } from "../hosts/executable.ts";
 import type { Lab, Running } from "../hosts/mod.ts";
 import { until } from "../hosts/process.ts";
-import type { Reason } from "../../src/model/reason.ts";
+import type { Reason } from "../../src/model/problems/reason.ts";
 import { type Judge, type Ran, type Serving, THREE } from "../drivers/driver.ts";
 import { mustHaveRefusal } from "./refusals.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { sh } from "../hosts/process.ts";
 import { provide } from "../hosts/setup.ts";
-import { faultOf, type PathMatrix } from "../../src/model/path_matrix.ts";
+import { faultOf, type PathMatrix } from "../../src/model/network/path_matrix.ts";
 import { pathFindings } from "../../src/report/path_matrix.ts";
 import { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";

@@ -1,6 +1,6 @@
 /** Runs the procedures of docs/procedures.md as an operator does. */
 import assert from "node:assert/strict";
-import type { PROCEDURES } from "../../src/model/advice_steps.ts";
+import type { PROCEDURES } from "../../src/model/advice/advice_steps.ts";
 import { quote } from "../../src/playbook/dsl/render.ts";
 
 const MANUAL = new URL("../../docs/procedures.md", import.meta.url);

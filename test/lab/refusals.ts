@@ -5,8 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import type { Event } from "../../src/model/event.ts";
-import type { Reason } from "../../src/model/reason.ts";
+import type { Event } from "../../src/model/work/event.ts";
+import type { Reason } from "../../src/model/problems/reason.ts";
 import type { Ran } from "../drivers/driver.ts";
 
 /** Whether the output of `-o json` has a refusal by this rule, whose reason has at least these fields. */

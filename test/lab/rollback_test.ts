@@ -1,7 +1,7 @@
 /** S32 on real hosts: all disks return to an older image. `--filter` chooses a service. */
 import assert from "node:assert/strict";
 import { until } from "../hosts/mod.ts";
-import type { PositionRecord } from "../../src/model/position.ts";
+import type { PositionRecord } from "../../src/model/history/position.ts";
 import { fileStore } from "../../src/state/store.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Controllers } from "./kafka_kit.ts";

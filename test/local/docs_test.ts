@@ -7,7 +7,7 @@ import { keyText, procedureText, ruleText, termText, topics } from "../../src/cl
 import { reference } from "../../src/config/reference.ts";
 import { configFormat } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
-import { ruleNames } from "../../src/model/refusal.ts";
+import { ruleNames } from "../../src/model/problems/refusal.ts";
 
 const root = new URL("../../", import.meta.url);
 const read = (path: string): string => Deno.readTextFileSync(new URL(path, root));

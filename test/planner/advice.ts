@@ -4,8 +4,8 @@
  * - every remedy changes the answer, and no sequence of remedies returns to an earlier state;
  * - with one readable copy of the data, the first remedies alone lead to a serving cluster, or a documented limit applies.
  */
-import { keyOf, needsOperator, preconditionsOf } from "../../src/model/refusal.ts";
-import type { Remedy } from "../../src/model/remedy.ts";
+import { keyOf, needsOperator, preconditionsOf } from "../../src/model/problems/refusal.ts";
+import type { Remedy } from "../../src/model/advice/remedy.ts";
 import { type Checked, possibleWorlds, told, worldOf } from "./check.ts";
 import type { Habits } from "./habits.ts";
 import type { Case } from "./kinds.ts";

@@ -4,7 +4,7 @@
  */
 import type { Effect } from "../../mod.ts";
 import type { Judge } from "../../src/classify/input.ts";
-import type { NodeFacts } from "../../src/model/node.ts";
+import type { NodeFacts } from "../../src/model/facts/node.ts";
 import { votesByItself } from "../../src/playbook/dsl/effect_traits.ts";
 import { SmallWorld } from "./small_world.ts";
 

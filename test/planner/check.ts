@@ -2,7 +2,7 @@
  * Checks every case of a range. A case that loses the quorum, or that is refused forever, is reported with
  * the steps that led there.
  */
-import type { Target } from "../../src/model/observation.ts";
+import type { Target } from "../../src/model/facts/observation.ts";
 import { target as targetOf } from "../unit/core_samples.ts";
 import { follow, reasonsOf, safeAction } from "./follow.ts";
 import { CephWorld } from "./ceph_world.ts";

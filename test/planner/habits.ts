@@ -7,8 +7,8 @@ import { etcd } from "../../plugins/etcd/mod.ts";
 import { peerUrl } from "../../plugins/etcd/options.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { peerAddress } from "../../plugins/zookeeper/options.ts";
-import type { HostNode } from "../../src/model/node.ts";
-import type { Target } from "../../src/model/observation.ts";
+import type { HostNode } from "../../src/model/facts/node.ts";
+import type { Target } from "../../src/model/facts/observation.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { cephOptions, etcdOptions, zookeeperOptions } from "../sim/subject.ts";
 

@@ -2,7 +2,7 @@
  * The states with a readable copy of the data from which no remedy leads to a serving cluster. `docs/refusals.md` lists them under
  * the same names. Each one is recognized by what is true in the world, not by what Quorate says.
  */
-import type { Precondition } from "../../src/model/precondition.ts";
+import type { Precondition } from "../../src/model/advice/precondition.ts";
 import { clusterId } from "../unit/core_samples.ts";
 import type { SmallWorld } from "./small_world.ts";
 import type { Spot } from "./spot.ts";

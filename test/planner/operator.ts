@@ -1,8 +1,8 @@
 /** An operator in a small world, who does exactly what a remedy or a precondition says. */
 import { classify } from "../../src/classify/classify.ts";
-import type { Precondition } from "../../src/model/precondition.ts";
-import { preconditionsOf, type Refusal } from "../../src/model/refusal.ts";
-import type { Remedy } from "../../src/model/remedy.ts";
+import type { Precondition } from "../../src/model/advice/precondition.ts";
+import { preconditionsOf, type Refusal } from "../../src/model/problems/refusal.ts";
+import type { Remedy } from "../../src/model/advice/remedy.ts";
 import type { Surveyed } from "../../src/playbook/contract/plugin.ts";
 import { cannotBeginOn } from "../../src/rules/recovery/s19_new_cluster.ts";
 import { judgeRecovery } from "../../src/rules/recovery/s19_recover_newest_disk.ts";

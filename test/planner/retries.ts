@@ -3,9 +3,9 @@
  * may be retried forever, but only rarely, only after it was reported to an operator, and without lowering
  * the fault tolerance.
  */
-import type { Change } from "../../src/model/change.ts";
-import { tryKey } from "../../src/model/change_key.ts";
-import { needsOperator, type Refusal } from "../../src/model/refusal.ts";
+import type { Change } from "../../src/model/work/change.ts";
+import { tryKey } from "../../src/model/work/change_key.ts";
+import { needsOperator, type Refusal } from "../../src/model/problems/refusal.ts";
 
 const LEAST_PAUSE_MS = 600_000;
 

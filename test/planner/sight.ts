@@ -1,9 +1,9 @@
 /**
  * Builds the observation of a small model cluster, by passing the facts of its nodes to the real `observe`.
  */
-import type { HostNode, Latch, NodeFacts } from "../../src/model/node.ts";
-import type { Observation } from "../../src/model/observation.ts";
-import type { Tri } from "../../src/model/tri.ts";
+import type { HostNode, Latch, NodeFacts } from "../../src/model/facts/node.ts";
+import type { Observation } from "../../src/model/facts/observation.ts";
+import type { Tri } from "../../src/model/facts/tri.ts";
 import { observe, toAskPeers } from "../../src/observe/observe.ts";
 import { sampleNode } from "../../src/plan/sample.ts";
 import { masked, place, unreachable, view } from "../unit/core_samples.ts";

@@ -4,8 +4,8 @@
  * quorum arithmetic and the invariants are implemented again here, independently of the rules.
  */
 import type { Effect } from "../../mod.ts";
-import type { NodeFacts, RecordedMember } from "../../src/model/node.ts";
-import type { Observation, Target } from "../../src/model/observation.ts";
+import type { NodeFacts, RecordedMember } from "../../src/model/facts/node.ts";
+import type { Observation, Target } from "../../src/model/facts/observation.ts";
 import type { Judge } from "../../src/classify/input.ts";
 import type { Command } from "../../src/playbook/dsl/command.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";

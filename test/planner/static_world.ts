@@ -6,8 +6,8 @@
 import { readName, readServers } from "../../plugins/zookeeper/check/member_list.ts";
 import { listText } from "../../plugins/zookeeper/static/server_list.ts";
 import type { Effect } from "../../mod.ts";
-import type { NodeFacts, RecordedMember } from "../../src/model/node.ts";
-import type { Observation, Target } from "../../src/model/observation.ts";
+import type { NodeFacts, RecordedMember } from "../../src/model/facts/node.ts";
+import type { Observation, Target } from "../../src/model/facts/observation.ts";
 import type { Judge } from "../../src/classify/input.ts";
 import { type Command, latesOf } from "../../src/playbook/dsl/command.ts";
 import { lateValue } from "../../src/playbook/dsl/late_values.ts";

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import fc from "../fast_check.ts";
 import { classify } from "../../src/classify/classify.ts";
 import type { Input } from "../../src/classify/input.ts";
-import type { Change } from "../../src/model/change.ts";
+import type { Change } from "../../src/model/work/change.ts";
 import type {
   Aside,
   HostNode,
@@ -13,13 +13,13 @@ import type {
   NodeFacts,
   RecordedMember,
   ServiceView,
-} from "../../src/model/node.ts";
-import { type Observation, type Target, voters } from "../../src/model/observation.ts";
-import type { Tri } from "../../src/model/tri.ts";
+} from "../../src/model/facts/node.ts";
+import { type Observation, type Target, voters } from "../../src/model/facts/observation.ts";
+import type { Tri } from "../../src/model/facts/tri.ts";
 import { observe, type ObservedService } from "../../src/observe/observe.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { sampleNode } from "../../src/plan/sample.ts";
-import { forbidsChange } from "../../src/rules/changes.ts";
+import { forbidsChange } from "../../src/rules/quorum/changes.ts";
 import { during, project, recount } from "../../src/playbook/projection.ts";
 import { host, place, policy, unreachable } from "../unit/core_samples.ts";
 import { fakeService } from "../unit/fake_service.ts";

@@ -8,7 +8,7 @@ import { diskIdShell } from "../../plugins/etcd/check/disk_identity.ts";
 import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
 import { idOf, type Json, objectOf, parseJson } from "../../plugins/etcd/check/json.ts";
 import { readEtcd, readPeers } from "../../plugins/etcd/check/read.ts";
-import type { RecordedMember } from "../../src/model/node.ts";
+import type { RecordedMember } from "../../src/model/facts/node.ts";
 import type { Asked, Asks } from "../../src/playbook/contract/plugin.ts";
 import { options } from "../unit/etcd/options.ts";
 import { Host, n1 } from "../unit/node/host.ts";

@@ -3,7 +3,7 @@ import fc from "../fast_check.ts";
 import { readEtcd, readPeers } from "../../plugins/etcd/check/read.ts";
 import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
 import type { Asked, Asks, Service } from "../../src/playbook/contract/plugin.ts";
-import type { NodeFacts } from "../../src/model/node.ts";
+import type { NodeFacts } from "../../src/model/facts/node.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { readCheck } from "../../src/node/parse.ts";
 import { checkScript } from "../../src/node/check.ts";

@@ -5,13 +5,13 @@
  *
  * The checks read only the simulated hosts, so they do not depend on what Quorate counts as planned work.
  */
-import { approvalOf } from "../../src/engine/plan_approval.ts";
-import { checkReadOnly } from "../../src/engine/read_only_check.ts";
-import type { HostNode } from "../../src/model/node.ts";
-import type { Policy, Target } from "../../src/model/observation.ts";
-import { needsOperator } from "../../src/model/refusal.ts";
-import type { Request } from "../../src/model/request.ts";
-import { nextOpeningMs } from "../../src/model/time_window.ts";
+import { approvalOf } from "../../src/engine/decision/plan_approval.ts";
+import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
+import type { HostNode } from "../../src/model/facts/node.ts";
+import type { Policy, Target } from "../../src/model/facts/observation.ts";
+import { needsOperator } from "../../src/model/problems/refusal.ts";
+import type { Request } from "../../src/model/work/request.ts";
+import { nextOpeningMs } from "../../src/model/policy/time_window.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { switchOff, wipe } from "../../src/sim/faults/random_faults.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";

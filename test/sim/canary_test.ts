@@ -1,8 +1,8 @@
 /** An upgrade that pauses after its first member, repairs during that pause, and a playbook that makes changes wait. */
 import assert from "node:assert/strict";
 import { etcd, etcdPlaybook } from "../../plugins/etcd/mod.ts";
-import type { Happening } from "../../src/model/event.ts";
-import type { Target } from "../../src/model/observation.ts";
+import type { Happening } from "../../src/model/work/event.ts";
+import type { Target } from "../../src/model/facts/observation.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { withHooks } from "../../src/playbook/dsl/hooks.ts";
 import { notNow } from "../../src/playbook/dsl/not_now.ts";

@@ -3,7 +3,7 @@
  * election.
  */
 import assert from "node:assert/strict";
-import type { RecordedMember } from "../../src/model/node.ts";
+import type { RecordedMember } from "../../src/model/facts/node.ts";
 import { MonitorStore, storeOf } from "../../src/sim/ceph/store.ts";
 import { Scene } from "./ceph_scene.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";

@@ -32,7 +32,7 @@ export const certificateMutants: readonly Mutant[] = [
   bug(
     "members with expired files are restarted only one at a time",
     "one apply ends an expiry",
-    "../../classify/expired_restart.ts",
+    "../../classify/repairs/expired_restart.ts",
     "if (needsJointRestart && jointObjection === undefined)",
     "if (false)",
   ),

@@ -1,7 +1,7 @@
 /** Deterministic replays of situations that the search over generated configs has found. */
 import assert from "node:assert/strict";
-import type { Request } from "../../src/model/request.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
+import type { Request } from "../../src/model/work/request.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
 import { removeMonitor } from "../../src/sim/ceph/commands.ts";
 import { Ceph } from "../../src/sim/ceph/model.ts";
 import { switchOff, wipe } from "../../src/sim/faults/random_faults.ts";

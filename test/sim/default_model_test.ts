@@ -5,7 +5,7 @@ import metad from "../../examples/metad/metad.ts";
 import type { Metad } from "../../examples/metad/options.ts";
 import { simulate } from "../../src/cli/commands/simulate.ts";
 import { applyService } from "../../src/engine/apply.ts";
-import { forgetCluster } from "../../src/engine/forget.ts";
+import { forgetCluster } from "../../src/engine/recovery/forget.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import { erase } from "../../src/sim/host.ts";

@@ -12,7 +12,7 @@ const lies: readonly Mutant[] = [
   {
     name: "a latch of another member",
     edits: [{
-      file: "src/rules/s01_bootstrap.ts",
+      file: "src/rules/identity/s01_bootstrap.ts",
       find: 'kind: "latched", node: node.name, member: memberId',
       plant: 'kind: "latched", node: node.name, member: "another"',
     }],
@@ -21,7 +21,7 @@ const lies: readonly Mutant[] = [
     name: "the data of another member is not found",
     service: "zookeeper",
     edits: [{
-      file: "src/classify/data_fault.ts",
+      file: "src/classify/repairs/data_fault.ts",
       find: '{ kind: "dataMissing", node, member: id',
       plant: '{ kind: "dataMissing", node, member: "another"',
     }],
@@ -29,7 +29,7 @@ const lies: readonly Mutant[] = [
   {
     name: "more tries than there were",
     edits: [{
-      file: "src/rules/retry_backoff.ts",
+      file: "src/rules/steps/retry_backoff.ts",
       find: 'kind: "triedInVain", change: key, tries: failures.count',
       plant: 'kind: "triedInVain", change: key, tries: failures.count + 1',
     }],
@@ -37,7 +37,7 @@ const lies: readonly Mutant[] = [
   {
     name: "a reason of another kind",
     edits: [{
-      file: "src/rules/s10_move_all.ts",
+      file: "src/rules/membership/s10_move_all.ts",
       find: 'kind: "keepsNobody", members: recorded.map((member) => member.id)',
       plant: 'kind: "paused"',
     }],

@@ -3,7 +3,7 @@
  * exit codes and the alerts. The record contains no message text. `deno run -A judged.ts FIRST COUNT` prints
  * it as JSON, for copies of the source whose texts were replaced.
  */
-import { exitCodeOf } from "../../src/model/exit_codes.ts";
+import { exitCodeOf } from "../../src/model/problems/exit_codes.ts";
 import { add } from "../../src/alerts/run_summary.ts";
 import { problemsOf } from "../../src/alerts/problems.ts";
 import { playSchedule } from "../../src/sim/scenario.ts";

@@ -12,7 +12,7 @@ const everywhere: readonly Mutant[] = [
   {
     name: "the members change without a comparison of their data",
     invariant: "no acknowledged write leaves the majority",
-    edits: [edit("src/rules/s27_diverged.ts", COMPARED, "false")],
+    edits: [edit("src/rules/data/s27_diverged.ts", COMPARED, "false")],
   },
   {
     name: "a member is rebuilt for an error in its log, without a test of its data",
@@ -46,7 +46,7 @@ const etcdOnly: readonly Mutant[] = [
     name: "a wiped member is repaired without a comparison of the others' data",
     invariant: "no acknowledged write leaves the majority",
     tests: ["test/sim/diverged_data_test.ts"],
-    edits: [edit("src/rules/s27_diverged.ts", COMPARED, `change.case !== "repairWiped" && ${COMPARED}`)],
+    edits: [edit("src/rules/data/s27_diverged.ts", COMPARED, `change.case !== "repairWiped" && ${COMPARED}`)],
   },
   {
     name: "the snapshot before its removal is taken on the diverged member",

@@ -8,19 +8,19 @@
  * @module
  */
 import { applyService } from "../../src/engine/apply.ts";
-import { runRecovery } from "../../src/engine/recover_and_restore.ts";
+import { runRecovery } from "../../src/engine/recovery/recover_and_restore.ts";
 import {
   recoveryChange,
   type RecoveryMethod,
   restoreChange,
   type SuccessionJudge,
-} from "../../src/engine/recovery_proposal.ts";
-import type { ApplyResult } from "../../src/engine/run_lock.ts";
+} from "../../src/engine/recovery/recovery_proposal.ts";
+import type { ApplyResult } from "../../src/engine/locks/run_lock.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
-import type { Happening } from "../../src/model/event.ts";
-import type { HostNode } from "../../src/model/node.ts";
-import type { Target } from "../../src/model/observation.ts";
-import { quorumOf } from "../../src/model/quorum.ts";
+import type { Happening } from "../../src/model/work/event.ts";
+import type { HostNode } from "../../src/model/facts/node.ts";
+import type { Target } from "../../src/model/facts/observation.ts";
+import { quorumOf } from "../../src/model/quorum/quorum.ts";
 import { judgeRecovery } from "../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { judgeRestore } from "../../src/rules/recovery/s19_restore.ts";
 import { erase, type Host } from "../../src/sim/host.ts";

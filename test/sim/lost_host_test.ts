@@ -3,7 +3,7 @@
  * the lost host returns at any moment, where no manager can reach it. `deno test -A FILE -- SEEDS` plays more seeds.
  */
 import assert from "node:assert/strict";
-import type { Target } from "../../src/model/observation.ts";
+import type { Target } from "../../src/model/facts/observation.ts";
 import { powerOff } from "../../src/sim/faults/random_faults.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";

@@ -3,8 +3,8 @@
  * and any other result fails. reinstalled_test.ts has new systems. `deno test -A FILE -- SEEDS` plays more seeds.
  */
 import assert from "node:assert/strict";
-import type { HostNode } from "../../src/model/node.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
+import type { HostNode } from "../../src/model/facts/node.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
 import { switchOff, switchOn } from "../../src/sim/faults/random_faults.ts";
 import type { Host } from "../../src/sim/host.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";

@@ -1,8 +1,8 @@
 /** The simulated operator restarts members by hand whenever advice says so. That must never cost the quorum. */
 import assert from "node:assert/strict";
-import { assessAdvice } from "../../src/classify/assess.ts";
-import { checkReadOnly } from "../../src/engine/read_only_check.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
+import { assessAdvice } from "../../src/classify/assessment/assess.ts";
+import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
 import { EditedConfig } from "../../src/sim/faults/config_edits.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";

@@ -112,7 +112,7 @@ const stopsBeforeRemoval = (plugin: string, before: string): readonly Edit[] => 
     `remove: [${before}, leave, decommission,`,
     `remove: [${before}, decommission, leave,`,
   ),
-  edit("src/rules/order.ts", "if (!isStillMember)", "if (true)"),
+  edit("src/rules/steps/order.ts", "if (!isStillMember)", "if (true)"),
 ];
 
 const zk = (file: string) => (find: string, plant: string): Edit =>
@@ -137,7 +137,7 @@ const zookeeperBugs: readonly Mutant[] = [
     edits: [
       emptyOnesVote,
       edit(
-        "src/classify/voter_count.ts",
+        "src/classify/no_quorum/voter_count.ts",
         "  const why = cannotRun(",
         '  if (facts?.data.state === "empty" && typeof facts.latch !== "string") return "startable";\n  const why = cannotRun(',
       ),
@@ -194,7 +194,7 @@ const zookeeperBugs: readonly Mutant[] = [
     service: "disks",
     edits: [
       edit(
-        "src/classify/crashed_or_wiped.ts",
+        "src/classify/repairs/crashed_or_wiped.ts",
         "const owner = dataOwner(facts);",
         'const owner = facts.data.state === "blank" && facts.data.identity.memberId === member.id ? member.id : dataOwner(facts);',
       ),
@@ -284,7 +284,7 @@ export const cephMutants: readonly SeededMutant[] = [
       ),
       ceph("mod")('joinsAs: "voter",', 'joinsAs: "learner", caughtUp: () => "no",'),
       edit(
-        "src/rules/changes.ts",
+        "src/rules/quorum/changes.ts",
         "  for (const effect of effects) {",
         '  if (change.case === "add") return undefined;\n  for (const effect of effects) {',
       ),
@@ -306,7 +306,7 @@ export const cephMutants: readonly SeededMutant[] = [
     seed: 34,
     edits: [
       edit(
-        "src/classify/voter_count.ts",
+        "src/classify/no_quorum/voter_count.ts",
         "  const why = cannotRun(",
         '  if (facts?.data.state === "empty" && typeof facts.latch !== "string") return "startable";\n  const why = cannotRun(',
       ),

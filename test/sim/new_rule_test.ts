@@ -1,20 +1,20 @@
 /** On a simulated cluster, every command obeys a rule that is added to the list of rules. */
 import assert from "node:assert/strict";
 import { applyService } from "../../src/engine/apply.ts";
-import { forgetCluster } from "../../src/engine/forget.ts";
+import { forgetCluster } from "../../src/engine/recovery/forget.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
-import { checkReadOnly } from "../../src/engine/read_only_check.ts";
-import { proposeRecovery, restoreChange } from "../../src/engine/recovery_proposal.ts";
+import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
+import { proposeRecovery, restoreChange } from "../../src/engine/recovery/recovery_proposal.ts";
 import { runHostWork } from "../../src/engine/steps/host_work.ts";
 import { examine } from "../../src/manager/examination/examine.ts";
 import { takeBackup } from "../../src/features/backup/take.ts";
 // Import this module early, because the audit loads it on demand and simulated time would run out meanwhile.
 import "../../src/features/diagnosis/diagnose.ts";
 import { checkReadiness } from "../../src/features/readiness/readiness.ts";
-import type { Happening } from "../../src/model/event.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
-import type { Request } from "../../src/model/request.ts";
-import { Acceptances } from "../../src/model/risk.ts";
+import type { Happening } from "../../src/model/work/event.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
+import type { Request } from "../../src/model/work/request.ts";
+import { Acceptances } from "../../src/model/problems/risk.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { judgeRestore } from "../../src/rules/recovery/s19_restore.ts";
 import type { Rule } from "../../src/rules/rule.ts";

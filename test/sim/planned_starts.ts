@@ -3,10 +3,10 @@
  * runs of `apply` that follow it.
  */
 import { applyService } from "../../src/engine/apply.ts";
-import { checkReadOnly } from "../../src/engine/read_only_check.ts";
-import { subjectOf as changed } from "../../src/model/change.ts";
-import type { HostNode } from "../../src/model/node.ts";
-import type { ServicePlan } from "../../src/model/plan.ts";
+import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
+import { subjectOf as changed } from "../../src/model/work/change.ts";
+import type { HostNode } from "../../src/model/facts/node.ts";
+import type { ServicePlan } from "../../src/model/work/plan.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { wipe } from "../../src/sim/faults/random_faults.ts";
 import type { Host } from "../../src/sim/host.ts";

@@ -1,6 +1,6 @@
 /** The property Prediction; see `prediction/property.ts`. */
 import assert from "node:assert/strict";
-import type { Memory } from "../../src/model/observation.ts";
+import type { Memory } from "../../src/model/facts/observation.ts";
 import { reportFigures } from "../figures.ts";
 import { furtherTest, long } from "../lab/scope.ts";
 import type { Mutant } from "./mutants.ts";

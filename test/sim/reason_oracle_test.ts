@@ -1,6 +1,6 @@
 /** Tests how the simulator checks a refusal's reason against the true state of the hosts. */
 import assert from "node:assert/strict";
-import type { Refusal } from "../../src/model/refusal.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
 import { Random } from "../../src/sim/random.ts";
 import { untrue } from "../../src/sim/checks/refusal_reasons.ts";
 import { World } from "../../src/sim/world.ts";

@@ -1,8 +1,8 @@
 /** S32 in the simulator: all disks return to an older image. Every other schedule checks that no rollback is reported without one. */
 import assert from "node:assert/strict";
-import type { HostNode } from "../../src/model/node.ts";
-import type { Policy } from "../../src/model/observation.ts";
-import type { Request } from "../../src/model/request.ts";
+import type { HostNode } from "../../src/model/facts/node.ts";
+import type { Policy } from "../../src/model/facts/observation.ts";
+import type { Request } from "../../src/model/work/request.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";

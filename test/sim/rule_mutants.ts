@@ -26,11 +26,11 @@ const shared = (find: string, plant: string): Edit =>
 const standard = (find: string, plant: string): Edit => edit("src/playbook/standard/steps.ts", find, plant);
 const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/operations.ts", find, plant);
 
-const s01 = rules("s01_bootstrap");
-const s03 = rules("s03_identity");
-const s05 = rules("s05_health");
-const s08 = rules("s08_learner_first");
-const order = rules("order");
+const s01 = rules("identity/s01_bootstrap");
+const s03 = rules("identity/s03_identity");
+const s05 = rules("quorum/s05_health");
+const s08 = rules("membership/s08_learner_first");
+const order = rules("steps/order");
 const seeing = ["test/unit/rules/observation_rules_test.ts", "test/unit/observe", "test/unit/classify"];
 const changing = [
   "test/unit/rules/change_rules_test.ts",
@@ -75,7 +75,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S1",
     "a node that was started as new and is empty now is started as new again",
     seeing,
-    rules("s01_unfinished_bootstrap")(
+    rules("identity/s01_unfinished_bootstrap")(
       'facts !== undefined && intentOf(facts).length > 0 &&\n    (facts.started === "none" || facts.data.state === "present")',
       "facts !== undefined",
     ),
@@ -103,14 +103,14 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S2",
     "a member list counts without a linearizable read",
     seeing,
-    edit("src/model/member_lists.ts", 'view.linearizable === "yes" && view.identity', "view.identity"),
+    edit("src/model/quorum/member_lists.ts", 'view.linearizable === "yes" && view.identity', "view.identity"),
   ),
   beyond(
     "S2",
     "lists that differ are no reason to look again",
     seeing,
     edit(
-      "src/model/member_lists.ts",
+      "src/model/quorum/member_lists.ts",
       "  const [first, ...rest] = views;",
       "  const [first, ...rest] = views.slice(0, 1);",
     ),
@@ -144,7 +144,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "what is not found where it was is taken for wiped",
     [...seeing, "test/property/core_test.ts"],
     edit(
-      "src/classify/crashed_or_wiped.ts",
+      "src/classify/repairs/crashed_or_wiped.ts",
       "  if (!hasNoData(facts)) return false;",
       '  return facts.data.state !== "present" && facts.reached;',
     ),
@@ -266,7 +266,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S9",
     "one run removes as many as it likes",
     [...changing, ...engine],
-    rules("s09_removal_limit")(
+    rules("membership/s09_removal_limit")(
       "if (removals.done < limit) return undefined;",
       "if (removals.done < limit + 99) return undefined;",
     ),
@@ -275,13 +275,16 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S10",
     "a config that keeps no member is followed",
     [...changing, "test/golden/plan_test.ts"],
-    rules("s10_move_all")("if (target.policy.moveAll ||", "if (recorded.length > 0 ||"),
+    rules("membership/s10_move_all")("if (target.policy.moveAll ||", "if (recorded.length > 0 ||"),
   ),
   mutant(
     "S11",
     "a leader is removed and restarted without handing over",
     changing,
-    rules("s11_leader_last")("if (!member.leader || successor", 'if (member.id !== "" || successor'),
+    rules("membership/s11_leader_last")(
+      "if (!member.leader || successor",
+      'if (member.id !== "" || successor',
+    ),
     membership("given(seen.quorum.healthy > 1,", "given(seen.quorum.healthy > 99,"),
   ),
   mutant(
@@ -342,7 +345,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a playbook may set data aside without checking whose it is, even that of a current member",
     changing,
     edit(
-      "src/rules/effects.ts",
+      "src/rules/steps/effects.ts",
       ": forbidsSetAside(seen, effect.node);",
       ': seen.state === "held" ? undefined : forbidsSetAside(seen, effect.node);',
     ),
@@ -364,7 +367,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       'if (effect.does !== "setsAside" && effect.does !== "succeeds")',
       'if (effect.does !== "succeeds")',
     ),
-    rules("s15_set_aside")('if (facts.process !== "no") {', 'if (facts.process === "unknown") {'),
+    rules("data/s15_set_aside")('if (facts.process !== "no") {', 'if (facts.process === "unknown") {'),
     shared(
       "fenceForGood(node, seen, layout), ...given(isOwnData, () => [setAside(node, member.id, layout)])",
       "...given(isOwnData, () => [setAside(node, member.id, layout)]), fenceForGood(node, seen, layout)",
@@ -373,7 +376,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "sh`${setAsideCommand(whose, layout)} && ${unmark}",
       "sh`mv ${layout.dataDir} ${layout.dataDir}.old && ${unmark}",
     ),
-    rules("s15_set_aside")(
+    rules("data/s15_set_aside")(
       "if (seen.members.some((member) => member.id === memberId)) {",
       'if (seen.members.some((member) => member.id === memberId + "?")) {',
     ),
@@ -392,7 +395,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S17",
     "a member on no node of the config is removed, although it cannot be fenced",
     [...changing, "test/golden/plan_test.ts"],
-    rules("s17_unfenced")(
+    rules("membership/s17_unfenced")(
       "member.node !== undefined || removeUnfenced",
       "member.node !== undefined || !removeUnfenced",
     ),
@@ -401,25 +404,29 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S3",
     "a host whose recorded disk is not mounted counts as reinstalled",
     ["test/unit/machines"],
-    edit("src/classify/reinstalled.ts", "return doubt ?? otherDiskDoubt(", "return otherDiskDoubt("),
+    edit("src/classify/repairs/reinstalled.ts", "return doubt ?? otherDiskDoubt(", "return otherDiskDoubt("),
   ),
   beyond(
     "S3",
     "another machine takes over the id of a member",
     ["test/unit/machines"],
-    edit("src/classify/new_name.ts", "generationOf(name) > generationOf(id)", "generationOf(name) > 0"),
+    edit(
+      "src/classify/membership/new_name.ts",
+      "generationOf(name) > generationOf(id)",
+      "generationOf(name) > 0",
+    ),
   ),
   beyond(
     "S3",
     "a broker is repaired without the disk of its topics",
     ["test/unit/machines"],
-    edit("src/classify/reinstalled.ts", "entry.otherDisks ?? []", "entry.disks.slice(0, 0)"),
+    edit("src/classify/repairs/reinstalled.ts", "entry.otherDisks ?? []", "entry.disks.slice(0, 0)"),
   ),
   beyond(
     "S3",
     "the roster forgets an unmounted disk of topics",
     ["test/unit/machines"],
-    edit("src/model/roster.ts", "({ isUnused }) => isUnused", "() => false"),
+    edit("src/model/quorum/roster.ts", "({ isUnused }) => isUnused", "() => false"),
   ),
   beyond(
     "S15",
@@ -432,7 +439,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a truncated config counts as a replacement",
     ["test/unit/machines"],
     edit(
-      "src/classify/replaced_line.ts",
+      "src/classify/membership/replaced_line.ts",
       "listed.length < last.desired.length || successors.length < leaving.length",
       "false",
     ),
@@ -441,32 +448,36 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S15",
     "a clone's data is set aside although it may be the original's",
     ["test/unit/machines"],
-    edit("src/rules/s15_clone.ts", "hasOwnStorage(clone, original) ?", "true ?"),
+    edit("src/rules/data/s15_clone.ts", "hasOwnStorage(clone, original) ?", "true ?"),
   ),
   beyond(
     "S15",
     "a clone's data is set aside while the original is unhealthy",
     ["test/unit/machines"],
-    edit("src/rules/s15_clone.ts", 'member.health !== "healthy"', "false"),
+    edit("src/rules/data/s15_clone.ts", 'member.health !== "healthy"', "false"),
   ),
   beyond(
     "S3",
     "a member is removed because another machine has its old data",
     ["test/unit/machines"],
-    edit("src/classify/stranded_members.ts", "!isRecordedMachine(input, member, facts)", "false"),
+    edit("src/classify/repairs/stranded_members.ts", "!isRecordedMachine(input, member, facts)", "false"),
   ),
   beyond(
     "S17",
     "a reverted config undoes a replacement",
     ["test/unit/machines"],
-    edit("src/classify/replaced_line.ts", "departedEntries(seen);", "departedEntries(seen).slice(0, 0);"),
+    edit(
+      "src/classify/membership/replaced_line.ts",
+      "departedEntries(seen);",
+      "departedEntries(seen).slice(0, 0);",
+    ),
   ),
   beyond(
     "S17",
     "a mistyped address replaces a working member",
     ["test/unit/machines"],
     edit(
-      "src/rules/s17_replaced_line.ts",
+      "src/rules/membership/s17_replaced_line.ts",
       "if (isDead(member) ||",
       'if (member.role === "voter" ||',
     ),
@@ -495,13 +506,16 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S18",
     "the snapshot is postponed although a member with data is removed",
     ["test/unit/rules/snapshot_test.ts"],
-    rules("s18_snapshot")("if (!restoresRedundancy || removesData || separatesLanes", "if (separatesLanes"),
+    rules("data/s18_snapshot")(
+      "if (!restoresRedundancy || removesData || separatesLanes",
+      "if (separatesLanes",
+    ),
   ),
   beyond(
     "S18",
     "a postponed snapshot is never taken",
     ["test/unit/rules/snapshot_test.ts"],
-    rules("s18_snapshot")("...snapshot.map(", "...snapshot.slice(2).map("),
+    rules("data/s18_snapshot")("...snapshot.map(", "...snapshot.slice(2).map("),
   ),
   beyond(
     "S18",
@@ -514,7 +528,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a lost quorum is restarted as if it could come back",
     ["test/unit/classify", "test/golden/plan_test.ts"],
     edit(
-      "src/classify/voter_count.ts",
+      "src/classify/no_quorum/voter_count.ts",
       "  const { needed } = quorumOf(size, 0);",
       "  const needed = Math.min(1, size);",
     ),
@@ -537,14 +551,18 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S19",
     "clients are sent to a cluster that was replaced",
     ["test/unit/engine/accepted_cluster_test.ts"],
-    edit("src/classify/accepted_cluster.ts", "replacedClusterIsBack(evidence.seen, evidence.memory) ?? ", ""),
+    edit(
+      "src/classify/assessment/accepted_cluster.ts",
+      "replacedClusterIsBack(evidence.seen, evidence.memory) ?? ",
+      "",
+    ),
   ),
   beyond(
     "S1",
     "clients are sent to a foreign cluster",
     ["test/unit/engine/accepted_cluster_test.ts"],
     edit(
-      "src/classify/accepted_cluster.ts",
+      "src/classify/assessment/accepted_cluster.ts",
       "return unrelatedCluster(target, seen)[0];",
       "return undefined;",
     ),
@@ -588,7 +606,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S23",
     "a paused service is changed",
     [...changing, "test/golden/plan_test.ts"],
-    rules("s23_paused")("if (!target.policy.paused)", "if (true)"),
+    rules("policy/s23_paused")("if (!target.policy.paused)", "if (true)"),
   ),
   beyond(
     "S24",
@@ -605,7 +623,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "without a quorum in sight nothing counts against a change",
     changing,
     edit(
-      "src/rules/effects.ts",
+      "src/rules/steps/effects.ts",
       'if (seen.state === "held" || !affectsVotes) return undefined;',
       'if (seen.state !== "never-formed" || !affectsVotes) return undefined;',
     ),
@@ -621,7 +639,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a member that never started is taken for one that did",
     [...changing, ...seeing],
     edit(
-      "src/model/observation.ts",
+      "src/model/facts/observation.ts",
       'export const neverStarted = (member: Member): boolean => member.name === "";',
       'export const neverStarted = (member: Member): boolean => member.name === "?";',
     ),
@@ -631,7 +649,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "members are upgraded while another one is not healthy",
     ["test/unit/classify"],
     edit(
-      "src/rules/s26_upgrade.ts",
+      "src/rules/membership/s26_upgrade.ts",
       "  if (unhealthy.length === 0) return undefined;",
       "  if (unhealthy.length < 99) return undefined;",
     ),
@@ -640,7 +658,11 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S27",
     "members whose data differs are taken to agree",
     ["test/unit/rules/diverged_test.ts"],
-    edit("src/model/divergence.ts", "if (splits.length === 0) return", "if (splits.length >= 0) return"),
+    edit(
+      "src/model/history/divergence.ts",
+      "if (splits.length === 0) return",
+      "if (splits.length >= 0) return",
+    ),
   ),
   beyond(
     "S28",
@@ -652,19 +674,19 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S27",
     "a repair does not wait for the comparison that runs beside its preflight",
     ["test/sim/join_checks_test.ts"],
-    edit("src/engine/join_checks.ts", "!await this.hasPassedInspection()", "false"),
+    edit("src/engine/change/join_checks.ts", "!await this.hasPassedInspection()", "false"),
   ),
   beyond(
     "S28",
     "a promotion does not wait for the test of the learner's ports",
     ["test/sim/join_checks_test.ts"],
-    edit("src/engine/join_checks.ts", "await this.#ports?.finish()", "void 0"),
+    edit("src/engine/change/join_checks.ts", "await this.#ports?.finish()", "void 0"),
   ),
   beyond(
     "S28",
     "a resumed join does not test the learner's ports",
     ["test/sim/join_checks_test.ts"],
-    edit("src/engine/join_checks.ts", " || isResumed", ""),
+    edit("src/engine/change/join_checks.ts", " || isResumed", ""),
   ),
   beyond(
     "S28",
@@ -676,18 +698,18 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S28",
     "an untested learner holds up another join",
     ["test/sim/join_checks_test.ts"],
-    edit("src/engine/join_checks.ts", " && isLastToJoin", ""),
+    edit("src/engine/change/join_checks.ts", " && isLastToJoin", ""),
   ),
   beyond(
     "S29",
     "a removal stops dependent units for good",
     ["test/unit/classify/damaged_data_test.ts"],
-    rules("s29_dependents")("if (units.length === 0) return", "if (units.length >= 0) return"),
+    rules("hosts/s29_dependents")("if (units.length === 0) return", "if (units.length >= 0) return"),
   ),
   beyond(
     "S30",
     "planned work continues on an unstable service",
     ["test/files/rules/accepted_risks_test.ts"],
-    rules("s30_unstable")("|| !isPlannedStop(change)", "|| isPlannedStop(change)"),
+    rules("quorum/s30_unstable")("|| !isPlannedStop(change)", "|| isPlannedStop(change)"),
   ),
 ];

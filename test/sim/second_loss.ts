@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { Observation, Target } from "../../src/model/observation.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
+import type { Observation, Target } from "../../src/model/facts/observation.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
 import type { Surveyed } from "../../src/playbook/contract/plugin.ts";
 import { judgeRecovery, type Recovery } from "../../src/rules/recovery/s19_recover_newest_disk.ts";
 import type { RecoveryOptions } from "../../src/rules/recovery/s19_new_cluster.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { defaultInventory } from "../../src/model/inventory.ts";
+import { defaultInventory } from "../../src/model/network/inventory.ts";
 import { playSpares } from "./spares_schedule.ts";
 import { subjects } from "./subject.ts";
 import { allHold, sum, upTo } from "./seeds.ts";

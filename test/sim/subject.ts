@@ -11,7 +11,7 @@ import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../plugins/zookeeper/options.ts";
 import type { ServiceConfig } from "../../src/config/config.ts";
 import { modelOf } from "../../src/manager/simulator_models.ts";
-import type { Policy, Target } from "../../src/model/observation.ts";
+import type { Policy, Target } from "../../src/model/facts/observation.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { givenByFile } from "../../src/sim/facts.ts";
 import { withoutInput } from "../../src/sim/input.ts";

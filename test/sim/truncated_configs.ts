@@ -1,6 +1,6 @@
 /** Generates a config that ends with `# end`, and an edit of it. Its keys are in any order, so that any of them may be lost. */
 import { Document, isSeq } from "yaml";
-import type { WorkKind } from "../../src/model/allowed_work.ts";
+import type { WorkKind } from "../../src/model/policy/allowed_work.ts";
 import type { Random } from "../../src/sim/random.ts";
 import type { Subject } from "./subject.ts";
 

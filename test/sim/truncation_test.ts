@@ -30,7 +30,7 @@ const bugs: readonly Mutant[] = [
   bug(
     "an unconfirmed config holds back every change",
     REPAIRS_GO_ON,
-    "rules/cut_off_config",
+    "rules/policy/cut_off_config",
     "if (cutOff.hasLostPlaybook) return true;",
     "return true;",
   ),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { builtIn, command, fleetOf, keygen, type Sshd, timeoutMs, troubleWith, USER } from "./sshd.ts";
-import type { Trouble } from "../../src/model/fleet.ts";
+import type { Trouble } from "../../src/model/io/fleet.ts";
 
 /** Returns the connection error that a new fleet gets with these known_hosts lines, if any. */
 async function meets(sshd: Sshd, lines: readonly string[]): Promise<Trouble | undefined> {

@@ -12,7 +12,7 @@ import {
   timeoutMs,
   until,
 } from "./sshd.ts";
-import type { Fleet, Session } from "../../src/model/fleet.ts";
+import type { Fleet, Session } from "../../src/model/io/fleet.ts";
 
 async function take(fleet: Fleet, sshd: Sshd): Promise<Session> {
   const taken = await fleet.lock("n", lockIn(sshd));

@@ -23,7 +23,7 @@ import {
 } from "./sshd.ts";
 import type { SshFleetOptions } from "../../src/ssh/fleet.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
-import type { Reply, Trouble } from "../../src/model/fleet.ts";
+import type { Reply, Trouble } from "../../src/model/io/fleet.ts";
 
 /** An isolated management node: a home folder with an ssh_config that both clients read. */
 interface Manager {

@@ -20,7 +20,7 @@ import {
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { SshOptions } from "../../src/ssh/config/ssh_config.ts";
 import type { LocalEnvironment } from "../../src/ssh/config/endpoint.ts";
-import type { Trouble } from "../../src/model/fleet.ts";
+import type { Trouble } from "../../src/model/io/fleet.ts";
 
 /**
  * A ProxyCommand that copies data in both directions. Like some versions of nc, it does not exit when its

@@ -14,7 +14,7 @@ import {
   timeoutMs,
   until,
 } from "./sshd.ts";
-import type { Fleet } from "../../src/model/fleet.ts";
+import type { Fleet } from "../../src/model/io/fleet.ts";
 import { within } from "../hosts/process.ts";
 
 /** A timeout so long that it never expires during a test. */

@@ -6,7 +6,7 @@ import { userInfo } from "node:os";
 import { sshFleet, type SshFleetOptions } from "../../src/ssh/fleet.ts";
 import type { LocalEnvironment } from "../../src/ssh/config/endpoint.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
-import type { Fleet, Reply, Trouble } from "../../src/model/fleet.ts";
+import type { Fleet, Reply, Trouble } from "../../src/model/io/fleet.ts";
 
 const SSHD = "/usr/sbin/sshd";
 /** Without root, sshd can log in only the user that runs it. */

@@ -1,6 +1,6 @@
 /** The lines that a node writes to its system log around a script. A stand-in for `logger` receives them. */
 import assert from "node:assert/strict";
-import type { Fleet, Session, SystemLogEntry } from "../../src/model/fleet.ts";
+import type { Fleet, Session, SystemLogEntry } from "../../src/model/io/fleet.ts";
 import { builtIn, exists, exited, lockIn, type Sshd, timeoutMs, until } from "./sshd.ts";
 
 const log: SystemLogEntry = { text: "step=start:n1" };

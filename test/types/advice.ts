@@ -3,15 +3,15 @@
  * one of the marked lines.
  */
 import type { Action, Obstacle } from "../../src/classify/advice/candidate.ts";
-import type { Compiled } from "../../src/model/advice_text.ts";
-import { advise } from "../../src/model/advise.ts";
-import { decide } from "../../src/model/decision.ts";
-import type { Failure } from "../../src/model/event.ts";
-import type { ManualEffect } from "../../src/model/manual_work.ts";
-import type { Notice } from "../../src/model/notice.ts";
-import type { FailedTest } from "../../src/model/problem.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
-import type { ServiceView, WriteFault } from "../../src/model/service_view.ts";
+import type { Compiled } from "../../src/model/advice/advice_text.ts";
+import { advise } from "../../src/model/advice/advise.ts";
+import { decide } from "../../src/model/advice/decision.ts";
+import type { Failure } from "../../src/model/work/event.ts";
+import type { ManualEffect } from "../../src/model/advice/manual_work.ts";
+import type { Notice } from "../../src/model/problems/notice.ts";
+import type { FailedTest } from "../../src/model/problems/problem.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
+import type { ServiceView, WriteFault } from "../../src/model/facts/service_view.ts";
 import type { SetupProblem } from "../../src/playbook/contract/adopt.ts";
 import type { Judgement } from "../../src/playbook/contract/capabilities/inspection.ts";
 import type { must } from "../../src/playbook/dsl/step.ts";

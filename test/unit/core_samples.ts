@@ -1,17 +1,23 @@
 /** Nodes, targets and observations in one line each, for tests of the pure core. */
 import type { Input } from "../../src/classify/input.ts";
-import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../../src/model/node.ts";
+import type {
+  HostNode,
+  Identity,
+  NodeFacts,
+  RecordedMember,
+  ServiceView,
+} from "../../src/model/facts/node.ts";
 import {
   type Member,
   type Observation,
   type Policy,
   type Target,
   voters,
-} from "../../src/model/observation.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
+} from "../../src/model/facts/observation.ts";
+import type { Refusal } from "../../src/model/problems/refusal.ts";
 import { sampleCluster, sampleNever, samplePolicy } from "../../src/plan/sample.ts";
 import { recount } from "../../src/playbook/projection.ts";
-import { unprovenOf } from "../../src/rules/s05_health.ts";
+import { unprovenOf } from "../../src/rules/quorum/s05_health.ts";
 
 export const host = (name: string): HostNode => ({
   name,

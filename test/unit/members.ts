@@ -1,6 +1,6 @@
 /** Sample hosts and voters, for tests of pure decisions. */
-import type { HostNode } from "../../src/model/node.ts";
-import type { Member } from "../../src/model/observation.ts";
+import type { HostNode } from "../../src/model/facts/node.ts";
+import type { Member } from "../../src/model/facts/observation.ts";
 
 export const hostOf = (name: string): HostNode => ({ name, host: name, address: name, labels: {} });
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
-import type { Target } from "../../model/observation.ts";
+import type { Target } from "../../model/facts/observation.ts";
 import type { Sample } from "../../plan/sample.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";

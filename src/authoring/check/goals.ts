@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Change } from "../../model/change.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
+import type { Change } from "../../model/work/change.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import { sampleCase } from "../../plan/sample.ts";
 import { latesOf } from "../../playbook/dsl/command.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";

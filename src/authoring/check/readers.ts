@@ -5,7 +5,7 @@
  * @module
  */
 import { parse, type SyntaxNode } from "unbash";
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { sampleCluster } from "../../plan/sample.ts";
 import { settingsTestsOf } from "../../playbook/contract/node_tests.ts";
 import type { Asked, Asks, NodeReading } from "../../playbook/contract/plugin.ts";

@@ -5,7 +5,7 @@
  */
 import type { ConfigProblem } from "../../config/config.ts";
 import { readStoredSecret } from "../../config/secret_sources.ts";
-import { isSecretName } from "../../model/secret.ts";
+import { isSecretName } from "../../model/text/secret.ts";
 import { secretsIn } from "../../playbook/dsl/secret.ts";
 import { environmentProblem } from "../load/environment_access.ts";
 import type { Modules } from "../load/modules.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { parse, type ParsedScript, type SyntaxNode } from "unbash";
-import { nearest } from "../../model/did_you_mean.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
 import { checkShell, tools } from "../../node/check.ts";
 import { functionNames } from "../../node/shell.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { nearest } from "../../model/did_you_mean.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
 import { baseId, type Retry, type Step } from "../../playbook/dsl/step.ts";
 import type { AuthoringFinding, ServiceUnderCheck } from "./finding.ts";
 

@@ -19,8 +19,8 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 
 export interface Difference {

@@ -12,7 +12,7 @@ import { basename, dirname, relative, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { ConfigProblem } from "../../config/config.ts";
-import { nearest } from "../../model/did_you_mean.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
 import { decode } from "../../config/find_file.ts";
 import { NoSteps } from "../../playbook/dsl/malformed.ts";
 import { forgetCalls, located } from "./call_sites.ts";

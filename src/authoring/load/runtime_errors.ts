@@ -5,10 +5,10 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
-import { asAdvice } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import type { Change } from "../../model/change.ts";
+import { asAdvice } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import type { Change } from "../../model/work/change.ts";
 import { isPromise } from "../../playbook/dsl/malformed.ts";
 import type { Service, StepContext } from "../../playbook/contract/plugin.ts";
 import { NOTHING_KNOWN } from "../empty_reading.ts";

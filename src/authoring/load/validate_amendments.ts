@@ -5,9 +5,9 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
-import { type Case, caseNames, type Changes, isCase } from "../../model/change.ts";
-import { nearest } from "../../model/did_you_mean.ts";
-import type { Target } from "../../model/observation.ts";
+import { type Case, caseNames, type Changes, isCase } from "../../model/work/change.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
+import type { Target } from "../../model/facts/observation.ts";
 import { samplesOf } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { baseId } from "../../playbook/dsl/step.ts";

@@ -4,12 +4,12 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { flawOf } from "../../playbook/dsl/validate_step.ts";
 import { noList } from "../../playbook/dsl/malformed.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { baseId, type Step } from "../../playbook/dsl/step.ts";
-import { misplaced } from "../../rules/order.ts";
+import { misplaced } from "../../rules/steps/order.ts";
 import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";

@@ -5,14 +5,14 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
-import { type Case, caseNames, type Changes } from "../../model/change.ts";
-import type { Observation, Target } from "../../model/observation.ts";
+import { type Case, caseNames, type Changes } from "../../model/work/change.ts";
+import type { Observation, Target } from "../../model/facts/observation.ts";
 import { samplesOf } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Cases } from "../../playbook/dsl/playbook.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { rowOf } from "../../playbook/standard/table.ts";
-import { incomplete } from "../../rules/complete_steps.ts";
+import { incomplete } from "../../rules/steps/complete_steps.ts";
 import { needsLocks } from "../../rules/quorum/s06_maintenance.ts";
 import type { Modules } from "./modules.ts";
 import { spotOf, spotOfKey } from "./source_positions.ts";

@@ -5,8 +5,8 @@
  */
 import { askOn, nodeChecks } from "../../engine/view/node_checks.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { HostNode } from "../../model/node.ts";
-import { scrubbed } from "../../model/scrub.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { scrubbed } from "../../model/text/scrub.ts";
 import type { Asks, Service } from "../../playbook/contract/plugin.ts";
 import { hang, type Line } from "../../report/lines.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { memberById, memberOn } from "../../model/observation.ts";
+import { memberById, memberOn } from "../../model/facts/observation.ts";
 import type { Difference } from "../conformance/differences.ts";
 import type { ObservedCommand } from "../conformance/effects.ts";
 

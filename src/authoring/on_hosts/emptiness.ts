@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
 import type { Asked } from "../../playbook/contract/plugin.ts";
 
 /** Parses the output of `empty_objections` into the reasons why the host must not be used, each as a clause. */

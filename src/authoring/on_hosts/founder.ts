@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Target } from "../../model/observation.ts";
+import type { Target } from "../../model/facts/observation.ts";
 import { sampleCase } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";

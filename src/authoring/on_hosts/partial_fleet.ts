@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Fleet, Reply } from "../../model/fleet.ts";
+import type { Fleet, Reply } from "../../model/io/fleet.ts";
 
 const DOWN: Reply = {
   kind: "unreachable",

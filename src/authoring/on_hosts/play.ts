@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import { hang, type Line } from "../../report/lines.ts";
 import { failureBlock, refusalBlock } from "../../report/refusal_text.ts";

@@ -6,7 +6,7 @@
  */
 import type { ServiceRun } from "../../engine/outside.ts";
 import { sampleCase } from "../../plan/sample.ts";
-import { stepContext } from "../../model/observation.ts";
+import { stepContext } from "../../model/facts/observation.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { destructive, keyOf, preserving } from "../conformance/scenarios.ts";

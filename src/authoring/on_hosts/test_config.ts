@@ -7,9 +7,9 @@
 import type { Chosen, NodeConfig } from "../../config/config.ts";
 import { isMap } from "../../config/unknown_keys.ts";
 import { bind } from "../../manager/registry.ts";
-import { stepContext } from "../../model/observation.ts";
+import { stepContext } from "../../model/facts/observation.ts";
 import { sampleCase } from "../../plan/sample.ts";
-import { TEST_SERVICE } from "../../rules/test_hosts.ts";
+import { TEST_SERVICE } from "../../rules/hosts/test_hosts.ts";
 import type { More } from "../conformance/testbed.ts";
 
 /** The cluster has almost no data, so a step that takes longer will not succeed. */

@@ -7,13 +7,13 @@
  */
 import { applyService } from "../../engine/apply.ts";
 import type { Outside } from "../../engine/outside.ts";
-import type { Happening, Outcome } from "../../model/event.ts";
-import type { FailedHook } from "../../model/failed_hook.ts";
-import type { About, Reply, SessionReply } from "../../model/fleet.ts";
-import type { NodeFacts, RecordedMember } from "../../model/node.ts";
-import type { Memory, Target } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { known } from "../../model/tri.ts";
+import type { Happening, Outcome } from "../../model/work/event.ts";
+import type { FailedHook } from "../../model/work/failed_hook.ts";
+import type { About, Reply, SessionReply } from "../../model/io/fleet.ts";
+import type { NodeFacts, RecordedMember } from "../../model/facts/node.ts";
+import type { Memory, Target } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { known } from "../../model/facts/tri.ts";
 import { sampleNode } from "../../plan/sample.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { votesByItself } from "../../playbook/dsl/effect_traits.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, Intent, Latch, RecordedMember } from "../../model/node.ts";
+import type { HostNode, Intent, Latch, RecordedMember } from "../../model/facts/node.ts";
 
 export class FakeHostState {
   reached = true;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Case } from "../../model/change.ts";
-import type { PlannedStep } from "../../model/plan.ts";
-import type { Quorum } from "../../model/quorum.ts";
+import type { Case } from "../../model/work/change.ts";
+import type { PlannedStep } from "../../model/work/plan.ts";
+import type { Quorum } from "../../model/quorum/quorum.ts";
 import { ofTasks, samplesOf } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";
 import { flawOf } from "../../playbook/dsl/validate_step.ts";
-import { badOrder } from "../../rules/order.ts";
+import { badOrder } from "../../rules/steps/order.ts";
 import { bound, type Subject } from "./subject.ts";
 
 export interface PlannedCase {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { millis } from "../../model/duration.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Target } from "../../model/observation.ts";
+import { millis } from "../../model/text/duration.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Target } from "../../model/facts/observation.ts";
 import {
   isOptions,
   type Options,

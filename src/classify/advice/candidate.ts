@@ -3,17 +3,17 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import type { Change } from "../../model/change.ts";
-import type { Trouble } from "../../model/fleet.ts";
-import type { Aside, DataPlace, NodeFacts } from "../../model/node.ts";
-import type { UnlistedCluster } from "../../model/old_cluster.ts";
-import type { Precondition } from "../../model/precondition.ts";
-import type { FailedTest } from "../../model/problem.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import type { Remedy } from "../../model/remedy.ts";
-import type { ClosedWay, Way } from "../../model/way.ts";
-import type { ReplacedMembers } from "../outdated_config.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
+import type { Aside, DataPlace, NodeFacts } from "../../model/facts/node.ts";
+import type { UnlistedCluster } from "../../model/history/old_cluster.ts";
+import type { Precondition } from "../../model/advice/precondition.ts";
+import type { FailedTest } from "../../model/problems/problem.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import type { Remedy } from "../../model/advice/remedy.ts";
+import type { ClosedWay, Way } from "../../model/advice/way.ts";
+import type { ReplacedMembers } from "../assessment/outdated_config.ts";
 
 /**
  * All that `Next` and `Other` may say: five kinds of advice, or else where the rest of the log is. An action that fits
@@ -22,7 +22,7 @@ import type { ReplacedMembers } from "../outdated_config.ts";
  */
 export type Actions = Commands & Cures & Returns & Processes & Decisions & Fallbacks & OfRefusals;
 
-/** The advice of a refusal. Its steps are of the same five kinds (`src/model/advice_steps.ts`). */
+/** The advice of a refusal. Its steps are of the same five kinds (`src/model/advice/advice_steps.ts`). */
 interface OfRefusals {
   readonly follow: { readonly refusal: Refusal };
   readonly waitingEdit: { readonly node: string; readonly hold: Refusal };

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { logsDamage } from "../../model/member_process.ts";
+import { logsDamage } from "../../model/facts/member_process.ts";
 import { survivorsOf } from "../../playbook/survey/survivors.ts";
-import { dataSources, mayBackupBeNewest, orderOn } from "../data_sources.ts";
+import { dataSources, mayBackupBeNewest, orderOn } from "../no_quorum/data_sources.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay } from "./candidate.ts";
 import { type Copies, surveyOf } from "./copies.ts";

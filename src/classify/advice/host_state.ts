@@ -7,16 +7,16 @@
  *
  * @module
  */
-import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import { hasFailed, isStarting } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Precondition } from "../../model/precondition.ts";
-import type { Problem } from "../../model/problem.ts";
-import { systemctl } from "../../model/unit_command.ts";
-import { failedLoginOf, toReach } from "../../model/usual_advice.ts";
-import { isUnqueried } from "../../rules/s24_unknown_quorum.ts";
+import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { hasFailed, isStarting } from "../../model/facts/member_process.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Precondition } from "../../model/advice/precondition.ts";
+import type { Problem } from "../../model/problems/problem.ts";
+import { systemctl } from "../../model/advice/unit_command.ts";
+import { failedLoginOf, toReach } from "../../model/advice/usual_advice.ts";
+import { isUnqueried } from "../../rules/quorum/s24_unknown_quorum.ts";
 
 /** If the host of a silent member answers, the login is the problem, and no advice about a lost host applies. */
 export function withFailedLogin<Advised extends Problem>({ nodes }: Observation, problem: Advised): Advised {

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { causesIn } from "../../model/causes.ts";
-import { meetsEveryMajority } from "../../model/quorum.ts";
-import type { ReasonKind } from "../../model/reason.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import type { Remedy } from "../../model/remedy.ts";
-import { votersOf } from "../../model/voters.ts";
-import type { Way } from "../../model/way.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import { meetsEveryMajority } from "../../model/quorum/quorum.ts";
+import type { ReasonKind } from "../../model/problems/reason.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import type { Remedy } from "../../model/advice/remedy.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
+import type { Way } from "../../model/advice/way.ts";
 import type { Consequences } from "../../playbook/contract/plugin.ts";
 import {
   droppedData,
@@ -21,9 +21,15 @@ import {
 import type { MemberDatabase } from "../../rules/recovery/s19_member_database.ts";
 import { dispensableVoters, hasIntactData } from "../../rules/recovery/s19_never_started.ts";
 import type { Recovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
-import { divergedOnDisk } from "../../rules/s27_stored_histories.ts";
-import { FORMER_CLUSTER } from "../../rules/s01_bootstrap.ts";
-import { bestOrder, dataSources, mayBackupBeNewest, orderOn, writesOnlyInBackups } from "../data_sources.ts";
+import { divergedOnDisk } from "../../rules/data/s27_stored_histories.ts";
+import { FORMER_CLUSTER } from "../../rules/identity/s01_bootstrap.ts";
+import {
+  bestOrder,
+  dataSources,
+  mayBackupBeNewest,
+  orderOn,
+  writesOnlyInBackups,
+} from "../no_quorum/data_sources.ts";
 import type { Input } from "../input.ts";
 import type { Copies } from "./copies.ts";
 import { failedAmong } from "./own_errors.ts";

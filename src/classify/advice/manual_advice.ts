@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
-import { advise, adviseAll } from "../../model/advise.ts";
-import { type ManualEffect, oneAtATime } from "../../model/manual_work.ts";
-import { type Member, memberOn, takesPart, voters } from "../../model/observation.ts";
-import { type Problem, withUnblock } from "../../model/problem.ts";
-import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/refusal.ts";
+import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
+import { advise, adviseAll } from "../../model/advice/advise.ts";
+import { type ManualEffect, oneAtATime } from "../../model/advice/manual_work.ts";
+import { type Member, memberOn, takesPart, voters } from "../../model/facts/observation.ts";
+import { type Problem, withUnblock } from "../../model/problems/problem.ts";
+import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/problems/refusal.ts";
 import { during } from "../../playbook/projection.ts";
 import { hostNode, type Input, isDesired } from "../input.ts";
 import { nodeObjection, objectionsTo, policyObjections } from "../objections.ts";
-import { requestedTask, shutdownBeside } from "../requests.ts";
+import { requestedTask, shutdownBeside } from "../upkeep/requests.ts";
 import { fitted, withFailedLogin } from "./host_state.ts";
 
 /** Rewrites the problem's advice so that it is safe, and fits the state of its hosts. Calling it twice changes nothing. */

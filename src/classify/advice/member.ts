@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Change } from "../../model/change.ts";
-import { caseKey, namedBy } from "../../model/change_key.ts";
-import type { HostNode } from "../../model/node.ts";
-import { type Member, memberById, memberOn } from "../../model/observation.ts";
+import type { Change } from "../../model/work/change.ts";
+import { caseKey, namedBy } from "../../model/work/change_key.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { type Member, memberById, memberOn } from "../../model/facts/observation.ts";
 import {
   distinct,
   keyOf,
@@ -14,15 +14,15 @@ import {
   type Objection,
   preconditionsOf,
   type Refusal,
-} from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import { isDead } from "../../rules/s05_health.ts";
-import { joinBlocked } from "../../rules/s28_network.ts";
-import { neverRan } from "../bootstrap.ts";
+} from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { isDead } from "../../rules/quorum/s05_health.ts";
+import { joinBlocked } from "../../rules/quorum/s28_network.ts";
+import { neverRan } from "../no_quorum/bootstrap.ts";
 import { hostNode, type Input, isDesired } from "../input.ts";
 import { lastingLeavingObjections, nodeObjection, objectionsTo, pauseObjections } from "../objections.ts";
-import { holdsNothing } from "../rebuild.ts";
-import { cannotRepair } from "../start_objection.ts";
+import { holdsNothing } from "../repairs/rebuild.ts";
+import { cannotRepair } from "../repairs/start_objection.ts";
 import { type Attempt, type CandidateWay, isClosed } from "./candidate.ts";
 import { lossInSameCluster } from "./loss.ts";
 import { judgeAdvice } from "./manual_advice.ts";

@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { hasMoved, reportsDamage } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { preconditionsOf, type Refusal } from "../../model/refusal.ts";
+import { hasMoved, reportsDamage } from "../../model/facts/member_process.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { preconditionsOf, type Refusal } from "../../model/problems/refusal.ts";
 import { survivorsOf } from "../../playbook/survey/survivors.ts";
 import { recoveryNotNeeded } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
-import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
-import { quorumOf } from "../../model/quorum.ts";
-import { votersOf } from "../../model/voters.ts";
+import { isFrozen } from "../../rules/quorum/s24_unknown_quorum.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import { type Input, isDesired } from "../input.ts";
-import { neverHadQuorum } from "../never_formed.ts";
-import { afterStopOf } from "../recovery.ts";
+import { neverHadQuorum } from "../no_quorum/never_formed.ts";
+import { afterStopOf } from "../no_quorum/recovery.ts";
 import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import { type Copies, surveyOf } from "./copies.ts";
 import { hasDiskAsNewAsSnapshot } from "./data_order.ts";

@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/change.ts";
-import { type FailedTest, nodesOf, type Problem } from "../../model/problem.ts";
-import { needsOperator, type Refusal } from "../../model/refusal.ts";
-import type { Way } from "../../model/way.ts";
-import { servesOldData } from "../../rules/s32_rollback.ts";
+import type { Verdict } from "../../model/work/change.ts";
+import { type FailedTest, nodesOf, type Problem } from "../../model/problems/problem.ts";
+import { needsOperator, type Refusal } from "../../model/problems/refusal.ts";
+import type { Way } from "../../model/advice/way.ts";
+import { servesOldData } from "../../rules/data/s32_rollback.ts";
 import type { Input } from "../input.ts";
-import { replacementSinceConfig } from "../outdated_config.ts";
+import { replacementSinceConfig } from "../assessment/outdated_config.ts";
 import { type CandidateWay, withoutRepeats } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { causesIn } from "../../model/causes.ts";
-import { commandText } from "../../model/command_line.ts";
-import { findCause } from "../../model/diagnosis.ts";
-import type { Observation } from "../../model/observation.ts";
-import { preconditionsOf } from "../../model/refusal.ts";
-import { systemctl } from "../../model/unit_command.ts";
-import { toReach } from "../../model/usual_advice.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import { commandText } from "../../model/advice/command_line.ts";
+import { findCause } from "../../model/problems/diagnosis.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import { preconditionsOf } from "../../model/problems/refusal.ts";
+import { systemctl } from "../../model/advice/unit_command.ts";
+import { toReach } from "../../model/advice/usual_advice.ts";
 import { firstStepOf, type Obstacle } from "./candidate.ts";
 import { fitted } from "./host_state.ts";
 

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { expiredOn } from "../../model/certificate_expiry.ts";
-import { hasFailed, isMute } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import { distinct, preconditionsOf, type Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import { failedLoginOf } from "../../model/usual_advice.ts";
-import { full, heldByPerson } from "../../rules/node_fit.ts";
-import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
+import { expiredOn } from "../../model/facts/certificate_expiry.ts";
+import { hasFailed, isMute } from "../../model/facts/member_process.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import { distinct, preconditionsOf, type Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { failedLoginOf } from "../../model/advice/usual_advice.ts";
+import { full, heldByPerson } from "../../rules/hosts/node_fit.ts";
+import { isFrozen } from "../../rules/quorum/s24_unknown_quorum.ts";
 import { nodeObjection } from "../objections.ts";
 import type { Obstacle } from "./candidate.ts";
 import { toWork } from "./own_errors.ts";

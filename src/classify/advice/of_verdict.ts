@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../../model/change.ts";
-import { tryKey } from "../../model/change_key.ts";
-import type { Problem } from "../../model/problem.ts";
-import { distinct, isRefusal, type Refusal } from "../../model/refusal.ts";
+import type { Change, Verdict } from "../../model/work/change.ts";
+import { tryKey } from "../../model/work/change_key.ts";
+import type { Problem } from "../../model/problems/problem.ts";
+import { distinct, isRefusal, type Refusal } from "../../model/problems/refusal.ts";
 import { alarms } from "../../rules/reports/refused_writes_and_alarms.ts";
-import { failedBefore } from "../../rules/retry_backoff.ts";
-import { restartOfFrozen } from "../future.ts";
+import { failedBefore } from "../../rules/steps/retry_backoff.ts";
+import { restartOfFrozen } from "../assessment/future.ts";
 import type { Input } from "../input.ts";
-import { isRoutine } from "../pending.ts";
+import { isRoutine } from "../assessment/pending.ts";
 import type { CandidateWay } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { blockedPathsOf } from "./member.ts";

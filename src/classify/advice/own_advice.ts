@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { memberOn } from "../../model/observation.ts";
-import { nodesOf } from "../../model/problem.ts";
-import type { ReasonKind } from "../../model/reason.ts";
-import { needsOperator, preconditionsOf, type Refusal } from "../../model/refusal.ts";
+import { memberOn } from "../../model/facts/observation.ts";
+import { nodesOf } from "../../model/problems/problem.ts";
+import type { ReasonKind } from "../../model/problems/reason.ts";
+import { needsOperator, preconditionsOf, type Refusal } from "../../model/problems/refusal.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay, Obstacle } from "./candidate.ts";
 import { lossOfAdvice } from "./loss.ts";

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { type Input, isDesired } from "../input.ts";
-import { restartOrLost } from "../lost_quorum.ts";
+import { restartOrLost } from "../no_quorum/lost_quorum.ts";
 import type { CandidateWay } from "./candidate.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
 

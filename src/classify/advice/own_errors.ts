@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Change } from "../../model/change.ts";
-import { ownErrorOf } from "../../model/member_process.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Precondition } from "../../model/precondition.ts";
+import type { Change } from "../../model/work/change.ts";
+import { ownErrorOf } from "../../model/facts/member_process.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Precondition } from "../../model/advice/precondition.ts";
 
 export { ownErrorOf };
 

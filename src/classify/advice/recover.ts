@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { logsDamage } from "../../model/member_process.ts";
-import type { ReasonKind } from "../../model/reason.ts";
-import { preconditionsOf } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import { votersOf } from "../../model/voters.ts";
+import { logsDamage } from "../../model/facts/member_process.ts";
+import type { ReasonKind } from "../../model/problems/reason.ts";
+import { preconditionsOf } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import { behindOf } from "../../playbook/survey/lost_writes.ts";
 import { survivorsOf } from "../../playbook/survey/survivors.ts";
 import { judgeRecovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
@@ -15,7 +15,7 @@ import { recoverFrom } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { withStoredMembers } from "../../rules/recovery/s19_stored_member_list.ts";
 import { startsOf, toTestByStart } from "../../rules/recovery/s19_suspected_damage.ts";
 import { type Input, isDesired, lacks } from "../input.ts";
-import { chooseRecovery, judgeNewCluster, recoveryChange } from "../recovery.ts";
+import { chooseRecovery, judgeNewCluster, recoveryChange } from "../no_quorum/recovery.ts";
 import { type Attempt, type CandidateWay, isOpen, type Obstacle } from "./candidate.ts";
 import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
 import { lossOfRecovery, NOT_ON_DISK } from "./loss.ts";

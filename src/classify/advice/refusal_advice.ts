@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/change.ts";
-import { adviceOf, keyOf, needsOperator, type Refusal } from "../../model/refusal.ts";
-import type { Remedy } from "../../model/remedy.ts";
-import { type ClosedWay, startsNewCluster } from "../../model/way.ts";
+import type { Verdict } from "../../model/work/change.ts";
+import { adviceOf, keyOf, needsOperator, type Refusal } from "../../model/problems/refusal.ts";
+import type { Remedy } from "../../model/advice/remedy.ts";
+import { type ClosedWay, startsNewCluster } from "../../model/advice/way.ts";
 import type { Input } from "../input.ts";
 import { type CandidateWay, firstStepOf } from "./candidate.ts";
 import { judgeAdvice } from "./manual_advice.ts";

@@ -4,16 +4,16 @@
  *
  * @module
  */
-import { Descent } from "../../model/descent.ts";
-import { plain, type Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import type { StoredBackup } from "../../model/stored_backups.ts";
+import { Descent } from "../../model/history/descent.ts";
+import { plain, type Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import type { StoredBackup } from "../../model/history/stored_backups.ts";
 import { memberDatabases, restoreArgs } from "../../rules/recovery/s19_member_database.ts";
 import { recoverFrom } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { judgeRestore } from "../../rules/recovery/s19_restore.ts";
-import { dataSources, writesOnlyInBackups } from "../data_sources.ts";
+import { dataSources, writesOnlyInBackups } from "../no_quorum/data_sources.ts";
 import { type Input, lacks } from "../input.ts";
-import { judgeNewCluster, restoreChange } from "../recovery.ts";
+import { judgeNewCluster, restoreChange } from "../no_quorum/recovery.ts";
 import type { Attempt, CandidateWay } from "./candidate.ts";
 import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
 import { lossOfDatabase, SINCE_SNAPSHOT, withDroppedData } from "./loss.ts";

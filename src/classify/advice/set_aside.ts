@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { Descent } from "../../model/descent.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { servingHosts } from "../../model/old_cluster.ts";
-import { type DataSources, dataSources, writesOnlyInBackups } from "../data_sources.ts";
+import { Descent } from "../../model/history/descent.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { servingHosts } from "../../model/history/old_cluster.ts";
+import { type DataSources, dataSources, writesOnlyInBackups } from "../no_quorum/data_sources.ts";
 import type { Input } from "../input.ts";
-import type { SetAsideData } from "../set_aside_data.ts";
+import type { SetAsideData } from "../no_quorum/set_aside_data.ts";
 import { type CandidateWay, type DataOrigin, isOpen } from "./candidate.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
 import { newClusters } from "./new_cluster.ts";

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { duration } from "../../model/duration.ts";
-import type { Aside, DataPlace } from "../../model/node.ts";
-import { followProcedure } from "../../model/procedures.ts";
+import { duration } from "../../model/text/duration.ts";
+import type { Aside, DataPlace } from "../../model/facts/node.ts";
+import { followProcedure } from "../../model/advice/procedures.ts";
 import { pointOf } from "../../node/mount_proof.ts";
-import { dataSources } from "../data_sources.ts";
+import { dataSources } from "../no_quorum/data_sources.ts";
 import type { Input } from "../input.ts";
 import type { Actions, DataOrigin } from "./candidate.ts";
 

@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { causesIn } from "../../model/causes.ts";
-import { limitOnAll } from "../../model/eligible_leaders.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { formerClusters } from "../../model/observation.ts";
-import type { Reason } from "../../model/reason.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { votersOf } from "../../model/voters.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import { limitOnAll } from "../../model/quorum/eligible_leaders.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { formerClusters } from "../../model/facts/observation.ts";
+import type { Reason } from "../../model/problems/reason.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import { dispensableVoters } from "../../rules/recovery/s19_never_started.ts";
 import { notAVoter } from "../../rules/recovery/s19_not_a_voter.ts";
 import type { Input } from "../input.ts";

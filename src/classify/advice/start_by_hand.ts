@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { FORMER_CLUSTER } from "../../rules/s01_bootstrap.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { FORMER_CLUSTER } from "../../rules/identity/s01_bootstrap.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay } from "./candidate.ts";
 import { toWork } from "./own_errors.ts";

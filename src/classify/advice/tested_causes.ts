@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { withoutGuesses } from "../../model/causes.ts";
-import { oneAtATime } from "../../model/manual_work.ts";
-import { reportsDamage, reportsLeader } from "../../model/member_process.ts";
-import { type FailedTest, isSplit, nodesOf, type Problem } from "../../model/problem.ts";
-import { startsNewCluster } from "../../model/way.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { withoutGuesses } from "../../model/problems/causes.ts";
+import { oneAtATime } from "../../model/advice/manual_work.ts";
+import { reportsDamage, reportsLeader } from "../../model/facts/member_process.ts";
+import { type FailedTest, isSplit, nodesOf, type Problem } from "../../model/problems/problem.ts";
+import { startsNewCluster } from "../../model/advice/way.ts";
 import type { Input } from "../input.ts";
 import type { CandidateWay } from "./candidate.ts";
 import { lossInSameCluster } from "./loss.ts";

@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { addressOf, servingHosts, type UnlistedCluster } from "../../model/old_cluster.ts";
-import type { ReasonKind } from "../../model/reason.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
+import { addressOf, servingHosts, type UnlistedCluster } from "../../model/history/old_cluster.ts";
+import type { ReasonKind } from "../../model/problems/reason.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
 import type { Input } from "../input.ts";
-import { afterStopOf } from "../recovery.ts";
+import { afterStopOf } from "../no_quorum/recovery.ts";
 import { type Action, type CandidateWay, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";

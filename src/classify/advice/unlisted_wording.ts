@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { oldHostText } from "../../model/old_cluster.ts";
+import { oldHostText } from "../../model/history/old_cluster.ts";
 import type { Actions } from "./candidate.ts";
 
 export const listVotersText = ({ urls }: Actions["listVoters"]): string =>

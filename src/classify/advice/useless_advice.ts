@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { preconditionsOf, type Refusal } from "../../model/refusal.ts";
-import type { Remedy } from "../../model/remedy.ts";
+import { preconditionsOf, type Refusal } from "../../model/problems/refusal.ts";
+import type { Remedy } from "../../model/advice/remedy.ts";
 import { type Input, isDesired } from "../input.ts";
 
 export function isUseless(input: Input, refusal: Refusal): boolean {

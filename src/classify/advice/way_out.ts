@@ -4,17 +4,17 @@
  *
  * @module
  */
-import { causesIn } from "../../model/causes.ts";
-import { toRenew } from "../../model/certificate_expiry.ts";
-import type { Case, Change, Verdict } from "../../model/change.ts";
-import { hasExitedSilently, hasFailed, hasMoved, logsDamage } from "../../model/member_process.ts";
-import type { Reason } from "../../model/reason.ts";
-import { needsOperator, type Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import { type ClosedWay, type Rung, rungs, type WayOut } from "../../model/way.ts";
-import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import { toRenew } from "../../model/facts/certificate_expiry.ts";
+import type { Case, Change, Verdict } from "../../model/work/change.ts";
+import { hasExitedSilently, hasFailed, hasMoved, logsDamage } from "../../model/facts/member_process.ts";
+import type { Reason } from "../../model/problems/reason.ts";
+import { needsOperator, type Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { type ClosedWay, type Rung, rungs, type WayOut } from "../../model/advice/way.ts";
+import { isFrozen } from "../../rules/quorum/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
-import { neverHadQuorum } from "../never_formed.ts";
+import { neverHadQuorum } from "../no_quorum/never_formed.ts";
 import { actionKey, type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { isBehindBackup } from "./data_order.ts";

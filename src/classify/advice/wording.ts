@@ -4,23 +4,23 @@
  *
  * @module
  */
-import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
-import { causesIn } from "../../model/causes.ts";
-import { type Change, changeTitle, namedChange, stoppedIn } from "../../model/change.ts";
-import { commandText } from "../../model/command_line.ts";
-import { findCause } from "../../model/diagnosis.ts";
-import { durationText } from "../../model/duration.ts";
-import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
-import { hasExitedSilently, movedText } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { FailedTest } from "../../model/problem.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import type { ClosedWay, Way } from "../../model/way.ts";
+import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import { type Change, changeTitle, namedChange, stoppedIn } from "../../model/work/change.ts";
+import { commandText } from "../../model/advice/command_line.ts";
+import { findCause } from "../../model/problems/diagnosis.ts";
+import { durationText } from "../../model/text/duration.ts";
+import { ONLY_ON_OWN_DATA } from "../../model/advice/manual_work.ts";
+import { hasExitedSilently, movedText } from "../../model/facts/member_process.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { FailedTest } from "../../model/problems/problem.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import type { ClosedWay, Way } from "../../model/advice/way.ts";
 import { testByStartText } from "../../rules/recovery/s19_suspected_damage.ts";
 import { stopText } from "../../rules/recovery/s19_unqueried.ts";
 import type { Input } from "../input.ts";
-import { configUpdateText } from "../outdated_config.ts";
+import { configUpdateText } from "../assessment/outdated_config.ts";
 import { type Actions, type CandidateWay, firstStepOf } from "./candidate.ts";
 import { fitted } from "./host_state.ts";
 import { mayCarryQuorum } from "./manual_advice.ts";

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { allows } from "../../model/allowed_work.ts";
-import type { Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn } from "../../model/observation.ts";
-import { allObjections, concerns, keyOf, needsOperator, type Refusal } from "../../model/refusal.ts";
-import { keepsNobody } from "../../rules/s10_move_all.ts";
+import { allows } from "../../model/policy/allowed_work.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn } from "../../model/facts/observation.ts";
+import { allObjections, concerns, keyOf, needsOperator, type Refusal } from "../../model/problems/refusal.ts";
+import { keepsNobody } from "../../rules/membership/s10_move_all.ts";
 import type { Input } from "../input.ts";
-import { cannotJoin } from "../join_objection.ts";
+import { cannotJoin } from "../membership/join_objection.ts";
 import { lastingLeavingObjections, objectionsTo } from "../objections.ts";
-import { provisionReason } from "../provision.ts";
+import { provisionReason } from "../membership/provision.ts";
 import { recentReplacements } from "./downtime.ts";
 import { recordedNodes, substituted } from "./substitution.ts";
 import { classify } from "../classify.ts";

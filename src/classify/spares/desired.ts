@@ -8,20 +8,20 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Verdict } from "../../model/change.ts";
-import { namedBy } from "../../model/change_key.ts";
-import type { HostNode, Notice } from "../../model/node.ts";
-import { hasUntrustedHostKey } from "../../model/problem.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { toRebuild } from "../../model/request.ts";
-import { unrelatedCluster } from "../../rules/s01_bootstrap.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Verdict } from "../../model/work/change.ts";
+import { namedBy } from "../../model/work/change_key.ts";
+import type { HostNode, Notice } from "../../model/facts/node.ts";
+import { hasUntrustedHostKey } from "../../model/problems/problem.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { toRebuild } from "../../model/work/request.ts";
+import { unrelatedCluster } from "../../rules/identity/s01_bootstrap.ts";
 import type { Input } from "../input.ts";
 import { decideSpare, type SpareDecision } from "./choice.ts";
 import { isDown, withDowntime, withReplacements } from "./downtime.ts";
 import { failbackVerdict, withoutFormerSpares } from "./failback.ts";
 import { substituted, type Substitution, substitutionsIn } from "./substitution.ts";
-import type { Target } from "../../model/observation.ts";
+import type { Target } from "../../model/facts/observation.ts";
 
 interface WithSpares {
   /** The input with the currently desired nodes in its `target`, and the updated downtimes in its `memory`. */

@@ -8,16 +8,16 @@
  *
  * @module
  */
-import { caseKey } from "../../model/change_key.ts";
-import { isStarting, keepsFailingToStart } from "../../model/member_process.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Memory, neverStarted, type Target } from "../../model/observation.ts";
-import { heldByPerson } from "../../rules/node_fit.ts";
-import { isDead } from "../../rules/s05_health.ts";
+import { caseKey } from "../../model/work/change_key.ts";
+import { isStarting, keepsFailingToStart } from "../../model/facts/member_process.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Memory, neverStarted, type Target } from "../../model/facts/observation.ts";
+import { heldByPerson } from "../../rules/hosts/node_fit.ts";
+import { isDead } from "../../rules/quorum/s05_health.ts";
 import type { Input } from "../input.ts";
-import { cannotJoin } from "../join_objection.ts";
-import { hasNewSystem } from "../reinstalled.ts";
-import { isFollowed, isStalled } from "../stalled.ts";
+import { cannotJoin } from "../membership/join_objection.ts";
+import { hasNewSystem } from "../repairs/reinstalled.ts";
+import { isFollowed, isStalled } from "../repairs/stalled.ts";
 
 type Policy = Target["policy"];
 type Downtime = NonNullable<Memory["down"]>[string];

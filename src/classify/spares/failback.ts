@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Verdict } from "../../model/change.ts";
-import { memberOn, type Memory } from "../../model/observation.ts";
-import { eachOf, type Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Verdict } from "../../model/work/change.ts";
+import { memberOn, type Memory } from "../../model/facts/observation.ts";
+import { eachOf, type Refusal } from "../../model/problems/refusal.ts";
 import type { Input } from "../input.ts";
-import { cannotJoin } from "../join_objection.ts";
+import { cannotJoin } from "../membership/join_objection.ts";
 import type { Substitution } from "./substitution.ts";
 
 /**

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Observation, Target } from "../../model/observation.ts";
-import { mayHaveLeft } from "../../model/roster.ts";
-import { votersOf } from "../../model/voters.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation, Target } from "../../model/facts/observation.ts";
+import { mayHaveLeft } from "../../model/quorum/roster.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 
 export interface Substitution {
   readonly spare: HostNode;

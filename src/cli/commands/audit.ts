@@ -5,9 +5,9 @@
  */
 import { adopt } from "../../features/adopt/adopt.ts";
 import { withPresentState } from "../../features/audit/audit.ts";
-import { assessRemark } from "../../classify/before_adoption.ts";
+import { assessRemark } from "../../classify/assessment/before_adoption.ts";
 import { remarkLinesFor } from "../../features/adopt/report.ts";
-import { startsNewCluster } from "../../model/way.ts";
+import { startsNewCluster } from "../../model/advice/way.ts";
 import { ONLY_SETTINGS } from "../../features/adopt/unconfirmed.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { COLUMNS } from "../../report/wrap.ts";
@@ -17,7 +17,7 @@ import { examine } from "../../manager/examination/examine.ts";
 import { here } from "../../manager/local_exec.ts";
 import { withoutCache } from "../../features/audit/tool_cache.ts";
 import { compose } from "../../manager/compose.ts";
-import { type Audit, auditExitCode } from "../../model/audit.ts";
+import { type Audit, auditExitCode } from "../../model/problems/audit.ts";
 import { auditPage } from "../../features/audit/report_html.ts";
 import { auditText } from "../../features/audit/report.ts";
 import { auditJson } from "../../features/audit/json.ts";

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { checkReadOnly } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
 import { refusalsOf } from "../../features/status/json_and_exit_code.ts";
 import { compose } from "../../manager/compose.ts";
-import { confirmationOf } from "../../model/existing_backups.ts";
-import { showsNoQuorum } from "../../model/observation.ts";
+import { confirmationOf } from "../../model/history/existing_backups.ts";
+import { showsNoQuorum } from "../../model/facts/observation.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";

@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import { CertificateError } from "../../features/certs/error.ts";
 import { mustBeNew, writeNew } from "../../features/certs/new_files.ts";
-import { millis } from "../../model/duration.ts";
+import { millis } from "../../model/text/duration.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
 import { command } from "../command.ts";
 import { anyText } from "../flags.ts";

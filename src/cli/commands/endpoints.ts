@@ -5,12 +5,17 @@
  */
 import { findOtherQuorum } from "../../engine/probes/other_quorums.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import { type EndpointFormat, endpointFormats, endpointsText, noEndpoints } from "../../model/endpoints.ts";
-import { exitCodeOf } from "../../model/exit_codes.ts";
+import {
+  type EndpointFormat,
+  endpointFormats,
+  endpointsText,
+  noEndpoints,
+} from "../../model/network/endpoints.ts";
+import { exitCodeOf } from "../../model/problems/exit_codes.ts";
 import { compose } from "../../manager/compose.ts";
 import { inOwnState } from "../../manager/own_cluster.ts";
-import { isAdopted, type Memory } from "../../model/observation.ts";
-import { notAccepted } from "../../classify/accepted_cluster.ts";
+import { isAdopted, type Memory } from "../../model/facts/observation.ts";
+import { notAccepted } from "../../classify/assessment/accepted_cluster.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, stateDir, viaSsh, warningLine } from "../cli.ts";
 import { command } from "../command.ts";

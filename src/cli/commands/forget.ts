@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { forgetCluster, type Forgotten, type Remains } from "../../engine/forget.ts";
-import { CHECK_MS } from "../../engine/lock_wait.ts";
+import { forgetCluster, type Forgotten, type Remains } from "../../engine/recovery/forget.ts";
+import { CHECK_MS } from "../../engine/locks/lock_wait.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";
 import type { Line } from "../../report/lines.ts";
 import {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { checkHosts } from "../../engine/read_only_check.ts";
+import { checkHosts } from "../../engine/decision/read_only_check.ts";
 import { type HostLook, hostsDocument } from "../../report/hosts_json.ts";
 import { hostsText } from "../../report/hosts_text.ts";
 import { sharing } from "../../ssh/shared.ts";

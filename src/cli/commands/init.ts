@@ -8,7 +8,7 @@ import { candidates } from "../../config/find_file.ts";
 import { sampleConfig } from "../../config/init_template.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
 import { builtIn, plugins } from "../../manager/registry.ts";
-import { nearest } from "../../model/did_you_mean.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
 import { anyText, oneArgument, serviceOptions, toggle } from "../flags.ts";
 import { writeAll } from "../../state/atomic_write.ts";
 import { messageOf } from "../../state/state_error.ts";

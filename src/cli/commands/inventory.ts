@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { inventoryOf } from "../../classify/inventory.ts";
+import { inventoryOf } from "../../classify/membership/inventory.ts";
 import { substituted, substitutionsIn } from "../../classify/spares/substitution.ts";
 import { viewOf } from "../../engine/view/view.ts";
 import { compose } from "../../manager/compose.ts";
-import { exitCodeOf } from "../../model/exit_codes.ts";
-import { defaultInventory } from "../../model/inventory.ts";
-import { memberOn } from "../../model/observation.ts";
+import { exitCodeOf } from "../../model/problems/exit_codes.ts";
+import { defaultInventory } from "../../model/network/inventory.ts";
+import { memberOn } from "../../model/facts/observation.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";

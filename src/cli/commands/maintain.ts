@@ -4,9 +4,9 @@
  * @module
  */
 import { MaintainedHost, whyNot, withRequest } from "../../features/maintenance/host.ts";
-import type { HostWork } from "../../model/request.ts";
+import type { HostWork } from "../../model/work/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
-import { duration } from "../../model/duration.ts";
+import { duration } from "../../model/text/duration.ts";
 import { type Cli, EXIT, UsageError } from "../cli.ts";
 import { command } from "../command.ts";
 import {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { checkReadOnly } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
 import type { Cli } from "../cli.ts";
 import { command } from "../command.ts";
 import { requireNode, selectService } from "../config.ts";

@@ -4,11 +4,11 @@
  * @module
  */
 import { withCertificates } from "../../features/certs/job.ts";
-import { approvalOf } from "../../engine/plan_approval.ts";
-import type { Request } from "../../model/request.ts";
+import { approvalOf } from "../../engine/decision/plan_approval.ts";
+import type { Request } from "../../model/work/request.ts";
 import { StateError } from "../../state/store.ts";
-import { worstExit } from "../../model/exit_codes.ts";
-import type { ServicePlan } from "../../model/plan.ts";
+import { worstExit } from "../../model/problems/exit_codes.ts";
+import type { ServicePlan } from "../../model/work/plan.ts";
 import { planService } from "../../plan/plan.ts";
 import { type ShownPlan, withApproval, withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";
@@ -19,7 +19,7 @@ import { mistakesAsWarnings, selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
 import { output, services, toggle } from "../flags.ts";
 import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
-import { allows } from "../../model/allowed_work.ts";
+import { allows } from "../../model/policy/allowed_work.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 import { asApplyWould } from "../../manager/own_cluster.ts";

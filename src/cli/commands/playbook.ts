@@ -4,7 +4,7 @@
  * @module
  */
 import about from "../../../deno.json" with { type: "json" };
-import { nearest } from "../../model/did_you_mean.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
 import { type PlaybookSource, playbookSources } from "../../manager/playbook_sources.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, UsageError } from "../cli.ts";
 import { loadPluginFile, type PluginFile } from "../plugin_file.ts";

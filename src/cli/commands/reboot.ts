@@ -19,7 +19,7 @@ import {
   withRequester,
 } from "../request_run.ts";
 import { toggle } from "../flags.ts";
-import { exitCodeOf } from "../../model/exit_codes.ts";
+import { exitCodeOf } from "../../model/problems/exit_codes.ts";
 import { showRuns } from "./plan.ts";
 
 type RebootFlags = RiskyFlags & { readonly ifNeeded: boolean };

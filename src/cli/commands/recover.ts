@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { chooseRecovery } from "../../classify/recovery.ts";
-import { backupsForPrompt } from "../../engine/newest_backup.ts";
-import { recoveryChange } from "../../engine/recovery_proposal.ts";
+import { chooseRecovery } from "../../classify/no_quorum/recovery.ts";
+import { backupsForPrompt } from "../../engine/recovery/newest_backup.ts";
+import { recoveryChange } from "../../engine/recovery/recovery_proposal.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import { type Cli, EXIT, Exit, say, warningLine } from "../cli.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";

@@ -4,11 +4,11 @@
  * @module
  */
 import { basename, resolve } from "node:path";
-import { chooseRestore, onlyDatabase } from "../../classify/recovery.ts";
+import { chooseRestore, onlyDatabase } from "../../classify/no_quorum/recovery.ts";
 import type { Chosen } from "../../config/config.ts";
-import { backupsForPrompt } from "../../engine/newest_backup.ts";
+import { backupsForPrompt } from "../../engine/recovery/newest_backup.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { findDatabases, restoreChange } from "../../engine/recovery_proposal.ts";
+import { findDatabases, restoreChange } from "../../engine/recovery/recovery_proposal.ts";
 import type { SnapshotReader } from "../../features/backup/restore_points.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";

@@ -22,7 +22,7 @@ import {
 } from "../../features/schedule/machine.ts";
 import type { ManagementNode } from "../../features/protection_sources.ts";
 import { observedSchedules } from "../../features/schedule/unattended_runs.ts";
-import { spanText } from "../../model/protection.ts";
+import { spanText } from "../../model/problems/protection.ts";
 import { runsOf } from "../../features/schedule/runs.ts";
 import {
   askedIn,

@@ -6,7 +6,7 @@
 import { type PlayedSchedule, playSchedule } from "../../sim/scenario.ts";
 import { noTally, rowsOf, type Tally, tallyOf, together } from "../../sim/tally.ts";
 import type { Line } from "../../report/lines.ts";
-import { duration } from "../../model/duration.ts";
+import { duration } from "../../model/text/duration.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
 import { simulationFor } from "../../manager/simulator_models.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { worstExit } from "../../model/exit_codes.ts";
+import { worstExit } from "../../model/problems/exit_codes.ts";
 import { fleetText } from "../../features/status/many_services.ts";
 import { blank } from "../../report/lines.ts";
 import { checkCode, type CheckedService, statusDocument } from "../../features/status/json_and_exit_code.ts";

@@ -3,19 +3,19 @@
  *
  * @module
  */
-import { checkWithoutWaiting } from "../../engine/read_only_check.ts";
+import { checkWithoutWaiting } from "../../engine/decision/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { subjectOf } from "../../model/change.ts";
-import { exitCodeOf } from "../../model/exit_codes.ts";
-import { memberText } from "../../model/observation.ts";
-import { duration } from "../../model/duration.ts";
+import { subjectOf } from "../../model/work/change.ts";
+import { exitCodeOf } from "../../model/problems/exit_codes.ts";
+import { memberText } from "../../model/facts/observation.ts";
+import { duration } from "../../model/text/duration.ts";
 import { clock, compose } from "../../manager/compose.ts";
 import { type Cli, errorLine, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { services, time } from "../flags.ts";
 import { asApplyWould } from "../../manager/own_cluster.ts";
-import type { CheckResult } from "../../model/plan.ts";
+import type { CheckResult } from "../../model/work/plan.ts";
 
 type WaitFlags = GlobalFlags & { readonly timeout?: number };
 

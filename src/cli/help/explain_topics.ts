@@ -7,11 +7,11 @@
 import glossary from "../../../docs/glossary.md" with { type: "text" };
 import procedures from "../../../docs/procedures.md" with { type: "text" };
 import refusals from "../../../docs/refusals.md" with { type: "text" };
-import { nearest } from "../../model/did_you_mean.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
 import { type Part, reference } from "../../config/reference.ts";
-import { caseNames } from "../../model/change.ts";
-import { PROCEDURES } from "../../model/advice_steps.ts";
-import { ruleNames } from "../../model/refusal.ts";
+import { caseNames } from "../../model/work/change.ts";
+import { PROCEDURES } from "../../model/advice/advice_steps.ts";
+import { ruleNames } from "../../model/problems/refusal.ts";
 import { blank, type Line } from "../../report/lines.ts";
 import { COLUMNS, definitions, wrap } from "../../report/wrap.ts";
 import { configFormat } from "../../manager/registry.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { strayRejectionText } from "../../authoring/load/stray_rejections.ts";
-import type { Fleet } from "../../model/fleet.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
 import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import { crash } from "./uncaught_errors.ts";
 import { type Stream, streamTo } from "./streams.ts";

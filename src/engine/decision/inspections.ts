@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { Change } from "../../model/change.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { badOrder } from "../../rules/order.ts";
-import { adopts } from "../../rules/s03_other_quorum.ts";
-import { joinsTooEarly } from "../../rules/s27_diverged.ts";
-import { joinersOf, mayOpenPorts, stopsVoter } from "../../rules/s28_network.ts";
+import { badOrder } from "../../rules/steps/order.ts";
+import { adopts } from "../../rules/identity/s03_other_quorum.ts";
+import { joinsTooEarly } from "../../rules/data/s27_diverged.ts";
+import { joinersOf, mayOpenPorts, stopsVoter } from "../../rules/quorum/s28_network.ts";
 import { backupsForbid } from "../probes/backups_check.ts";
 import { unresolvableAddress } from "../probes/dns_check.ts";
 import { afterOwnSteps, lackingFor } from "../probes/join_needs.ts";

@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { type Change, disturbs } from "../../model/change.ts";
-import { excluding, type Exclusions, unfitNodeIn } from "../../model/exclusions.ts";
-import type { HostNode, Notice } from "../../model/node.ts";
-import { memberById, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { type Change, disturbs } from "../../model/work/change.ts";
+import { excluding, type Exclusions, unfitNodeIn } from "../../model/work/exclusions.ts";
+import type { HostNode, Notice } from "../../model/facts/node.ts";
+import { memberById, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Inspection } from "../../observe/observe.ts";
-import { isFirstLatch, needsComparison } from "../../rules/s27_diverged.ts";
-import { joinersOf } from "../../rules/s28_network.ts";
+import { isFirstLatch, needsComparison } from "../../rules/data/s27_diverged.ts";
+import { joinersOf } from "../../rules/quorum/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
 import {
   checkNetwork,
@@ -22,8 +22,8 @@ import {
   withIdentity,
 } from "../probes/data_and_network_checks.ts";
 import { lackingNodes } from "../probes/join_needs.ts";
-import type { RunMemory } from "../run_memory.ts";
-import { afterComparison } from "../stored_memory.ts";
+import type { RunMemory } from "../memory/run_memory.ts";
+import { afterComparison } from "../memory/stored_memory.ts";
 import type { View } from "../view/view.ts";
 
 /** An older test of the network does not justify a removal. */

@@ -5,15 +5,15 @@
  */
 import { withLeavingVoters } from "../../classify/in_force.ts";
 import type { Input } from "../../classify/input.ts";
-import { withMemberVersions } from "../../classify/kept_versions.ts";
-import { countStalls } from "../../classify/stalled.ts";
-import { asProposed, type Memory } from "../../model/observation.ts";
+import { withMemberVersions } from "../../classify/repairs/kept_versions.ts";
+import { countStalls } from "../../classify/repairs/stalled.ts";
+import { asProposed, type Memory } from "../../model/facts/observation.ts";
 import { countOutages } from "../../rules/quorum/s06_recent_outage.ts";
-import { withoutFinishedRejoin } from "../../rules/rejoining.ts";
-import { unrelatedCluster } from "../../rules/s01_bootstrap.ts";
-import { withConfigSince } from "../../rules/undone_plan.ts";
+import { withoutFinishedRejoin } from "../../rules/membership/rejoining.ts";
+import { unrelatedCluster } from "../../rules/identity/s01_bootstrap.ts";
+import { withConfigSince } from "../../rules/policy/undone_plan.ts";
 import { withRecord } from "../probes/configured_settings.ts";
-import { remember, withUsualVoters } from "../stored_memory.ts";
+import { remember, withUsualVoters } from "../memory/stored_memory.ts";
 
 interface Check extends Pick<Input, "target" | "seen" | "wallMs"> {
   readonly committed: Memory["committed"];

@@ -4,9 +4,9 @@
  * @module
  */
 import type { Input } from "../../classify/input.ts";
-import { tasksBeside } from "../../classify/tasks.ts";
-import type { Memory, Observation } from "../../model/observation.ts";
-import { removalsIn } from "../../rules/s09_removal_limit.ts";
+import { tasksBeside } from "../../classify/upkeep/tasks.ts";
+import type { Memory, Observation } from "../../model/facts/observation.ts";
+import { removalsIn } from "../../rules/membership/s09_removal_limit.ts";
 import type { ServiceRun } from "../outside.ts";
 
 /**

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../../model/change.ts";
-import type { BackupStatus } from "../../model/backup_policy.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { bootstrapDespiteBackups, startsEmptyCluster } from "../../rules/s01_backups.ts";
+import type { Change, Verdict } from "../../model/work/change.ts";
+import type { BackupStatus } from "../../model/policy/backup_policy.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { bootstrapDespiteBackups, startsEmptyCluster } from "../../rules/identity/s01_backups.ts";
 import type { ServiceRun } from "../outside.ts";
 
 /** The refusal if this change would create an empty cluster although backups exist (S1). */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Fleet, Reply } from "../../model/fleet.ts";
+import type { Fleet, Reply } from "../../model/io/fleet.ts";
 import { quoteScript } from "../../playbook/dsl/render.ts";
 
 /** Marks the line on standard error that ends one script's output and gives its exit code. */

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { ClientRecord } from "../../model/clients.ts";
-import { endpointIn } from "../../model/endpoint.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Memory, Observation } from "../../model/observation.ts";
+import type { ClientRecord } from "../../model/network/clients.ts";
+import { endpointIn } from "../../model/network/endpoint.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Memory, Observation } from "../../model/facts/observation.ts";
 import { checkTimeoutMs } from "../../node/check.ts";
 import { askClientUnits, readClientProcess, readClientUnits, resolvedIn } from "../../node/client_units.ts";
 import { askConnections, readConnections } from "../../node/connections.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { hostAndPort } from "../../model/endpoint.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { PathCell } from "../../model/path_matrix.ts";
+import { hostAndPort } from "../../model/network/endpoint.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { PathCell } from "../../model/network/path_matrix.ts";
 import { portOf, readSockets } from "../../node/listening_sockets.ts";
 import type { ServiceRun } from "../outside.ts";
 

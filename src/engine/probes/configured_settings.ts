@@ -1,22 +1,27 @@
 /**
  * Follows each key of the config through the runs: whether it was edited, and whether it has been in effect.
- * src/rules/settings_to_apply.ts explains why.
+ * src/rules/policy/settings_to_apply.ts explains why.
  *
  * @module
  */
 import { createHash } from "node:crypto";
 import { settingsWait } from "../../classify/in_force.ts";
-import { allows } from "../../model/allowed_work.ts";
-import { planToApply, settingsWork } from "../../model/approved_plan.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Memory, type Observation, type SettingsState } from "../../model/observation.ts";
+import { allows } from "../../model/policy/allowed_work.ts";
+import { planToApply, settingsWork } from "../../model/policy/approved_plan.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import {
+  memberOn,
+  type Memory,
+  type Observation,
+  type SettingsState,
+} from "../../model/facts/observation.ts";
 import {
   type ConfiguredSetting,
   type ConfiguredSettings,
   HIDDEN_VALUE,
   isSecret,
-} from "../../model/settings.ts";
-import { namesToApply, recordIfApproved } from "../../rules/settings_to_apply.ts";
+} from "../../model/settings/settings.ts";
+import { namesToApply, recordIfApproved } from "../../rules/policy/settings_to_apply.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { View } from "../view/view.ts";
 

@@ -4,14 +4,20 @@
  *
  * @module
  */
-import type { BlockedPath, Path } from "../../model/network.ts";
-import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
-import { memberOn, memberText, type Memory, type Observation, voters } from "../../model/observation.ts";
-import type { TestedNetwork } from "../../model/path_matrix.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { divergenceOf, type Fingerprints, provenEqual } from "../../model/divergence.ts";
+import type { BlockedPath, Path } from "../../model/network/network.ts";
+import type { Fingerprint, HostNode, Notice } from "../../model/facts/node.ts";
+import {
+  memberOn,
+  memberText,
+  type Memory,
+  type Observation,
+  voters,
+} from "../../model/facts/observation.ts";
+import type { TestedNetwork } from "../../model/network/path_matrix.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { divergenceOf, type Fingerprints, provenEqual } from "../../model/history/divergence.ts";
 import { fingerprintsOf, type Inspection } from "../../observe/observe.ts";
-import { joinBlocked } from "../../rules/s28_network.ts";
+import { joinBlocked } from "../../rules/quorum/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
 import { fetchHashes, hasLargeDatabase, type ServingVoter } from "./member_hashes.ts";
 import {

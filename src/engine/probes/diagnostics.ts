@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { checkTimeoutMs } from "../../node/check.ts";
 import type { ServiceRun } from "../outside.ts";
 import { askOn } from "../view/node_checks.ts";
-import type { Notice } from "../../model/node.ts";
+import type { Notice } from "../../model/facts/node.ts";
 
 export async function pluginNotices(
   { service, target, outside }: ServiceRun,

@@ -5,12 +5,12 @@
  * @module
  */
 import { isIP } from "node:net";
-import { advise } from "../../model/advise.ts";
-import type { Change } from "../../model/change.ts";
-import type { Reply } from "../../model/fleet.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { Reply } from "../../model/io/fleet.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { manageable } from "../../rules/reports/refused_writes_and_alarms.ts";
 import type { ServiceRun } from "../outside.ts";

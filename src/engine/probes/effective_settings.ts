@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { EffectiveSettings } from "../../model/settings.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { EffectiveSettings } from "../../model/settings/settings.ts";
 import { portOf, readSockets } from "../../node/listening_sockets.ts";
 import type { ServiceRun } from "../outside.ts";
 

@@ -6,17 +6,17 @@
  * @module
  */
 import { fitted } from "../../classify/advice/host_state.ts";
-import { numbered, numberedAdvice } from "../../model/advise.ts";
-import type { Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation, stepContext } from "../../model/observation.ts";
-import { concerns, eachOf, plain, type Refusal, withMore } from "../../model/refusal.ts";
+import { numbered, numberedAdvice } from "../../model/advice/advise.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation, stepContext } from "../../model/facts/observation.ts";
+import { concerns, eachOf, plain, type Refusal, withMore } from "../../model/problems/refusal.ts";
 import { stepsFor } from "../../plan/requests.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Need, Service } from "../../playbook/contract/plugin.ts";
 import { sh } from "../../playbook/dsl/command.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
-import { needsNetwork } from "../../rules/s28_network.ts";
+import { needsNetwork } from "../../rules/quorum/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
 import { tryNeeds } from "./need_tests.ts";
 import { testsFor } from "../../playbook/contract/node_tests.ts";

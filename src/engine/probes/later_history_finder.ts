@@ -5,9 +5,9 @@
  * @module
  */
 import { clusterObjections } from "../../classify/objections.ts";
-import { hasAcceptedHistory } from "../../model/latch_history.ts";
-import type { Memory, Observation } from "../../model/observation.ts";
-import type { PositionRecord, Rollback } from "../../model/position.ts";
+import { hasAcceptedHistory } from "../../model/history/latch_history.ts";
+import type { Memory, Observation } from "../../model/facts/observation.ts";
+import type { PositionRecord, Rollback } from "../../model/history/position.ts";
 import {
   isServing,
   markedAsGivenUp,
@@ -16,7 +16,7 @@ import {
   type StoredHistory,
 } from "../../observe/later_history.ts";
 import { newestAcceptance, readPosition } from "../../observe/position.ts";
-import { mayHaveData } from "../../rules/s32_rollback.ts";
+import { mayHaveData } from "../../rules/data/s32_rollback.ts";
 import { rollbackInLogs } from "./log_search.ts";
 import type { View } from "../view/view.ts";
 

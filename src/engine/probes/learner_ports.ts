@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { BlockedPath, Path } from "../../model/network.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { joinBlocked } from "../../rules/s28_network.ts";
+import type { BlockedPath, Path } from "../../model/network/network.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { joinBlocked } from "../../rules/quorum/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
 import { pathsBetween } from "./network_paths.ts";
 import type { PathResult } from "./port_probe.ts";

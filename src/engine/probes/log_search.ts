@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PositionRecord, Rollback } from "../../model/position.ts";
+import type { PositionRecord, Rollback } from "../../model/history/position.ts";
 import type { PositionReading } from "../../observe/position.ts";
 import { readerUntil } from "../view/node_reader.ts";
 import type { View } from "../view/view.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Fingerprints } from "../../model/divergence.ts";
-import type { Fingerprint, HostNode } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
+import type { Fingerprints } from "../../model/history/divergence.ts";
+import type { Fingerprint, HostNode } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
 import type { ServiceRun } from "../outside.ts";
 
 export interface ServingVoter {

@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { asAdvice } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import type { Reply } from "../../model/fleet.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { ReadinessResult } from "../../model/readiness.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { asAdvice } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Reply } from "../../model/io/fleet.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { ReadinessResult } from "../../model/problems/readiness.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Need } from "../../playbook/contract/plugin.ts";
 import { sh } from "../../playbook/dsl/command.ts";

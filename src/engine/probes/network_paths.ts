@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { endpointIn } from "../../model/endpoint.ts";
-import type { BlockedPath, Path } from "../../model/network.ts";
-import type { HostNode, Notice } from "../../model/node.ts";
-import { type Member, memberOn, type Observation, voters } from "../../model/observation.ts";
-import type { TestedPath } from "../../model/path_matrix.ts";
+import { endpointIn } from "../../model/network/endpoint.ts";
+import type { BlockedPath, Path } from "../../model/network/network.ts";
+import type { HostNode, Notice } from "../../model/facts/node.ts";
+import { type Member, memberOn, type Observation, voters } from "../../model/facts/observation.ts";
+import type { TestedPath } from "../../model/network/path_matrix.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { PathResult } from "./port_probe.ts";
 

@@ -4,19 +4,19 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { type Change, changeTitle, disturbs, namedChange, subjectOf } from "../../model/change.ts";
-import { deferral } from "../../model/deferral.ts";
-import { type Memory, type Observation, stepContext } from "../../model/observation.ts";
-import { allObjections, needsOperator, type Refusal } from "../../model/refusal.ts";
-import type { Tri } from "../../model/tri.ts";
-import { isUnconfirmedCopy } from "../../model/unconfirmed_copy.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { type Change, changeTitle, disturbs, namedChange, subjectOf } from "../../model/work/change.ts";
+import { deferral } from "../../model/policy/deferral.ts";
+import { type Memory, type Observation, stepContext } from "../../model/facts/observation.ts";
+import { allObjections, needsOperator, type Refusal } from "../../model/problems/refusal.ts";
+import type { Tri } from "../../model/facts/tri.ts";
+import { isUnconfirmedCopy } from "../../model/policy/unconfirmed_copy.ts";
 import { hookSteps } from "../../plan/hook_steps.ts";
 import { subjectNodeOf } from "../../playbook/contract/per_node_steps.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import { refusalOf, unmetCondition } from "../../playbook/dsl/refused.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { isPlannedWork } from "../../rules/planned_work.ts";
+import { isPlannedWork } from "../../rules/policy/planned_work.ts";
 import type { ServiceRun } from "../outside.ts";
 import { notKnown } from "../steps/guard_and_rules.ts";
 

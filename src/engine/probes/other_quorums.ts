@@ -8,10 +8,10 @@
  *
  * @module
  */
-import { endpointIn } from "../../model/endpoint.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { type NamedQuorum, otherQuorumServes } from "../../rules/s03_other_quorum.ts";
+import { endpointIn } from "../../model/network/endpoint.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { type NamedQuorum, otherQuorumServes } from "../../rules/identity/s03_other_quorum.ts";
 import type { ServiceRun } from "../outside.ts";
 
 const TIMEOUT_MS = 20_000;

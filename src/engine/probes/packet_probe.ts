@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Fleet } from "../../model/fleet.ts";
-import type { Path } from "../../model/network.ts";
-import type { PathCell, ProbedPair } from "../../model/path_matrix.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
+import type { Path } from "../../model/network/network.ts";
+import type { PathCell, ProbedPair } from "../../model/network/path_matrix.ts";
 import packetsShell from "../../node/shell/packets.sh" with { type: "text" };
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { quote } from "../../playbook/dsl/render.ts";

@@ -3,9 +3,15 @@
  *
  * @module
  */
-import type { Path } from "../../model/network.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { PathCell, PathMatrix, ProbedPair, TestedNetwork, TestedPath } from "../../model/path_matrix.ts";
+import type { Path } from "../../model/network/network.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type {
+  PathCell,
+  PathMatrix,
+  ProbedPair,
+  TestedNetwork,
+  TestedPath,
+} from "../../model/network/path_matrix.ts";
 import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { ServiceRun } from "../outside.ts";
 import { withRequiredPorts } from "./closed_ports.ts";

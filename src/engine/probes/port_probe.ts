@@ -8,9 +8,9 @@
  * @module
  */
 import { BlockList, isIP } from "node:net";
-import type { Fleet } from "../../model/fleet.ts";
-import type { BlockedPath, Path } from "../../model/network.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
+import type { BlockedPath, Path } from "../../model/network/network.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { askScript } from "../../node/check.ts";
 import { readAsks } from "../../node/parse.ts";
 import type { Asks, Service } from "../../playbook/contract/plugin.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { hostAndPort } from "../../model/endpoint.ts";
-import type { HostNode, PossibleCopy } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import { hostAndPort } from "../../model/network/endpoint.ts";
+import type { HostNode, PossibleCopy } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { readHostAddresses } from "../../node/host_addresses.ts";
 import { asPossibleCopy, isOnOwnHost, type MovedData, movedData } from "../../observe/moved_data.ts";
 import type { ServiceRun } from "../outside.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { endpointIn } from "../../model/endpoint.ts";
-import type { Path } from "../../model/network.ts";
-import type { HostNode, PossibleCopy } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import { endpointIn } from "../../model/network/endpoint.ts";
+import type { Path } from "../../model/network/network.ts";
+import type { HostNode, PossibleCopy } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { ServiceRun } from "../outside.ts";
 import { resultsOf } from "./network_paths.ts";
 

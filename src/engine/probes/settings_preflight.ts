@@ -5,14 +5,14 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import { nearest } from "../../model/did_you_mean.ts";
-import type { Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { isSecret, type Settings } from "../../model/settings.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { isSecret, type Settings } from "../../model/settings/settings.ts";
 import { preambleFor } from "../../node/shell.ts";
 import { restartPreflightCommand } from "../../plan/restart_preflight.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";

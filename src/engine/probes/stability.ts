@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { memberOn, type Memory, type Observation, voters } from "../../model/observation.ts";
-import type { Logged, Stability } from "../../model/stability.ts";
+import { memberOn, type Memory, type Observation, voters } from "../../model/facts/observation.ts";
+import type { Logged, Stability } from "../../model/facts/stability.ts";
 import { disturbanceQuestion, readDisturbances } from "../../node/disturbance_log.ts";
 import { countDisturbances, logsNeededSince } from "../../observe/stability/count.ts";
 import { stabilityOf } from "../../observe/stability/window.ts";

@@ -6,12 +6,12 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { messageOf } from "../../state/state_error.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
 import type { NodeReader } from "../../playbook/contract/node_reader.ts";
 import { interrupts } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";

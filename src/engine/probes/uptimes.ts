@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { ServiceRun } from "../outside.ts";
 
 const UPTIME_MS = 3_000;

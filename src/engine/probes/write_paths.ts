@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { Fleet } from "../../model/fleet.ts";
-import type { BlockedPath, Path } from "../../model/network.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
+import type { BlockedPath, Path } from "../../model/network/network.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { combinedResult, type PacketResult, testPackets, testSegments } from "./packet_probe.ts";
-import type { ProbedPair } from "../../model/path_matrix.ts";
+import type { ProbedPair } from "../../model/network/path_matrix.ts";
 
 export interface WritePathQuery {
   /** Paths to peer ports. */

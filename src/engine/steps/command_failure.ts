@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import { findCause } from "../../model/diagnosis.ts";
-import type { Failure } from "../../model/event.ts";
-import type { Reply } from "../../model/fleet.ts";
-import { FROM_CURRENT_STATE, toReach } from "../../model/usual_advice.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { findCause } from "../../model/problems/diagnosis.ts";
+import type { Failure } from "../../model/work/event.ts";
+import type { Reply } from "../../model/io/fleet.ts";
+import { FROM_CURRENT_STATE, toReach } from "../../model/advice/usual_advice.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { StepName } from "../../model/event.ts";
-import type { Reply, Session } from "../../model/fleet.ts";
-import type { Observation } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { StepName } from "../../model/work/event.ts";
+import type { Reply, Session } from "../../model/io/fleet.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { expectedElectionMs } from "../../observe/election_limits.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";

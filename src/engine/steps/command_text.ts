@@ -7,7 +7,7 @@ import { type Command, type Late, latesOf } from "../../playbook/dsl/command.ts"
 import { placedAt } from "../../playbook/contract/placement.ts";
 import { quote, renderCommand } from "../../playbook/dsl/render.ts";
 import { preambleFor } from "../../node/shell.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { ServiceRun } from "../outside.ts";
 import { lateValue } from "../../playbook/dsl/late_values.ts";
 

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { LARGE_FILE, type Reply, type Session, type SystemLogEntry } from "../../model/fleet.ts";
-import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { LARGE_FILE, type Reply, type Session, type SystemLogEntry } from "../../model/io/fleet.ts";
+import { FROM_CURRENT_STATE } from "../../model/advice/usual_advice.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
-import type { SnapshotFile } from "../../model/store.ts";
+import type { SnapshotFile } from "../../model/io/store.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { Progress } from "./progress.ts";
 import type { Execution } from "./step_context.ts";

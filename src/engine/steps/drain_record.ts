@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { isBackInService } from "../../model/failed_hook.ts";
-import type { HookCall } from "../../model/hook_call.ts";
-import { stepContext } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { isBackInService } from "../../model/work/failed_hook.ts";
+import type { HookCall } from "../../model/work/hook_call.ts";
+import { stepContext } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { hookSteps } from "../../plan/hook_steps.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { hasSucceeded, resultText, storedHooks, storeHook } from "./hook_results.ts";

@@ -3,10 +3,14 @@
  *
  * @module
  */
-import type { Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { effectTraits } from "../../playbook/dsl/effect_traits.ts";
 import { type Step, titleOf } from "../../playbook/dsl/step.ts";
-import { undeclaredAdvice, undeclaredChanges, undeclaredStop } from "../../rules/s13_undeclared_effect.ts";
+import {
+  undeclaredAdvice,
+  undeclaredChanges,
+  undeclaredStop,
+} from "../../rules/steps/s13_undeclared_effect.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 
 export interface SentCommand {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
-import type { Reply } from "../../model/fleet.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
+import type { Reply } from "../../model/io/fleet.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 

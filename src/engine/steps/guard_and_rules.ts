@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { memberById, memberOn, type Observation } from "../../model/observation.ts";
-import { allPlain, type Objection, type Refusal } from "../../model/refusal.ts";
-import { toRebuild } from "../../model/request.ts";
-import type { Tri } from "../../model/tri.ts";
-import { SEE_STATUS } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { memberById, memberOn, type Observation } from "../../model/facts/observation.ts";
+import { allPlain, type Objection, type Refusal } from "../../model/problems/refusal.ts";
+import { toRebuild } from "../../model/work/request.ts";
+import type { Tri } from "../../model/facts/tri.ts";
+import { SEE_STATUS } from "../../model/advice/usual_advice.ts";
 import { REBUILD_ELECTION_MS, STEP_ELECTION_MS } from "../../observe/election_limits.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import {
@@ -19,12 +19,12 @@ import {
 } from "../../playbook/dsl/effect_traits.ts";
 import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
-import { forbidsEffect, forbidsWithoutQuorum } from "../../rules/effects.ts";
-import { keepsNobody } from "../../rules/s10_move_all.ts";
-import { stepCopiesLeaderInDoubt } from "../../rules/s27_diverged.ts";
-import { leaderLast } from "../../rules/s11_leader_last.ts";
-import { runsUnlikePeers } from "../../rules/s12_joiner_settings.ts";
-import { awaitsNewQuorum, forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
+import { forbidsEffect, forbidsWithoutQuorum } from "../../rules/steps/effects.ts";
+import { keepsNobody } from "../../rules/membership/s10_move_all.ts";
+import { stepCopiesLeaderInDoubt } from "../../rules/data/s27_diverged.ts";
+import { leaderLast } from "../../rules/membership/s11_leader_last.ts";
+import { runsUnlikePeers } from "../../rules/membership/s12_joiner_settings.ts";
+import { awaitsNewQuorum, forbidsStopForRebuild } from "../../rules/data/s15_set_aside.ts";
 import { type InputCommand, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { pollPause } from "../view/poll_pause.ts";
@@ -33,7 +33,7 @@ import { scopeOfEffect } from "../view/refresh_scope.ts";
 import { withoutSecretSettings } from "../../playbook/dsl/secret_settings.ts";
 import { filledIn } from "./command_text.ts";
 import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
-import { foreignHost } from "../../rules/s33_own_hosts.ts";
+import { foreignHost } from "../../rules/identity/s33_own_hosts.ts";
 
 /** How long a transient refusal is retried. It is long enough for two checks to time out. */
 const RECHECK_MS = 30_000;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type FailedHook, hookText, memberOfHook, type Repeat } from "../../model/failed_hook.ts";
-import type { HookCall } from "../../model/hook_call.ts";
-import { type Observation, stepContext } from "../../model/observation.ts";
+import { type FailedHook, hookText, memberOfHook, type Repeat } from "../../model/work/failed_hook.ts";
+import type { HookCall } from "../../model/work/hook_call.ts";
+import { type Observation, stepContext } from "../../model/facts/observation.ts";
 import { hookSteps } from "../../plan/hook_steps.ts";
 import { quiet, votesByItself } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";

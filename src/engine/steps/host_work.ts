@@ -5,20 +5,20 @@
  * @module
  */
 import { objectionsToRunning } from "../../classify/objections.ts";
-import { subjectOf } from "../../model/change.ts";
-import type { Happening } from "../../model/event.ts";
-import type { Fleet, Reply, Session } from "../../model/fleet.ts";
-import type { HostNode } from "../../model/node.ts";
-import { stepContext } from "../../model/observation.ts";
-import type { HostWork } from "../../model/request.ts";
+import { subjectOf } from "../../model/work/change.ts";
+import type { Happening } from "../../model/work/event.ts";
+import type { Fleet, Reply, Session } from "../../model/io/fleet.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { stepContext } from "../../model/facts/observation.ts";
+import type { HostWork } from "../../model/work/request.ts";
 import { hostChange, stepsFor } from "../../plan/requests.ts";
-import { badOrder } from "../../rules/order.ts";
+import { badOrder } from "../../rules/steps/order.ts";
 import { needsLocks } from "../../rules/quorum/s06_maintenance.ts";
 import { viewOf } from "../view/view.ts";
-import { nodeLocksOnly } from "../lease.ts";
-import { type Locks, nodeLocks } from "../node_locks.ts";
+import { nodeLocksOnly } from "../locks/lease.ts";
+import { type Locks, nodeLocks } from "../locks/node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
-import type { End } from "../run_lock.ts";
+import type { End } from "../locks/run_lock.ts";
 import { runChange } from "./change.ts";
 import { failureText } from "./runner.ts";
 import { situationOf } from "../decision/situation.ts";

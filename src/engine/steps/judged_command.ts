@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Reply, Session } from "../../model/fleet.ts";
+import type { Reply, Session } from "../../model/io/fleet.ts";
 import type { Judgement } from "../../playbook/contract/plugin.ts";
 import type { Command } from "../../playbook/dsl/command.ts";
 import type { Step } from "../../playbook/dsl/step.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { SystemLogEntry } from "../../model/fleet.ts";
-import { HIDDEN_VALUE, isSecret } from "../../model/secret.ts";
+import type { SystemLogEntry } from "../../model/io/fleet.ts";
+import { HIDDEN_VALUE, isSecret } from "../../model/text/secret.ts";
 import type { ServiceRun } from "../outside.ts";
 
 /** `logger` cuts a line at 1 KiB, and the fields after a long name must survive that. */

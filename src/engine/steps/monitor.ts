@@ -7,11 +7,11 @@
  *
  * @module
  */
-import { outageOf } from "../../classify/outage.ts";
-import { silentMember } from "../../classify/crashed_or_wiped.ts";
+import { outageOf } from "../../classify/no_quorum/outage.ts";
+import { silentMember } from "../../classify/repairs/crashed_or_wiped.ts";
 import { advised } from "../../classify/advice/refusal_advice.ts";
-import type { Verdict } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { Verdict } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import {
   type Member,
   memberById,
@@ -19,8 +19,8 @@ import {
   type Observation,
   showsNoQuorum,
   voters,
-} from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+} from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { Baseline } from "../../observe/baseline.ts";
 import { PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
@@ -28,7 +28,7 @@ import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { observedEvent } from "../view/observed_event.ts";
 import { viewOf, WHOLE_CHECK_MS } from "../view/view.ts";
-import { canVote } from "../election.ts";
+import { canVote } from "../waits/election.ts";
 import type { Execution, Monitoring } from "./step_context.ts";
 import { situationOf } from "../decision/situation.ts";
 import { imagine } from "../../classify/imagine.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Reply } from "../../model/fleet.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { Reply } from "../../model/io/fleet.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { type Acting, withInputText } from "../../playbook/dsl/step.ts";
 import type { ServiceRun } from "../outside.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { memberOn } from "../../model/observation.ts";
+import { memberOn } from "../../model/facts/observation.ts";
 import { isRestartPreflight } from "../../plan/restart_preflight.ts";
 import { type Effect, preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing } from "../../playbook/dsl/step.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { StepName } from "../../model/event.ts";
-import type { Reply } from "../../model/fleet.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { StepName } from "../../model/work/event.ts";
+import type { Reply } from "../../model/io/fleet.ts";
 import { REBOOT_MARK } from "../../rules/quorum/s06_pending_reboot.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 import { Waiting } from "./waiting.ts";

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import type { Failure } from "../../model/event.ts";
-import { hookText } from "../../model/failed_hook.ts";
-import type { HookCall } from "../../model/hook_call.ts";
-import type { HostNode } from "../../model/node.ts";
-import { type Observation, stepContext } from "../../model/observation.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Failure } from "../../model/work/event.ts";
+import { hookText } from "../../model/work/failed_hook.ts";
+import type { HookCall } from "../../model/work/hook_call.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { type Observation, stepContext } from "../../model/facts/observation.ts";
 import { ELECTION_AFTER_UNDO_MS, PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import { STEP_CHECKS } from "../../plan/additions.ts";
 import { stepsFor } from "../../plan/requests.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Reply, Session, SystemLogEntry } from "../../model/fleet.ts";
+import type { Reply, Session, SystemLogEntry } from "../../model/io/fleet.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { irreversible, isJoint, writesCertificates } from "../../playbook/dsl/effect_traits.ts";
 import type { Acting, Step } from "../../playbook/dsl/step.ts";
@@ -16,12 +16,12 @@ import type { Progress } from "./progress.ts";
 import { script } from "./command_text.ts";
 import type { Execution } from "./step_context.ts";
 import { putFile } from "./upload.ts";
-import type { Observation } from "../../model/observation.ts";
-import { historyOf } from "../../model/latch_history.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { rosterOf } from "../../model/roster.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import { historyOf } from "../../model/history/latch_history.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { rosterOf } from "../../model/quorum/roster.ts";
 import { readPosition } from "../../observe/position.ts";
-import { whyHistoryForbidsStart } from "../../rules/s32_rollback.ts";
+import { whyHistoryForbidsStart } from "../../rules/data/s32_rollback.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 
 /** S16: an irreversible command starts on its node within this time, or never. Later, the facts that permitted it are too old. */

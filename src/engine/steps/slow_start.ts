@@ -5,10 +5,10 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Failure, StepName } from "../../model/event.ts";
-import type { Reply } from "../../model/fleet.ts";
-import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Failure, StepName } from "../../model/work/event.ts";
+import type { Reply } from "../../model/io/fleet.ts";
+import { FROM_CURRENT_STATE } from "../../model/advice/usual_advice.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";

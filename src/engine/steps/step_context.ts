@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Session } from "../../model/fleet.ts";
-import type { Failure, Happening } from "../../model/event.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import type { Memory, Observation, UndeclaredEffect } from "../../model/observation.ts";
-import type { Lease } from "../lease.ts";
-import type { Locks } from "../node_locks.ts";
+import type { Session } from "../../model/io/fleet.ts";
+import type { Failure, Happening } from "../../model/work/event.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import type { Memory, Observation, UndeclaredEffect } from "../../model/facts/observation.ts";
+import type { Lease } from "../locks/lease.ts";
+import type { Locks } from "../locks/node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { View } from "../view/view.ts";
 import type { StepCheckName } from "../../plan/additions.ts";

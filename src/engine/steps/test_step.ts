@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { Happening } from "../../model/event.ts";
-import type { Fleet, SessionReply } from "../../model/fleet.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { Happening } from "../../model/work/event.ts";
+import type { Fleet, SessionReply } from "../../model/io/fleet.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Command } from "../../playbook/dsl/command.ts";
 import { run as runCommand, step } from "../../playbook/dsl/step.ts";
 import { node as onNode } from "../../playbook/dsl/where.ts";
 import { viewOf } from "../view/view.ts";
-import { nodeLocksOnly } from "../lease.ts";
-import { nodeLocks } from "../node_locks.ts";
+import { nodeLocksOnly } from "../locks/lease.ts";
+import { nodeLocks } from "../locks/node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
 import { runChange } from "./change.ts";
 

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Observation } from "../../model/observation.ts";
-import type { Tri } from "../../model/tri.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Tri } from "../../model/facts/tri.ts";
 import { type Step, titleOf } from "../../playbook/dsl/step.ts";
 import { majorityWorks, probeText } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
-import { forbidsEffect } from "../../rules/effects.ts";
+import { forbidsEffect } from "../../rules/steps/effects.ts";
 import { NOT_AFTER_MS } from "./send.ts";
 import { logEntryOf } from "./log_entry.ts";
 import { isStillStarting, STILL_STARTING } from "./slow_start.ts";
@@ -18,7 +18,7 @@ import { type Execution, leaseForbids, sessionOn } from "./step_context.ts";
 import { JUST_NOW_MS } from "../view/view.ts";
 import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
 import { checkEffect, type SentCommand } from "./effect_check.ts";
-import { foreignHost } from "../../rules/s33_own_hosts.ts";
+import { foreignHost } from "../../rules/identity/s33_own_hosts.ts";
 
 /** The timeout of an undo. It may have to wait for another installation, and then reinstall a binary. */
 const UNDO_MS = 900_000;

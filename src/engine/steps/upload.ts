@@ -4,8 +4,8 @@
  * @module
  */
 import { dirname } from "node:path";
-import { advise } from "../../model/advise.ts";
-import { LARGE_FILE, type Reply, type Session, type SystemLogEntry } from "../../model/fleet.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { LARGE_FILE, type Reply, type Session, type SystemLogEntry } from "../../model/io/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { FROM_CURRENT_STATE, SEE_STATUS } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { FROM_CURRENT_STATE, SEE_STATUS } from "../../model/advice/usual_advice.ts";
 import { expectedElectionMs, STEP_ELECTION_MS } from "../../observe/election_limits.ts";
 import { probeText } from "../../playbook/dsl/probe.ts";
 import type { Step } from "../../playbook/dsl/step.ts";

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { StepName } from "../../model/event.ts";
-import { memberById, memberOn, type Observation } from "../../model/observation.ts";
-import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { StepName } from "../../model/work/event.ts";
+import { memberById, memberOn, type Observation } from "../../model/facts/observation.ts";
+import { FROM_CURRENT_STATE } from "../../model/advice/usual_advice.ts";
 import { PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";
 import { evaluate } from "../../playbook/dsl/evaluate.ts";
 import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { refusalOf, unmetCondition } from "../../playbook/dsl/refused.ts";
 import type { Asking, Step } from "../../playbook/dsl/step.ts";
-import { hasExpired } from "../../model/certificate_expiry.ts";
+import { hasExpired } from "../../model/facts/certificate_expiry.ts";
 import { notKnown } from "./guard_and_rules.ts";
 import { awaitStartup } from "./startup.ts";
 import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";

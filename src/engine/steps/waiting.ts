@@ -4,19 +4,19 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { causesIn } from "../../model/causes.ts";
-import { progressMark } from "../../classify/progress.ts";
-import { diagnosisOf } from "../../classify/stalled.ts";
-import { startNeverEnds } from "../../classify/unfinished_starts.ts";
-import type { Failure, StepName } from "../../model/event.ts";
-import { isStarting } from "../../model/member_process.ts";
-import { memberOn, type Observation, type Policy } from "../../model/observation.ts";
-import type { Stall } from "../../model/proof.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import { progressMark } from "../../classify/repairs/progress.ts";
+import { diagnosisOf } from "../../classify/repairs/stalled.ts";
+import { startNeverEnds } from "../../classify/repairs/unfinished_starts.ts";
+import type { Failure, StepName } from "../../model/work/event.ts";
+import { isStarting } from "../../model/facts/member_process.ts";
+import { memberOn, type Observation, type Policy } from "../../model/facts/observation.ts";
+import type { Stall } from "../../model/facts/proof.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { servedAloneText } from "../../model/stopped_joiner.ts";
-import { joinerServesApart, runsOwnCluster } from "../../rules/s03_joiner.ts";
+import { servedAloneText } from "../../model/quorum/stopped_joiner.ts";
+import { joinerServesApart, runsOwnCluster } from "../../rules/identity/s03_joiner.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 
 /**

@@ -4,15 +4,15 @@
  *
  * @module
  */
-import { amongMembers } from "../../model/divergence.ts";
-import type { Member, Observation, SettingsState } from "../../model/observation.ts";
-import type { Stability } from "../../model/stability.ts";
-import type { Tri } from "../../model/tri.ts";
+import { amongMembers } from "../../model/history/divergence.ts";
+import type { Member, Observation, SettingsState } from "../../model/facts/observation.ts";
+import type { Stability } from "../../model/facts/stability.ts";
+import type { Tri } from "../../model/facts/tri.ts";
 import { conflictsWithRestoreAdvice, withoutReplacedLatches } from "../../observe/manual_restore.ts";
 import { type Inspection, observe } from "../../observe/observe.ts";
 import { type CachedCheck, FactCache } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
-import type { PossibleCopy } from "../../model/node.ts";
+import type { PossibleCopy } from "../../model/facts/node.ts";
 
 type Peers = Readonly<Record<string, Tri>>;
 

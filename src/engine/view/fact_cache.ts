@@ -14,8 +14,14 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
-import { type Member, memberById, memberOn, type Observation, takesPart } from "../../model/observation.ts";
+import type { HostNode, NodeFacts, RecordedMember } from "../../model/facts/node.ts";
+import {
+  type Member,
+  memberById,
+  memberOn,
+  type Observation,
+  takesPart,
+} from "../../model/facts/observation.ts";
 import { unreached } from "../../node/parse.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import {

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { hasTrustedList } from "../../model/member_lists.ts";
-import type { Observation } from "../../model/observation.ts";
+import { hasTrustedList } from "../../model/quorum/member_lists.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 
 /**
  * The node of a healthy voter, preferably among the `checked` ones, which the query needs anyway. `isFresh` says whether the

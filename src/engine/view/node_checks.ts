@@ -5,10 +5,10 @@
  * @module
  */
 import { messageOf } from "../../state/state_error.ts";
-import type { Fleet, Reply } from "../../model/fleet.ts";
-import type { Fingerprint, HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Tri } from "../../model/tri.ts";
+import type { Fleet, Reply } from "../../model/io/fleet.ts";
+import type { Fingerprint, HostNode, NodeFacts, RecordedMember } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Tri } from "../../model/facts/tri.ts";
 import {
   askScript,
   checkScript,

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Fleet } from "../../model/fleet.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { preambleFor } from "../../node/shell.ts";
 import type { NodeReader } from "../../playbook/contract/node_reader.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";

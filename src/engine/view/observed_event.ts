@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/change.ts";
-import type { Happening } from "../../model/event.ts";
-import { type Observation, type Target, voters } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { memberHealth, voterFaults } from "../../model/service_state.ts";
-import { expiryTimes } from "../../model/certificate_expiry.ts";
+import type { Verdict } from "../../model/work/change.ts";
+import type { Happening } from "../../model/work/event.ts";
+import { type Observation, type Target, voters } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { memberHealth, voterFaults } from "../../model/problems/service_state.ts";
+import { expiryTimes } from "../../model/facts/certificate_expiry.ts";
 import { lastingProblems, manageable } from "../../rules/reports/refused_writes_and_alarms.ts";
 
 type Observed = Extract<Happening, { readonly event: "observed" }>;

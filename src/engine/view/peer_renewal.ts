@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { ServiceView } from "../../model/node.ts";
+import type { ServiceView } from "../../model/facts/node.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { type PeerAnswers, type PeerQuery, PeerReports } from "./peer_reports.ts";
 

@@ -12,8 +12,8 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
-import { anyTri, type Tri } from "../../model/tri.ts";
+import type { HostNode, RecordedMember, ServiceView } from "../../model/facts/node.ts";
+import { anyTri, type Tri } from "../../model/facts/tri.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../clock.ts";
 

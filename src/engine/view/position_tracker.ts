@@ -5,8 +5,8 @@
  */
 import { lacks } from "../../classify/input.ts";
 import { clusterObjections } from "../../classify/objections.ts";
-import type { Memory, Observation } from "../../model/observation.ts";
-import type { PositionRecord } from "../../model/position.ts";
+import type { Memory, Observation } from "../../model/facts/observation.ts";
+import type { PositionRecord } from "../../model/history/position.ts";
 import { wasRestoredByHand } from "../../observe/manual_restore.ts";
 import {
   isSuperseded,

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
-import type { Tri } from "../../model/tri.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
+import type { Tri } from "../../model/facts/tri.ts";
 import { toAskPeers } from "../../observe/observe.ts";
-import { isDead } from "../../rules/s05_health.ts";
+import { isDead } from "../../rules/quorum/s05_health.ts";
 import { stillSilent } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { CurrentObservation } from "./current_observation.ts";

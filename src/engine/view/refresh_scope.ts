@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { memberById, memberOn, type Observation } from "../../model/observation.ts";
+import { memberById, memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { Subject } from "../../playbook/dsl/command.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { votesByItself, type Written } from "../../playbook/dsl/effect_traits.ts";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../clock.ts";
 

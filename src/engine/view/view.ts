@@ -7,18 +7,18 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
-import { memberById, memberOn, type Observation, type SettingsState } from "../../model/observation.ts";
-import type { Stability } from "../../model/stability.ts";
-import type { Tri } from "../../model/tri.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { memberById, memberOn, type Observation, type SettingsState } from "../../model/facts/observation.ts";
+import type { Stability } from "../../model/facts/stability.ts";
+import type { Tri } from "../../model/facts/tri.ts";
 import { GUARD_ELECTION_MS } from "../../observe/election_limits.ts";
 import { rivalLeaders } from "../../observe/observe.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
-import { hasTrustedList } from "../../model/member_lists.ts";
-import { LEADER_CHECKS } from "../../rules/s03_leaders.ts";
+import { hasTrustedList } from "../../model/quorum/member_lists.ts";
+import { LEADER_CHECKS } from "../../rules/identity/s03_leaders.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
 import { KeptFresh } from "./kept_fresh.ts";
 import { chooseReader } from "./list_reader.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Trouble } from "../../model/fleet.ts";
-import type { ServicePlan } from "../../model/plan.ts";
-import { failuresIn, type Readiness } from "../../model/readiness.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
+import type { ServicePlan } from "../../model/work/plan.ts";
+import { failuresIn, type Readiness } from "../../model/problems/readiness.ts";
 import { hasGeneratedFiles, ownerProblems } from "../../observe/other_owner.ts";
 import type { SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import { candidateConfigs } from "./candidate_configs.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Fleet } from "../../model/fleet.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
 
 export interface HostConnections extends AsyncDisposable {

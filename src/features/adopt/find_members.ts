@@ -8,10 +8,10 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { findCause } from "../../model/diagnosis.ts";
-import type { RecordedMember } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { findCause } from "../../model/problems/diagnosis.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
 import type { SetupObstacle, SetupProblem } from "../../playbook/contract/adopt.ts";
 import { obstaclesAmong } from "./stopped_member.ts";
 import type { Adopting, Refused } from "./types.ts";

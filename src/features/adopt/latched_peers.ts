@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { endpointIn } from "../../model/endpoint.ts";
-import type { Latch } from "../../model/node.ts";
+import { endpointIn } from "../../model/network/endpoint.ts";
+import type { Latch } from "../../model/facts/node.ts";
 import { readLatch } from "../../node/marks.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 

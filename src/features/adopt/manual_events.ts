@@ -5,13 +5,13 @@
  * @module
  */
 import { choose } from "../../classify/choose.ts";
-import { findRepairs } from "../../classify/crashed_or_wiped.ts";
+import { findRepairs } from "../../classify/repairs/crashed_or_wiped.ts";
 import { due, type Finding, hostNode, type Input } from "../../classify/input.ts";
-import { removal, replacement } from "../../classify/removal.ts";
+import { removal, replacement } from "../../classify/membership/removal.ts";
 import { judgeAdvice } from "../../classify/advice/manual_advice.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import { type Member, type Observation, voters } from "../../model/observation.ts";
-import { needsOperator, preconditionsOf, type Refusal } from "../../model/refusal.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import { type Member, type Observation, voters } from "../../model/facts/observation.ts";
+import { needsOperator, preconditionsOf, type Refusal } from "../../model/problems/refusal.ts";
 import { project } from "../../playbook/projection.ts";
 import { afterFailure, lostHost, stopped, wiped } from "../readiness/failures.ts";
 import { imagine } from "../../classify/imagine.ts";

@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise, adviseAll } from "../../model/advise.ts";
-import { causesIn } from "../../model/causes.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { type Member, memberOn, type Observation } from "../../model/observation.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise, adviseAll } from "../../model/advice/advise.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { type Member, memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { Discovery } from "../../playbook/contract/adopt.ts";
-import { hasTrustedList, toEqualLists } from "../../model/member_lists.ts";
+import { hasTrustedList, toEqualLists } from "../../model/quorum/member_lists.ts";
 import { eachServesAlone, separateClusters } from "./separate_clusters.ts";
 import type { Adopter, Adopting, Refused } from "./types.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { isIP } from "node:net";
-import type { Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { hasLostAddress } from "../diagnosis/lost_address.ts";

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Notice } from "../../model/node.ts";
-import type { ServicePlan } from "../../model/plan.ts";
-import type { Problem } from "../../model/problem.ts";
-import type { Readiness } from "../../model/readiness.ts";
+import type { Notice } from "../../model/facts/node.ts";
+import type { ServicePlan } from "../../model/work/plan.ts";
+import type { Problem } from "../../model/problems/problem.ts";
+import type { Readiness } from "../../model/problems/readiness.ts";
 import { forCluster } from "../../playbook/checks/discovery.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
-import { disabledUnits } from "../../classify/warnings.ts";
+import { disabledUnits } from "../../classify/assessment/warnings.ts";
 import { readinessProblems } from "../readiness/problems.ts";
 
 /** What an operator should know before the first apply. `readiness` is undefined while a member is unhealthy. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
 import type { ProbeOf } from "../../node/check.ts";
 import { forCluster, linesOf, processesOf, stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
 import type { SetupObstacle } from "../../playbook/contract/adopt.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import type { RecordedMember } from "../../model/node.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import type { Wishes } from "../../playbook/contract/adopt.ts";
 import { isNowhere, processesOf } from "../../playbook/checks/discovery.ts";
 import type { Adopter, Adopting, From, Refused } from "./types.ts";

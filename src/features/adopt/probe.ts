@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Fleet, Reply, Trouble } from "../../model/fleet.ts";
-import type { RecordedMember } from "../../model/node.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Fleet, Reply, Trouble } from "../../model/io/fleet.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import { timeoutText } from "../../node/parse.ts";
 import { checkTimeoutMs, type ProbeOf, probeScript } from "../../node/check.ts";
 import { readDocument } from "../../node/document.ts";

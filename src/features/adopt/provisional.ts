@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { hasFailed } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
+import { hasFailed } from "../../model/facts/member_process.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
 import { findProcess } from "../../playbook/checks/discovery.ts";
 import type { Adopting, ProvisionalCheck } from "./types.ts";
 import { provisionalConfigs } from "./candidate_configs.ts";

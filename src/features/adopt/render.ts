@@ -6,7 +6,7 @@
  */
 import { isIP } from "node:net";
 import { stringify, type ToStringOptions } from "yaml";
-import { END_LINE } from "../../model/cut_off_config.ts";
+import { END_LINE } from "../../model/policy/cut_off_config.ts";
 import type { SetupProblem, WrittenOptions } from "../../playbook/contract/adopt.ts";
 import type { SshLogin } from "./probe.ts";
 

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { AdvisedProblem } from "../../model/problem.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { AdvisedProblem } from "../../model/problems/problem.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { firstScreen, type ScreenOptions, type Section, sectionLines } from "../../report/first_screen.ts";
 import { blank, hang, type Line } from "../../report/lines.ts";
 import { sentence } from "../../report/sentence.ts";
 import { wrapAroundCommands } from "../../report/wrap.ts";
-import type { Unmanaged } from "../../classify/before_adoption.ts";
-import type { Diagnosis } from "../../model/diagnosis.ts";
-import { type Quorum, quorumOf } from "../../model/quorum.ts";
+import type { Unmanaged } from "../../classify/assessment/before_adoption.ts";
+import type { Diagnosis } from "../../model/problems/diagnosis.ts";
+import { type Quorum, quorumOf } from "../../model/quorum/quorum.ts";
 import { withSearch } from "../../report/next_action.ts";
 import type { ManualEvents } from "./manual_events.ts";
 

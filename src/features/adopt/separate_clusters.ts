@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Observation } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { SetupObstacle } from "../../playbook/contract/adopt.ts";
 
 /**

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
-import type { Observation } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { ONLY_ON_OWN_DATA } from "../../model/advice/manual_work.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { isNowhere, stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
 import type {
   Discovered,

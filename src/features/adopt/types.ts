@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Fleet } from "../../model/fleet.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { ServicePlan } from "../../model/plan.ts";
-import type { Readiness } from "../../model/readiness.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { ServicePlan } from "../../model/work/plan.ts";
+import type { Readiness } from "../../model/problems/readiness.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Discovery, SetupObstacle, SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { isMap, isScalar } from "yaml";
-import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
 import type { Spare } from "./spare_host.ts";
 import { documentOf, documentText } from "./yaml.ts";
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { causesIn } from "../../model/causes.ts";
-import type { LogEnd, RecordedMember } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import type { LogEnd, RecordedMember } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { Discovery, SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { isAhead } from "../../playbook/survey/survivors.ts";

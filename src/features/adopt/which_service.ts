@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
 import type { SetupObstacle, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";

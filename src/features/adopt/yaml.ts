@@ -4,7 +4,7 @@
  * @module
  */
 import { type Document, parse, parseDocument } from "yaml";
-import { END_LINE } from "../../model/cut_off_config.ts";
+import { END_LINE } from "../../model/policy/cut_off_config.ts";
 
 /** Parses a config file, with integers as bigints. Undefined if it is neither YAML nor JSON, and null if it is empty. */
 export function readYaml(text: string): unknown {

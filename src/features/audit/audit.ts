@@ -11,11 +11,11 @@ import {
   auditOutcomes,
   type AuditRow,
   type DataCopy,
-} from "../../model/audit.ts";
-import type { Verdict } from "../../model/change.ts";
-import type { Refusal } from "../../model/refusal.ts";
+} from "../../model/problems/audit.ts";
+import type { Verdict } from "../../model/work/change.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { ownerProblems } from "../../observe/other_owner.ts";
-import { voters } from "../../model/observation.ts";
+import { voters } from "../../model/facts/observation.ts";
 import { stateText } from "../../report/format.ts";
 import { type Invocation, wayBack } from "../../report/next_action.ts";
 import { managerLoss, totalLoss } from "./disasters.ts";
@@ -23,8 +23,8 @@ import { patchDay, powerLoss } from "./host_restarts.ts";
 import { certificateExpiry, databaseFull } from "./limits.ts";
 import { diskLoss, hostLoss, processCrash, zoneLoss } from "./member_failures.ts";
 import { type AuditInput, votersOf } from "./situation.ts";
-import type { Assessment } from "../../model/assessment.ts";
-import type { Diagnosis } from "../../model/diagnosis.ts";
+import type { Assessment } from "../../model/problems/assessment.ts";
+import type { Diagnosis } from "../../model/problems/diagnosis.ts";
 
 const ROWS: Readonly<Record<AuditEvent, (situation: AuditInput) => readonly AuditFinding[]>> = {
   processCrash,

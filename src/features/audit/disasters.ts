@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { AuditFinding } from "../../model/audit.ts";
-import { problemsIn } from "../../model/readiness.ts";
+import type { AuditFinding } from "../../model/problems/audit.ts";
+import { problemsIn } from "../../model/problems/readiness.ts";
 import { emptyStartOf, guardFix } from "./member_failures.ts";
 import {
   adviceOf,

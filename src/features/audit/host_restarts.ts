@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { followProcedure } from "../../model/procedures.ts";
-import type { Problem } from "../../model/problem.ts";
-import { assessAdvice, assessChange } from "../../classify/assess.ts";
+import { followProcedure } from "../../model/advice/procedures.ts";
+import type { Problem } from "../../model/problems/problem.ts";
+import { assessAdvice, assessChange } from "../../classify/assessment/assess.ts";
 import { nodeObjection } from "../../classify/objections.ts";
-import type { AuditFinding } from "../../model/audit.ts";
+import type { AuditFinding } from "../../model/problems/audit.ts";
 import { startFaults, withoutMargin } from "./member_failures.ts";
 import type { HostTests } from "./host_tests.ts";
 import { type Audited, type AuditInput, cannotAct, forVoters, unanswered, unlessGap } from "./situation.ts";

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Audit, AuditFinding } from "../../model/audit.ts";
+import type { Audit, AuditFinding } from "../../model/problems/audit.ts";
 
 const findingJson = ({ outcome, trap, evidence, unblock, nodes }: AuditFinding): object => ({
   ...outcome && { outcome },

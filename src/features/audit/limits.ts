@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { AuditFinding } from "../../model/audit.ts";
-import type { NodeFacts } from "../../model/node.ts";
+import type { AuditFinding } from "../../model/problems/audit.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
 import { bytes } from "../../report/format.ts";
-import { expiriesIn, expiring } from "../../model/certificate_expiry.ts";
-import { sharedCertificates } from "../../model/owner.ts";
+import { expiriesIn, expiring } from "../../model/facts/certificate_expiry.ts";
+import { sharedCertificates } from "../../model/facts/owner.ts";
 import { lacks, planAfter } from "./prediction.ts";
 import { type AuditInput, cannotAct, forVoters, needsOperator, unlessGap, votersOf } from "./situation.ts";
 

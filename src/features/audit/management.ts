@@ -11,8 +11,8 @@ import type { Config } from "../../config/config.ts";
 import { playbookRefusal } from "../../config/load_error.ts";
 import { readDrillRecord } from "../drill/record.ts";
 import type { BackupRun } from "../backup/records.ts";
-import type { Problem } from "../../model/problem.ts";
-import type { Protection, ProtectionName } from "../../model/protection.ts";
+import type { Problem } from "../../model/problems/problem.ts";
+import type { Protection, ProtectionName } from "../../model/problems/protection.ts";
 import type { Management } from "./situation.ts";
 
 /**

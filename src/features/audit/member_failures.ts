@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Problem } from "../../model/problem.ts";
-import type { AuditFinding } from "../../model/audit.ts";
-import { preflightSubject } from "../../model/drill.ts";
-import { durationText } from "../../model/duration.ts";
-import { leaderLimitOf, leaderLimitText, toGainLeader } from "../../model/eligible_leaders.ts";
-import { memberOn, memberText, type Observation, voters } from "../../model/observation.ts";
-import { problemsIn } from "../../model/readiness.ts";
+import type { Problem } from "../../model/problems/problem.ts";
+import type { AuditFinding } from "../../model/problems/audit.ts";
+import { preflightSubject } from "../../model/policy/drill.ts";
+import { durationText } from "../../model/text/duration.ts";
+import { leaderLimitOf, leaderLimitText, toGainLeader } from "../../model/quorum/eligible_leaders.ts";
+import { memberOn, memberText, type Observation, voters } from "../../model/facts/observation.ts";
+import { problemsIn } from "../../model/problems/readiness.ts";
 import type { EmptyStart } from "../../playbook/contract/node_tests.ts";
 import { afterFailure, lostHost, stopped, wiped } from "../readiness/failures.ts";
 import { recentReplacements } from "../../classify/spares/downtime.ts";

@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { Problem } from "../../model/problem.ts";
+import type { Problem } from "../../model/problems/problem.ts";
 import type { Input } from "../../classify/input.ts";
-import { assessChange, assessVerdict } from "../../classify/assess.ts";
-import { approving } from "../../model/allowed_work.ts";
-import type { Change } from "../../model/change.ts";
-import type { Observation, Target } from "../../model/observation.ts";
-import type { ServicePlan } from "../../model/plan.ts";
+import { assessChange, assessVerdict } from "../../classify/assessment/assess.ts";
+import { approving } from "../../model/policy/allowed_work.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { Observation, Target } from "../../model/facts/observation.ts";
+import type { ServicePlan } from "../../model/work/plan.ts";
 import { planService } from "../../plan/plan.ts";
 import type { ServiceTask } from "../../playbook/dsl/task.ts";
 import type { AuditInput } from "./situation.ts";

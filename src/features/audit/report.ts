@@ -11,8 +11,8 @@ import {
   auditOutcomes,
   type AuditRow,
   type DataCopy,
-} from "../../model/audit.ts";
-import { waitingText } from "../../model/deferral.ts";
+} from "../../model/problems/audit.ts";
+import { waitingText } from "../../model/policy/deferral.ts";
 import { firstScreen, type ScreenInput } from "../../report/first_screen.ts";
 import { blank, columns, cut, type Line, type Span, type Style } from "../../report/lines.ts";
 import { COLUMNS, wrap } from "../../report/wrap.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Audit, AuditFinding, AuditRow } from "../../model/audit.ts";
+import type { Audit, AuditFinding, AuditRow } from "../../model/problems/audit.ts";
 import { firstScreenHtml } from "../../report/first_screen_html.ts";
 import {
   checkedFact,

@@ -4,14 +4,14 @@
  * @module
  */
 import type { Alerts } from "../../config/config.ts";
-import { allows, type WorkKind } from "../../model/allowed_work.ts";
-import type { AuditFinding } from "../../model/audit.ts";
-import type { Drill } from "../../model/drill.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { memberOn } from "../../model/observation.ts";
-import type { CheckResult } from "../../model/plan.ts";
-import { type Emergency, problemsIn, type Readiness } from "../../model/readiness.ts";
-import type { Problem } from "../../model/problem.ts";
+import { allows, type WorkKind } from "../../model/policy/allowed_work.ts";
+import type { AuditFinding } from "../../model/problems/audit.ts";
+import type { Drill } from "../../model/policy/drill.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { memberOn } from "../../model/facts/observation.ts";
+import type { CheckResult } from "../../model/work/plan.ts";
+import { type Emergency, problemsIn, type Readiness } from "../../model/problems/readiness.ts";
+import type { Problem } from "../../model/problems/problem.ts";
 import { type Outlook, outlookOn } from "../../playbook/contract/node_tests.ts";
 import type { ReadinessRun } from "../readiness/node_tests.ts";
 import type { Voter } from "../readiness/rule_checks.ts";

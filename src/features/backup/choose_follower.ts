@@ -6,14 +6,14 @@
 import { clusterObjections, nodeObjection, objectionsToRunning } from "../../classify/objections.ts";
 import type { View } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Changes } from "../../model/change.ts";
-import { type Member, type Observation, type Target, voters } from "../../model/observation.ts";
-import { plain, type Refusal } from "../../model/refusal.ts";
-import { SEE_STATUS } from "../../model/usual_advice.ts";
+import type { Changes } from "../../model/work/change.ts";
+import { type Member, type Observation, type Target, voters } from "../../model/facts/observation.ts";
+import { plain, type Refusal } from "../../model/problems/refusal.ts";
+import { SEE_STATUS } from "../../model/advice/usual_advice.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
-import { notAccepted } from "../../classify/accepted_cluster.ts";
+import { notAccepted } from "../../classify/assessment/accepted_cluster.ts";
 import { type Backups, readRecord } from "./records.ts";
 import { Decider } from "../../engine/decision/decider.ts";
 

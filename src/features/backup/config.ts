@@ -9,8 +9,8 @@ import {
   type CopyTarget,
   RETENTION_DEFAULTS,
   undecidedTargets,
-} from "../../model/backup_policy.ts";
-import { A_DURATION, durationText } from "../../model/duration.ts";
+} from "../../model/policy/backup_policy.ts";
+import { A_DURATION, durationText } from "../../model/text/duration.ts";
 import type { PolicySection } from "../../config/format.ts";
 import type { ServiceConfig } from "../../config/config.ts";
 import { file, flag, integer, interval, path, setting, text } from "../../config/value_types.ts";

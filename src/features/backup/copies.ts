@@ -4,8 +4,8 @@
  * @module
  */
 import pTimeout from "p-timeout";
-import type { CopyTarget } from "../../model/backup_policy.ts";
-import type { Deleting } from "../../model/event.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
+import type { Deleting } from "../../model/work/event.ts";
 import { type HashedPrefix, runningHash } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { type Chunks, measured, pulled } from "./chunks.ts";

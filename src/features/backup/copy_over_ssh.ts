@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Reply } from "../../model/fleet.ts";
+import type { Reply } from "../../model/io/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { sshFleet } from "../../ssh/mod.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
 import type { Chunks, Sink } from "./chunks.ts";
 import type { Backups } from "./records.ts";
 import type { Share } from "./unmounted_share.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
 import { blocks } from "./chunks.ts";
 import { type Destination, ListingDenied } from "./copy_target.ts";
 import { isManifest } from "./manifest.ts";

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { Work } from "../job.ts";
 import { type BackupRun, type Backups, readRecord, writeRecord } from "./records.ts";
 

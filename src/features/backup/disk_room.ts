@@ -4,7 +4,7 @@
  * @module
  */
 import { statfsSync } from "node:fs";
-import type { Retention } from "../../model/backup_policy.ts";
+import type { Retention } from "../../model/policy/backup_policy.ts";
 import { bytes } from "../../report/format.ts";
 import type { Backups } from "./records.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isUnconfirmedCopy } from "../../model/unconfirmed_copy.ts";
+import { isUnconfirmedCopy } from "../../model/policy/unconfirmed_copy.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { EndedPass, Job, Work } from "../job.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { metricsText, samplesIn, withBackups } from "../../alerts/metrics.ts";
-import type { BackupStatus } from "../../model/backup_policy.ts";
+import type { BackupStatus } from "../../model/policy/backup_policy.ts";
 import { writeAside } from "../../state/atomic_write.ts";
 import { statePaths } from "../../state/paths.ts";
 

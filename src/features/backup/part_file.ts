@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { SnapshotFile } from "../../model/store.ts";
+import type { SnapshotFile } from "../../model/io/store.ts";
 import { type HashedPrefix, runningHash } from "../../state/snapshot_file.ts";
 import type { Digest } from "./chunks.ts";
 import { fileWriter } from "./file_writer.ts";

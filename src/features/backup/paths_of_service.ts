@@ -4,7 +4,7 @@
  * @module
  */
 import type { Chosen } from "../../config/config.ts";
-import { wantsDefaultBackups } from "../../model/backup_policy.ts";
+import { wantsDefaultBackups } from "../../model/policy/backup_policy.ts";
 import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import { servicePaths, snapshotsDir } from "../../state/paths.ts";
 import type { Backups } from "./records.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { BackupStatus } from "../../model/backup_policy.ts";
+import type { BackupStatus } from "../../model/policy/backup_policy.ts";
 import {
   broken,
   notConfigured,
@@ -12,7 +12,7 @@ import {
   spanText,
   unknown,
   working,
-} from "../../model/protection.ts";
+} from "../../model/problems/protection.ts";
 import type { ProtectedRun } from "../protection_sources.ts";
 import type { BackupRun } from "./records.ts";
 import { undecidedCopies } from "./schedule.ts";

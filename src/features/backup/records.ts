@@ -6,9 +6,9 @@
 import type { ConfiguredRun } from "../job.ts";
 import { join } from "node:path";
 import * as v from "valibot";
-import { type BackupPolicy, type CopyTarget, undecidedTargets } from "../../model/backup_policy.ts";
+import { type BackupPolicy, type CopyTarget, undecidedTargets } from "../../model/policy/backup_policy.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
-import type { SnapshotBytes } from "../../model/store.ts";
+import type { SnapshotBytes } from "../../model/io/store.ts";
 import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import type { SshSettings } from "../../ssh/config/settings.ts";
 import { writeAside } from "../../state/atomic_write.ts";

@@ -6,7 +6,7 @@
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import { blank, columns, type Line, type Span } from "../../report/lines.ts";
 import { bytes } from "../../report/format.ts";
-import { duration } from "../../model/duration.ts";
+import { duration } from "../../model/text/duration.ts";
 
 export interface ListedSnapshot extends SnapshotSight {
   readonly path: string;

@@ -6,9 +6,9 @@
 import { isEmptied, lostBy, revisionOf } from "./rebuilt_cluster.ts";
 import type { RestorePoint } from "./restore_points.ts";
 import { isFuture } from "./retention.ts";
-import type { Descent } from "../../model/descent.ts";
-import { duration } from "../../model/duration.ts";
-import type { Rollback } from "../../model/position.ts";
+import type { Descent } from "../../model/history/descent.ts";
+import { duration } from "../../model/text/duration.ts";
+import type { Rollback } from "../../model/history/position.ts";
 
 /**
  * Why an operator has to choose the snapshot; undefined if the newest one continues the history of all others.

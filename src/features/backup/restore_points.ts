@@ -5,7 +5,7 @@
  */
 import { basename } from "node:path";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
-import type { SnapshotBytes } from "../../model/store.ts";
+import type { SnapshotBytes } from "../../model/io/store.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import type { SnapshotKept } from "../../state/snapshots.ts";
 import type { Copy } from "./copies.ts";

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { type Retention, RETENTION_DEFAULTS } from "../../model/backup_policy.ts";
+import { type Retention, RETENTION_DEFAULTS } from "../../model/policy/backup_policy.ts";
 import { historyOf, isEmptied } from "./rebuilt_cluster.ts";
 import { isManual, lastTakenFirst, type Manifest, orderOf, takenMs } from "./manifest.ts";
 import { beforeMassDeletions } from "./mass_deletions.ts";

@@ -6,11 +6,11 @@
 import { dirname } from "node:path";
 import type { Clock } from "../../engine/outside.ts";
 import { whyStopped } from "../../engine/steps/step_context.ts";
-import { advise } from "../../model/advise.ts";
-import type { Happening } from "../../model/event.ts";
-import { exitCodeOf } from "../../model/exit_codes.ts";
-import type { CopyTarget } from "../../model/backup_policy.ts";
-import type { Request } from "../../model/request.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Happening } from "../../model/work/event.ts";
+import { exitCodeOf } from "../../model/problems/exit_codes.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
+import type { Request } from "../../model/work/request.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { noRoomText } from "./disk_room.ts";

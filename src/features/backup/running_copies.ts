@@ -4,8 +4,8 @@
  * @module
  */
 import type { Clock } from "../../engine/outside.ts";
-import type { CopyTarget } from "../../model/backup_policy.ts";
-import type { Deleting } from "../../model/event.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
+import type { Deleting } from "../../model/work/event.ts";
 import { storeCopy } from "./copies.ts";
 import type { Manifest } from "./manifest.ts";
 import { type BackupProgress, type Backups, snapshotPath } from "./records.ts";

@@ -6,7 +6,7 @@
 import { AwsV4Signer } from "aws4fetch";
 import { backOff } from "exponential-backoff";
 import { createHash } from "node:crypto";
-import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
 import type { Sink } from "./chunks.ts";
 import { credentialsOf, readTargetFile } from "./s3_credentials.ts";
 import { answerIn, type S3Answer } from "./s3_xml.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
 import { reasonOf } from "../../state/state_error.ts";
 
 interface Credentials {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { backoffMs } from "../../model/backoff.ts";
-import { type BackupStatus, type CopyTarget, undecidedTargets } from "../../model/backup_policy.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { backoffMs } from "../../model/work/backoff.ts";
+import { type BackupStatus, type CopyTarget, undecidedTargets } from "../../model/policy/backup_policy.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { type Manifest, takenMs } from "./manifest.ts";
 import { type BackupProgress, type Backups, localBackups, readRecord, writableTargets } from "./records.ts";
 import { newestFirst } from "./retention.ts";

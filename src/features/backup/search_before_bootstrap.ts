@@ -4,7 +4,7 @@
  * @module
  */
 import { basename } from "node:path";
-import type { ExistingBackups } from "../../model/existing_backups.ts";
+import type { ExistingBackups } from "../../model/history/existing_backups.ts";
 import { snapshotsIn } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { openDestination } from "./copy_target.ts";

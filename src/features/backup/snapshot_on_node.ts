@@ -5,7 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import type { Fleet, Reply } from "../../model/fleet.ts";
+import type { Fleet, Reply } from "../../model/io/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { writeAll } from "../../state/atomic_write.ts";

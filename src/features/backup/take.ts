@@ -6,17 +6,17 @@
  * @module
  */
 import { viewOf } from "../../engine/view/view.ts";
-import { nodeLocksOnly } from "../../engine/lease.ts";
-import { type Locks, nodeLocks } from "../../engine/node_locks.ts";
+import { nodeLocksOnly } from "../../engine/locks/lease.ts";
+import { type Locks, nodeLocks } from "../../engine/locks/node_locks.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Store } from "../../model/store.ts";
+import type { Store } from "../../model/io/store.ts";
 import { reportStart } from "../../engine/steps/change.ts";
 import { type ChangeEnd, runSteps } from "../../engine/steps/runner.ts";
 import type { Execution } from "../../engine/steps/step_context.ts";
-import { subjectOf } from "../../model/change.ts";
-import type { Happening } from "../../model/event.ts";
-import type { Observation } from "../../model/observation.ts";
-import { nameOfCopy } from "../../model/unconfirmed_copy.ts";
+import { subjectOf } from "../../model/work/change.ts";
+import type { Happening } from "../../model/work/event.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import { nameOfCopy } from "../../model/policy/unconfirmed_copy.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP, type BackupStepId, verifies } from "../../playbook/standard/backup.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";

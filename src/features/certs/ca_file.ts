@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { CertificateError, messageOf } from "./error.ts";
 
 /** Reads a file. If that fails, it throws a CertificateError with `unblock` as its advice. */

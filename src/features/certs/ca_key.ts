@@ -4,7 +4,7 @@
  * @module
  */
 import { createPrivateKey, type KeyObject } from "node:crypto";
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import type { Certificate } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { readText } from "./ca_file.ts";

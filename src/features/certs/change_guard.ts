@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { CertificateError } from "./error.ts";
 import { filesEnd, flawOf, inventoriesIn, type Inventory, loadedUntil, readInventory } from "./inventory.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { certificateStep } from "../../playbook/certificates.ts";
 import { titleOf } from "../../playbook/dsl/step.ts";

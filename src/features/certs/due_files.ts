@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Certificates, Issue, Leaf } from "../../playbook/contract/capabilities/certificates.ts";
 import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
 import { covers, nameFor } from "../../playbook/formats/certificate.ts";

@@ -1,6 +1,6 @@
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 
 export const NEW_CA: AdviceText = advise(
   { to: "create a new CA", run: "quorate ca init DIR" },

@@ -11,8 +11,8 @@ import {
   type CertificateState,
   chooseExpiredRestarts,
   type Restarts,
-} from "../../classify/expired_restart.ts";
-import type { HostNode } from "../../model/node.ts";
+} from "../../classify/repairs/expired_restart.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Certificates } from "../../playbook/contract/capabilities/certificates.ts";
 import { type Command, sh } from "../../playbook/dsl/command.ts";
 import type { JointRestart } from "../../playbook/dsl/effect.ts";

@@ -5,8 +5,8 @@
  * @module
  */
 import type { Execution } from "../../engine/steps/step_context.ts";
-import { advise } from "../../model/advise.ts";
-import type { NodeFacts } from "../../model/node.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
 import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { certificateStep, endpointOf, inTurn, proofOf } from "../../playbook/certificates.ts";
 import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts";

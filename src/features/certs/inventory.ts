@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import type { Target } from "../../model/observation.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import type { Target } from "../../model/facts/observation.ts";
 import type { Certificates, Leaf } from "../../playbook/contract/capabilities/certificates.ts";
 import { CERTIFICATES, filesOf } from "../../playbook/certificates.ts";
 import { type Certificate, certificatesIn, endOf, pathOf, rootsOf } from "./certificate.ts";

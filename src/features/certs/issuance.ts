@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { type Certificate, certificatesIn, pathOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";

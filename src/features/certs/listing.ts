@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
 import type { Certificates } from "../../playbook/contract/capabilities/certificates.ts";
 import { columns, type Line, type Span } from "../../report/lines.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { CertificateError, messageOf } from "./error.ts";
 
 /** Throws CertificateError if the folder has one of these files. */

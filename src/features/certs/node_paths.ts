@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Certificates } from "../../playbook/contract/capabilities/certificates.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { certificateChange } from "../../classify/expired_restart.ts";
+import { certificateChange } from "../../classify/repairs/expired_restart.ts";
 import type { Input } from "../../classify/input.ts";
 import { objectionsTo, pauseObjections, policyObjections } from "../../classify/objections.ts";
-import { plain, type Refusal } from "../../model/refusal.ts";
+import { plain, type Refusal } from "../../model/problems/refusal.ts";
 import type { Inventory } from "./inventory.ts";
 
 /**

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Fleet } from "../../model/fleet.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Observation, showsNoQuorum } from "../../model/observation.ts";
-import type { CheckResult, PlannedStep, ServicePlan } from "../../model/plan.ts";
-import { eachOf, keyOf } from "../../model/refusal.ts";
+import { type Observation, showsNoQuorum } from "../../model/facts/observation.ts";
+import type { CheckResult, PlannedStep, ServicePlan } from "../../model/work/plan.ts";
+import { eachOf, keyOf } from "../../model/problems/refusal.ts";
 import { planStep } from "../../plan/steps.ts";
 import { CERTIFICATES } from "../../playbook/certificates.ts";
 import type { ShownPlan } from "../../report/impact.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { trackedClients } from "./tracked_clients.ts";
-import { EXPIRY_WARNING_MS } from "../../model/node.ts";
+import { EXPIRY_WARNING_MS } from "../../model/facts/node.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import {
   broken,
@@ -15,7 +15,7 @@ import {
   spanText,
   unknown,
   working,
-} from "../../model/protection.ts";
+} from "../../model/problems/protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
 
 export async function caState({ service, configPath, outside }: ProtectedRun): Promise<ProtectionState> {

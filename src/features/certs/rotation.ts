@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Observation } from "../../model/observation.ts";
-import { memberText } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import { memberText } from "../../model/facts/observation.ts";
 import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
 import { type Certificate, has, pathOf, rootsOf } from "./certificate.ts";
 import { CertificateError, NEW_CA } from "./error.ts";

@@ -6,8 +6,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Outside } from "../../engine/outside.ts";
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
 import type { Issue } from "../../playbook/contract/capabilities/certificates.ts";
 import { type Certificate, certificatesIn, isIssuedBy, pathOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";

@@ -5,7 +5,7 @@
  */
 import { type View, viewOf } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { memberText, type Observation } from "../../model/observation.ts";
+import { memberText, type Observation } from "../../model/facts/observation.ts";
 import type { Certificates, Issue } from "../../playbook/contract/capabilities/certificates.ts";
 import { CERTIFICATES, listFiles, withFiles } from "../../playbook/certificates.ts";
 import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
@@ -18,7 +18,7 @@ import type { Inventory } from "./inventory.ts";
 import type { Authority } from "./authority.ts";
 import { authorityOf, signerOf } from "./signer.ts";
 import type { CertificateSituation } from "./work.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 
 export interface CertificateRun extends ServiceRun {

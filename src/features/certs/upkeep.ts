@@ -5,10 +5,10 @@
  * @module
  */
 import { runLoop } from "../../engine/apply.ts";
-import type { RecoveryMethod } from "../../engine/recovery_proposal.ts";
-import { type ApplyResult, begin, type End } from "../../engine/run_lock.ts";
-import { approving } from "../../model/allowed_work.ts";
-import type { Happening } from "../../model/event.ts";
+import type { RecoveryMethod } from "../../engine/recovery/recovery_proposal.ts";
+import { type ApplyResult, begin, type End } from "../../engine/locks/run_lock.ts";
+import { approving } from "../../model/policy/allowed_work.ts";
+import type { Happening } from "../../model/work/event.ts";
 import { guarded } from "./change_guard.ts";
 import { dueOn, dueText } from "./due.ts";
 import { CertificatePass } from "./pass.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Refusal } from "../../model/refusal.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { bundlesOf } from "../../playbook/certificates.ts";
 import type { Certificates, Issue, Leaf } from "../../playbook/contract/capabilities/certificates.ts";
 import type { Authority } from "./authority.ts";

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import { EXPIRY_WARNING_MS } from "../../model/node.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { NEXT_RUN } from "../../model/usual_advice.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { EXPIRY_WARNING_MS } from "../../model/facts/node.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { NEXT_RUN } from "../../model/advice/usual_advice.ts";
 import { bundlesOf } from "../../playbook/certificates.ts";
 import type { Certificates, Issue, Leaf } from "../../playbook/contract/capabilities/certificates.ts";
 import { type Certificate, endOf, pathOf, rootsOf, timeText } from "./certificate.ts";

@@ -6,7 +6,7 @@
 import * as v from "valibot";
 import type { PolicySection } from "../../config/format.ts";
 import { flag, integer, setting, timeWindow } from "../../config/value_types.ts";
-import { DEFRAG_DEFAULTS } from "../../model/defrag_thresholds.ts";
+import { DEFRAG_DEFAULTS } from "../../model/policy/defrag_thresholds.ts";
 
 const DEFRAG = "true, false, or a map with the keys unusedPercent, minSizeMiB, window and compact";
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { broken, notConfigured, type ProtectionState, working } from "../../model/protection.ts";
+import { broken, notConfigured, type ProtectionState, working } from "../../model/problems/protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
-import { windowText } from "../../model/time_window.ts";
+import { windowText } from "../../model/policy/time_window.ts";
 import { windowProblems } from "../schedule/windows.ts";
 
 export async function defragState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {

@@ -8,10 +8,10 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Diagnosis, LoggedError } from "../../model/diagnosis.ts";
-import { ownErrorOf } from "../../model/member_process.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
+import type { Diagnosis, LoggedError } from "../../model/problems/diagnosis.ts";
+import { ownErrorOf } from "../../model/facts/member_process.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import { differencesOf } from "./differences.ts";
 import { changesOf, laterEditsOf, processStateOf, stateOf } from "./events.ts";
 import { type HostState, isoTime, MISSING } from "./fact.ts";

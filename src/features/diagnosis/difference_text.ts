@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { HIDDEN } from "../../model/scrub.ts";
+import { HIDDEN } from "../../model/text/scrub.ts";
 import { isSame, type Side, type Sides } from "./counterparts.ts";
 import { type Fact, MISSING, type Topic } from "./fact.ts";
 import type { Signs } from "./signs.ts";

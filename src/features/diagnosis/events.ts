@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { duration } from "../../model/duration.ts";
+import { duration } from "../../model/text/duration.ts";
 import { exitText } from "../../supervisors/systemd/exit.ts";
 import type { ProcessState, Ranked } from "./ranking.ts";
 import { isoTime } from "./fact.ts";

@@ -6,7 +6,7 @@
 import { type Fact, MISSING } from "./fact.ts";
 import { type Gathered, linesOf, sectionsOf, startedMsOf } from "./gather.ts";
 import { isPath } from "./secrets.ts";
-import { HIDDEN } from "../../model/scrub.ts";
+import { HIDDEN } from "../../model/text/scrub.ts";
 
 export interface Stat {
   readonly path: string;

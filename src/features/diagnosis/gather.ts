@@ -5,7 +5,7 @@
  */
 import { askOn } from "../../engine/view/node_checks.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import { quote, terse } from "../../playbook/dsl/render.ts";

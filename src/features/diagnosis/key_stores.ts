@@ -10,8 +10,8 @@ import {
   type HostNode,
   type NodeFacts,
   type Notice,
-} from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
+} from "../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 
 export async function keyStoreNotices(

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { LoggedError, StartObstacle } from "../../model/diagnosis.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { LoggedError, StartObstacle } from "../../model/problems/diagnosis.ts";
 
 /** The first match counts, because Java reports other limits as an `OutOfMemoryError` too. */
 const LIMITS: readonly (readonly [error: RegExp, limit: string])[] = [

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { OMISSION, wholeSentences } from "../../model/log_text.ts";
-import { scrubbed } from "../../model/scrub.ts";
+import { OMISSION, wholeSentences } from "../../model/text/log_text.ts";
+import { scrubbed } from "../../model/text/scrub.ts";
 import { withoutPrefix } from "../../node/activity.ts";
 
 export interface LogEntry {

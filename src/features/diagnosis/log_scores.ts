@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LoggedError } from "../../model/diagnosis.ts";
+import type { LoggedError } from "../../model/problems/diagnosis.ts";
 import { LEVELS } from "../../node/activity.ts";
 import { limitNamedBy } from "./limits.ts";
 import type { LogEntry } from "./log_entries.ts";

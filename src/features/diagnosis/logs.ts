@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { ERROR_KINDS, type LoggedError } from "../../model/diagnosis.ts";
-import { shapeOf } from "../../model/log_text.ts";
+import { ERROR_KINDS, type LoggedError } from "../../model/problems/diagnosis.ts";
+import { shapeOf } from "../../model/text/log_text.ts";
 import { withoutPrefix } from "../../node/activity.ts";
 import type { FatalLine, Service } from "../../playbook/contract/plugin.ts";
 import { isoTime } from "./fact.ts";

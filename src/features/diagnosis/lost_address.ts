@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 
 /** If several members are configured with the same missing address, it was not the address of each host. */
 export function hasLostAddress({ nodes }: Observation, node: string): boolean {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DiagnosisFinding, Lead, LoggedError } from "../../model/diagnosis.ts";
+import type { DiagnosisFinding, Lead, LoggedError } from "../../model/problems/diagnosis.ts";
 import type { Fact } from "./fact.ts";
 import { mayExplain } from "./relevance.ts";
 

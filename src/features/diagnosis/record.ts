@@ -6,7 +6,7 @@
  */
 import { join } from "node:path";
 import * as v from "valibot";
-import { isSuspectName } from "../../model/secret.ts";
+import { isSuspectName } from "../../model/text/secret.ts";
 import { fileNameOf, servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
 import { type Fact, type HostState, maskedAs, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";

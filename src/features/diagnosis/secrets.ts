@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { HIDDEN, scrubbed } from "../../model/scrub.ts";
-import { isSecret, isSuspectName, isUsualPath } from "../../model/secret.ts";
+import { HIDDEN, scrubbed } from "../../model/text/scrub.ts";
+import { isSecret, isSuspectName, isUsualPath } from "../../model/text/secret.ts";
 
 const JAVA_CLASS = /^([a-z]+\.){2,}[A-Z]\w+$/;
 const MAIN_CLASS = /^[a-z]+\.[A-Z][A-Za-z]+$/;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { HIDDEN } from "../../model/scrub.ts";
+import { HIDDEN } from "../../model/text/scrub.ts";
 import { isSame, type Side, type Sides } from "./counterparts.ts";
 import { type Fact, type HostState, MISSING, WEIGHTS, withoutSecret } from "./fact.ts";
 import type { HealthyState } from "./record.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Diagnosis, DiagnosisFinding, Rates } from "../../model/diagnosis.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
+import type { Diagnosis, DiagnosisFinding, Rates } from "../../model/problems/diagnosis.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import { RATE_SECONDS } from "./time_limit.ts";
 import { isUnstable, unhealthyNodes } from "./unhealthy.ts";
 import { hostsShowSymptom, measureRates } from "./rates/measure.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { duration } from "../../model/duration.ts";
+import { duration } from "../../model/text/duration.ts";
 import { bytes } from "../../report/format.ts";
 import { type Fact, INSTALLED_VERSION, type Topic } from "./fact.ts";
 import { type Gathered, propertiesOf, sectionsOf } from "./gather.ts";

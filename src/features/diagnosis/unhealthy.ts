@@ -5,11 +5,11 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Diagnosis } from "../../model/diagnosis.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import { recordedEntries } from "../../model/roster.ts";
-import { ownErrorOf } from "../../model/member_process.ts";
+import type { Diagnosis } from "../../model/problems/diagnosis.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import { recordedEntries } from "../../model/quorum/roster.ts";
+import { ownErrorOf } from "../../model/facts/member_process.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { LIMIT_MS } from "./time_limit.ts";
 

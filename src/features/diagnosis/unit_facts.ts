@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isSuspectName } from "../../model/secret.ts";
+import { isSuspectName } from "../../model/text/secret.ts";
 import { type Fact, maskedAs } from "./fact.ts";
 import { type Gathered, linesOf, propertiesOf } from "./gather.ts";
 import type { Secrets } from "./secrets.ts";

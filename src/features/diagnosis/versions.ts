@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { INSTALLED_VERSION } from "./fact.ts";
 import type { Ranked } from "./ranking.ts";
 

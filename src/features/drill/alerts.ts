@@ -8,8 +8,8 @@ import { type Message, testMessage } from "../../alerts/message.ts";
 import type { Receivers } from "../../config/alerts.ts";
 import type { Chosen } from "../../config/config.ts";
 import { destinationOf, type Receiver, receiversOf } from "../../config/receivers.ts";
-import { advise } from "../../model/advise.ts";
-import type { DrillCheck } from "../../model/drill.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { DrillCheck } from "../../model/policy/drill.ts";
 import { failed, passed, withoutOutput } from "./test_run.ts";
 
 export type AlertTest = (alerts: Receivers | undefined) => Promise<readonly DrillCheck[]>;

@@ -4,8 +4,8 @@
  * @module
  */
 import { dirname } from "node:path";
-import { advise } from "../../model/advise.ts";
-import type { DrillCheck } from "../../model/drill.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { DrillCheck } from "../../model/policy/drill.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { testCopies } from "./copies.ts";

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { type Certificate, rootsOf } from "../certs/certificate.ts";
 import { hasSigner } from "../certs/job.ts";
 import { refusalOf } from "../certs/error.ts";
 import { inventoriesIn, pathOn } from "../certs/inventory.ts";
 import { type ManagedRun, observe, situationOf } from "../certs/situation.ts";
-import type { DrillCheck } from "../../model/drill.ts";
-import { memberOn, memberText } from "../../model/observation.ts";
+import type { DrillCheck } from "../../model/policy/drill.ts";
+import { memberOn, memberText } from "../../model/facts/observation.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import {
   type DrillRun,

@@ -5,12 +5,12 @@
  */
 import { statfsSync } from "node:fs";
 import { join } from "node:path";
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { type Copy, downloadCopy, isEncrypted, listCopies, readCopy } from "../backup/copies.ts";
 import { WrongIdentity } from "../backup/encryption.ts";
 import type { Backups } from "../backup/records.ts";
-import type { CopyTarget } from "../../model/backup_policy.ts";
-import type { DrillCheck } from "../../model/drill.ts";
+import type { CopyTarget } from "../../model/policy/backup_policy.ts";
+import type { DrillCheck } from "../../model/policy/drill.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { testSnapshot } from "./isolated_restore.ts";
 import { backupLabel, newBackupAdvice, newestOfCluster } from "./newest_backup.ts";

@@ -5,7 +5,7 @@
  */
 import type { Chosen } from "../../config/config.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import type { DrillCheck } from "../../model/drill.ts";
+import type { DrillCheck } from "../../model/policy/drill.ts";
 import type { AlertTest } from "./alerts.ts";
 import { testBackups } from "./backups.ts";
 import { testCertificate } from "./certificate.ts";

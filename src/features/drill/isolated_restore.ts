@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { backupChange } from "../backup/choose_follower.ts";
 import type { Manifest } from "../backup/manifest.ts";
 import type { Backups } from "../backup/records.ts";
 import { backupLocks } from "../backup/take.ts";
-import { voters } from "../../model/observation.ts";
+import { voters } from "../../model/facts/observation.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import { sh } from "../../playbook/dsl/command.ts";
 import { nothing } from "../../playbook/dsl/effect.ts";

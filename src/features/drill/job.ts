@@ -4,7 +4,7 @@
  * @module
  */
 import type { Job } from "../job.ts";
-import { worstExit } from "../../model/exit_codes.ts";
+import { worstExit } from "../../model/problems/exit_codes.ts";
 
 export const drillJob: Job = {
   async afterPass(pass) {

@@ -4,18 +4,24 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { withoutBackupTask } from "../backup/shown_in_plan.ts";
-import { checkReadOnly } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
 import type { BackupRun } from "../backup/records.ts";
-import { changeTitle } from "../../model/change.ts";
-import { type DrillCheck, verdictOf } from "../../model/drill.ts";
-import type { Happening } from "../../model/event.ts";
-import { memberOn, memberText, type Observation, stepContext, voters } from "../../model/observation.ts";
-import type { CheckResult } from "../../model/plan.ts";
-import { quorumText } from "../../model/quorum.ts";
-import type { Request } from "../../model/request.ts";
+import { changeTitle } from "../../model/work/change.ts";
+import { type DrillCheck, verdictOf } from "../../model/policy/drill.ts";
+import type { Happening } from "../../model/work/event.ts";
+import {
+  memberOn,
+  memberText,
+  type Observation,
+  stepContext,
+  voters,
+} from "../../model/facts/observation.ts";
+import type { CheckResult } from "../../model/work/plan.ts";
+import { quorumText } from "../../model/quorum/quorum.ts";
+import type { Request } from "../../model/work/request.ts";
 import { DRILL_AGAIN, failed, passed, type TestResult, timed, unproven } from "./test_run.ts";
 
 interface LiveRun {

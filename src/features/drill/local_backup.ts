@@ -4,7 +4,7 @@
  * @module
  */
 import { join } from "node:path";
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { isManifest, type Manifest, parseManifest } from "../backup/manifest.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
-import { nameOfCopy } from "../../model/unconfirmed_copy.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { formerClusters, type Observation, type Target } from "../../model/facts/observation.ts";
+import { nameOfCopy } from "../../model/policy/unconfirmed_copy.ts";
 import { type Manifest, takenMs } from "../backup/manifest.ts";
 import type { Backups } from "../backup/records.ts";
 import { isFuture, newestFirst } from "../backup/retention.ts";

@@ -11,7 +11,7 @@ import {
   spanText,
   unknown,
   working,
-} from "../../model/protection.ts";
+} from "../../model/problems/protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
 import { drillProblems, readDrillRecord } from "./record.ts";
 

@@ -5,8 +5,8 @@
  * @module
  */
 import * as v from "valibot";
-import { asAdvice } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import { asAdvice } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
 import {
   type Drill,
   type DrillCheck,
@@ -15,8 +15,8 @@ import {
   drillResults,
   preflightSubject,
   verdictOf,
-} from "../../model/drill.ts";
-import type { Refusal } from "../../model/refusal.ts";
+} from "../../model/policy/drill.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Drill, type DrillCheck, type DrillPart, verdictOf } from "../../model/drill.ts";
-import { duration } from "../../model/duration.ts";
+import { type Drill, type DrillCheck, type DrillPart, verdictOf } from "../../model/policy/drill.ts";
+import { duration } from "../../model/text/duration.ts";
 import { blank, type Line, type Style } from "../../report/lines.ts";
 import { COLUMNS, wrap } from "../../report/wrap.ts";
 

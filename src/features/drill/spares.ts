@@ -3,19 +3,19 @@
  *
  * @module
  */
-import { provisionReason } from "../../classify/provision.ts";
-import { nodeLocks } from "../../engine/node_locks.ts";
-import { advise, adviseAll } from "../../model/advise.ts";
-import { type DrillCheck, preflightSubject } from "../../model/drill.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation, stepContext, voters } from "../../model/observation.ts";
-import type { Readiness } from "../../model/readiness.ts";
+import { provisionReason } from "../../classify/membership/provision.ts";
+import { nodeLocks } from "../../engine/locks/node_locks.ts";
+import { advise, adviseAll } from "../../model/advice/advise.ts";
+import { type DrillCheck, preflightSubject } from "../../model/policy/drill.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation, stepContext, voters } from "../../model/facts/observation.ts";
+import type { Readiness } from "../../model/problems/readiness.ts";
 import { preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing, titleOf } from "../../playbook/dsl/step.ts";
 import { readinessProblems } from "../readiness/problems.ts";
 import { checkReadiness } from "../readiness/readiness.ts";
 import { nodeObjection } from "../../classify/objections.ts";
-import { eachOf } from "../../model/refusal.ts";
+import { eachOf } from "../../model/problems/refusal.ts";
 import {
   type DrillRun,
   failed,

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { cleanUp, type Stopped } from "../backup/take.ts";
 import type { View } from "../../engine/view/view.ts";
-import { nodeLocksOnly } from "../../engine/lease.ts";
-import type { Locks } from "../../engine/node_locks.ts";
+import { nodeLocksOnly } from "../../engine/locks/lease.ts";
+import type { Locks } from "../../engine/locks/node_locks.ts";
 import { runChange } from "../../engine/steps/change.ts";
 import type { BackupRun } from "../backup/records.ts";
-import type { DrillCheck, DrillPart } from "../../model/drill.ts";
-import type { Happening } from "../../model/event.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { DrillCheck, DrillPart } from "../../model/policy/drill.ts";
+import type { Happening } from "../../model/work/event.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 
 export interface DrillRun {

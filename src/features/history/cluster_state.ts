@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { conditionOf, isDown } from "../../model/member_process.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import { type Member, memberOn, memberText, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { instabilityText } from "../../model/stability.ts";
+import { conditionOf, isDown } from "../../model/facts/member_process.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import { type Member, memberOn, memberText, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { instabilityText } from "../../model/facts/stability.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { ClusterState, MemberState } from "./record.ts";
 

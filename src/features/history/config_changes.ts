@@ -6,8 +6,8 @@
 import type { Config } from "../../config/config.ts";
 import { hideSecrets, isCommandKey } from "../../config/secrets.ts";
 import { isMap } from "../../config/unknown_keys.ts";
-import { withChecksum } from "../../model/secret.ts";
-import { HIDDEN_VALUE, isSecret, type SettingChange, type Settings } from "../../model/settings.ts";
+import { withChecksum } from "../../model/text/secret.ts";
+import { HIDDEN_VALUE, isSecret, type SettingChange, type Settings } from "../../model/settings/settings.ts";
 
 const SHARED = ["ssh", "lock", "alerts", "metrics"];
 

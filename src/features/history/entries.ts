@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { duration } from "../../model/duration.ts";
-import { disturbanceText } from "../../model/stability.ts";
+import { duration } from "../../model/text/duration.ts";
+import { disturbanceText } from "../../model/facts/stability.ts";
 import { stateText, votersText } from "../../report/format.ts";
 import { originText } from "./origin.ts";
 import type { CheckRecord, HistoryRecord, MemberState } from "./record.ts";

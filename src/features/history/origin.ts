@@ -4,7 +4,7 @@
  * @module
  */
 import { withoutSecrets } from "../../config/secrets.ts";
-import { HIDDEN_VALUE, isSecret } from "../../model/settings.ts";
+import { HIDDEN_VALUE, isSecret } from "../../model/settings/settings.ts";
 
 export interface Origin {
   readonly user: string;

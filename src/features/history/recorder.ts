@@ -4,13 +4,13 @@
  * @module
  */
 import type { Config } from "../../config/config.ts";
-import { changeTitle } from "../../model/change.ts";
-import type { Event } from "../../model/event.ts";
-import type { Observation, Target } from "../../model/observation.ts";
-import { needsOperator, type Refusal } from "../../model/refusal.ts";
-import type { Disturbance } from "../../model/stability.ts";
-import { scrubbed } from "../../model/scrub.ts";
-import { type SettingChange, settingChangeText } from "../../model/settings.ts";
+import { changeTitle } from "../../model/work/change.ts";
+import type { Event } from "../../model/work/event.ts";
+import type { Observation, Target } from "../../model/facts/observation.ts";
+import { needsOperator, type Refusal } from "../../model/problems/refusal.ts";
+import type { Disturbance } from "../../model/facts/stability.ts";
+import { scrubbed } from "../../model/text/scrub.ts";
+import { type SettingChange, settingChangeText } from "../../model/settings/settings.ts";
 import { shortened } from "../../node/last_error.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
 import { lasting } from "../../report/format.ts";

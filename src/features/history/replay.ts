@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { quorumOf } from "../../model/quorum.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
 import { differences, entryOf, isFaulty, lengthText, quorumText, timeText, UNCHECKED } from "./entries.ts";
 import { IncidentLog } from "./incidents.ts";
 import { originText } from "./origin.ts";

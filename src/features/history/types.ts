@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Quorum } from "../../model/quorum.ts";
+import type { Quorum } from "../../model/quorum/quorum.ts";
 
 export interface Period {
   readonly fromMs: number;

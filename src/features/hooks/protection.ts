@@ -3,21 +3,21 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import {
   type FailedHook,
   hookText,
   isOverdue,
   isRepeated,
   outstandingText,
-} from "../../model/failed_hook.ts";
+} from "../../model/work/failed_hook.ts";
 import {
   broken,
   notConfigured,
   type ProtectionProblem,
   type ProtectionState,
   working,
-} from "../../model/protection.ts";
+} from "../../model/problems/protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
 
 export function hooksState(

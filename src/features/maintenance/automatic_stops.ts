@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Fleet } from "../../model/fleet.ts";
+import type { Fleet } from "../../model/io/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import shell from "./host.sh" with { type: "text" };

@@ -4,16 +4,16 @@
  * @module
  */
 import type { Requester } from "../requester.ts";
-import { checkReadOnly } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { shellFor } from "../../node/shell.ts";
 import { lastLines } from "../../engine/steps/step_context.ts";
-import { approvedBy, approving } from "../../model/allowed_work.ts";
-import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";
-import type { Reply } from "../../model/fleet.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn } from "../../model/observation.ts";
-import type { HostWork, Request } from "../../model/request.ts";
+import { approvedBy, approving } from "../../model/policy/allowed_work.ts";
+import { exitCodeOf, worstExit } from "../../model/problems/exit_codes.ts";
+import type { Reply } from "../../model/io/fleet.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn } from "../../model/facts/observation.ts";
+import type { HostWork, Request } from "../../model/work/request.ts";
 import shell from "./host.sh" with { type: "text" };
 
 export type Maintain = Omit<Request<"maintain">, "do" | "node">;

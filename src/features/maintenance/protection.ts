@@ -9,7 +9,7 @@ import {
   type ProtectionProblem,
   type ProtectionState,
   working,
-} from "../../model/protection.ts";
+} from "../../model/problems/protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
 import { windowProblems } from "../schedule/windows.ts";
 import { delayedReboots } from "./reboot_progress.ts";

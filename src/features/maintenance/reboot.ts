@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { checkReadOnly } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
 import { maybeRebooting } from "../../engine/steps/reboot.ts";
-import { exitCodeOf } from "../../model/exit_codes.ts";
-import type { Tri } from "../../model/tri.ts";
+import { exitCodeOf } from "../../model/problems/exit_codes.ts";
+import type { Tri } from "../../model/facts/tri.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { type Maintain, type MaintainedHost, nameIn, whyNot } from "./host.ts";
 import type { Requester } from "../requester.ts";

@@ -7,10 +7,10 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { backoffMs } from "../../model/backoff.ts";
-import { exitCodeOf } from "../../model/exit_codes.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { backoffMs } from "../../model/work/backoff.ts";
+import { exitCodeOf } from "../../model/problems/exit_codes.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Requester } from "../requester.ts";
 import type { MaintainedHost } from "./host.ts";
 import { answerOf, CONTINUE_MS, inOrder, keyOf, rebootOne, unknownRebootText } from "./reboot.ts";

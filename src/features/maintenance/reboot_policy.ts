@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { checkReadOnly } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { advise } from "../../model/advise.ts";
-import type { Event } from "../../model/event.ts";
-import type { HostNode } from "../../model/node.ts";
-import { inTimeWindow } from "../../model/time_window.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Event } from "../../model/work/event.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { inTimeWindow } from "../../model/policy/time_window.ts";
 import { hostsOf, type MaintainedHost } from "./host.ts";
 import { type RebootFailure, rebootUnattended } from "./reboot_by_policy.ts";
 import { BY_POLICY, progressFile, progressLock } from "./reboot_progress.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import * as v from "valibot";
-import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
+import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
 import { messageOf, reasonOf, StateError } from "../../state/state_error.ts";
 import { takeLock } from "../../state/store.ts";
 import { statePaths } from "../../state/paths.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 
 const KINDS = {

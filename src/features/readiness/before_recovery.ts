@@ -4,11 +4,11 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Begins } from "../../engine/recovery_proposal.ts";
-import { advise } from "../../model/advise.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Begins } from "../../engine/recovery/recovery_proposal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { memberNeeds, testOn } from "./node_tests.ts";
 import { nodeObjection } from "../../classify/objections.ts";
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { quorumOver } from "../../model/network.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
+import { quorumOver } from "../../model/network/network.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
 import { unreached } from "../../node/parse.ts";
 
 /** The observation after the members on these nodes have failed, with these facts for their nodes. */

@@ -7,9 +7,9 @@
 import { createHash } from "node:crypto";
 import type { Checks } from "../../engine/view/node_checks.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import type { Happening } from "../../model/event.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import { failuresIn } from "../../model/readiness.ts";
+import type { Happening } from "../../model/work/event.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import { failuresIn } from "../../model/problems/readiness.ts";
 import {
   isDue,
   type ReadinessRecord,
@@ -18,7 +18,7 @@ import {
   stillPassed,
   writeReadiness,
 } from "./record.ts";
-import { awaitsApproval } from "../../model/allowed_work.ts";
+import { awaitsApproval } from "../../model/policy/allowed_work.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { ConfiguredRun, Job, JobPass, Work } from "../job.ts";
 

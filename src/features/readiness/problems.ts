@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
 import {
   emergencies,
   type Emergency,
   problemsIn,
   type Readiness,
   type ReadinessProblem,
-} from "../../model/readiness.ts";
-import type { Problem } from "../../model/problem.ts";
+} from "../../model/problems/readiness.ts";
+import type { Problem } from "../../model/problems/problem.ts";
 
 interface GroupedProblem extends Problem, Pick<ReadinessProblem, "result"> {
   /** Identifies the problem. It stays the same while the problem lasts, even if a number in its text changes. */

@@ -3,8 +3,13 @@
  *
  * @module
  */
-import { memberOn, type Observation } from "../../model/observation.ts";
-import { failuresIn, problemsIn, type Readiness, type ReadinessProblem } from "../../model/readiness.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import {
+  failuresIn,
+  problemsIn,
+  type Readiness,
+  type ReadinessProblem,
+} from "../../model/problems/readiness.ts";
 import { emergencyNames, readinessProblems } from "./problems.ts";
 import { nodeObjection } from "../../classify/objections.ts";
 import {
@@ -13,7 +18,7 @@ import {
   type ProtectionState,
   unknown,
   working,
-} from "../../model/protection.ts";
+} from "../../model/problems/protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
 
 export const UNTESTED = "tested only while all members are healthy and can be managed";

@@ -9,12 +9,12 @@
  * @module
  */
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
-import { provisionReason } from "../../classify/provision.ts";
+import { provisionReason } from "../../classify/membership/provision.ts";
 import { checkNetwork } from "../../engine/probes/data_and_network_checks.ts";
 import { unresolvableAddress } from "../../engine/probes/dns_check.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation, voters } from "../../model/observation.ts";
-import type { Emergency, Readiness, ReadinessResult } from "../../model/readiness.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation, voters } from "../../model/facts/observation.ts";
+import type { Emergency, Readiness, ReadinessResult } from "../../model/problems/readiness.ts";
 import type { Need } from "../../playbook/contract/plugin.ts";
 import { verifies } from "../../playbook/standard/backup.ts";
 import { memberNeeds, type ReadinessRun, spareNeeds, testOn } from "./node_tests.ts";

@@ -4,8 +4,13 @@
  * @module
  */
 import * as v from "valibot";
-import { asAdvice } from "../../model/advice_text.ts";
-import { emergencies, problemsIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
+import { asAdvice } from "../../model/advice/advice_text.ts";
+import {
+  emergencies,
+  problemsIn,
+  type Readiness,
+  type ReadinessResult,
+} from "../../model/problems/readiness.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
 

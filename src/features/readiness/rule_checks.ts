@@ -5,15 +5,15 @@
  * @module
  */
 import type { Input } from "../../classify/input.ts";
-import { advise } from "../../model/advise.ts";
-import { approving } from "../../model/allowed_work.ts";
-import type { Change } from "../../model/change.ts";
-import { quorumOver } from "../../model/network.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
-import type { Emergency, ReadinessResult } from "../../model/readiness.ts";
-import type { Objection } from "../../model/refusal.ts";
-import { assessChange } from "../../classify/assess.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { approving } from "../../model/policy/allowed_work.ts";
+import type { Change } from "../../model/work/change.ts";
+import { quorumOver } from "../../model/network/network.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
+import type { Emergency, ReadinessResult } from "../../model/problems/readiness.ts";
+import type { Objection } from "../../model/problems/refusal.ts";
+import { assessChange } from "../../classify/assessment/assess.ts";
 import { clusterObjections, nodeObjection, policyObjections } from "../../classify/objections.ts";
 import { spareObstacle } from "../../classify/spares/choice.ts";
 import { afterFailure, lostHost, stopped, wiped } from "./failures.ts";

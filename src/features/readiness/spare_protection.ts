@@ -4,15 +4,15 @@
  * @module
  */
 import type { Input } from "../../classify/input.ts";
-import { cannotJoin } from "../../classify/join_objection.ts";
-import { provisionReason } from "../../classify/provision.ts";
-import { advise } from "../../model/advise.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn } from "../../model/observation.ts";
-import { hasUntrustedHostKey } from "../../model/problem.ts";
-import { failuresIn, problemsIn, type ReadinessProblem } from "../../model/readiness.ts";
-import { preconditionsOf } from "../../model/refusal.ts";
-import { failedLoginOf } from "../../model/usual_advice.ts";
+import { cannotJoin } from "../../classify/membership/join_objection.ts";
+import { provisionReason } from "../../classify/membership/provision.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn } from "../../model/facts/observation.ts";
+import { hasUntrustedHostKey } from "../../model/problems/problem.ts";
+import { failuresIn, problemsIn, type ReadinessProblem } from "../../model/problems/readiness.ts";
+import { preconditionsOf } from "../../model/problems/refusal.ts";
+import { failedLoginOf } from "../../model/advice/usual_advice.ts";
 import { substitutionsIn } from "../../classify/spares/substitution.ts";
 import {
   broken,
@@ -22,7 +22,7 @@ import {
   type SpareUse,
   unknown,
   working,
-} from "../../model/protection.ts";
+} from "../../model/problems/protection.ts";
 import { isOfSpare, problemsOf, resultsIn, UNTESTED } from "./protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
 import { imagine } from "../../classify/imagine.ts";

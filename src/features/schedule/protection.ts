@@ -5,8 +5,8 @@
  */
 import { dirname, resolve } from "node:path";
 import type { Outside } from "../../engine/outside.ts";
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { find, kindOf } from "./machine.ts";
 import type { ManagementNode, ProtectedRun, Sources } from "../protection_sources.ts";
 import { lastLogged, runsOf } from "./runs.ts";
@@ -14,7 +14,13 @@ import { askedIn, type SchedulerKind, type ScheduleSettings } from "./schedule.t
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 import { type ObservedSchedule, observedScheduleOf } from "./unattended_runs.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
-import { broken, notConfigured, type ProtectionState, spanText, working } from "../../model/protection.ts";
+import {
+  broken,
+  notConfigured,
+  type ProtectionState,
+  spanText,
+  working,
+} from "../../model/problems/protection.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { sameClusterDir } from "../../state/cluster_dirs.ts";
 

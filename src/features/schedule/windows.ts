@@ -4,14 +4,19 @@
  * @module
  */
 import { resolve } from "node:path";
-import { advise } from "../../model/advise.ts";
-import { inTimeWindow, windowLengthMs, zoneOffset } from "../../model/time_window.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { inTimeWindow, windowLengthMs, zoneOffset } from "../../model/policy/time_window.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { cronStarts } from "./cron.ts";
 import type { ManagementNode, ProtectedRun, Sources } from "../protection_sources.ts";
 import { jitterS } from "./schedule.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
-import { broken, type ProtectionProblem, type ProtectionState, spanText } from "../../model/protection.ts";
+import {
+  broken,
+  type ProtectionProblem,
+  type ProtectionState,
+  spanText,
+} from "../../model/problems/protection.ts";
 import { installedFor, localMachine, schedulerState } from "./protection.ts";
 import { sameClusterDir } from "../../state/cluster_dirs.ts";
 

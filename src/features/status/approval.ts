@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { planState, recordedPlan, workText } from "../../model/approved_plan.ts";
-import type { Observation, Target } from "../../model/observation.ts";
+import { planState, recordedPlan, workText } from "../../model/policy/approved_plan.ts";
+import type { Observation, Target } from "../../model/facts/observation.ts";
 
 interface Checked {
   readonly seen: Observation;

@@ -10,11 +10,11 @@ import {
   type ListedMembers,
   listedMembers,
   MOST_CLIENTS,
-} from "../../model/clients.ts";
-import { memberText, type Observation } from "../../model/observation.ts";
+} from "../../model/network/clients.ts";
+import { memberText, type Observation } from "../../model/facts/observation.ts";
 import { blank, columns, type Line } from "../../report/lines.ts";
 import { wouldBeSeen } from "../../observe/clients/connected.ts";
-import { originText } from "../../model/client_text.ts";
+import { originText } from "../../model/network/client_text.ts";
 
 export interface ClientStatus {
   readonly name: string;

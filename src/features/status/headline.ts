@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type ServiceState, voterFaults } from "../../model/service_state.ts";
+import { type ServiceState, voterFaults } from "../../model/problems/service_state.ts";
 import { count } from "../../report/format.ts";
 import type { Line, Style } from "../../report/lines.ts";
 import { serviceStateText } from "../../report/state_text.ts";

@@ -4,25 +4,25 @@
  * @module
  */
 import type { Unsent } from "../../alerts/sent_format.ts";
-import type { Assessment } from "../../model/assessment.ts";
-import type { Verdict } from "../../model/change.ts";
-import type { Diagnosis } from "../../model/diagnosis.ts";
-import { exitCodeOf } from "../../model/exit_codes.ts";
-import type { BlockedPath } from "../../model/network.ts";
-import type { NodeFacts } from "../../model/node.ts";
+import type { Assessment } from "../../model/problems/assessment.ts";
+import type { Verdict } from "../../model/work/change.ts";
+import type { Diagnosis } from "../../model/problems/diagnosis.ts";
+import { exitCodeOf } from "../../model/problems/exit_codes.ts";
+import type { BlockedPath } from "../../model/network/network.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
 import {
   type Member,
   memberOn,
   type Memory,
   type Observation,
   type Target,
-} from "../../model/observation.ts";
-import type { PathMatrix } from "../../model/path_matrix.ts";
-import { failuresIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import type { Protection, ProtectionName, SpareUse } from "../../model/protection.ts";
+} from "../../model/facts/observation.ts";
+import type { PathMatrix } from "../../model/network/path_matrix.ts";
+import { failuresIn, type Readiness, type ReadinessResult } from "../../model/problems/readiness.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import type { Protection, ProtectionName, SpareUse } from "../../model/problems/protection.ts";
 import { type AssessmentJson, assessmentJson } from "../../report/assessment_json.ts";
-import { expiriesIn } from "../../model/certificate_expiry.ts";
+import { expiriesIn } from "../../model/facts/certificate_expiry.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
 import { type ApprovalStatus, approvalStatus } from "./approval.ts";
 import { clientConfigsOf, type ClientConfigStatus, clientsOf, type ClientStatus } from "./clients.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { waitingText } from "../../model/deferral.ts";
-import { outOfSync, type Warning } from "../../model/assessment.ts";
-import { failedChanges } from "../../model/change_key.ts";
-import { problemsIn } from "../../model/readiness.ts";
+import { waitingText } from "../../model/policy/deferral.ts";
+import { outOfSync, type Warning } from "../../model/problems/assessment.ts";
+import { failedChanges } from "../../model/work/change_key.ts";
+import { problemsIn } from "../../model/problems/readiness.ts";
 import { blank, hang, type Line, type Span, type Style } from "../../report/lines.ts";
 import type { ScreenOptions } from "../../report/first_screen.ts";
 import { isGoodNews } from "../../report/warning_text.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Audit } from "../../model/audit.ts";
+import type { Audit } from "../../model/problems/audit.ts";
 import { checkedFact, escaped, factsHtml, htmlPage, lineHtml } from "../../report/html.ts";
 import { journalRows } from "../../report/journal_text.ts";
 import type { Span } from "../../report/lines.ts";

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { nodesOf } from "../../model/problem.ts";
-import { problemsIn, type ReadinessProblem } from "../../model/readiness.ts";
-import type { Protection, ProtectionName, ProtectionProblem } from "../../model/protection.ts";
+import { nodesOf } from "../../model/problems/problem.ts";
+import { problemsIn, type ReadinessProblem } from "../../model/problems/readiness.ts";
+import type { Protection, ProtectionName, ProtectionProblem } from "../../model/problems/protection.ts";
 import { problemLine, readinessProblems } from "../readiness/problems.ts";
 import type { Span } from "../../report/lines.ts";
 import type { CheckedService } from "./json_and_exit_code.ts";
-import type { Warning } from "../../model/assessment.ts";
+import type { Warning } from "../../model/problems/assessment.ts";
 
 type Fact = readonly [string, Span];
 

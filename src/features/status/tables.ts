@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
 import { bytes } from "../../report/format.ts";
 import type { Span, Style } from "../../report/lines.ts";
 import { type CheckedService, membersOf, type MemberStatus, unitText } from "./json_and_exit_code.ts";

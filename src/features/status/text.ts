@@ -3,19 +3,19 @@
  *
  * @module
  */
-import { outOfSync } from "../../model/assessment.ts";
+import { outOfSync } from "../../model/problems/assessment.ts";
 import { firstScreen, type ScreenOptions } from "../../report/first_screen.ts";
-import { expiriesIn } from "../../model/certificate_expiry.ts";
-import { changeTitle, namedChange } from "../../model/change.ts";
-import type { BackupStatus } from "../../model/backup_policy.ts";
-import { waitingText } from "../../model/deferral.ts";
-import { windowText } from "../../model/time_window.ts";
-import { memberOn } from "../../model/observation.ts";
-import { meetsEveryMajority } from "../../model/quorum.ts";
-import { failuresIn, problemsIn } from "../../model/readiness.ts";
+import { expiriesIn } from "../../model/facts/certificate_expiry.ts";
+import { changeTitle, namedChange } from "../../model/work/change.ts";
+import type { BackupStatus } from "../../model/policy/backup_policy.ts";
+import { waitingText } from "../../model/policy/deferral.ts";
+import { windowText } from "../../model/policy/time_window.ts";
+import { memberOn } from "../../model/facts/observation.ts";
+import { meetsEveryMajority } from "../../model/quorum/quorum.ts";
+import { failuresIn, problemsIn } from "../../model/problems/readiness.ts";
 import { emergencyNames } from "../readiness/problems.ts";
-import type { Warning } from "../../model/assessment.ts";
-import { votersOf } from "../../model/voters.ts";
+import type { Warning } from "../../model/problems/assessment.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import { intactVoters } from "../../playbook/survey/lost_writes.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
 import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";

@@ -9,11 +9,11 @@ import { healthyIndex } from "../../features/diagnosis/record.ts";
 import { inTime, LIMIT_MS } from "../../features/diagnosis/time_limit.ts";
 import { isUnstable, unhealthyNodes } from "../../features/diagnosis/unhealthy.ts";
 import type { ConfiguredRun, Job, JobPass, Work } from "../../features/job.ts";
-import { statesCause } from "../../model/causes.ts";
-import { nodesOf } from "../../model/problem.ts";
-import { type Diagnosis, SUMMARY_LINES } from "../../model/diagnosis.ts";
-import { ASSESSED, type Assessed, type Failure, type Happening } from "../../model/event.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
+import { statesCause } from "../../model/problems/causes.ts";
+import { nodesOf } from "../../model/problems/problem.ts";
+import { type Diagnosis, SUMMARY_LINES } from "../../model/problems/diagnosis.ts";
+import { ASSESSED, type Assessed, type Failure, type Happening } from "../../model/work/event.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { DecisionResult } from "../../classify/decide.ts";
 import { Decider } from "../../engine/decision/decider.ts";
 

@@ -4,17 +4,17 @@
  * @module
  */
 import type { Unsent } from "../../alerts/sent_format.ts";
-import type { Checked } from "../../engine/read_only_check.ts";
+import type { Checked } from "../../engine/decision/read_only_check.ts";
 import type { HostTests } from "../../features/audit/host_tests.ts";
 import type { Requirements } from "../../features/diagnosis/requirements/mod.ts";
 import type { MemberRates } from "../../features/diagnosis/slow.ts";
 import type { ManagementNode } from "../../features/protection_sources.ts";
-import type { Diagnosis } from "../../model/diagnosis.ts";
-import type { HostNode, Notice } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Protection } from "../../model/protection.ts";
-import type { Readiness } from "../../model/readiness.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Diagnosis } from "../../model/problems/diagnosis.ts";
+import type { HostNode, Notice } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Protection } from "../../model/problems/protection.ts";
+import type { Readiness } from "../../model/problems/readiness.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { Composition } from "../compose.ts";
 import type { LastRuns } from "./last_runs.ts";

@@ -4,22 +4,22 @@
  *
  * @module
  */
-import { assessVerdict } from "../../classify/assess.ts";
-import { copiesOf } from "../../classify/data_copies.ts";
+import { assessVerdict } from "../../classify/assessment/assess.ts";
+import { copiesOf } from "../../classify/no_quorum/data_copies.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { type Checked, checkForPlan } from "../../engine/read_only_check.ts";
-import { checkForReport } from "../../engine/report_check.ts";
+import { type Checked, checkForPlan } from "../../engine/decision/read_only_check.ts";
+import { checkForReport } from "../../engine/decision/report_check.ts";
 import { withoutBackupTask } from "../../features/backup/shown_in_plan.ts";
 import { withRequirements } from "../../features/diagnosis/requirements/mod.ts";
 import { startProblems } from "../../features/diagnosis/requirements/start_problems.ts";
 import { withRates, withSlowMembers } from "../../features/diagnosis/slow.ts";
 import { localMachine } from "../../features/schedule/protection.ts";
-import type { Assessment } from "../../model/assessment.ts";
-import type { DataCopy } from "../../model/audit.ts";
-import type { Diagnosis } from "../../model/diagnosis.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { FailedTest } from "../../model/problem.ts";
-import { dataDecisionsIn } from "../../model/protection.ts";
+import type { Assessment } from "../../model/problems/assessment.ts";
+import type { DataCopy } from "../../model/problems/audit.ts";
+import type { Diagnosis } from "../../model/problems/diagnosis.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { FailedTest } from "../../model/problems/problem.ts";
+import { dataDecisionsIn } from "../../model/problems/protection.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
 import type { Composition } from "../compose.ts";
 import { DEPTHS, type Evidence, type Inquiry, type Scope } from "./evidence.ts";

@@ -4,11 +4,11 @@
  * @module
  */
 import { resolve } from "node:path";
-import { type FailedRuns, failedRunsIn, lastRefusalsIn } from "../../classify/failed_runs.ts";
+import { type FailedRuns, failedRunsIn, lastRefusalsIn } from "../../classify/assessment/failed_runs.ts";
 import { configChanges, configValues } from "../../features/history/config_changes.ts";
 import { readLastCheck } from "../../features/history/files.ts";
-import { waitingText } from "../../model/deferral.ts";
-import type { Event } from "../../model/event.ts";
+import { waitingText } from "../../model/policy/deferral.ts";
+import type { Event } from "../../model/work/event.ts";
 import { stampOf } from "../../state/file_stamp.ts";
 import { type JournalRun, readJournal } from "../../state/journal_reader.ts";
 import { lockFile } from "../../state/lock_file.ts";
@@ -16,7 +16,7 @@ import { servicePaths, statePaths } from "../../state/paths.ts";
 import { StateError } from "../../state/state_error.ts";
 import type { Composition } from "../compose.ts";
 import { type ManagedHere, scheduledDirOf } from "./obstacles.ts";
-import type { CheckResult } from "../../model/plan.ts";
+import type { CheckResult } from "../../model/work/plan.ts";
 
 export interface LastRuns {
   readonly failedRuns: FailedRuns | undefined;

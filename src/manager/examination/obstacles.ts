@@ -5,9 +5,9 @@
  */
 import { resolve } from "node:path";
 import { playbookRefusal } from "../../config/load_error.ts";
-import { cannotRecord } from "../../engine/run_memory.ts";
+import { cannotRecord } from "../../engine/memory/run_memory.ts";
 import { installedFor, ownScheduleOf } from "../../features/schedule/protection.ts";
-import { distinct, type Refusal } from "../../model/refusal.ts";
+import { distinct, type Refusal } from "../../model/problems/refusal.ts";
 import { whyUnwritable } from "../../state/write_probe.ts";
 import type { ManagementNode, ProtectedRun } from "../../features/protection_sources.ts";
 

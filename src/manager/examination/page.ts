@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { checkForReport } from "../../engine/report_check.ts";
+import { checkForReport } from "../../engine/decision/report_check.ts";
 import { readReadiness } from "../../features/readiness/record.ts";
 import type { Composition } from "../compose.ts";
 import type { Detail } from "./evidence.ts";

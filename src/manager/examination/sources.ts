@@ -4,12 +4,12 @@
  * @module
  */
 import { openSentRecord } from "../../alerts/sent_record.ts";
-import { dependsOnDisks, isDown } from "../../classify/assess.ts";
-import { bestOrder, dataSources, mayBackupBeNewest } from "../../classify/data_sources.ts";
+import { dependsOnDisks, isDown } from "../../classify/assessment/assess.ts";
+import { bestOrder, dataSources, mayBackupBeNewest } from "../../classify/no_quorum/data_sources.ts";
 import { pluginNotices } from "../../engine/probes/diagnostics.ts";
 import { findOtherQuorum } from "../../engine/probes/other_quorums.ts";
 import { uptimesOf } from "../../engine/probes/uptimes.ts";
-import { survey } from "../../engine/recovery_proposal.ts";
+import { survey } from "../../engine/recovery/recovery_proposal.ts";
 import { keyStoreNotices } from "../../features/diagnosis/key_stores.ts";
 import { testRequirements } from "../../features/diagnosis/requirements/mod.ts";
 import { ratesOf, ratesOnSymptom } from "../../features/diagnosis/slow.ts";
@@ -17,7 +17,7 @@ import { EXPLAIN_LIMIT_MS, inTime, LIMIT_MS } from "../../features/diagnosis/tim
 import { diagnosesOf, unhealthyNodes } from "../../features/diagnosis/unhealthy.ts";
 import { testHosts } from "../../features/audit/host_tests.ts";
 import { checkReadiness } from "../../features/readiness/readiness.ts";
-import { isAdopted, showsNoQuorum } from "../../model/observation.ts";
+import { isAdopted, showsNoQuorum } from "../../model/facts/observation.ts";
 import { protectionsOf } from "../protections.ts";
 import type { Detail, Evidence, ExaminationDepth, Inquiry } from "./evidence.ts";
 import { lastRunsOf } from "./last_runs.ts";

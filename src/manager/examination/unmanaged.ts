@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { assessUnmanaged } from "../../classify/before_adoption.ts";
-import type { Checked } from "../../engine/read_only_check.ts";
+import { assessUnmanaged } from "../../classify/assessment/before_adoption.ts";
+import type { Checked } from "../../engine/decision/read_only_check.ts";
 import type { Refused } from "../../features/adopt/adopt.ts";
 import type { UnmanagedCluster } from "../../features/adopt/report.ts";
-import type { ServicePlan } from "../../model/plan.ts";
-import { nodesOf } from "../../model/problem.ts";
+import type { ServicePlan } from "../../model/work/plan.ts";
+import { nodesOf } from "../../model/problems/problem.ts";
 import type { Composition } from "../compose.ts";
 import { examine } from "./examine.ts";
 

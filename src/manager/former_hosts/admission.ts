@@ -4,15 +4,15 @@
  *
  * @module
  */
-import { aliasOf, whyNotReplaced } from "../../classify/replaced_line.ts";
+import { aliasOf, whyNotReplaced } from "../../classify/membership/replaced_line.ts";
 import type { NodeConfig } from "../../config/config.ts";
-import { afterElection } from "../../engine/election.ts";
+import { afterElection } from "../../engine/waits/election.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import type { FormerHost, HostNode, NodeFacts } from "../../model/node.ts";
-import type { Observation, OutsideHost } from "../../model/observation.ts";
+import type { FormerHost, HostNode, NodeFacts } from "../../model/facts/node.ts";
+import type { Observation, OutsideHost } from "../../model/facts/observation.ts";
 import { differsByNode, optionsOn } from "../../playbook/contract/node_options.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
-import { whyInOtherUse, whyNotPermitted } from "../../model/former_host.ts";
+import { whyInOtherUse, whyNotPermitted } from "../../model/quorum/former_host.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import { recomposed } from "../recompose.ts";
 import { withFormerHost } from "./fleet.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { judgeSuccession } from "../../classify/lineage.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Lineage, UnlistedCluster } from "../../model/old_cluster.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { judgeSuccession } from "../../classify/no_quorum/lineage.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Lineage, UnlistedCluster } from "../../model/history/old_cluster.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { ChosenSnapshot } from "../../report/recovery_prompt.ts";
 import { timeInName } from "../../state/snapshots.ts";
 import type { Composition, RunIngredients } from "../compose.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Fleet, Reply } from "../../model/fleet.ts";
+import type { Fleet, Reply } from "../../model/io/fleet.ts";
 import machineShell from "../../node/machine.sh" with { type: "text" };
 import { machineIdIn, placeholderIdIn } from "../../node/machine.ts";
 import { quote } from "../../playbook/dsl/render.ts";

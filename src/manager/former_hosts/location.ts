@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { serves } from "../../model/member_lists.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import { serves } from "../../model/quorum/member_lists.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import { checkRecordedHost } from "./admission.ts";
 import type { KnownHost } from "./record.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Observation, OutsideHost } from "../../model/observation.ts";
+import type { Observation, OutsideHost } from "../../model/facts/observation.ts";
 import type { Composition } from "../compose.ts";
 import { hostsRecord, isDue, type KnownHost, updatedHosts } from "./record.ts";
 

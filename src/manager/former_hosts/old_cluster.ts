@@ -5,13 +5,18 @@
  * @module
  */
 import { testRecordedAddress } from "../../engine/probes/recorded_address.ts";
-import { endpointIn, hostAndPort } from "../../model/endpoint.ts";
+import { endpointIn, hostAndPort } from "../../model/network/endpoint.ts";
 import type { NodeConfig } from "../../config/config.ts";
-import type { NodeFacts, RecordedMember } from "../../model/node.ts";
-import { formerClusters, type Memory, type Observation, originalClusters } from "../../model/observation.ts";
-import type { OldCluster, OldHost } from "../../model/old_cluster.ts";
-import { hasPlaceholder } from "../../model/roster.ts";
-import { clusterIdsOn, likeliestCluster } from "../../model/cluster_ids.ts";
+import type { NodeFacts, RecordedMember } from "../../model/facts/node.ts";
+import {
+  formerClusters,
+  type Memory,
+  type Observation,
+  originalClusters,
+} from "../../model/facts/observation.ts";
+import type { OldCluster, OldHost } from "../../model/history/old_cluster.ts";
+import { hasPlaceholder } from "../../model/quorum/roster.ts";
+import { clusterIdsOn, likeliestCluster } from "../../model/quorum/cluster_ids.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import {
   copyNameOf,
@@ -23,7 +28,7 @@ import {
 } from "../own_state/owner.ts";
 import { checkRecordedHost } from "./admission.ts";
 import { locationOf } from "./location.ts";
-import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
+import { latchedCopyName } from "../../model/policy/unconfirmed_copy.ts";
 import { hostsRecord, type KnownHost } from "./record.ts";
 import { namesOf, stateOf } from "./unlisted_cluster.ts";
 import { fileStore } from "../../state/store.ts";

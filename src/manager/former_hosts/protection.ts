@@ -4,16 +4,16 @@
  * @module
  */
 import type { Sources } from "../../features/protection_sources.ts";
-import { advise } from "../../model/advise.ts";
-import { formerClusters, originalClusters } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { formerClusters, originalClusters } from "../../model/facts/observation.ts";
 import {
   broken,
   notConfigured,
   type ProtectionProblem,
   type ProtectionState,
   unknown,
-} from "../../model/protection.ts";
-import { nameOfCopy } from "../../model/unconfirmed_copy.ts";
+} from "../../model/problems/protection.ts";
+import { nameOfCopy } from "../../model/policy/unconfirmed_copy.ts";
 import type { Composition } from "../compose.ts";
 import { unlistedHosts } from "./mod.ts";
 

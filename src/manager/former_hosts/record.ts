@@ -13,8 +13,8 @@ import {
   memberById,
   type Observation,
   originalClusters,
-} from "../../model/observation.ts";
-import { currentEntries, measuredEntry } from "../../model/roster.ts";
+} from "../../model/facts/observation.ts";
+import { currentEntries, measuredEntry } from "../../model/quorum/roster.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";

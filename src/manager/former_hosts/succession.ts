@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { SuccessionJudge } from "../../engine/recovery_proposal.ts";
+import type { SuccessionJudge } from "../../engine/recovery/recovery_proposal.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import type { RecordedMember } from "../../model/node.ts";
-import type { Memory, Observation } from "../../model/observation.ts";
-import type { Lineage, UnlistedCluster } from "../../model/old_cluster.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
+import type { Memory, Observation } from "../../model/facts/observation.ts";
+import type { Lineage, UnlistedCluster } from "../../model/history/old_cluster.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { withoutElectionWait } from "../../node/check.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import { statesOf } from "../own_state/owner.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Lineage } from "../../model/old_cluster.ts";
+import type { Lineage } from "../../model/history/old_cluster.ts";
 import { fileStore } from "../../state/store.ts";
 import { endpointOf, type OwnedState, ownerRecord, releaseHosts } from "../own_state/owner.ts";
 import { newState, unrecordedState } from "../own_state/separation.ts";

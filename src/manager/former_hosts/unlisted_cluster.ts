@@ -5,11 +5,11 @@
  */
 import type { Chosen } from "../../config/config.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import { clusterIdsOn } from "../../model/cluster_ids.ts";
-import { serves } from "../../model/member_lists.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { formerClusters } from "../../model/observation.ts";
-import type { OldHost, UnlistedCluster } from "../../model/old_cluster.ts";
+import { clusterIdsOn } from "../../model/quorum/cluster_ids.ts";
+import { serves } from "../../model/quorum/member_lists.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { formerClusters } from "../../model/facts/observation.ts";
+import type { OldHost, UnlistedCluster } from "../../model/history/old_cluster.ts";
 import { withoutElectionWait } from "../../node/check.ts";
 import { isKnownAbsent } from "../../state/path_exists.ts";
 import type { Composition, RunIngredients } from "../compose.ts";

@@ -11,8 +11,8 @@
  * @module
  */
 import type { AbandonedIncidents } from "../../alerts/abandoned_incidents.ts";
-import { latchedOrigin } from "../../model/copy_origin.ts";
-import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
+import { latchedOrigin } from "../../model/history/copy_origin.ts";
+import { formerClusters, type Observation, originalClusters } from "../../model/facts/observation.ts";
 import { clusterKeyIn } from "../../state/paths.ts";
 import { fileStore } from "../../state/store.ts";
 import type { RunIngredients } from "../compose.ts";

@@ -6,8 +6,8 @@
 import { resolve } from "node:path";
 import * as v from "valibot";
 import type { Chosen, NodeConfig } from "../../config/config.ts";
-import { type Observation, type Target, voters } from "../../model/observation.ts";
-import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
+import { type Observation, type Target, voters } from "../../model/facts/observation.ts";
+import { latchedCopyName } from "../../model/policy/unconfirmed_copy.ts";
 import { clusterDirs, newClusterDir } from "../../state/cluster_dirs.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { decide } from "../../model/decision.ts";
-import { type Observation, voters } from "../../model/observation.ts";
-import { type OldHost, oldHostText } from "../../model/old_cluster.ts";
-import { broken, type ProtectionState, spanText, unknown } from "../../model/protection.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { decide } from "../../model/advice/decision.ts";
+import { type Observation, voters } from "../../model/facts/observation.ts";
+import { type OldHost, oldHostText } from "../../model/history/old_cluster.ts";
+import { broken, type ProtectionState, spanText, unknown } from "../../model/problems/protection.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import { type Original, originalOf } from "./original.ts";
 import { checkOriginal, type NewestBackup, newestBackupOfOriginal } from "./original_check.ts";

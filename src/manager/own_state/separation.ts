@@ -7,10 +7,10 @@
  */
 import type { Chosen } from "../../config/config.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import { clusterIdsOn } from "../../model/cluster_ids.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
-import { latchedCopyName, newCopyName } from "../../model/unconfirmed_copy.ts";
+import { clusterIdsOn } from "../../model/quorum/cluster_ids.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { formerClusters, type Observation, originalClusters } from "../../model/facts/observation.ts";
+import { latchedCopyName, newCopyName } from "../../model/policy/unconfirmed_copy.ts";
 import { namedClusterDir } from "../../state/cluster_dirs.ts";
 import { isKnownAbsent } from "../../state/path_exists.ts";
 import { fileStore } from "../../state/store.ts";
@@ -19,7 +19,7 @@ import { type HostLocation, locateRecordedHost } from "../former_hosts/location.
 import { hostsRecord } from "../former_hosts/record.ts";
 import { recomposed } from "../recompose.ts";
 import { dirOfMembers, hasFileOf, type OwnedState, ownerRecord, shareOfHosts, statesOf } from "./owner.ts";
-import { serves } from "../../model/member_lists.ts";
+import { serves } from "../../model/quorum/member_lists.ts";
 import { checkRecordedHost } from "../former_hosts/admission.ts";
 import { unlistedHosts } from "../former_hosts/mod.ts";
 

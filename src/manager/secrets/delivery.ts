@@ -6,9 +6,9 @@
  */
 import { readSecret } from "../../config/secret_sources.ts";
 import type { Outside } from "../../engine/outside.ts";
-import { advise } from "../../model/advise.ts";
-import type { Fleet, Reply, Session } from "../../model/fleet.ts";
-import { FROM_CURRENT_STATE } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Fleet, Reply, Session } from "../../model/io/fleet.ts";
+import { FROM_CURRENT_STATE } from "../../model/advice/usual_advice.ts";
 import { DOCUMENT_START, withEditedErrors } from "../../node/document.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { secretsIn } from "../../playbook/dsl/secret.ts";

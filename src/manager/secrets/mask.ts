@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { HIDDEN_VALUE } from "../../model/secret.ts";
+import { HIDDEN_VALUE } from "../../model/text/secret.ts";
 import { hasNumericEscape, unescaped } from "./escapes.ts";
 
 /** Shorter lines of a multi-line secret, such as a brace in JSON, reveal nothing and are not masked. */

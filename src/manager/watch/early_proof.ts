@@ -6,7 +6,7 @@
  */
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { PeerQuery } from "../../engine/view/peer_reports.ts";
-import { memberOn, type Observation, voters } from "../../model/observation.ts";
+import { memberOn, type Observation, voters } from "../../model/facts/observation.ts";
 import { peerReportsOf } from "../compose.ts";
 
 /** The query that a check would send if `node` stayed silent. Undefined if no replacement could follow from it. */

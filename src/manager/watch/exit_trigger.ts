@@ -6,7 +6,7 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { preambleFor } from "../../node/shell.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { quote } from "../../playbook/dsl/render.ts";

@@ -7,8 +7,8 @@
 import { clock } from "../compose.ts";
 import type { Manager } from "../manager.ts";
 import type { Work } from "../../features/job.ts";
-import { ASSESSED } from "../../model/event.ts";
-import type { Observation } from "../../model/observation.ts";
+import { ASSESSED } from "../../model/work/event.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { beginProof } from "./early_proof.ts";
 import { ExitTrigger } from "./exit_trigger.ts";
 import { Pace } from "./pace.ts";

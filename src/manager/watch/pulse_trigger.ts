@@ -6,8 +6,8 @@
  * @module
  */
 import type { Clock, ServiceRun } from "../../engine/outside.ts";
-import type { Dialog } from "../../model/fleet.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { Dialog } from "../../model/io/fleet.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { preambleFor } from "../../node/shell.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { quote } from "../../playbook/dsl/render.ts";

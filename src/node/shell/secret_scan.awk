@@ -1,5 +1,5 @@
 # Finds the secrets in settings: units, environment files, properties, JAAS, INI, YAML, JSON and command lines. The names of secrets
-# come from src/model/secret.ts. quorate_mask_secrets in secrets.sh lists the options.
+# come from src/model/text/secret.ts. quorate_mask_secrets in secrets.sh lists the options.
 
 function is(text, pattern) { return tolower(text) ~ ENVIRON["quorate_" pattern] }
 function is_named(name) { return is(name, "secret_name") || is(name, "suspect_name") && !is(name, "about_secret") }

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type Client, type ClientRecord, listedAmong, type StartList } from "../../model/clients.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
+import { type Client, type ClientRecord, listedAmong, type StartList } from "../../model/network/clients.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { ClientConfigReading } from "../../node/new_client.ts";
 import { hostsOfNode, type ObservedTarget } from "../../rules/clients/lists.ts";
 import { clientName } from "./connected.ts";
 import { canonicalIp } from "../../playbook/formats/ip_address.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 
 /** The client configuration of each node that was surveyed. */
 export type ConfigReadings = Readonly<Record<string, ClientConfigReading | undefined>>;

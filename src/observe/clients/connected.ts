@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Client, type ClientRecord, listedAmong } from "../../model/clients.ts";
-import { memberOn, memberText } from "../../model/observation.ts";
+import { type Client, type ClientRecord, listedAmong } from "../../model/network/clients.ts";
+import { memberOn, memberText } from "../../model/facts/observation.ts";
 import { isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import { addressOf, hostsOfNode, type ObservedTarget, remoteHosts } from "../../rules/clients/lists.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { ClientRecord, FormerVoter, VoterAddress } from "../../model/clients.ts";
+import type { ClientRecord, FormerVoter, VoterAddress } from "../../model/network/clients.ts";
 import { hostsOfNode, type ObservedTarget } from "../../rules/clients/lists.ts";
 
 /** Most removed hosts never return, and a client may get their address. */

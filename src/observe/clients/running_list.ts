@@ -10,7 +10,7 @@ import {
   type RunningList,
   type StartList,
   type VoterAddress,
-} from "../../model/clients.ts";
+} from "../../model/network/clients.ts";
 import { remoteHosts } from "../../rules/clients/lists.ts";
 
 /**

@@ -13,8 +13,8 @@ import {
   RECONNECT_MS,
   type StartList,
   type VoterAddress,
-} from "../../model/clients.ts";
-import { voters } from "../../model/observation.ts";
+} from "../../model/network/clients.ts";
+import { voters } from "../../model/facts/observation.ts";
 import type { SurveyedUnit } from "../../node/client_units.ts";
 import {
   addressOf,
@@ -25,7 +25,7 @@ import {
   remoteHosts,
   seenAddressesOf,
 } from "../../rules/clients/lists.ts";
-import { isDead } from "../../rules/s05_health.ts";
+import { isDead } from "../../rules/quorum/s05_health.ts";
 import { clientName, connectedClients, type Sighting, wouldBeSeen } from "./connected.ts";
 import { configClients, type ConfigReadings, testedConfigs } from "./configs.ts";
 import { formerVotersAfter } from "./former_members.ts";

@@ -7,8 +7,14 @@
  *
  * @module
  */
-import { type Observation, voters } from "../../model/observation.ts";
-import type { Counters, ElectionTraits, Logged, Stability, VoterCounters } from "../../model/stability.ts";
+import { type Observation, voters } from "../../model/facts/observation.ts";
+import type {
+  Counters,
+  ElectionTraits,
+  Logged,
+  Stability,
+  VoterCounters,
+} from "../../model/facts/stability.ts";
 import { disturbancesIn, type Interval, needsLogs, startOf, workedUntil } from "./interval.ts";
 import { stabilityOf } from "./window.ts";
 

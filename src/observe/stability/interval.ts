@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import {
   type Counters,
   type Disturbance,
@@ -16,7 +16,7 @@ import {
   TOO_MANY_EXITS,
   totalOf,
   WINDOW_MS,
-} from "../../model/stability.ts";
+} from "../../model/facts/stability.ts";
 
 export interface Interval {
   /** The counters at the previous check. Undefined if this manager has not checked this cluster before. */

@@ -9,7 +9,7 @@ import {
   TOO_MANY_ELECTIONS,
   TOO_MANY_EXITS,
   WINDOW_MS,
-} from "../../model/stability.ts";
+} from "../../model/facts/stability.ts";
 
 /** The maximum number of stored disturbances, which limits the record of a service that stays unstable. */
 const MOST_KEPT = 100;

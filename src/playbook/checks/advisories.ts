@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Notice, ServiceView } from "../../model/node.ts";
+import type { Notice, ServiceView } from "../../model/facts/node.ts";
 import {
   below,
   compareVersions,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Expiry, EXPIRY_WARNING_MS, type NodeFacts, type Notice } from "../../model/node.ts";
+import { type Expiry, EXPIRY_WARNING_MS, type NodeFacts, type Notice } from "../../model/facts/node.ts";
 import type { Certificates, Leaf } from "../contract/capabilities/certificates.ts";
 import { type Fields, fieldsIn, namesIssuer } from "../formats/certificate.ts";
 import { bundlesOf, CERTIFICATES, leavesOf } from "../certificates.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { AdviceText, IsStrict } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import { oneAtATime } from "../../model/manual_work.ts";
+import type { AdviceText, IsStrict } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { oneAtATime } from "../../model/advice/manual_work.ts";
 import type { SetupObstacle, SetupProblem, Wishes } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
 import { withoutOwnUnit } from "./without_unit.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { type Fields, fieldsIn, isSelfIssued, namesIssuer } from "../formats/certificate.ts";
-import { EXPIRY_WARNING_MS, type Notice } from "../../model/node.ts";
+import { EXPIRY_WARNING_MS, type Notice } from "../../model/facts/node.ts";
 import { quote } from "../dsl/render.ts";
 
 /** These limits keep the check small in a folder that the whole host shares. */

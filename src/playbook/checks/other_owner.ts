@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Generated } from "../../model/owner.ts";
+import type { Generated } from "../../model/facts/owner.ts";
 import type { SettingsFile } from "../contract/capabilities/configuration.ts";
 import type { Service } from "../contract/plugin.ts";
 import { quote, terse } from "../dsl/render.ts";

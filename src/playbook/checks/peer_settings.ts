@@ -5,9 +5,9 @@
  * @module
  */
 import { canonicalIp, commonBits, isAnyAddress, isLoopbackAddress } from "../formats/ip_address.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import { type Member, type Observation, voters } from "../../model/observation.ts";
-import { isSecret, type Settings } from "../../model/settings.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import { type Member, type Observation, voters } from "../../model/facts/observation.ts";
+import { isSecret, type Settings } from "../../model/settings/settings.ts";
 
 /** Another healthy voter, whose settings were read. */
 export interface Peer {

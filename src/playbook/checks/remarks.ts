@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { asAdvice } from "../../model/advice_text.ts";
-import { withCaution } from "../../model/manual_work.ts";
+import { asAdvice } from "../../model/advice/advice_text.ts";
+import { withCaution } from "../../model/advice/manual_work.ts";
 import { findProcess, forCluster, obstacleOn, type Running, type Sought } from "./discovery.ts";
 import type { Adopt, Discovery, Remark, SetupObstacle, SetupProblem, Wishes } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";

@@ -3,4 +3,4 @@
  *
  * @module
  */
-export { mayBeSecret } from "../../model/secret.ts";
+export { mayBeSecret } from "../../model/text/secret.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { HIDDEN_VALUE, SECRET_KEY, SECRET_VALUE } from "../../model/secret.ts";
-import type { Settings } from "../../model/settings.ts";
+import { HIDDEN_VALUE, SECRET_KEY, SECRET_VALUE } from "../../model/text/secret.ts";
+import type { Settings } from "../../model/settings/settings.ts";
 import type { Asked } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 import { outputOf } from "./answers.ts";

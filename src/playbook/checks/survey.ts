@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { lastErrorOf } from "./answers.ts";
 import type { Asked, Asks, Surveyed } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";

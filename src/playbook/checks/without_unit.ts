@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise, adviseAll, adviseInOrder } from "../../model/advise.ts";
-import { oneAtATime } from "../../model/manual_work.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise, adviseAll, adviseInOrder } from "../../model/advice/advise.ts";
+import { oneAtATime } from "../../model/advice/manual_work.ts";
 import type { SetupObstacle, SetupProblem } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { AdviceText, IsStrict } from "../../model/advice_text.ts";
-import type { RecordedMember } from "../../model/node.ts";
-import type { Problem } from "../../model/problem.ts";
+import type { AdviceText, IsStrict } from "../../model/advice/advice_text.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
+import type { Problem } from "../../model/problems/problem.ts";
 import type { Asks } from "./plugin.ts";
 
 /** Options that the operator gave because no host reveals them, by their dotted names: `ctlEnv`, `tls.clientCert`. */

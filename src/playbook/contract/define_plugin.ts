@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type {
   CertificatesCapability,
   ConfigurationCapability,
@@ -15,8 +15,8 @@ import type {
   ServiceCore,
   UpgradeCapability,
 } from "./plugin.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { withExpiry } from "../checks/certificate_expiry.ts";
 import { withOwner } from "../checks/other_owner.ts";
 import { certificateShell, certificateTask } from "../certificates.ts";
@@ -26,8 +26,8 @@ import { lateValue } from "../dsl/late_values.ts";
 import type { Adopt } from "./adopt.ts";
 import { type Cases, stepsOf } from "../dsl/playbook.ts";
 import type { SnapshotSight } from "./snapshot.ts";
-import type { SnapshotBytes } from "../../model/store.ts";
-import type { DefragPolicy } from "../../model/defrag_thresholds.ts";
+import type { SnapshotBytes } from "../../model/io/store.ts";
+import type { DefragPolicy } from "../../model/policy/defrag_thresholds.ts";
 import { acceptsNodeOptions } from "./node_options.ts";
 import { type InForce, withOptionsInForce } from "./options_in_force.ts";
 import { type BackupCommands, bindTask, type Task } from "../dsl/task.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
-import type { OwnerDetails } from "../../model/owner.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { OwnerDetails } from "../../model/facts/owner.ts";
 import type { Asks } from "./plugin.ts";
 
 /** The marks that a node has while its member is being upgraded. */

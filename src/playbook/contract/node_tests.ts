@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Emergency } from "../../model/readiness.ts";
-import type { Settings } from "../../model/settings.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Emergency } from "../../model/problems/readiness.ts";
+import type { Settings } from "../../model/settings/settings.ts";
 import type { Command } from "../dsl/command.ts";
 import type { Asks } from "./asks.ts";
 

@@ -7,12 +7,12 @@
  *
  * @module
  */
-import type { Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn, type Observation, voters } from "../../model/observation.ts";
-import { mayBeSecret } from "../../model/secret.ts";
-import type { Settings } from "../../model/settings.ts";
-import type { SettingsTable } from "../../model/settings_table.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn, type Observation, voters } from "../../model/facts/observation.ts";
+import { mayBeSecret } from "../../model/text/secret.ts";
+import type { Settings } from "../../model/settings/settings.ts";
+import type { SettingsTable } from "../../model/settings/settings_table.ts";
 import { type NodeTest, testsFor } from "./node_tests.ts";
 import type { Service } from "./plugin.ts";
 

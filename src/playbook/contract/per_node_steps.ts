@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Change } from "../../model/change.ts";
-import type { Observation } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { refuse, type Step, step as makeStep } from "../dsl/step.ts";
 
 /** The steps of the change with the options of this node. */

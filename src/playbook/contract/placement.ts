@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Service } from "./plugin.ts";
 
 /** The service with the unit and the directories that it has on this node. Without a node, the service is unchanged. */

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
 import type { Launch } from "./launch.ts";
-import type { Change } from "../../model/change.ts";
-import type { Provision } from "../../model/inventory.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { Provision } from "../../model/network/inventory.ts";
 import type {
   Fingerprint,
   HostNode,
@@ -18,11 +18,11 @@ import type {
   RecordedMember,
   ServiceView,
   Succession,
-} from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Position } from "../../model/position.ts";
-import type { Objection } from "../../model/refusal.ts";
-import type { GivenSettings } from "../../model/settings.ts";
+} from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Position } from "../../model/history/position.ts";
+import type { Objection } from "../../model/problems/refusal.ts";
+import type { GivenSettings } from "../../model/settings/settings.ts";
 import type { Command } from "../dsl/command.ts";
 import type { Step } from "../dsl/step.ts";
 import type { SourceFacts } from "../standard/backup.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 
 /** The metadata of a snapshot. A field is undefined if the file does not contain it. */
 export interface SnapshotSight {

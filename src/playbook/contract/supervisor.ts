@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { UnitFacts } from "../../model/node.ts";
+import type { UnitFacts } from "../../model/facts/node.ts";
 import type { Asks } from "./asks.ts";
 
 /** The answers of `sv_check`, decoded. */

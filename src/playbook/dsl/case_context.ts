@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { CompletedChange } from "../../model/hook_call.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { CompletedChange } from "../../model/work/hook_call.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 
 export interface StepContext {
   readonly seen: Observation;

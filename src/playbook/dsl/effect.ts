@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode, Intent } from "../../model/node.ts";
+import type { HostNode, Intent } from "../../model/facts/node.ts";
 
 /**
  * How a member would start without data. `new`: it forms a cluster, so its unit is disabled. `existing`: it joins, and the

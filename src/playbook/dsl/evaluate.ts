@@ -10,10 +10,10 @@ import {
   memberOn,
   neverStarted,
   type Observation,
-} from "../../model/observation.ts";
-import { holdsQuorumWithout } from "../../model/quorum_without.ts";
-import { allTri, anyTri, known, notTri, type Tri } from "../../model/tri.ts";
-import { failedWriteProbes } from "../../model/write_probe.ts";
+} from "../../model/facts/observation.ts";
+import { holdsQuorumWithout } from "../../model/quorum/quorum_without.ts";
+import { allTri, anyTri, known, notTri, type Tri } from "../../model/facts/tri.ts";
+import { failedWriteProbes } from "../../model/facts/write_probe.ts";
 import type { Subject } from "./command.ts";
 import type { FactName, Probe } from "./probe.ts";
 

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Case } from "../../model/change.ts";
-import { memberOfHook } from "../../model/failed_hook.ts";
-import type { HookCall } from "../../model/hook_call.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { Case } from "../../model/work/change.ts";
+import { memberOfHook } from "../../model/work/failed_hook.ts";
+import type { HookCall } from "../../model/work/hook_call.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { noList } from "./malformed.ts";
 import type {
   CaseContext,

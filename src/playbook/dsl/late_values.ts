@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Member, memberById, memberOn, type Observation } from "../../model/observation.ts";
-import type { HostNode } from "../../model/node.ts";
+import { type Member, memberById, memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Service } from "../contract/plugin.ts";
 import type { Late } from "./command.ts";
 import type { Where } from "./where.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { not, type Probe } from "./probe.ts";
 import { must, type Step, step } from "./step.ts";
 

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { oneAtATime } from "../../model/manual_work.ts";
-import { followProcedure } from "../../model/procedures.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { oneAtATime } from "../../model/advice/manual_work.ts";
+import { followProcedure } from "../../model/advice/procedures.ts";
 import {
   type Case,
   caseNames,
@@ -15,8 +15,8 @@ import {
   type Due,
   type LaterCase,
   neededCases,
-} from "../../model/change.ts";
-import type { HookCall } from "../../model/hook_call.ts";
+} from "../../model/work/change.ts";
+import type { HookCall } from "../../model/work/hook_call.ts";
 import type { CaseContext, LeaveFacts } from "./case_context.ts";
 import { interrupts } from "./effect_traits.ts";
 import { made, noList, NoSteps } from "./malformed.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Refusal } from "../../model/refusal.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Asking } from "./step.ts";
 
 type Refuses = Extract<Asking, { readonly do: "refuse" }>;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Provision } from "../../model/inventory.ts";
-import { isSecret, isSecretName } from "../../model/secret.ts";
+import type { Provision } from "../../model/network/inventory.ts";
+import { isSecret, isSecretName } from "../../model/text/secret.ts";
 import { type Arg, type Command, sh } from "./command.ts";
 
 const ASSIGNMENT = /^([A-Za-z][\w.-]*)=(.+)$/s;

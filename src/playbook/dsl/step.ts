@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import type { HookCall } from "../../model/hook_call.ts";
-import type { Refusal, RuleName } from "../../model/refusal.ts";
-import { SEE_STATUS } from "../../model/usual_advice.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import type { HookCall } from "../../model/work/hook_call.ts";
+import type { Refusal, RuleName } from "../../model/problems/refusal.ts";
+import { SEE_STATUS } from "../../model/advice/usual_advice.ts";
 import type { Command } from "./command.ts";
 import { type Effect, nothing } from "./effect.ts";
 import { lacks, made, Malformed } from "./malformed.ts";

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { Changes, Due } from "../../model/change.ts";
-import { millis } from "../../model/duration.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Changes, Due } from "../../model/work/change.ts";
+import { millis } from "../../model/text/duration.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Command } from "./command.ts";
 import type { CaseContext, StepContext } from "./case_context.ts";
 import { renderCommand } from "./render.ts";

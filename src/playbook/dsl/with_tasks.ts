@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { millis } from "../../model/duration.ts";
+import { millis } from "../../model/text/duration.ts";
 import type { Cases } from "./playbook.ts";
 import type { Task } from "./task.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { SnapshotBytes } from "../../model/store.ts";
+import type { SnapshotBytes } from "../../model/io/store.ts";
 
 const BLOCK_BYTES = 512;
 const CHUNK_BYTES = 1024 * 1024;

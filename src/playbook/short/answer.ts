@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { ServiceView } from "../../model/node.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { ServiceView } from "../../model/facts/node.ts";
 import { lastErrorOf } from "../checks/answers.ts";
 import type { Asked } from "../contract/plugin.ts";
 import { isId } from "./identity.ts";

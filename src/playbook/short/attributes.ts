@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import { type Member, memberOn, type Observation } from "../../model/observation.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import { type Member, memberOn, type Observation } from "../../model/facts/observation.ts";
 import { outputOf } from "../checks/answers.ts";
 import type { Asks } from "../contract/plugin.ts";
 import { type Command, sh } from "../dsl/command.ts";

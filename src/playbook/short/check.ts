@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
-import { known, type Tri } from "../../model/tri.ts";
+import type { HostNode, RecordedMember, ServiceView } from "../../model/facts/node.ts";
+import { known, type Tri } from "../../model/facts/tri.ts";
 import type { Asked, Asks, NodeReading, Service } from "../contract/plugin.ts";
 import { quote, quoteScript } from "../dsl/render.ts";
 import { answerOf, failureOf, lacking, type StatusAnswer } from "./answer.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Objection } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Objection } from "../../model/problems/refusal.ts";
 import type { Consequences } from "../contract/plugin.ts";
 import { hasAttributes } from "./attributes.ts";
 

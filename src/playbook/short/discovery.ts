@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { outputOf } from "../checks/answers.ts";
 import { findProcess, isNowhere, linesOf, obstacleOn, processesOf, sameOn } from "../checks/discovery.ts";
 import type { Discovered, Discovery, FoundHost, SetupProblem, Wishes } from "../contract/adopt.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember } from "../../model/node.ts";
-import type { Member } from "../../model/observation.ts";
+import type { HostNode, RecordedMember } from "../../model/facts/node.ts";
+import type { Member } from "../../model/facts/observation.ts";
 import type { BaseOptions, Endpoint, OnNode, Spec } from "./spec.ts";
 
 /** The end of a URL. Its groups are an IPv6 address in brackets, any other host, and the optional port. */

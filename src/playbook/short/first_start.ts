@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import { memberOn } from "../../model/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn } from "../../model/facts/observation.ts";
 import { type Arg, type Command, derived, memberId, sh } from "../dsl/command.ts";
 import type { Probe } from "../dsl/probe.ts";
 import { run, type Step, step, wait } from "../dsl/step.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Identity } from "../../model/node.ts";
+import type { Identity } from "../../model/facts/node.ts";
 import { outputOf } from "../checks/answers.ts";
 import type { Asks, NodeReading } from "../contract/plugin.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";

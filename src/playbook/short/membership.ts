@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import { formerClusters, type Member } from "../../model/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { formerClusters, type Member } from "../../model/facts/observation.ts";
 import type { Service } from "../contract/plugin.ts";
 import { type Command, derived, memberId, sh } from "../dsl/command.ts";
 import { resolveWhere } from "../dsl/late_values.ts";

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import { latchHolds } from "../../model/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { latchHolds } from "../../model/facts/observation.ts";
 import { configures } from "../dsl/effect.ts";
 import { run, type Step, step } from "../dsl/step.ts";
 import { node as stepOn } from "../dsl/where.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { HostNode } from "../../model/node.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { outputOf } from "../checks/answers.ts";
 import { askHosts, hostsProbed, noLogEnd } from "../checks/survey.ts";
 import type { DiskLoad, Survey } from "../contract/plugin.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Adopt } from "../contract/adopt.ts";
 import type { Described } from "../contract/define_plugin.ts";
 import type { OptionsOf, OptionsSpec } from "../contract/options.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { millis } from "../../model/duration.ts";
+import { millis } from "../../model/text/duration.ts";
 import type { OptionsSpec } from "../contract/options.ts";
 import type { BaseOptions, Spec } from "./spec.ts";
 

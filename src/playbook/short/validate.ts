@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { nearest } from "../../model/did_you_mean.ts";
-import { DURATION } from "../../model/duration.ts";
+import { nearest } from "../../model/advice/did_you_mean.ts";
+import { DURATION } from "../../model/text/duration.ts";
 import type { FirstStart, RaftData, Spec } from "./spec.ts";
 
 type Kind = "string" | "number" | "boolean" | "object" | "function" | "command" | "dataCommand" | "RegExp";

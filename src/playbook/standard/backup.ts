@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { HostNode } from "../../model/node.ts";
-import { type Member, type Observation, voters } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { type Member, type Observation, voters } from "../../model/facts/observation.ts";
 import { sh } from "../dsl/command.ts";
 import { nothing } from "../dsl/effect.ts";
 import { Malformed } from "../dsl/malformed.ts";

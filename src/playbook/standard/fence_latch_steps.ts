@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { hasMarks } from "../../model/latch_history.ts";
-import { type HostNode, type NodeFacts, runsWithoutData } from "../../model/node.ts";
-import { formerClusters, type Member, type Observation } from "../../model/observation.ts";
+import { hasMarks } from "../../model/history/latch_history.ts";
+import { type HostNode, type NodeFacts, runsWithoutData } from "../../model/facts/node.ts";
+import { formerClusters, type Member, type Observation } from "../../model/facts/observation.ts";
 import { type Command, derived, memberId, sh, text } from "../dsl/command.ts";
 import { effect, setsAside } from "../dsl/effect.ts";
 import { fenced, settled } from "../dsl/probe.ts";
@@ -232,7 +232,7 @@ export const nodesToLatch = (
 
 /**
  * The other nodes whose latches are written again after the first latch of `node`, if that is the last one missing. They
- * then record that all hosts have marks, which is the evidence of a later reinstallation (src/classify/reinstalled.ts).
+ * then record that all hosts have marks, which is the evidence of a later reinstallation (src/classify/repairs/reinstalled.ts).
  */
 export function peersToRelatch(
   node: HostNode,

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { CertificateStepId, HostWork } from "../../model/request.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { CertificateStepId, HostWork } from "../../model/work/request.ts";
 import { sh } from "../dsl/command.ts";
 import { run, type Step, step } from "../dsl/step.ts";
 import { node as onNode } from "../dsl/where.ts";

@@ -5,8 +5,8 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { sh } from "../dsl/command.ts";
 import { nothing, preflightOn } from "../dsl/effect.ts";
 import { eachInLane, waitSettled } from "./fence_latch_steps.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { configures, effect, movesLeaderFrom, nothing, removes } from "../dsl/effect.ts";

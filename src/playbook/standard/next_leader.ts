@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Member, Observation } from "../../model/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Member, Observation } from "../../model/facts/observation.ts";
 
 /** A node's check is slow if it takes longer than twice the fastest node's check plus this time. */
 const SLOW_MS = 200;

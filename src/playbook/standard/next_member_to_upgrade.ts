@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import type { HostNode } from "../../model/node.ts";
-import { type Member, memberText, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { type Member, memberText, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Upgrade } from "../contract/plugin.ts";
 import { broughtVersions, isProgram, type ProgramSources, sourceOf } from "./install_source.ts";
 import {

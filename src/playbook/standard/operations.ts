@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Case, Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import { formerClusters, type Member } from "../../model/observation.ts";
+import type { Case, Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { formerClusters, type Member } from "../../model/facts/observation.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import { starts } from "../dsl/effect.ts";
 import type { CaseContext } from "../dsl/playbook.ts";

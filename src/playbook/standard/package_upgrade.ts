@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Changes } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { Changes } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { OptionsSpec } from "../contract/options.ts";
 import type { Command } from "../dsl/command.ts";
 import { installs, nothing } from "../dsl/effect.ts";

@@ -6,10 +6,10 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Due } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Member } from "../../model/observation.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Due } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Member } from "../../model/facts/observation.ts";
 import { given, refuse, step } from "../dsl/step.ts";
 import {
   decommission,

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Beginning, KeptSnapshot } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { Beginning, KeptSnapshot } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { nothing } from "../dsl/effect.ts";
 import { fenceFor } from "./fence_latch_steps.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { effect, starts } from "../dsl/effect.ts";
 import { all, learner, markedStarted, recorded, running, settled, up } from "../dsl/probe.ts";
@@ -12,7 +12,7 @@ import { run, step, wait } from "../dsl/step.ts";
 import { node as onNode } from "../dsl/where.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import { calledBy, fenceCommand } from "./fence_latch_steps.ts";
-import { replacedClusters } from "../../model/observation.ts";
+import { replacedClusters } from "../../model/facts/observation.ts";
 
 /** Writes the bootstrap intent. It replaces the intent of an attempt with other members, none of which ever started. */
 export const writeIntent = (

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Member } from "../../model/observation.ts";
-import { NEXT_RUN } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Member } from "../../model/facts/observation.ts";
+import { NEXT_RUN } from "../../model/advice/usual_advice.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { configures, nothing } from "../dsl/effect.ts";
 import type { CaseContext } from "../dsl/playbook.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { HostNode } from "../../model/node.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Effect } from "../dsl/effect.ts";
 import { noList } from "../dsl/malformed.ts";
 import type { CaseContext } from "../dsl/playbook.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Beginning } from "../../model/change.ts";
-import { meetsEveryMajority } from "../../model/quorum.ts";
+import type { Beginning } from "../../model/work/change.ts";
+import { meetsEveryMajority } from "../../model/quorum/quorum.ts";
 import type { Consequences, Surveyed } from "../contract/capabilities/recovery.ts";
 import type { FromDisk } from "./source.ts";
 import { isAhead } from "./survivors.ts";

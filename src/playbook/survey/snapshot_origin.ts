@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember } from "../../model/node.ts";
-import type { Target } from "../../model/observation.ts";
+import type { HostNode, RecordedMember } from "../../model/facts/node.ts";
+import type { Target } from "../../model/facts/observation.ts";
 import type { SnapshotSight } from "../contract/snapshot.ts";
 
 /** Why a snapshot is not of this service, if the snapshot lists the members of its cluster. */

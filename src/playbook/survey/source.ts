@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { StoredBackup } from "../../model/stored_backups.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { StoredBackup } from "../../model/history/stored_backups.ts";
 import type { Later, Survivor } from "./survivors.ts";
 
 export interface NewClusterSource {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { hasFailed, logsDamage, reportsDamage } from "../../model/member_process.ts";
-import type { HostNode, LogEnd, NodeFacts } from "../../model/node.ts";
-import { formerClusters, type Memory, type Observation, type Target } from "../../model/observation.ts";
+import { hasFailed, logsDamage, reportsDamage } from "../../model/facts/member_process.ts";
+import type { HostNode, LogEnd, NodeFacts } from "../../model/facts/node.ts";
+import { formerClusters, type Memory, type Observation, type Target } from "../../model/facts/observation.ts";
 import type { Surveyed } from "../contract/capabilities/recovery.ts";
 
 /** A disk with data of the cluster. */

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Client, ClientRecord, ListedMembers, VoterAddress } from "../../model/clients.ts";
-import { endpointIn, hostAndPort } from "../../model/endpoint.ts";
-import { endpointsText } from "../../model/endpoints.ts";
-import type { HostNode } from "../../model/node.ts";
-import { type Member, memberOn, memberText, voters } from "../../model/observation.ts";
+import type { Client, ClientRecord, ListedMembers, VoterAddress } from "../../model/network/clients.ts";
+import { endpointIn, hostAndPort } from "../../model/network/endpoint.ts";
+import { endpointsText } from "../../model/network/endpoints.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { type Member, memberOn, memberText, voters } from "../../model/facts/observation.ts";
 import { canonicalHost } from "../../node/client_lists.ts";
 import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { RuleInput } from "../rule.ts";

@@ -4,21 +4,21 @@
  *
  * @module
  */
-import { advise, adviseAll } from "../../model/advise.ts";
-import type { Warning } from "../../model/assessment.ts";
+import { advise, adviseAll } from "../../model/advice/advise.ts";
+import type { Warning } from "../../model/problems/assessment.ts";
 import {
   type Client,
   type ClientRecord,
   listedAtNextStart,
   type ListedMembers,
   listedMembers,
-} from "../../model/clients.ts";
-import type { Problem } from "../../model/problem.ts";
-import type { Refusal } from "../../model/refusal.ts";
+} from "../../model/network/clients.ts";
+import type { Problem } from "../../model/problems/problem.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { RuleInput } from "../rule.ts";
 import { desiredEndpoints, isTooShort, needsAddress } from "./lists.ts";
-import { namesText, strandedText, updateAdvice, updatedCommand } from "../../model/client_text.ts";
+import { namesText, strandedText, updateAdvice, updatedCommand } from "../../model/network/client_text.ts";
 
 type State = Pick<RuleInput, "target" | "seen" | "memory" | "judge" | "wallMs">;
 

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/change.ts";
+import type { Change } from "../../model/work/change.ts";
 import {
   type Client,
   type ClientRecord,
@@ -16,14 +16,14 @@ import {
   RECONNECT_MS,
   type Stranding,
   type VoterAddress,
-} from "../../model/clients.ts";
-import { memberText, voters } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+} from "../../model/network/clients.ts";
+import { memberText, voters } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { canonicalHost } from "../../node/client_lists.ts";
 import type { RuleInput } from "../rule.ts";
-import { isDead } from "../s05_health.ts";
+import { isDead } from "../quorum/s05_health.ts";
 import { addressOf, desiredAddress, desiredEndpoints, isTooShort, needsAddress } from "./lists.ts";
-import { strandedText, updateAdvice } from "../../model/client_text.ts";
+import { strandedText, updateAdvice } from "../../model/network/client_text.ts";
 
 type Removal = Extract<Change, { readonly case: "remove" | "replace" }>;
 

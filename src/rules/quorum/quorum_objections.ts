@@ -7,15 +7,15 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { type Member, memberText, type Observation } from "../../model/observation.ts";
-import { allObjections, type Objection, type Refusal } from "../../model/refusal.ts";
-import type { RiskName } from "../../model/risk.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { type Member, memberText, type Observation } from "../../model/facts/observation.ts";
+import { allObjections, type Objection, type Refusal } from "../../model/problems/refusal.ts";
+import type { RiskName } from "../../model/problems/risk.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { interrupts } from "../../playbook/dsl/effect_traits.ts";
 import { during, recount } from "../../playbook/projection.ts";
-import { unlessAccepted } from "../accepted_risks.ts";
-import { blockedPathsRefusal, cannotFindLeader, reliesOnUnprovenPath, stopsVoter } from "../s28_network.ts";
+import { unlessAccepted } from "../policy/accepted_risks.ts";
+import { blockedPathsRefusal, cannotFindLeader, reliesOnUnprovenPath, stopsVoter } from "./s28_network.ts";
 import { otherToolRuns } from "./s06_other_tool.ts";
 import { rebootPending } from "./s06_pending_reboot.ts";
 import { quorumOrMarginLoss } from "./s06_s07_quorum_margin.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Refusal } from "../../model/refusal.ts";
-import { NO_VISIBLE_QUORUM } from "../effects.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { NO_VISIBLE_QUORUM } from "../steps/effects.ts";
 import type { RuleInput } from "../rule.ts";
 import { forbidsJointRestart } from "./s06_joint_restart.ts";
 

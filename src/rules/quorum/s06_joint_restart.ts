@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { type Observation, voters } from "../../model/observation.ts";
-import { quorumOf } from "../../model/quorum.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { NEXT_RUN } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { type Observation, voters } from "../../model/facts/observation.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { NEXT_RUN } from "../../model/advice/usual_advice.ts";
 import type { JointRestart } from "../../playbook/dsl/effect.ts";
-import { inMaintenance } from "../node_fit.ts";
-import { diverged } from "../s27_diverged.ts";
+import { inMaintenance } from "../hosts/node_fit.ts";
+import { diverged } from "../data/s27_diverged.ts";
 import { rebootPending } from "./s06_pending_reboot.ts";
 
 /**

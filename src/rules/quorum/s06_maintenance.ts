@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Change } from "../../model/change.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Change } from "../../model/work/change.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import type { RuleInput } from "../rule.ts";
 

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 
 /** Refuses a step while another tool runs on a node. `what` is the step, such as `restarting n1`. */
 export function otherToolRuns(seen: Observation, what: string): Refusal | undefined {

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { memberOn, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { memberOn, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 
 /** This file exists while a reboot is pending. It is in /run, so the reboot deletes it. */
 export const REBOOT_MARK = "/run/quorate/rebooting";

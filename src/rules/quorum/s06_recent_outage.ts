@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { type Change, disturbs } from "../../model/change.ts";
-import type { NodeFacts, Notice } from "../../model/node.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { type Change, disturbs } from "../../model/work/change.ts";
+import type { NodeFacts, Notice } from "../../model/facts/node.ts";
 import {
   type Member,
   type MemberOutage,
@@ -17,11 +17,11 @@ import {
   type Policy,
   takesPart,
   voters,
-} from "../../model/observation.ts";
-import { quorumOf } from "../../model/quorum.ts";
-import type { Refusal } from "../../model/refusal.ts";
+} from "../../model/facts/observation.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import { recount } from "../../playbook/projection.ts";
-import { unlessAccepted } from "../accepted_risks.ts";
+import { unlessAccepted } from "../policy/accepted_risks.ts";
 import type { RuleInput } from "../rule.ts";
 
 /** The longest wait after a single outage, and after several. */

@@ -10,14 +10,20 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Change } from "../../model/change.ts";
-import { leaderLimitOf, leaderLimitText, toGainLeader } from "../../model/eligible_leaders.ts";
-import { quorumOver } from "../../model/network.ts";
-import { type Member, memberText, type Observation, takesPart, voters } from "../../model/observation.ts";
-import type { Precondition } from "../../model/precondition.ts";
-import { quorumText } from "../../model/quorum.ts";
-import { adviceOf, type Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Change } from "../../model/work/change.ts";
+import { leaderLimitOf, leaderLimitText, toGainLeader } from "../../model/quorum/eligible_leaders.ts";
+import { quorumOver } from "../../model/network/network.ts";
+import {
+  type Member,
+  memberText,
+  type Observation,
+  takesPart,
+  voters,
+} from "../../model/facts/observation.ts";
+import type { Precondition } from "../../model/advice/precondition.ts";
+import { quorumText } from "../../model/quorum/quorum.ts";
+import { adviceOf, type Refusal } from "../../model/problems/refusal.ts";
 
 /** Describes a step and its node or member, both as text and as data. */
 interface About {

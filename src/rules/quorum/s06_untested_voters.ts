@@ -6,13 +6,13 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { quorumOver } from "../../model/network.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { type Member, type Observation, voters } from "../../model/observation.ts";
-import type { Unproven } from "../../model/proof.ts";
-import type { Objection, Refusal } from "../../model/refusal.ts";
-import { NEXT_RUN, NO_RESTART, toReach } from "../../model/usual_advice.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { quorumOver } from "../../model/network/network.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { type Member, type Observation, voters } from "../../model/facts/observation.ts";
+import type { Unproven } from "../../model/facts/proof.ts";
+import type { Objection, Refusal } from "../../model/problems/refusal.ts";
+import { NEXT_RUN, NO_RESTART, toReach } from "../../model/advice/usual_advice.ts";
 
 /**
  * Refuses a stop after which the quorum would depend on an unproven voter. `during` is the state while the member

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { FromDisk } from "../../playbook/survey/source.ts";
 import { isAhead } from "../../playbook/survey/survivors.ts";

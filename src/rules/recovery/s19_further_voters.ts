@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation, Target } from "../../model/observation.ts";
+import type { Observation, Target } from "../../model/facts/observation.ts";
 import { nodeOfMember } from "./s19_stored_member_list.ts";
 
 interface FurtherVoter {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { formerClusters, type Observation, type Target } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { NewClusterSource } from "../../playbook/survey/source.ts";
 

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import { formerClusters, type Observation } from "../../model/observation.ts";
-import { heldByPerson, unfit } from "../node_fit.ts";
-import { copyText } from "../s03_possible_copy.ts";
-import { whyHistoryForbidsStart } from "../s32_rollback.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import { formerClusters, type Observation } from "../../model/facts/observation.ts";
+import { heldByPerson, unfit } from "../hosts/node_fit.ts";
+import { copyText } from "../identity/s03_possible_copy.ts";
+import { whyHistoryForbidsStart } from "../data/s32_rollback.ts";
 
 /** Why the member on this node neither runs nor may be started; undefined if it runs, or `apply` would start it. */
 export function cannotRun(seen: Observation, node: Pick<HostNode, "name">): string | undefined {

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { commandWords } from "../../model/command_line.ts";
-import { formerClusters, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { commandWords } from "../../model/advice/command_line.ts";
+import { formerClusters, type Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { isAhead, type Survivor } from "../../playbook/survey/survivors.ts";
 import { recoverFrom } from "./s19_recover_not_needed.ts";

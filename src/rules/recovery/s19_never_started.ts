@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { ownErrorOf } from "../../model/member_process.ts";
-import type { NodeFacts, RecordedMember } from "../../model/node.ts";
-import type { Observation, Target } from "../../model/observation.ts";
-import { meetsEveryMajority } from "../../model/quorum.ts";
-import { votersOf } from "../../model/voters.ts";
+import { ownErrorOf } from "../../model/facts/member_process.ts";
+import type { NodeFacts, RecordedMember } from "../../model/facts/node.ts";
+import type { Observation, Target } from "../../model/facts/observation.ts";
+import { meetsEveryMajority } from "../../model/quorum/quorum.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { mayLackWrites } from "../../playbook/survey/survivors.ts";
 import { nodeOfMember } from "./s19_stored_member_list.ts";

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
-import { distinct, type Refusal } from "../../model/refusal.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { formerClusters, type Observation, type Target } from "../../model/facts/observation.ts";
+import { distinct, type Refusal } from "../../model/problems/refusal.ts";
 import type { RememberedCluster } from "../../playbook/survey/survivors.ts";
-import { full, heldByPerson, noRoomForMarks, unfit } from "../node_fit.ts";
-import { clusterIdsOn } from "../../model/cluster_ids.ts";
-import { namesake } from "../s03_namesake.ts";
+import { full, heldByPerson, noRoomForMarks, unfit } from "../hosts/node_fit.ts";
+import { clusterIdsOn } from "../../model/quorum/cluster_ids.ts";
+import { namesake } from "../identity/s03_namesake.ts";
 import { holdsSomething } from "./s19_split_brain.ts";
 
 /** The operator's flags. */

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { NodeFacts, RecordedMember } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { NodeFacts, RecordedMember } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
 import { isAhead } from "../../playbook/survey/survivors.ts";
 
 /**

@@ -14,17 +14,17 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise, adviseAll } from "../../model/advise.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
-import { adviceOf, distinct, type Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import { votersOf } from "../../model/voters.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise, adviseAll } from "../../model/advice/advise.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { formerClusters, type Observation, type Target } from "../../model/facts/observation.ts";
+import { adviceOf, distinct, type Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { FromDisk } from "../../playbook/survey/source.ts";
 import { isAhead, mayBeReplaced, type Survivor, survivorsOf } from "../../playbook/survey/survivors.ts";
-import { divergedOnDisk } from "../s27_stored_histories.ts";
+import { divergedOnDisk } from "../data/s27_stored_histories.ts";
 import { type Decided, interruptedRecovery, preparedDataUnknown } from "./s19_interrupted_recovery.ts";
 import { behindDatabase, type MemberDatabase, memberDatabases, restoreArgs } from "./s19_member_database.ts";
 import { clustersSeen, othersOf, type RecoveryOptions, wrongDataDirectory } from "./s19_new_cluster.ts";

@@ -5,21 +5,21 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { causesIn } from "../../model/causes.ts";
-import { toRenew } from "../../model/certificate_expiry.ts";
-import { failedChanges } from "../../model/change_key.ts";
-import { commandText, commandWords } from "../../model/command_line.ts";
-import { limitOnAll } from "../../model/eligible_leaders.ts";
-import { hasFailed, hasMoved, logsDamage, ownErrorOf } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import { quorumOf } from "../../model/quorum.ts";
-import { adviceOf, type Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import { voterLists, votersOf } from "../../model/voters.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { causesIn } from "../../model/problems/causes.ts";
+import { toRenew } from "../../model/facts/certificate_expiry.ts";
+import { failedChanges } from "../../model/work/change_key.ts";
+import { commandText, commandWords } from "../../model/advice/command_line.ts";
+import { limitOnAll } from "../../model/quorum/eligible_leaders.ts";
+import { hasFailed, hasMoved, logsDamage, ownErrorOf } from "../../model/facts/member_process.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
+import { adviceOf, type Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { voterLists, votersOf } from "../../model/quorum/voters.ts";
 import { isSuspect, type Survivor } from "../../playbook/survey/survivors.ts";
-import { divergedOnDisk } from "../s27_stored_histories.ts";
+import { divergedOnDisk } from "../data/s27_stored_histories.ts";
 import { cannotRun } from "./s19_member_can_start.ts";
 import type { RecoveryOptions } from "./s19_new_cluster.ts";
 import { notAVoter } from "./s19_not_a_voter.ts";

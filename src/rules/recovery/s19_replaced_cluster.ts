@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { formerClusters, type Memory, type Observation } from "../../model/observation.ts";
-import { type UnlistedCluster, whereaboutsOf } from "../../model/old_cluster.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import { clusterIdsOn } from "../../model/cluster_ids.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { formerClusters, type Memory, type Observation } from "../../model/facts/observation.ts";
+import { type UnlistedCluster, whereaboutsOf } from "../../model/history/old_cluster.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { clusterIdsOn } from "../../model/quorum/cluster_ids.ts";
 import { stoppedOn } from "./s19_split_brain.ts";
 
 /** Refuses if this manager knows that the visible cluster was replaced, and no host of the new cluster can be reached. */

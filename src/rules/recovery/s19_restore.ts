@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { hasExpired } from "../../model/certificate_expiry.ts";
-import type { HostNode, NodeFacts } from "../../model/node.ts";
-import type { Observation, Target } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { votersOf } from "../../model/voters.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { hasExpired } from "../../model/facts/certificate_expiry.ts";
+import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
+import type { Observation, Target } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { NewClusterSource } from "../../playbook/survey/source.ts";
 import { type Survivor, survivorsOf } from "../../playbook/survey/survivors.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { type OldCluster, type OldHost, oldHostText } from "../../model/old_cluster.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { type OldCluster, type OldHost, oldHostText } from "../../model/history/old_cluster.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 
 export function servesOutside({ clusterId, ownHosts }: OldCluster, answering: readonly OldHost[]): Refusal {
   return {

@@ -8,17 +8,17 @@
  *
  * @module
  */
-import { type AdviceStep, advise } from "../../model/advise.ts";
-import { markAside } from "../../model/procedures.ts";
-import { serves } from "../../model/member_lists.ts";
-import { hasFailed } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import { formerClusters, memberOn, type Observation, type Target } from "../../model/observation.ts";
-import type { Precondition } from "../../model/precondition.ts";
-import type { Objection, Refusal } from "../../model/refusal.ts";
-import { quorate } from "../../model/remedy.ts";
-import { toReach } from "../../model/usual_advice.ts";
-import { votersOf } from "../../model/voters.ts";
+import { type AdviceStep, advise } from "../../model/advice/advise.ts";
+import { markAside } from "../../model/advice/procedures.ts";
+import { serves } from "../../model/quorum/member_lists.ts";
+import { hasFailed } from "../../model/facts/member_process.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import { formerClusters, memberOn, type Observation, type Target } from "../../model/facts/observation.ts";
+import type { Precondition } from "../../model/advice/precondition.ts";
+import type { Objection, Refusal } from "../../model/problems/refusal.ts";
+import { quorate } from "../../model/advice/remedy.ts";
+import { toReach } from "../../model/advice/usual_advice.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { holdsLog } from "../../playbook/survey/survivors.ts";
 import { stopText, unqueriedMembers } from "./s19_unqueried.ts";

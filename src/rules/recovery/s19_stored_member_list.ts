@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { NodeFacts, RecordedMember } from "../../model/node.ts";
-import type { Member, Observation, Target } from "../../model/observation.ts";
-import { votersOf } from "../../model/voters.ts";
+import type { NodeFacts, RecordedMember } from "../../model/facts/node.ts";
+import type { Member, Observation, Target } from "../../model/facts/observation.ts";
+import { votersOf } from "../../model/quorum/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { type RememberedCluster, survivorsOf } from "../../playbook/survey/survivors.ts";
 

@@ -5,12 +5,12 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Remedy } from "../../model/remedy.ts";
-import { divergedOnDisk } from "../s27_stored_histories.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Remedy } from "../../model/advice/remedy.ts";
+import { divergedOnDisk } from "../data/s27_stored_histories.ts";
 import { cannotRun } from "./s19_member_can_start.ts";
 
 /** The observation as if the data on this node were intact, unless its damage is proven. */

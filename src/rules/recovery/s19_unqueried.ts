@@ -5,13 +5,13 @@
  *
  * @module
  */
-import type { AdviceText } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { systemctl } from "../../model/unit_command.ts";
-import { answersText, isUnqueried, toListProcesses, toQueryText } from "../s24_unknown_quorum.ts";
+import type { AdviceText } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+import { systemctl } from "../../model/advice/unit_command.ts";
+import { answersText, isUnqueried, toListProcesses, toQueryText } from "../quorum/s24_unknown_quorum.ts";
 
 /**
  * The nodes whose member is not proven to have stopped serving. A process that only has another role, such as a Kafka

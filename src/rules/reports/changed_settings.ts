@@ -7,14 +7,14 @@
  *
  * @module
  */
-import type { Notice } from "../../model/node.ts";
-import type { Memory, Observation } from "../../model/observation.ts";
+import type { Notice } from "../../model/facts/node.ts";
+import type { Memory, Observation } from "../../model/facts/observation.ts";
 import {
   type EffectiveSettings,
   type SettingChange,
   settingChanges,
   settingChangeText,
-} from "../../model/settings.ts";
+} from "../../model/settings/settings.ts";
 
 /** One text for each difference. `shown`: the changes that the plan showed. */
 export function unplannedDifferences(

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { Warning } from "../../model/assessment.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { Warning } from "../../model/problems/assessment.ts";
 import {
   equalNames,
   groupsByValue,
@@ -13,13 +13,13 @@ import {
   type RunningVoter,
   runningVoters,
   valueText,
-} from "../../model/joiner_settings.ts";
-import type { HostNode } from "../../model/node.ts";
-import { memberOn } from "../../model/observation.ts";
-import { isSecret, mayBeSecret } from "../../model/secret.ts";
-import type { SettingsTable } from "../../model/settings_table.ts";
+} from "../../model/settings/joiner_settings.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { memberOn } from "../../model/facts/observation.ts";
+import { isSecret, mayBeSecret } from "../../model/text/secret.ts";
+import type { SettingsTable } from "../../model/settings/settings_table.ts";
 import type { RuleInput } from "../rule.ts";
-import { namesToApply, namesToApplyIfApproved } from "../settings_to_apply.ts";
+import { namesToApply, namesToApplyIfApproved } from "../policy/settings_to_apply.ts";
 
 /** All warnings about settings. Identical warnings of several nodes are not merged yet. */
 export function settingWarnings(input: RuleInput): readonly Warning[] {

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { oneAtATime } from "../../model/manual_work.ts";
-import { followProcedure } from "../../model/procedures.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { oneAtATime } from "../../model/advice/manual_work.ts";
+import { followProcedure } from "../../model/advice/procedures.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 
 /** One problem for the members that use another directory. */
 export function servesOtherDirectory(seen: Observation): Refusal | undefined {

@@ -4,19 +4,19 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import { expiring } from "../../model/certificate_expiry.ts";
-import { memberOn, type Observation, type Target } from "../../model/observation.ts";
-import { whereaboutsOf } from "../../model/old_cluster.ts";
-import { eachOf, type Refusal } from "../../model/refusal.ts";
-import { failedWriteProbes } from "../../model/write_probe.ts";
-import { foreignUnitProblems } from "../foreign_unit.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { expiring } from "../../model/facts/certificate_expiry.ts";
+import { memberOn, type Observation, type Target } from "../../model/facts/observation.ts";
+import { whereaboutsOf } from "../../model/history/old_cluster.ts";
+import { eachOf, type Refusal } from "../../model/problems/refusal.ts";
+import { failedWriteProbes } from "../../model/facts/write_probe.ts";
+import { foreignUnitProblems } from "../hosts/foreign_unit.ts";
 import { servesOtherDirectory, servesWithoutData } from "./misplaced_data.ts";
-import { unfit } from "../node_fit.ts";
-import { answersText } from "../s24_unknown_quorum.ts";
-import { diverged } from "../s27_diverged.ts";
-import { unstable } from "../s30_unstable.ts";
-import { rolledBack } from "../s32_rollback.ts";
+import { unfit } from "../hosts/node_fit.ts";
+import { answersText } from "../quorum/s24_unknown_quorum.ts";
+import { diverged } from "../data/s27_diverged.ts";
+import { unstable } from "../quorum/s30_unstable.ts";
+import { rolledBack } from "../data/s32_rollback.ts";
 
 /** The problems that last until an operator acts, the most urgent first. */
 export const lastingProblems = (seen: Observation): readonly Refusal[] => [

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { HostNode, Notice } from "../../model/node.ts";
-import { type Observation, type Target, voters } from "../../model/observation.ts";
-import { quorumOf } from "../../model/quorum.ts";
+import type { HostNode, Notice } from "../../model/facts/node.ts";
+import { type Observation, type Target, voters } from "../../model/facts/observation.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
 
 /** The zones whose loss would leave these voters without a majority. */
 function fatalZones(nodes: readonly (HostNode | undefined)[]): readonly string[] {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import { delayed, pairs, preflight, stage, startNew } from "../commands.ts";
 import { failed, ok, type ShellResult } from "../shell.ts";
 import type { Host } from "../host.ts";

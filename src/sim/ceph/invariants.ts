@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { quorumOf } from "../../model/quorum.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
 import type { Host } from "../host.ts";
 import { known } from "../checks/invariants.ts";
 import { judgeMemberChange, quorumAround } from "../checks/member_changes.ts";

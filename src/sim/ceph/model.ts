@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
-import type { Settings } from "../../model/settings.ts";
+import type { HostNode, RecordedMember, ServiceView } from "../../model/facts/node.ts";
+import type { Settings } from "../../model/settings/settings.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { Cluster, type Commands, type Model } from "../model.ts";

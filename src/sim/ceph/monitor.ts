@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import { SimulatedPeer } from "../peer.ts";
 import { type MonitorStore, type MonMap, names } from "./store.ts";
 

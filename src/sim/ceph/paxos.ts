@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import { emptyLog, holds, type SimulatedPeer } from "../peer.ts";
 import { type Mon, type Reign, takesFrom } from "./monitor.ts";
 import { isSame, next } from "./store.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Settings } from "../../model/settings.ts";
+import type { Settings } from "../../model/settings/settings.ts";
 import { setKeys } from "../commands.ts";
 import type { Host } from "../host.ts";
 import type { ShellResult } from "../shell.ts";

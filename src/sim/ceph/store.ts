@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import { type Damage, type Disk, emptyLog, type Entry, type Gap } from "../peer.ts";
 
 /** A list of monitors. Each change raises the epoch by one. A monitor's position in the list is its rank. */

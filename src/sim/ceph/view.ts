@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { ServiceView } from "../../model/node.ts";
+import type { ServiceView } from "../../model/facts/node.ts";
 import type { Host } from "../host.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import type { Host } from "../host.ts";
 import { contentOf } from "../inspections.ts";
 import type { RunHistory } from "./invariants.ts";

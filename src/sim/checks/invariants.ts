@@ -7,8 +7,8 @@
  *
  * @module
  */
-import type { Case } from "../../model/change.ts";
-import type { Target } from "../../model/observation.ts";
+import type { Case } from "../../model/work/change.ts";
+import type { Target } from "../../model/facts/observation.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { changesMembership, irreversible } from "../../playbook/dsl/effect_traits.ts";
 import { CheckLog } from "./fresh_facts.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
-import { type Quorum, quorumOf } from "../../model/quorum.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
+import { type Quorum, quorumOf } from "../../model/quorum/quorum.ts";
 import type { Host } from "../host.ts";
 import { differs } from "../inspections.ts";
 import { emptyLog, isVoter, type SimulatedPeer, votersOf } from "../peer.ts";

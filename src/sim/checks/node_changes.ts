@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { quorumOf } from "../../model/quorum.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
 import type { Host } from "../host.ts";
 import { differs } from "../inspections.ts";
 import { holds, isVoter, majority, newer, votersOf } from "../peer.ts";

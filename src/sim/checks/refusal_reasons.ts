@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Reason, ReasonKind } from "../../model/reason.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Reason, ReasonKind } from "../../model/problems/reason.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Host } from "../host.ts";
 import { votersOf } from "../peer.ts";
 import { DAMAGE_ERROR } from "../world.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
-import type { Target } from "../../model/observation.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
+import type { Target } from "../../model/facts/observation.ts";
 import type { Host } from "../host.ts";
 import { contentOf, differs } from "../inspections.ts";
 import { type Disk, isVoter, newer, votersOf } from "../peer.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { HostNode, RecordedMember, ServiceView } from "../../model/facts/node.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";

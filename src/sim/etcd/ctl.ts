@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
-import { quorumOf } from "../../model/quorum.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { type SimulatedPeer, votersOf } from "../peer.ts";
 import type { ShellResult } from "../shell.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { later } from "../faults/random_faults.ts";
 import type { Host } from "../host.ts";
 import { idOf } from "../random.ts";

@@ -7,7 +7,7 @@
  */
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 import type { PodManifest } from "../../../plugins/etcd/kubeadm/manifest.ts";
-import type { HostNode, Identity, NodeFacts } from "../../model/node.ts";
+import type { HostNode, Identity, NodeFacts } from "../../model/facts/node.ts";
 import { delayed } from "../commands.ts";
 import { heldNow, systemctl } from "../systemd.ts";
 import { failed, ok } from "../shell.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ServiceView } from "../../model/node.ts";
+import type { ServiceView } from "../../model/facts/node.ts";
 import type { Host } from "../host.ts";
 import type { SimulatedPeer } from "../peer.ts";
 import { ageOf } from "../programs.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Policy } from "../../model/observation.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Policy } from "../../model/facts/observation.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 

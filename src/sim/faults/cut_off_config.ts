@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Target } from "../../model/observation.ts";
-import { MIN_MEMBERS } from "../../model/quorum.ts";
+import type { Target } from "../../model/facts/observation.ts";
+import { MIN_MEMBERS } from "../../model/quorum/quorum.ts";
 import { Random } from "../random.ts";
 import type { World } from "../world.ts";
 

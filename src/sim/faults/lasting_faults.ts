@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { quorumOf } from "../../model/quorum.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
 import type { EditedConfig } from "./config_edits.ts";
 import { mayLose, wipe } from "./random_faults.ts";
 import type { Host } from "../host.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
+import type { NodeFacts } from "../../model/facts/node.ts";
 import type { Host } from "../host.ts";
 import { noAnswer } from "../model.ts";
 import type { Disk } from "../peer.ts";

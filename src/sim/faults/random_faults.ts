@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { quorumOf } from "../../model/quorum.ts";
+import { quorumOf } from "../../model/quorum/quorum.ts";
 import { erase, type Host, UNIT_LIMIT_MS } from "../host.ts";
 import type { SimulatedManager } from "../manager.ts";
 import { emptyLog } from "../peer.ts";

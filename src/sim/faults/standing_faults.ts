@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Host } from "../host.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import type { EditedConfig } from "./config_edits.ts";
 import { breakStarts, powerOff } from "./random_faults.ts";

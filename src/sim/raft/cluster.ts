@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RecordedMember, ServiceView } from "../../model/node.ts";
-import { known } from "../../model/tri.ts";
+import type { RecordedMember, ServiceView } from "../../model/facts/node.ts";
+import { known } from "../../model/facts/tri.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { judgeMemberChange } from "../checks/member_changes.ts";
 import type { Host } from "../host.ts";

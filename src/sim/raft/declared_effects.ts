@@ -11,10 +11,10 @@
  *
  * @module
  */
-import type { Case, Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
-import type { Settings } from "../../model/settings.ts";
+import type { Case, Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import { formerClusters, type Observation, type Target } from "../../model/facts/observation.ts";
+import type { Settings } from "../../model/settings/settings.ts";
 import { sampleCase } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { ServiceLayout } from "../../playbook/contract/service_layout.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { HostNode, RecordedMember, ServiceView } from "../../model/facts/node.ts";
 import type { PluginDetails } from "../../playbook/contract/details.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { RunHistory } from "../checks/invariants.ts";

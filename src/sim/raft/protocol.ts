@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import { emptyLog, following, isVoter, majority, newer, type SimulatedPeer, votersOf } from "../peer.ts";
 import { type BaseMedium, Elections } from "../consensus.ts";
 

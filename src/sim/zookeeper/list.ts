@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/facts/node.ts";
 import type { List } from "./zab.ts";
 
 /** The key in a host's settings that stands for the file with the list of servers. */

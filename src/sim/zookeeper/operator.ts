@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Host } from "../host.ts";
 import type { ManualTask } from "../model.ts";
 import { idOf } from "../random.ts";

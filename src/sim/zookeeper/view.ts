@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Fingerprint, ServiceView } from "../../model/node.ts";
+import type { Fingerprint, ServiceView } from "../../model/facts/node.ts";
 import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
 import { ageOf } from "../programs.ts";

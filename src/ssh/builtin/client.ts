@@ -19,7 +19,7 @@ import type { Channel, Connection, ConnectionLifetime, OutputSink } from "../cli
 import type { SshEndpoint } from "../config/endpoint.ts";
 import { KeyFiles } from "./private_keys.ts";
 import { SessionSlots } from "../max_sessions.ts";
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 import type { Warden } from "../kill_children.ts";
 import { within } from "../within.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 import type { SshEndpoint } from "../config/endpoint.ts";
 import { TURNED_AWAY } from "../retry_dropped_logins.ts";
 import { allowForwarding, codeOf, messageOf, NO_COMMON_ALGORITHM, SLOW } from "../trouble.ts";

@@ -18,7 +18,7 @@ import {
 } from "./known_hosts.ts";
 import { shellWord } from "../trouble.ts";
 import type { SshEndpoint } from "../config/endpoint.ts";
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 
 /** In the order of OpenSSH 9. SHA-1 signatures (`ssh-rsa`) are rejected, as in OpenSSH since 8.8. */
 const ALGORITHMS: readonly ServerHostKeyAlgorithm[] = [

@@ -13,7 +13,7 @@ import { fingerprint } from "./host_keys.ts";
 import { shellWord, UNLOCK } from "../trouble.ts";
 import type { IdentityFile, SshEndpoint } from "../config/endpoint.ts";
 import type { KeyFiles } from "./private_keys.ts";
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 
 /** One attempt to log in. */
 interface Login {

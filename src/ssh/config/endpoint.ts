@@ -18,7 +18,7 @@ import {
 } from "./ssh_config.ts";
 import { isTrouble } from "../trouble.ts";
 import type { SshSettings } from "./settings.ts";
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 
 /** A key file to offer. */
 export interface IdentityFile {

@@ -5,7 +5,7 @@
  */
 import { userInfo } from "node:os";
 import { isDeepStrictEqual } from "node:util";
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 import { limit } from "../limit.ts";
 import { messageOf } from "../trouble.ts";
 import type { SshSettings } from "./settings.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { isYes, type SshOptions } from "./ssh_config.ts";
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 
 /** The values of the tokens of a ProxyCommand. */
 interface ProxyTokens {

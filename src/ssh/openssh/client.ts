@@ -17,7 +17,7 @@ import { type Clues, OWN_FOLDER, troubleOf } from "./errors.ts";
 import { messageOf } from "../trouble.ts";
 import { SessionSlots } from "../max_sessions.ts";
 import { stderrLines } from "../stderr.ts";
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 import type { Warden } from "../kill_children.ts";
 import { within } from "../within.ts";
 

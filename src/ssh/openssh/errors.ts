@@ -7,7 +7,7 @@ import type { SshEndpoint } from "../config/endpoint.ts";
 import { TURNED_AWAY } from "../retry_dropped_logins.ts";
 import { stderrLines } from "../stderr.ts";
 import { allowForwarding, shellWord, SLOW, UNLOCK, unlockKey } from "../trouble.ts";
-import type { Trouble } from "../../model/fleet.ts";
+import type { Trouble } from "../../model/io/fleet.ts";
 
 /** Further evidence about a failed login. */
 export interface Clues {

@@ -5,7 +5,7 @@
  * @module
  */
 import pTimeout from "p-timeout";
-import type { Reply } from "../../model/fleet.ts";
+import type { Reply } from "../../model/io/fleet.ts";
 import {
   type Channel,
   type CommandEnd,

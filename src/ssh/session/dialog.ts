@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Dialog, Trouble } from "../../model/fleet.ts";
+import type { Dialog, Trouble } from "../../model/io/fleet.ts";
 import type { Channel, Connection } from "../client.ts";
 import { type ExecSettings, notStarted } from "./exec.ts";
 import { dialogInput, newTag } from "./login_shell_and_sudo.ts";

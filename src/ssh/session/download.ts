@@ -7,7 +7,7 @@ import { Buffer } from "node:buffer";
 import { type Connection, timedOut } from "../client.ts";
 import { fetchInput, newTag } from "./login_shell_and_sudo.ts";
 import { type ExecSettings, GRACE_MS, notStarted, withoutAnswer } from "./exec.ts";
-import type { Reply, Trouble } from "../../model/fleet.ts";
+import type { Reply, Trouble } from "../../model/io/fleet.ts";
 
 /** Reads a file. Rejects if the sink throws. A `Trouble` means that the read has not started. */
 export async function fetchFile(

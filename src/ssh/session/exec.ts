@@ -8,7 +8,7 @@ import { type Channel, type CommandEnd, type Connection, lost, timedOut } from "
 import { KILL_AFTER_MS, newTag, runInput, type ShellInput } from "./login_shell_and_sudo.ts";
 import { NextShell } from "./next_shell.ts";
 import { messageOf } from "../trouble.ts";
-import type { Reply, Trouble } from "../../model/fleet.ts";
+import type { Reply, Trouble } from "../../model/io/fleet.ts";
 
 /** The time for the round trip, in addition to the script's own timeout, in milliseconds. */
 export const GRACE_MS = KILL_AFTER_MS + 3_000;

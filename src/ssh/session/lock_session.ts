@@ -10,7 +10,7 @@ import { type ExecSettings, GRACE_MS, keepShellReady, RemoteShell, replyOf, with
 import { withSystemLog } from "./system_log.ts";
 import { isTrouble, unreachable } from "../trouble.ts";
 import type { ReplyStreams } from "./reply_frames.ts";
-import type { Reply, Session, SessionReply, Trouble } from "../../model/fleet.ts";
+import type { Reply, Session, SessionReply, Trouble } from "../../model/io/fleet.ts";
 
 /** The timeout for taking a lock. A lock that is busy is not waited for. */
 const LOCK_MS = 15_000;

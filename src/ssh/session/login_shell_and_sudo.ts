@@ -10,7 +10,7 @@
  */
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
-import { ENVIRONMENT } from "../../model/environment.ts";
+import { ENVIRONMENT } from "../../model/io/environment.ts";
 import { shellWord } from "../trouble.ts";
 
 /** How long a script that ignores SIGTERM may run after its deadline, in milliseconds. */

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { ENVIRONMENT } from "../../model/environment.ts";
-import type { SystemLogEntry } from "../../model/fleet.ts";
+import { ENVIRONMENT } from "../../model/io/environment.ts";
+import type { SystemLogEntry } from "../../model/io/fleet.ts";
 import { shellWord } from "../trouble.ts";
 
 /**

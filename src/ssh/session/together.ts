@@ -5,12 +5,12 @@
  *
  * @module
  */
-import type { Reply } from "../../model/fleet.ts";
+import type { Reply } from "../../model/io/fleet.ts";
 import { shellWord } from "../trouble.ts";
 import { GRACE_MS, replyOf } from "./exec.ts";
 import { KILL_AFTER_MS, newTag } from "./login_shell_and_sudo.ts";
 import { AnswerReader } from "./reply_frames.ts";
-import { ENVIRONMENT } from "../../model/environment.ts";
+import { ENVIRONMENT } from "../../model/io/environment.ts";
 
 /** Runs a script on the node. `parts` get its output as it arrives. */
 type Send = (script: string, timeoutMs: number, parts?: readonly AnswerReader[]) => Promise<Reply>;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import { adoptWith, discoveryOf, problemOfRemark } from "../../playbook/checks/remarks.ts";
 import type {
   Adopt,

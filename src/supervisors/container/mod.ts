@@ -7,13 +7,13 @@
  *
  * @module
  */
-import { type AdviceText, asAdvice } from "../../model/advice_text.ts";
-import { advise } from "../../model/advise.ts";
-import { oneAtATime } from "../../model/manual_work.ts";
-import type { Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
+import { advise } from "../../model/advice/advise.ts";
+import { oneAtATime } from "../../model/advice/manual_work.ts";
+import type { Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
+import type { Observation } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
 import type { OptionSpec } from "../../playbook/contract/options.ts";
 import type { Described } from "../../playbook/contract/define_plugin.ts";
 import type { NodeReading } from "../../playbook/contract/plugin.ts";

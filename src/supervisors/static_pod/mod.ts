@@ -10,8 +10,8 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
-import type { UnitFacts } from "../../model/node.ts";
+import { advise } from "../../model/advice/advise.ts";
+import type { UnitFacts } from "../../model/facts/node.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Supervisor, UnitReading } from "../../playbook/contract/supervisor.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { advise } from "../../model/advise.ts";
+import { advise } from "../../model/advice/advise.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Supervisor, UnitReading } from "../../playbook/contract/supervisor.ts";
 import { terse } from "../../playbook/dsl/render.ts";

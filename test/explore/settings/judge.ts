@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { needsOperator } from "../../../src/model/refusal.ts";
+import { needsOperator } from "../../../src/model/problems/refusal.ts";
 import * as check from "../checks.ts";
 import { Violation } from "../findings.ts";
 import { endOf, sleep } from "../manager.ts";

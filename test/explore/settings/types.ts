@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { SettingsTable } from "../../../src/model/settings_table.ts";
+import type { SettingsTable } from "../../../src/model/settings/settings_table.ts";
 import type { Cluster, Scenario, Setting } from "../types.ts";
 import type { Stage } from "../stage.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { parser } from "@prometheus-io/lezer-promql";
 import { metricsText, samplesIn, updated, withBackups } from "../../../src/alerts/metrics.ts";
-import { working } from "../../../src/model/protection.ts";
+import { working } from "../../../src/model/problems/protection.ts";
 import dashboard from "../../../examples/prometheus/grafana-dashboard.json" with { type: "json" };
 import { runs } from "../../unit/report/samples.ts";
 import { summaryOf } from "../../unit/alerts/receiver.ts";

@@ -12,7 +12,7 @@ const HARMLESS: Record<string, string> = {
   "src/features/backup/copy_over_ssh.ts": "stores copies on a host that is not a member",
   "src/features/certs/peer_addresses.ts": "resolves the name of a node",
   "src/cli/first_answers.ts": "passes on the scripts of a search, and notices a slow host",
-  "src/engine/node_locks.ts": "holds the lock files in /run",
+  "src/engine/locks/node_locks.ts": "holds the lock files in /run",
   "src/features/maintenance/automatic_stops.ts": "reads the settings of update jobs",
   "src/features/maintenance/host.ts": "reads the boot id, and whether an update needs a reboot",
   "src/manager/secrets/delivery.ts": "passes the scripts of others on, with their secrets",

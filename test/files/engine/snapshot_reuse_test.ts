@@ -1,10 +1,10 @@
 /** The snapshots of a change that keeps failing, in a real state directory. */
 import assert from "node:assert/strict";
 import { anyVoter, fetch, nothing, run, sh, step } from "../../../mod.ts";
-import { RunMemory } from "../../../src/engine/run_memory.ts";
-import { snapshotOfEarlierTry } from "../../../src/engine/snapshot_reuse.ts";
-import type { Happening } from "../../../src/model/event.ts";
-import { memberOn } from "../../../src/model/observation.ts";
+import { RunMemory } from "../../../src/engine/memory/run_memory.ts";
+import { snapshotOfEarlierTry } from "../../../src/engine/change/snapshot_reuse.ts";
+import type { Happening } from "../../../src/model/work/event.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
 import { listSnapshots } from "../../../src/state/snapshots.ts";
 import { fileStore } from "../../../src/state/store.ts";
 import { cluster, host, sick } from "../../unit/core_samples.ts";

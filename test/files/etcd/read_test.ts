@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readEtcd, readPeers } from "../../../plugins/etcd/check/read.ts";
 import { promotedIn } from "../../../plugins/etcd/check/member_list.ts";
-import type { RecordedMember, ServiceView } from "../../../src/model/node.ts";
+import type { RecordedMember, ServiceView } from "../../../src/model/facts/node.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { answered, n1 } from "../../unit/node/host.ts";
 import { options, tls } from "../../unit/etcd/options.ts";
-import { healthOf } from "../../../src/rules/s05_health.ts";
+import { healthOf } from "../../../src/rules/quorum/s05_health.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 
 /** Answers that were recorded from etcd itself, see `asks/`. */

@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { createHash } from "node:crypto";
 import fc from "../../fast_check.ts";
 import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
-import type { SnapshotBytes } from "../../../src/model/store.ts";
+import type { SnapshotBytes } from "../../../src/model/io/store.ts";
 import { contentsOf, historyOf } from "../../../src/features/backup/rebuilt_cluster.ts";
 
 const hashOf = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { expectedHarms, HARMS_OF_VALUES } from "../../explore/calls.ts";
 import { conditions } from "../../explore/conditions.ts";
 import { eventsOf, scenarioOf } from "../../explore/scenario.ts";

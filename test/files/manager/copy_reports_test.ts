@@ -1,23 +1,23 @@
 /** What a copy reports about its data and its original, and which incidents it ends. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import { withLineage } from "../../../src/classify/lineage.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import { withLineage } from "../../../src/classify/no_quorum/lineage.ts";
 import { forgetHosts, hostsOfReplaced } from "../../../src/cli/forget_hosts.ts";
 import { viewOf } from "../../../src/engine/view/view.ts";
 import { backupName, manifestText } from "../../../src/features/backup/manifest.ts";
 import { ownershipState } from "../../../src/manager/former_hosts/protection.ts";
 import { alertKeyOf, inOwnState } from "../../../src/manager/own_cluster.ts";
 import { abandonedIncidents } from "../../../src/manager/own_state/original.ts";
-import { type CopyOrigin, latchedOrigin, originEntry } from "../../../src/model/copy_origin.ts";
-import { copyMark, formerClusters } from "../../../src/model/observation.ts";
-import { dataDecisionsIn, type ProtectionState } from "../../../src/model/protection.ts";
-import { withCopyName } from "../../../src/model/unconfirmed_copy.ts";
+import { type CopyOrigin, latchedOrigin, originEntry } from "../../../src/model/history/copy_origin.ts";
+import { copyMark, formerClusters } from "../../../src/model/facts/observation.ts";
+import { dataDecisionsIn, type ProtectionState } from "../../../src/model/problems/protection.ts";
+import { withCopyName } from "../../../src/model/policy/unconfirmed_copy.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { cluster, input, target, unreachable } from "../../unit/core_samples.ts";
 import { besideProduction, PRODUCTION, serving, type Site, STAGING, stopped } from "./site.ts";
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
-import { cannotRecord } from "../../../src/engine/run_memory.ts";
+import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
+import { cannotRecord } from "../../../src/engine/memory/run_memory.ts";
 import { examine } from "../../../src/manager/examination/examine.ts";
 
 const NAME = "c0123abc";

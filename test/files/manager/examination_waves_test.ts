@@ -5,7 +5,7 @@ import { askOn, type Checks, nodeChecks } from "../../../src/engine/view/node_ch
 import { clock } from "../../../src/manager/compose.ts";
 import type { Scope } from "../../../src/manager/examination/evidence.ts";
 import { examine } from "../../../src/manager/examination/examine.ts";
-import type { Fleet } from "../../../src/model/fleet.ts";
+import type { Fleet } from "../../../src/model/io/fleet.ts";
 import { exited, World } from "../../unit/engine/world.ts";
 import { target } from "../../unit/core_samples.ts";
 import { fakeService } from "../../unit/fake_service.ts";

@@ -4,7 +4,7 @@ import { viewOf } from "../../../src/engine/view/view.ts";
 import { withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
 import type { ClusterEvidence } from "../../../src/manager/former_hosts/old_cluster.ts";
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";
-import type { Lineage } from "../../../src/model/old_cluster.ts";
+import type { Lineage } from "../../../src/model/history/old_cluster.ts";
 import { fileStore } from "../../../src/state/store.ts";
 import { empty, unreachable } from "../../unit/core_samples.ts";
 import { besideProduction, memberAt, PRODUCTION, serving, type Site, STAGING, stopped } from "./site.ts";

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import type { Composition } from "../../../src/manager/compose.ts";
 import { examine } from "../../../src/manager/examination/examine.ts";
-import { ASSESSED, type Event } from "../../../src/model/event.ts";
-import type { Policy } from "../../../src/model/observation.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import { ASSESSED, type Event } from "../../../src/model/work/event.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { fileJournal, recorder } from "../../../src/state/journal.ts";
@@ -17,11 +17,11 @@ import { REFUSES } from "../../../src/engine/steps/failed_preflight.ts";
 import { host, target } from "../../unit/core_samples.ts";
 import { exited, World } from "../../unit/engine/world.ts";
 import { fakeService } from "../../unit/fake_service.ts";
-import { failedRunsIn } from "../../../src/classify/failed_runs.ts";
+import { failedRunsIn } from "../../../src/classify/assessment/failed_runs.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { BACKUP } from "../../../src/playbook/standard/backup.ts";
 import { planSummary, planText } from "../../../src/report/plan_text.ts";
-import { joinBlocked } from "../../../src/rules/s28_network.ts";
+import { joinBlocked } from "../../../src/rules/quorum/s28_network.ts";
 
 const GATE = step("gate", run(sh`gate`), { on: management, effect: nothing, idempotent: true });
 

@@ -10,10 +10,10 @@ import {
   statesOf,
   updatedOwner,
 } from "../../../src/manager/own_state/owner.ts";
-import { withCopyName } from "../../../src/model/unconfirmed_copy.ts";
+import { withCopyName } from "../../../src/model/policy/unconfirmed_copy.ts";
 import { type Candidate, stateFor } from "../../../src/manager/own_state/separation.ts";
 import { configFormat } from "../../../src/manager/registry.ts";
-import { copyMark, type Observation } from "../../../src/model/observation.ts";
+import { copyMark, type Observation } from "../../../src/model/facts/observation.ts";
 import { snapshotFolders } from "../../../src/state/cluster_dirs.ts";
 import { snapshotsDir } from "../../../src/state/paths.ts";
 import { cluster, clusterId, holds, latch, target } from "../../unit/core_samples.ts";

@@ -1,7 +1,7 @@
 /** `publish:` with real files. */
 import assert from "node:assert/strict";
 import { publisher } from "../../../src/manager/publisher.ts";
-import { defaultInventory } from "../../../src/model/inventory.ts";
+import { defaultInventory } from "../../../src/model/network/inventory.ts";
 import { cluster, target } from "../../unit/core_samples.ts";
 
 Deno.test("the publisher reports a change only if it has written its file", async () => {

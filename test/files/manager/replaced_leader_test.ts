@@ -1,15 +1,15 @@
 /** The config replaces the line of n3, which has just died as the leader. The other members are still electing. */
 import assert from "node:assert/strict";
-import { removal } from "../../../src/classify/removal.ts";
+import { removal } from "../../../src/classify/membership/removal.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { viewOf } from "../../../src/engine/view/view.ts";
 import { compose, type Composed, type Composition } from "../../../src/manager/compose.ts";
 import { withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
 import { hostsRecord } from "../../../src/manager/former_hosts/record.ts";
 import { configFormat } from "../../../src/manager/registry.ts";
-import type { Fleet } from "../../../src/model/fleet.ts";
-import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
-import { memberById } from "../../../src/model/observation.ts";
+import type { Fleet } from "../../../src/model/io/fleet.ts";
+import type { HostNode, NodeFacts } from "../../../src/model/facts/node.ts";
+import { memberById } from "../../../src/model/facts/observation.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { clusterId, holds, host, place, recorded, unreachable, view } from "../../unit/core_samples.ts";
 import { situationOf } from "../../../src/engine/decision/situation.ts";

@@ -6,8 +6,8 @@ import { ownershipState } from "../../../src/manager/former_hosts/protection.ts"
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";
 import { alertKeyOf, inOwnState, recordingCluster } from "../../../src/manager/own_cluster.ts";
 import { ownerRecord } from "../../../src/manager/own_state/owner.ts";
-import { isUnconfirmedCopy, withCopyName } from "../../../src/model/unconfirmed_copy.ts";
-import { bootstrapObjections } from "../../../src/rules/s01_bootstrap.ts";
+import { isUnconfirmedCopy, withCopyName } from "../../../src/model/policy/unconfirmed_copy.ts";
+import { bootstrapObjections } from "../../../src/rules/identity/s01_bootstrap.ts";
 import { runningWatch, WatchPresence } from "../../../src/state/watch_presence.ts";
 import { unreachable } from "../../unit/core_samples.ts";
 import { besideProduction, memberAt, PRODUCTION, serving, type Site, STAGING, stopped } from "./site.ts";

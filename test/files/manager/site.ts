@@ -9,9 +9,9 @@ import { configFormat } from "../../../src/manager/registry.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { empty, holds, place, recorded, view } from "../../unit/core_samples.ts";
 import { machine } from "../../unit/machines/samples.ts";
-import type { Fleet } from "../../../src/model/fleet.ts";
-import type { NodeFacts, RecordedMember } from "../../../src/model/node.ts";
-import type { Lineage } from "../../../src/model/old_cluster.ts";
+import type { Fleet } from "../../../src/model/io/fleet.ts";
+import type { NodeFacts, RecordedMember } from "../../../src/model/facts/node.ts";
+import type { Lineage } from "../../../src/model/history/old_cluster.ts";
 
 export const [PRODUCTION, STAGING] = ["192.0.2.1", "192.0.2.2"];
 

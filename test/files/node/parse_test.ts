@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { Reply } from "../../../src/model/fleet.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { Reply } from "../../../src/model/io/fleet.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { whyNotGone } from "../../../src/node/mount_proof.ts";
 import { readCheck, unreached } from "../../../src/node/parse.ts";
 import type { Asked, Asks, NodeReading } from "../../../src/playbook/contract/plugin.ts";

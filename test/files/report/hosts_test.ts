@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { Trouble } from "../../../src/model/fleet.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { Trouble } from "../../../src/model/io/fleet.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { type HostLook, hostsDocument } from "../../../src/report/hosts_json.ts";
 import { hostsText } from "../../../src/report/hosts_text.ts";
 import { jsonText } from "../../../src/report/json.ts";

@@ -1,12 +1,12 @@
 /** The wording of refusals that the tests on hosts compare only by their reasons. */
 import assert from "node:assert/strict";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import type { Surveyed } from "../../../src/playbook/contract/plugin.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { statement } from "../../../src/report/recovery_prompt.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
-import { bootstrapObjections, unrelatedCluster } from "../../../src/rules/s01_bootstrap.ts";
+import { bootstrapObjections, unrelatedCluster } from "../../../src/rules/identity/s01_bootstrap.ts";
 import {
   cluster,
   clusterId,

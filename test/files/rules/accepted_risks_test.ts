@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { subjectOf } from "../../../src/model/change.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import { Acceptances, ruleKinds } from "../../../src/model/risk.ts";
+import { subjectOf } from "../../../src/model/work/change.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { Acceptances, ruleKinds } from "../../../src/model/problems/risk.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
-import { forbidsChange } from "../../../src/rules/changes.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsChange } from "../../../src/rules/quorum/changes.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { withConfig } from "../cli/run.ts";
 import { cluster, idOf, input, sick, target } from "../../unit/core_samples.ts";
 

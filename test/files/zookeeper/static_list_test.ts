@@ -18,12 +18,12 @@ import {
 import { FORMER } from "../../../plugins/zookeeper/upgrade/interrupted.ts";
 import { votesIn } from "../../../plugins/zookeeper/settings/weights.ts";
 import type { Change, ChangeOf } from "../../../mod.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Member, Observation } from "../../../src/model/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Member, Observation } from "../../../src/model/facts/observation.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
-import { forbidsChange } from "../../../src/rules/changes.ts";
+import { forbidsChange } from "../../../src/rules/quorum/changes.ts";
 import { recount } from "../../../src/playbook/projection.ts";
-import { badOrder } from "../../../src/rules/order.ts";
+import { badOrder } from "../../../src/rules/steps/order.ts";
 import { view } from "../../unit/core_samples.ts";
 import { nodes, recorded } from "../../unit/zookeeper/options.ts";
 import {

@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import type { Alerts } from "../../../src/config/config.ts";
-import type { Happening } from "../../../src/model/event.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { Happening } from "../../../src/model/work/event.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import type { Message } from "../../../src/alerts/message.ts";
 import { type Signalled, signals } from "../../../src/alerts/notifier.ts";
 import { requestsOf } from "../../../src/alerts/slack_pagerduty_alertmanager.ts";

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import type { Message } from "../../../src/alerts/message.ts";
 import { signals } from "../../../src/alerts/notifier.ts";
 import { withInterimSignals } from "../../../src/manager/interim_signals.ts";
-import type { Happening, Outcome } from "../../../src/model/event.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import type { Happening, Outcome } from "../../../src/model/work/event.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 
 const outage: Refusal = {
   rule: "S19",

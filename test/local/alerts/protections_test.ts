@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import type { Message } from "../../../src/alerts/message.ts";
 import { signals } from "../../../src/alerts/notifier.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
-import type { Happening } from "../../../src/model/event.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { Happening } from "../../../src/model/work/event.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import {
   broken,
   type Protection,
   type ProtectionName,
   unknown,
   working,
-} from "../../../src/model/protection.ts";
+} from "../../../src/model/problems/protection.ts";
 import { runs } from "../../unit/report/samples.ts";
 import { hostDown } from "../../unit/alerts/receiver.ts";
 

@@ -3,18 +3,18 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { inventoryOf } from "../../../src/classify/inventory.ts";
+import { inventoryOf } from "../../../src/classify/membership/inventory.ts";
 import { upcomingProvision } from "../../../src/classify/spares/upcoming.ts";
 import { withSpares } from "../../../src/classify/spares/desired.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { withoutFailures } from "../../../src/engine/stored_memory.ts";
+import { withoutFailures } from "../../../src/engine/memory/stored_memory.ts";
 import { here } from "../../../src/manager/local_exec.ts";
 import { bind, configFormat } from "../../../src/manager/registry.ts";
-import { defaultInventory, inventoryText, type Provision } from "../../../src/model/inventory.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import { defaultInventory, inventoryText, type Provision } from "../../../src/model/network/inventory.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { provisionSteps } from "../../../src/plan/provision_steps.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import {
   cluster,
   empty,

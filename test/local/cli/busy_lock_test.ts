@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type ApplyWait, applyWaits, whyBusy } from "../../../src/cli/wait_for_other_run.ts";
 import { fileStore } from "../../../src/state/store.ts";
-import { CHECK_MS } from "../../../src/engine/lock_wait.ts";
+import { CHECK_MS } from "../../../src/engine/locks/lock_wait.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 
 /** This process holds the lock of the service, in the middle of a change. */

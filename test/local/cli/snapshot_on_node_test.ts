@@ -1,7 +1,7 @@
 /** The download for `restore --snapshot NODE:/PATH`, from a node that is this machine. */
 import assert from "node:assert/strict";
 import { downloadFromNode } from "../../../src/features/backup/snapshot_on_node.ts";
-import type { Reply } from "../../../src/model/fleet.ts";
+import type { Reply } from "../../../src/model/io/fleet.ts";
 import { emptyFolder } from "../../files/cli/run.ts";
 
 async function sh(script: string): Promise<Extract<Reply, { kind: "exited" }>> {

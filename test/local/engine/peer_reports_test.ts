@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { nodeChecks } from "../../../src/engine/view/node_checks.ts";
-import type { Fleet } from "../../../src/model/fleet.ts";
-import type { Tri } from "../../../src/model/tri.ts";
+import type { Fleet } from "../../../src/model/io/fleet.ts";
+import type { Tri } from "../../../src/model/facts/tri.ts";
 import { Host, identity, n1, service, sight, view } from "../../unit/node/host.ts";
 
 Deno.test("peers() does not reuse a report of a dead member once that member has served", async () => {

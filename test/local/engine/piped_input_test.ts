@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { shown, sourceOf, withInput } from "../../../src/engine/steps/piped_input.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
-import type { Reply } from "../../../src/model/fleet.ts";
+import type { Reply } from "../../../src/model/io/fleet.ts";
 import { node } from "../../../src/playbook/dsl/where.ts";
 import { run as acts } from "../../../src/playbook/dsl/step.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";

@@ -10,7 +10,7 @@ import {
 } from "../../../plugins/etcd/settings/address_change.ts";
 import { ownEndpoint } from "../../../plugins/etcd/etcdctl.ts";
 import type { EtcdSettings } from "../../../plugins/etcd/settings/sources.ts";
-import type { HostNode } from "../../../src/model/node.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { n1 } from "../../unit/node/host.ts";
 import { EtcdHost, recorded } from "./host.ts";

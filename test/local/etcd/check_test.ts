@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readEtcd } from "../../../plugins/etcd/check/read.ts";
 import { layoutProblem, unmovableData } from "../../../plugins/etcd/settings/nested_data.ts";
-import type { Change } from "../../../src/model/change.ts";
-import type { RecordedMember } from "../../../src/model/node.ts";
+import type { Change } from "../../../src/model/work/change.ts";
+import type { RecordedMember } from "../../../src/model/facts/node.ts";
 import { askScript, checkScript, withoutElectionWait } from "../../../src/node/check.ts";
 import { readAsks, readCheck } from "../../../src/node/parse.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { n1 } from "../../unit/node/host.ts";
 import { EtcdHost, recorded } from "./host.ts";

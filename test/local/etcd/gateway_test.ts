@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gatewayShell } from "../../../plugins/etcd/check/gateway.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { readAsks } from "../../../src/node/parse.ts";
 import { etcdComparison } from "../../../plugins/etcd/check/comparison.ts";

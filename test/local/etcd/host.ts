@@ -3,7 +3,7 @@ import { etcdAskPeers, etcdCheck } from "../../../plugins/etcd/check/check.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
 import { readEtcd, readPeers } from "../../../plugins/etcd/check/read.ts";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { checkScript } from "../../../src/node/check.ts";
 import { readAsks, readCheck } from "../../../src/node/parse.ts";
 import type { Asks, Service } from "../../../src/playbook/contract/plugin.ts";

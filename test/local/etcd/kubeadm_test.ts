@@ -6,10 +6,10 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { flawOf, isSealed, readManifest } from "../../../plugins/etcd/kubeadm/manifest.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
 import { unreached } from "../../../src/node/parse.ts";
-import { sameIdsOtherData } from "../../../src/rules/s03_identity.ts";
+import { sameIdsOtherData } from "../../../src/rules/identity/s03_identity.ts";
 import { etcdOptions } from "../../sim/subject.ts";
 import { answered, Host, n1, view } from "../../unit/node/host.ts";
 

@@ -4,7 +4,7 @@ import { etcdCertificates } from "../../../plugins/etcd/certs/files.ts";
 import { callerOn, etcdHandshake } from "../../../plugins/etcd/certs/peer_trust.ts";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import handshakeShell from "../../../src/features/diagnosis/requirements/handshake.sh" with { type: "text" };
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { cluster, target } from "../../unit/core_samples.ts";
 import { options } from "../../unit/etcd/options.ts";

@@ -3,7 +3,7 @@ import { type Command, renderCommand, secret, sh, text } from "quorate";
 import { here } from "../../../src/manager/local_exec.ts";
 import { fleetWithSecrets, hereWithSecrets } from "../../../src/manager/secrets/delivery.ts";
 import { readStoredSecret } from "../../../src/config/secret_sources.ts";
-import type { Fleet, Reply } from "../../../src/model/fleet.ts";
+import type { Fleet, Reply } from "../../../src/model/io/fleet.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { readDocument } from "../../../src/node/document.ts";
 import { withTaskChecks } from "../../../src/node/task_checks.ts";

@@ -3,7 +3,7 @@ import { askScript, checkScript } from "../../../src/node/check.ts";
 import { readAsks, readCheck } from "../../../src/node/parse.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { terse } from "../../../src/playbook/dsl/render.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import type { Asks, Service } from "../../../src/playbook/contract/plugin.ts";
 import { Host, n1, service, sight } from "../../unit/node/host.ts";
 import { onHost } from "./on_host.ts";

@@ -1,6 +1,6 @@
 /** A directory that the login may not read must never count as missing data, whatever the plugin concludes. */
 import assert from "node:assert/strict";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { checkScript } from "../../../src/node/check.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { rootTest } from "../../needs.ts";

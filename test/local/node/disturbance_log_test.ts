@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Logged } from "../../../src/model/stability.ts";
+import type { Logged } from "../../../src/model/facts/stability.ts";
 import shell from "../../../src/node/disturbance_log.sh" with { type: "text" };
 import leaderless from "../../../src/node/leaderless_log.sh" with { type: "text" };
 import { readDisturbances } from "../../../src/node/disturbance_log.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { testWritePaths } from "../../../src/engine/probes/write_paths.ts";
 import { here } from "../../../src/manager/local_exec.ts";
-import type { Fleet } from "../../../src/model/fleet.ts";
-import type { Path } from "../../../src/model/network.ts";
+import type { Fleet } from "../../../src/model/io/fleet.ts";
+import type { Path } from "../../../src/model/network/network.ts";
 import { fakeService } from "../../unit/fake_service.ts";
 
 const paths: readonly Path[] = [

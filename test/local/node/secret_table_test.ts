@@ -9,8 +9,8 @@ import { gather, type Gathered } from "../../../src/features/diagnosis/gather.ts
 import { hostStateOf } from "../../../src/features/diagnosis/host_state.ts";
 import { healthyRecord } from "../../../src/features/diagnosis/record.ts";
 import { Secrets } from "../../../src/features/diagnosis/secrets.ts";
-import { scrubbed } from "../../../src/model/scrub.ts";
-import { isSecret, mayBeSecret } from "../../../src/model/secret.ts";
+import { scrubbed } from "../../../src/model/text/scrub.ts";
+import { isSecret, mayBeSecret } from "../../../src/model/text/secret.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { readAsks, unreached } from "../../../src/node/parse.ts";
 import { shellFor } from "../../../src/node/shell.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import { afterCheck, beforeWrite } from "../../../src/engine/reverts.ts";
-import type { Memory, Observation } from "../../../src/model/observation.ts";
+import { afterCheck, beforeWrite } from "../../../src/engine/memory/reverts.ts";
+import type { Memory, Observation } from "../../../src/model/facts/observation.ts";
 import ownerShell from "../../../src/playbook/checks/other_owner.sh" with { type: "text" };
 import { planService } from "../../../src/plan/plan.ts";
 import { ownerProblems } from "../../../src/observe/other_owner.ts";

@@ -4,7 +4,7 @@ import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import certificates from "../../../src/playbook/certificates.sh" with { type: "text" };
 import { publisher } from "../../../src/manager/publisher.ts";
-import { defaultInventory } from "../../../src/model/inventory.ts";
+import { defaultInventory } from "../../../src/model/network/inventory.ts";
 import { writeAside } from "../../../src/state/atomic_write.ts";
 import { cluster, target } from "../../unit/core_samples.ts";
 import { Host } from "../../unit/node/host.ts";

@@ -8,7 +8,7 @@ import { checkScript } from "../../../src/node/check.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
-import type { DataFacts, NodeFacts } from "../../../src/model/node.ts";
+import type { DataFacts, NodeFacts } from "../../../src/model/facts/node.ts";
 import { Host, n1, type Ran, service } from "../../unit/node/host.ts";
 import { nodes, options } from "../../unit/zookeeper/options.ts";
 

@@ -3,7 +3,7 @@
  * and the order of steps.
  */
 import assert from "node:assert/strict";
-import type { DataFacts, NodeFacts } from "../../../src/model/node.ts";
+import type { DataFacts, NodeFacts } from "../../../src/model/facts/node.ts";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import { lateShell } from "../../../plugins/zookeeper/runbook.ts";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
@@ -11,12 +11,12 @@ import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
-import { caseNames, type Change } from "../../../src/model/change.ts";
-import { type Observation, stepContext, type Target } from "../../../src/model/observation.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import { caseNames, type Change } from "../../../src/model/work/change.ts";
+import { type Observation, stepContext, type Target } from "../../../src/model/facts/observation.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { withFinalWait } from "../../../src/plan/final_wait.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
-import { badOrder } from "../../../src/rules/order.ts";
+import { badOrder } from "../../../src/rules/steps/order.ts";
 import { target as targetOf } from "../../unit/core_samples.ts";
 import { Host, view } from "../../unit/node/host.ts";
 import { run } from "./host.ts";

@@ -4,7 +4,7 @@ import { checkShell, zookeeperCheck } from "../../../plugins/zookeeper/check/che
 import { readPeers } from "../../../plugins/zookeeper/check/peers.ts";
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readSession } from "../../../plugins/zookeeper/check/session.ts";
-import type { RecordedMember } from "../../../src/model/node.ts";
+import type { RecordedMember } from "../../../src/model/facts/node.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import type { Asked, Asks } from "../../../src/playbook/contract/plugin.ts";
 import { Host } from "../../unit/node/host.ts";

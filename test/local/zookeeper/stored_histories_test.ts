@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { unreceivedWrites } from "../../../src/report/recovery_prompt.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { toTestByStart } from "../../../src/rules/recovery/s19_suspected_damage.ts";

@@ -4,7 +4,7 @@ import { quorumPortShell, zookeeperAskPeers } from "../../../plugins/zookeeper/c
 import { readPeers } from "../../../plugins/zookeeper/check/peers.ts";
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { detailsOf } from "../../../plugins/zookeeper/details.ts";
-import type { RecordedMember } from "../../../src/model/node.ts";
+import type { RecordedMember } from "../../../src/model/facts/node.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { answered, Host } from "../../unit/node/host.ts";
 import { cluster, nodes, options, recorded } from "../../unit/zookeeper/options.ts";

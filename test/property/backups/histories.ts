@@ -1,5 +1,5 @@
 /** Generated histories of a cluster, its clock, its management node's disk and its copy target. */
-import type { Retention } from "../../../src/model/backup_policy.ts";
+import type { Retention } from "../../../src/model/policy/backup_policy.ts";
 import fc from "../../fast_check.ts";
 import { mostly } from "../for_all.ts";
 

@@ -8,7 +8,7 @@ import { roomIn } from "../../../src/features/backup/disk_room.ts";
 import { backupName } from "../../../src/features/backup/manifest.ts";
 import { type Backups, localBackups, readRecord } from "../../../src/features/backup/records.ts";
 import { keptForMassDeletions } from "../../../src/features/backup/retention.ts";
-import { RETENTION_DEFAULTS } from "../../../src/model/backup_policy.ts";
+import { RETENTION_DEFAULTS } from "../../../src/model/policy/backup_policy.ts";
 import { HOUR, limitRoom, manager } from "../../files/features/backup/manager.ts";
 import type { History, Turn } from "./histories.ts";
 import { Promises, type Taken } from "./promises.ts";

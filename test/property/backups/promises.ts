@@ -3,7 +3,7 @@
  * the code under test.
  */
 import assert from "node:assert/strict";
-import type { Retention } from "../../../src/model/backup_policy.ts";
+import type { Retention } from "../../../src/model/policy/backup_policy.ts";
 import { DAY } from "../../files/features/backup/manager.ts";
 
 /** The truth about a backup. */

@@ -1,5 +1,5 @@
 /** Copy targets with faults. A test reads what they hold without Quorate's code. */
-import type { CopyTarget } from "../../../src/model/backup_policy.ts";
+import type { CopyTarget } from "../../../src/model/policy/backup_policy.ts";
 import { error, firstVersionPage, store } from "../../local/features/backup/s3_mock.ts";
 import type { TargetFault } from "./histories.ts";
 

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { Reply } from "../../../src/model/fleet.ts";
-import type { HostNode, NodeFacts, ServiceView } from "../../../src/model/node.ts";
+import type { Reply } from "../../../src/model/io/fleet.ts";
+import type { HostNode, NodeFacts, ServiceView } from "../../../src/model/facts/node.ts";
 import { readCheck, unreached } from "../../../src/node/parse.ts";
 import type { Service, Surveyed } from "../../../src/playbook/contract/plugin.ts";
 import { noAnswer } from "../../../src/sim/model.ts";

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { DataCopy } from "../../../src/model/audit.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import { preconditionsOf, type Refusal } from "../../../src/model/refusal.ts";
-import type { Remedy } from "../../../src/model/remedy.ts";
-import type { Way } from "../../../src/model/way.ts";
+import type { DataCopy } from "../../../src/model/problems/audit.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { preconditionsOf, type Refusal } from "../../../src/model/problems/refusal.ts";
+import type { Remedy } from "../../../src/model/advice/remedy.ts";
+import type { Way } from "../../../src/model/advice/way.ts";
 import type { Blindness } from "./blindness.ts";
 
 export interface Statements {

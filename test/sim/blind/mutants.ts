@@ -8,7 +8,7 @@ const bug = (name: string, invariant: string, file: string, find: string, plant:
   isBlinded: true,
   edits: [{ file: `src/${file}.ts`, find, plant }],
 });
-const QUORUM = "rules/s24_unknown_quorum";
+const QUORUM = "rules/quorum/s24_unknown_quorum";
 
 /**
  * A bug that shows only with three matching faults, which takes hundreds of seeds or more. A unit test
@@ -90,7 +90,7 @@ export const blindMutants: readonly Mutant[] = [
   bug(
     "a member of unknown health is restarted as stalled",
     invariants.stop,
-    "rules/s05_health",
+    "rules/quorum/s05_health",
     "return asHealth(peers);",
     'return "unhealthy";',
   ),

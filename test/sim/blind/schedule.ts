@@ -6,17 +6,17 @@
  * @module
  */
 import type { ServiceRun } from "../../../src/engine/outside.ts";
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
-import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
+import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
+import { runRecovery } from "../../../src/engine/recovery/recover_and_restore.ts";
 import {
   recoveryChange,
   type RecoveryMethod,
   restoreChange,
   survey,
-} from "../../../src/engine/recovery_proposal.ts";
-import type { Happening, Outcome } from "../../../src/model/event.ts";
-import type { Target } from "../../../src/model/observation.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+} from "../../../src/engine/recovery/recovery_proposal.ts";
+import type { Happening, Outcome } from "../../../src/model/work/event.ts";
+import type { Target } from "../../../src/model/facts/observation.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";
 import { runCommand, valuesOf } from "../../../src/sim/command_line.ts";

@@ -7,8 +7,8 @@
 import type { Checks } from "../../../src/engine/view/node_checks.ts";
 import type { PathQuery, PathResult } from "../../../src/engine/probes/port_probe.ts";
 import type { Outside, ReturnNotes } from "../../../src/engine/outside.ts";
-import type { About, Fleet, Reply, Session } from "../../../src/model/fleet.ts";
-import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
+import type { About, Fleet, Reply, Session } from "../../../src/model/io/fleet.ts";
+import type { HostNode, NodeFacts } from "../../../src/model/facts/node.ts";
 import { unreached } from "../../../src/node/parse.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import type { Host } from "../../../src/sim/host.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../../src/model/node.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
 import { Ceph } from "../../../src/sim/ceph/model.ts";
 import { switchOff, switchOn } from "../../../src/sim/faults/random_faults.ts";
 import { votersOf } from "../../../src/sim/peer.ts";

@@ -18,7 +18,7 @@ const bug = (name: string, invariant: string, ...edits: readonly Edit[]): Mutant
 const admitsAnyRecord: readonly Edit[] = [
   edit("manager/former_hosts/record", "isReplaced && givenUp !== false", "isReplaced"),
   edit("manager/former_hosts/admission", "if (whyNotPermitted(", "if (false && whyNotPermitted("),
-  edit("model/former_host", "if (former.isGivenUp || ", "if (former.clusterId !== seen.clusterId || "),
+  edit("model/quorum/former_host", "if (former.isGivenUp || ", "if (former.clusterId !== seen.clusterId || "),
 ];
 
 /** Bugs in deciding which hosts a run may change (S33). */
@@ -26,7 +26,7 @@ const ownHosts: readonly Mutant[] = [
   bug(
     "a former member that serves in another quorum is added to the run",
     "without faults every run reaches the config",
-    edit("model/former_host", "hasTrustedList(facts.view) && !isListed ?", "false ?"),
+    edit("model/quorum/former_host", "hasTrustedList(facts.view) && !isListed ?", "false ?"),
   ),
   bug(
     "the hosts of a replaced cluster need not be given up",
@@ -59,13 +59,13 @@ const succession: readonly Mutant[] = [
   bug(
     "silent hosts count as given up",
     ONLY_OWN_HOSTS,
-    edit("classify/lineage", "isGoneByAddress(host) || (", 'host.state === "silent" || ('),
+    edit("classify/no_quorum/lineage", "isGoneByAddress(host) || (", 'host.state === "silent" || ('),
   ),
   bug(
     "a cluster that serves can be given up",
     OWN_CLIENTS,
     edit(
-      "classify/lineage",
+      "classify/no_quorum/lineage",
       "if (serves || answering.length >= needed) {",
       "if (gone.length === 0 && (serves || answering.length >= needed)) {",
     ),
@@ -73,7 +73,11 @@ const succession: readonly Mutant[] = [
   bug(
     "a copy publishes its addresses without a confirmation",
     OWN_CLIENTS,
-    edit("classify/accepted_cluster", "if (!isUnconfirmedCopy(target, seen)) return", "if (true) return"),
+    edit(
+      "classify/assessment/accepted_cluster",
+      "if (!isUnconfirmedCopy(target, seen)) return",
+      "if (true) return",
+    ),
   ),
 ];
 

@@ -6,14 +6,14 @@
  */
 import assert from "node:assert/strict";
 import type { Chosen } from "../../../src/config/config.ts";
-import type { SuccessionJudge } from "../../../src/engine/recovery_proposal.ts";
-import type { ApplyResult } from "../../../src/engine/run_lock.ts";
+import type { SuccessionJudge } from "../../../src/engine/recovery/recovery_proposal.ts";
+import type { ApplyResult } from "../../../src/engine/locks/run_lock.ts";
 import { compose, type Composed, type Composition } from "../../../src/manager/compose.ts";
 import { withFormerHosts } from "../../../src/manager/former_hosts/mod.ts";
 import { inStateOfGoneHosts } from "../../../src/manager/former_hosts/gone_hosts.ts";
 import { SuccessionOfCluster } from "../../../src/manager/former_hosts/succession.ts";
 import { inOwnState, recordingCluster } from "../../../src/manager/own_cluster.ts";
-import type { Store } from "../../../src/model/store.ts";
+import type { Store } from "../../../src/model/io/store.ts";
 import { valuesOf } from "../../../src/sim/command_line.ts";
 import type { Run } from "../../../src/sim/manager.ts";
 import type { EngineWork } from "../../../src/sim/surroundings.ts";

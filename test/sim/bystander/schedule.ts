@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { ApplyResult } from "../../../src/engine/run_lock.ts";
-import type { HostNode } from "../../../src/model/node.ts";
+import type { ApplyResult } from "../../../src/engine/locks/run_lock.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
 import type { Run } from "../../../src/sim/manager.ts";
 import { Random } from "../../../src/sim/random.ts";
 import { type PlayedSchedule, playSchedule } from "../../../src/sim/scenario.ts";

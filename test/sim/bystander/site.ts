@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../../src/model/node.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
 import { machineIdIn } from "../../../src/node/machine.ts";
 import type { Host } from "../../../src/sim/host.ts";
 import { idOf } from "../../../src/sim/random.ts";

@@ -6,7 +6,7 @@
  */
 import { cpSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Memory } from "../../../src/model/observation.ts";
+import type { Memory } from "../../../src/model/facts/observation.ts";
 import { StoredState } from "../../../src/sim/manager.ts";
 import { servicePaths } from "../../../src/state/paths.ts";
 

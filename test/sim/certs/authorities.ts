@@ -8,7 +8,7 @@ import { certificatesIn } from "../../../src/features/certs/certificate.ts";
 import { CertificateError } from "../../../src/features/certs/error.ts";
 import { namesExtension, newKey, x509 } from "../../../src/features/certs/library.ts";
 import type { Authority } from "../../../src/features/certs/authority.ts";
-import type { HostNode } from "../../../src/model/node.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
 
 export const DAY_MS = 86_400_000;
 /** The wall clock at day 0. */

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Outside } from "../../../src/engine/outside.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { CERTIFICATES, filesOf } from "../../../src/playbook/certificates.ts";
 import { pairs } from "../../../src/sim/commands.ts";
 import { failed, ok } from "../../../src/sim/shell.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "../../../src/model/node.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
 import type { Certificates, Leaf } from "../../../src/playbook/contract/capabilities/certificates.ts";
 import { filesOf } from "../../../src/playbook/certificates.ts";
 import type { Host } from "../../../src/sim/host.ts";

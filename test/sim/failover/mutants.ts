@@ -13,7 +13,7 @@ export const failoverMutants: readonly Mutant[] = [
   bug(
     "a reverted config publishes the replaced cluster",
     NO_REPLACED_CLUSTER,
-    "classify/accepted_cluster",
+    "classify/assessment/accepted_cluster",
     "replacedClusterIsBack(evidence.seen, evidence.memory) ??",
     "",
   ),
@@ -21,7 +21,7 @@ export const failoverMutants: readonly Mutant[] = [
     ...bug(
       "the times of the files order the data of two clusters",
       NEWEST_DATA,
-      "model/descent",
+      "model/history/descent",
       "return isSameCluster ? data.takenMs",
       "return true ? data.takenMs",
     ),
@@ -31,7 +31,7 @@ export const failoverMutants: readonly Mutant[] = [
   bug(
     "a replaced cluster's later backup is the newest",
     NEWEST_DATA,
-    "model/descent",
+    "model/history/descent",
     "other.takenMs < backup.takenMs &&",
     "false &&",
   ),

@@ -5,13 +5,13 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
-import { survey } from "../../../src/engine/recovery_proposal.ts";
-import { assessVerdict } from "../../../src/classify/assess.ts";
-import type { Assessment } from "../../../src/model/assessment.ts";
-import { Descent } from "../../../src/model/descent.ts";
-import type { Memory } from "../../../src/model/observation.ts";
-import type { Way } from "../../../src/model/way.ts";
+import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
+import { survey } from "../../../src/engine/recovery/recovery_proposal.ts";
+import { assessVerdict } from "../../../src/classify/assessment/assess.ts";
+import type { Assessment } from "../../../src/model/problems/assessment.ts";
+import { Descent } from "../../../src/model/history/descent.ts";
+import type { Memory } from "../../../src/model/facts/observation.ts";
+import type { Way } from "../../../src/model/advice/way.ts";
 import type { EngineWork } from "../../../src/sim/surroundings.ts";
 import { type Scene, Violated } from "../bystander/scene.ts";
 import type { Site } from "../bystander/site.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import type { StoredBackups } from "../../../src/model/stored_backups.ts";
+import type { StoredBackups } from "../../../src/model/history/stored_backups.ts";
 import type { Host } from "../../../src/sim/host.ts";
 import { type Entry, holds } from "../../../src/sim/peer.ts";
 import type { Succession } from "../bystander/scene.ts";

@@ -1,7 +1,7 @@
 /** Plays a story in one world, with its edit or without it, and reads the end state from the simulated hosts. */
-import { workKinds } from "../../../src/model/allowed_work.ts";
-import type { Policy } from "../../../src/model/observation.ts";
-import type { Settings } from "../../../src/model/settings.ts";
+import { workKinds } from "../../../src/model/policy/allowed_work.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
+import type { Settings } from "../../../src/model/settings/settings.ts";
 import { switchOff, switchOn, wipe } from "../../../src/sim/faults/random_faults.ts";
 import type { Host } from "../../../src/sim/host.ts";
 import { SimulatedManager } from "../../../src/sim/manager.ts";

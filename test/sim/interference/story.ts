@@ -1,5 +1,5 @@
 /** A story: a cluster, an edit of its config, what holds that edit back, and the faults that happen meanwhile. */
-import { type WorkKind, workKinds } from "../../../src/model/allowed_work.ts";
+import { type WorkKind, workKinds } from "../../../src/model/policy/allowed_work.ts";
 import { Random } from "../../../src/sim/random.ts";
 import { type Kind, type KindName, kinds } from "./services.ts";
 

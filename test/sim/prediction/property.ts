@@ -6,10 +6,10 @@
  *
  * `deno run -A test/sim/prediction/property.ts SERVICE FIRST [LAST]` plays a range of seeds.
  */
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
-import { changeTitle, namedChange } from "../../../src/model/change.ts";
-import type { ServicePlan } from "../../../src/model/plan.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
+import { changeTitle, namedChange } from "../../../src/model/work/change.ts";
+import type { ServicePlan } from "../../../src/model/work/plan.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { switchOff, wipe } from "../../../src/sim/faults/random_faults.ts";
 import { type Run, SimulatedManager } from "../../../src/sim/manager.ts";

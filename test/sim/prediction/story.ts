@@ -1,7 +1,7 @@
 /** Generates what `plan` and `apply` both begin with: a cluster, an edit of its config, a policy, and a stored memory. */
-import { workKinds } from "../../../src/model/allowed_work.ts";
-import { caseKey } from "../../../src/model/change_key.ts";
-import type { Memory, Policy } from "../../../src/model/observation.ts";
+import { workKinds } from "../../../src/model/policy/allowed_work.ts";
+import { caseKey } from "../../../src/model/work/change_key.ts";
+import type { Memory, Policy } from "../../../src/model/facts/observation.ts";
 import { Random } from "../../../src/sim/random.ts";
 
 /** The subjects that together have every model, with an edit of their settings. */

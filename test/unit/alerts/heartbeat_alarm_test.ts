@@ -3,8 +3,8 @@ import { dueAlerts } from "../../../src/alerts/due_alerts.ts";
 import { whyWithheld } from "../../../src/alerts/heartbeat_alarm.ts";
 import type { SentRecord } from "../../../src/alerts/sent_format.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
-import type { Happening } from "../../../src/model/event.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { Happening } from "../../../src/model/work/event.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { hostDown, summaryOf } from "./receiver.ts";
 
 const refusal = { rule: "S4", evidence: "something is wrong", unblock: "repair it" } as const;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as v from "valibot";
-import type { Failure, Happening } from "../../../src/model/event.ts";
-import type { Trouble } from "../../../src/model/fleet.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import type { Failure, Happening } from "../../../src/model/work/event.ts";
+import type { Trouble } from "../../../src/model/io/fleet.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import type { RunSummary } from "../../../src/alerts/run_summary.ts";
 import type { AlertOptions } from "../../../src/alerts/alert_options.ts";
 import { afterDelivery, type AlertIncident, SERVICE } from "../../../src/alerts/incident.ts";

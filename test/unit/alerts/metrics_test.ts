@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import type { RunSummary } from "../../../src/alerts/run_summary.ts";
 import { metricsText, type Samples, samplesIn, updated, withBackups } from "../../../src/alerts/metrics.ts";
 import { world } from "../engine/world.ts";

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { signals } from "../../../src/alerts/notifier.ts";
 import { add, type RunSummary } from "../../../src/alerts/run_summary.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
-import type { Happening } from "../../../src/model/event.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import type { Happening } from "../../../src/model/work/event.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { events } from "../report/samples.ts";
 
 export const summaryOf = (happenings: readonly Happening[], service = "metadata"): RunSummary =>

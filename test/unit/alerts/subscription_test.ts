@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { isSubscribed } from "../../../src/alerts/incident.ts";
-import type { Reason } from "../../../src/model/reason.ts";
+import type { Reason } from "../../../src/model/problems/reason.ts";
 
 const refused = (reason: Reason) =>
   ({ key: "k", kind: "refusal", mayPass: false, evidence: "", reason }) as const;

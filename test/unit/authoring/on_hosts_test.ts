@@ -10,8 +10,8 @@ import { differences } from "../../../src/authoring/conformance/differences.ts";
 import { isDueToCommand } from "../../../src/authoring/on_hosts/attribution.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
 import { project } from "../../../src/playbook/projection.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { TEST_SERVICE } from "../../../src/rules/test_hosts.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
+import { TEST_SERVICE } from "../../../src/rules/hosts/test_hosts.ts";
 import { cluster, holds, idOf, target, unreachable } from "../core_samples.ts";
 
 const seen = cluster(target("n1 n2 n3", "n1 n2 n3 n4"), "n1 n2 n3");

@@ -4,9 +4,9 @@ import type { Asked, Change, NodeFacts, Observation } from "../../../mod.ts";
 import { cephMon } from "../../../plugins/ceph-mon/mod.ts";
 import { settingsIn } from "../../../plugins/ceph-mon/settings/effective.ts";
 import { runningIn } from "../../../plugins/ceph-mon/settings/running.ts";
-import { memberOn } from "../../../src/model/observation.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
-import { joinsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
+import { joinsUnlikePeers } from "../../../src/rules/membership/s12_joiner_settings.ts";
 import { cluster, host, input, sick, target } from "../core_samples.ts";
 
 const desired = target("n1 n2 n3 n4");

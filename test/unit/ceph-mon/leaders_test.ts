@@ -9,11 +9,11 @@ import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { withoutMargin } from "../../../src/features/audit/member_failures.ts";
 import { afterFailure, lostHost } from "../../../src/features/readiness/failures.ts";
-import { memberOn } from "../../../src/model/observation.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { flawOf } from "../../../src/playbook/dsl/validate_step.ts";
-import { forbidsChange } from "../../../src/rules/changes.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsChange } from "../../../src/rules/quorum/changes.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { cluster, empty, host, input, type Over, sick, target, unreachable, view } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";

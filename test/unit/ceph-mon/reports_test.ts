@@ -7,15 +7,15 @@ import { monitorForbids } from "../../../plugins/ceph-mon/forbids.ts";
 import { hasMoved } from "../../../plugins/ceph-mon/settings/address_change.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Judge } from "../../../src/classify/input.ts";
-import { countStalls } from "../../../src/classify/stalled.ts";
+import { countStalls } from "../../../src/classify/repairs/stalled.ts";
 import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { withRequirements } from "../../../src/features/diagnosis/requirements/mod.ts";
 import { unhealthyNodes } from "../../../src/features/diagnosis/unhealthy.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Memory, Observation } from "../../../src/model/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Memory, Observation } from "../../../src/model/facts/observation.ts";
 import { observe, type ObservedService } from "../../../src/observe/observe.ts";
-import { warningsOf } from "../../../src/classify/warnings.ts";
+import { warningsOf } from "../../../src/classify/assessment/warnings.ts";
 import { cannotBeginOn } from "../../../src/rules/recovery/s19_new_cluster.ts";
 import {
   cluster,

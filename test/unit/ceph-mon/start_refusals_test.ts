@@ -4,7 +4,7 @@ import { monitorForbids } from "../../../plugins/ceph-mon/forbids.ts";
 import { nameTwice } from "../../../plugins/ceph-mon/settings/monitor_names.ts";
 import { settingsIn } from "../../../plugins/ceph-mon/settings/effective.ts";
 import type { Change, NodeFacts } from "../../../mod.ts";
-import { requestedTask } from "../../../src/classify/requests.ts";
+import { requestedTask } from "../../../src/classify/upkeep/requests.ts";
 import { cluster, holds, host, target } from "../core_samples.ts";
 import { view } from "../node/host.ts";
 

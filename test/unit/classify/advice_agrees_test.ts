@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
-import { assess } from "../../../src/classify/assess.ts";
-import { chooseRecovery, chooseRestore } from "../../../src/classify/recovery.ts";
-import { isRefused, propose, restoreChange } from "../../../src/engine/recovery_proposal.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import { chooseRecovery, chooseRestore } from "../../../src/classify/no_quorum/recovery.ts";
+import { isRefused, propose, restoreChange } from "../../../src/engine/recovery/recovery_proposal.ts";
 import { assessmentJson } from "../../../src/report/assessment_json.ts";
 import { withoutQuorum } from "../../../src/observe/without_quorum.ts";
 import { cluster, clusterId, empty, holds, input, latch, place, target } from "../core_samples.ts";

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import { statusText } from "../../../src/features/status/text.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Policy } from "../../../src/model/observation.ts";
-import { foreignData } from "../../../src/rules/s03_identity.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
+import { foreignData } from "../../../src/rules/identity/s03_identity.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { ink } from "../../../src/report/lines.ts";
 import {

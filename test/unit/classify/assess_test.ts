@@ -1,11 +1,11 @@
 /** The assessment: the first problem, the next action, and what is promised about the future. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Policy } from "../../../src/model/observation.ts";
-import { nodesOf } from "../../../src/model/problem.ts";
-import type { Objection } from "../../../src/model/refusal.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
+import { nodesOf } from "../../../src/model/problems/problem.ts";
+import type { Objection } from "../../../src/model/problems/refusal.ts";
 import {
   cluster,
   clusterId,

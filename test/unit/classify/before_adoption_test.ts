@@ -1,6 +1,6 @@
 /** An obstacle to adoption never hides an outage, and the rules judge its advice. */
 import assert from "node:assert/strict";
-import { assessRemark, assessUnmanaged } from "../../../src/classify/before_adoption.ts";
+import { assessRemark, assessUnmanaged } from "../../../src/classify/assessment/before_adoption.ts";
 import type { SetupObstacle } from "../../../src/playbook/contract/adopt.ts";
 import { cluster, down, input, target } from "../core_samples.ts";
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Member, Observation } from "../../../src/model/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Member, Observation } from "../../../src/model/facts/observation.ts";
 import {
   cluster,
   clusterId,

@@ -1,11 +1,11 @@
 /** From an observation to one verdict. */
 import assert from "node:assert/strict";
 import { sh } from "../../../mod.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import type { Change } from "../../../src/model/change.ts";
+import type { Change } from "../../../src/model/work/change.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import type { Member, Policy } from "../../../src/model/observation.ts";
+import type { Member, Policy } from "../../../src/model/facts/observation.ts";
 import {
   cluster,
   clusterId,

@@ -1,13 +1,13 @@
 /** Damaged data, `quorate rebuild`, and units that depend on the service. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Objection } from "../../../src/model/refusal.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Objection } from "../../../src/model/problems/refusal.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { changeText } from "../../../src/report/plan_change_block.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { healthOf } from "../../../src/rules/s05_health.ts";
-import { forbidsStopForRebuild } from "../../../src/rules/s15_set_aside.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
+import { healthOf } from "../../../src/rules/quorum/s05_health.ts";
+import { forbidsStopForRebuild } from "../../../src/rules/data/s15_set_aside.ts";
 import {
   cluster,
   clusterId,

@@ -1,11 +1,11 @@
 /** The advice orders the data of two clusters by descent, whatever the times of their files. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import type { Aside, NodeFacts } from "../../../src/model/node.ts";
-import type { Memory, Observation } from "../../../src/model/observation.ts";
-import type { OldHost } from "../../../src/model/old_cluster.ts";
+import type { Aside, NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Memory, Observation } from "../../../src/model/facts/observation.ts";
+import type { OldHost } from "../../../src/model/history/old_cluster.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { cluster, holds, input, latch, place, sick, target, unreachable } from "../core_samples.ts";

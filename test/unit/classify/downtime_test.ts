@@ -1,6 +1,6 @@
 /** How long a member counts as down. */
 import assert from "node:assert/strict";
-import type { Memory } from "../../../src/model/observation.ts";
+import type { Memory } from "../../../src/model/facts/observation.ts";
 import type { Freeze } from "../../../src/classify/input.ts";
 import { Random } from "../../../src/sim/random.ts";
 import { afterPreparation, isDown, nextDue, withDowntime } from "../../../src/classify/spares/downtime.ts";

@@ -1,10 +1,10 @@
 /** The remains of a replaced cluster are fenced first, and are no conflict (S19). */
 import assert from "node:assert/strict";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import { foreignData } from "../../../src/rules/s03_identity.ts";
-import { forbidsSetAside } from "../../../src/rules/s15_set_aside.ts";
+import { foreignData } from "../../../src/rules/identity/s03_identity.ts";
+import { forbidsSetAside } from "../../../src/rules/data/s15_set_aside.ts";
 import {
   cluster,
   clusterId,

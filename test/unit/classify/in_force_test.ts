@@ -1,10 +1,10 @@
 /** While an edit waits, a repair restores what is in force. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { decide } from "../../../src/classify/decide.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { withLeavingVoters } from "../../../src/classify/in_force.ts";
-import type { Memory, Policy } from "../../../src/model/observation.ts";
+import type { Memory, Policy } from "../../../src/model/facts/observation.ts";
 import { cluster, clusterId, empty, input, latch, type Over, target, unreachable } from "../core_samples.ts";
 import { crashed, hosts, over, text, three } from "./judge.ts";
 

@@ -1,11 +1,11 @@
 /** The rules judge advice for work by hand. */
 import assert from "node:assert/strict";
-import { assess, assessVerdict } from "../../../src/classify/assess.ts";
+import { assess, assessVerdict } from "../../../src/classify/assessment/assess.ts";
 import { judgeAdvice } from "../../../src/classify/advice/manual_advice.ts";
-import { listsDiffer } from "../../../src/model/member_lists.ts";
-import type { BlockedPath } from "../../../src/model/network.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
-import type { Remedy } from "../../../src/model/remedy.ts";
+import { listsDiffer } from "../../../src/model/quorum/member_lists.ts";
+import type { BlockedPath } from "../../../src/model/network/network.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
+import type { Remedy } from "../../../src/model/advice/remedy.ts";
 import { recount } from "../../../src/playbook/projection.ts";
 import { cluster, down, input, target, view } from "../core_samples.ts";
 

@@ -3,7 +3,7 @@ import { etcd } from "../../../plugins/etcd/mod.ts";
 import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { cluster, input, place, sick, target } from "../core_samples.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3");

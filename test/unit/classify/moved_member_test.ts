@@ -1,7 +1,7 @@
 /** The next action for a member whose host has a new address. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { cluster, clusterId, holds, input, latch, masked, target } from "../core_samples.ts";
 
 function nextAction(facts: Partial<NodeFacts>) {

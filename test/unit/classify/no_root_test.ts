@@ -1,7 +1,7 @@
 /** Without root on any node, the lack of root is the only problem. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import type { Assessment } from "../../../src/model/assessment.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { Assessment } from "../../../src/model/problems/assessment.ts";
 import { withoutRoot } from "../../../src/node/without_root.ts";
 import { cluster, down, input, type Over, sick, target, unreachable } from "../core_samples.ts";
 

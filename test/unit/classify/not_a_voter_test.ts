@@ -3,10 +3,10 @@
  * https://blog.schwarzeni.com/2025/12/20/kafka-raft-%E6%A8%A1%E5%BC%8F%E6%97%A0%E6%B3%95%E9%80%89%E4%B8%BB%E9%97%AE%E9%A2%98%E4%BB%8B%E7%BB%8D%E5%8F%8A%E6%AD%A2%E6%8D%9F%E6%96%B9%E5%BC%8F%E7%A0%94%E7%A9%B6
  */
 import assert from "node:assert/strict";
-import { restartOrLost } from "../../../src/classify/lost_quorum.ts";
+import { restartOrLost } from "../../../src/classify/no_quorum/lost_quorum.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { wayOut } from "../../../src/classify/advice/way_out.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { recoveryNotNeeded } from "../../../src/rules/recovery/s19_recover_not_needed.ts";
 import { checkedSurvivors } from "../../../src/playbook/survey/survivors.ts";
 import { cluster, clusterId, holds, input, recorded, target, unreachable, view } from "../core_samples.ts";

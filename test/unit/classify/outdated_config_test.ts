@@ -1,9 +1,9 @@
 /** n4 has replaced n3. The config is from before that. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import type { Assessment } from "../../../src/model/assessment.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Observation, Policy } from "../../../src/model/observation.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { Assessment } from "../../../src/model/problems/assessment.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Observation, Policy } from "../../../src/model/facts/observation.ts";
 import { cluster, host, input, recorded, target, unreachable } from "../core_samples.ts";
 
 interface Situation {

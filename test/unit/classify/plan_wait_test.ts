@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import type { ApprovedPlan } from "../../../src/model/approval_record.ts";
-import type { Policy } from "../../../src/model/observation.ts";
-import { hasBeenOpenFor } from "../../../src/model/time_window.ts";
-import { withConfigSince } from "../../../src/rules/undone_plan.ts";
+import type { ApprovedPlan } from "../../../src/model/policy/approval_record.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
+import { hasBeenOpenFor } from "../../../src/model/policy/time_window.ts";
+import { withConfigSince } from "../../../src/rules/policy/undone_plan.ts";
 import { cluster, input, type Over, target } from "../core_samples.ts";
 import { crashed, hosts, text, three } from "./judge.ts";
 

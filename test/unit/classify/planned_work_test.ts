@@ -1,6 +1,6 @@
 /** Tests the pure logic of planned maintenance: marks, client addresses and zones. */
 import assert from "node:assert/strict";
-import { type EndpointFormat, endpointsText } from "../../../src/model/endpoints.ts";
+import { type EndpointFormat, endpointsText } from "../../../src/model/network/endpoints.ts";
 import { maintenanceLines, readMaintenance } from "../../../src/node/maintenance_mark.ts";
 import { withMaintenance } from "../../../src/observe/maintenance.ts";
 import { zoneNotices } from "../../../src/rules/reports/zones.ts";

@@ -1,7 +1,7 @@
 /** The loss of a restore, if the newest backup is of a cluster that a recovery has replaced. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import { copyMark, type Memory } from "../../../src/model/observation.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import { copyMark, type Memory } from "../../../src/model/facts/observation.ts";
 import { cluster, input, target } from "../core_samples.ts";
 
 const three = target("n1 n2 n3");

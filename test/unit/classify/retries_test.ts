@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { subjectOf } from "../../../src/model/change.ts";
-import type { Memory, Observation, Target } from "../../../src/model/observation.ts";
+import { subjectOf } from "../../../src/model/work/change.ts";
+import type { Memory, Observation, Target } from "../../../src/model/facts/observation.ts";
 import { cluster, clusterId, down, input, sick, target } from "../core_samples.ts";
 
 const DAY_MS = 86_400_000;

@@ -1,8 +1,8 @@
 /** The advice when all data seems lost, but some was set aside. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import type { Aside, NodeFacts } from "../../../src/model/node.ts";
-import type { Way } from "../../../src/model/way.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { Aside, NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Way } from "../../../src/model/advice/way.ts";
 import { sectionsOf } from "../../../src/report/first_screen.ts";
 import { cluster, clusterId, down, empty, input, place, sick, target } from "../core_samples.ts";
 

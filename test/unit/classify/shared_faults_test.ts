@@ -1,8 +1,8 @@
 /** Tests the first screen of `status` for members that have their data but do not form a cluster. */
 import assert from "node:assert/strict";
-import { assess, knownCauses } from "../../../src/classify/assess.ts";
-import type { NodeFacts, RecordedMember } from "../../../src/model/node.ts";
-import type { FailedTest } from "../../../src/model/problem.ts";
+import { assess, knownCauses } from "../../../src/classify/assessment/assess.ts";
+import type { NodeFacts, RecordedMember } from "../../../src/model/facts/node.ts";
+import type { FailedTest } from "../../../src/model/problems/problem.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
 import {

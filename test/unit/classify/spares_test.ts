@@ -1,9 +1,9 @@
 /** Which nodes are desired when a member is down and the service has spares. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { cannotJoin } from "../../../src/classify/join_objection.ts";
+import { cannotJoin } from "../../../src/classify/membership/join_objection.ts";
 import { cannotStart } from "../../../src/engine/steps/failed_preflight.ts";
-import type { Memory } from "../../../src/model/observation.ts";
+import type { Memory } from "../../../src/model/facts/observation.ts";
 import { withSpares } from "../../../src/classify/spares/desired.ts";
 import { cluster, host, input, sick, target, unreachable } from "../core_samples.ts";
 

@@ -1,17 +1,17 @@
 /** A member that runs but does not serve, or cannot write. */
 import assert from "node:assert/strict";
 import { fatalLine } from "../../../plugins/zookeeper/check/damage.ts";
-import { findRepairs } from "../../../src/classify/crashed_or_wiped.ts";
+import { findRepairs } from "../../../src/classify/repairs/crashed_or_wiped.ts";
 import type { Finding } from "../../../src/classify/input.ts";
-import { countStalls, notServing } from "../../../src/classify/stalled.ts";
+import { countStalls, notServing } from "../../../src/classify/repairs/stalled.ts";
 import { advised } from "../../../src/classify/advice/refusal_advice.ts";
-import type { Change } from "../../../src/model/change.ts";
-import type { Activity, NodeFacts, WriteFault } from "../../../src/model/node.ts";
-import type { Member, Memory, Observation, Policy } from "../../../src/model/observation.ts";
-import type { RequestedWork } from "../../../src/model/request.ts";
+import type { Change } from "../../../src/model/work/change.ts";
+import type { Activity, NodeFacts, WriteFault } from "../../../src/model/facts/node.ts";
+import type { Member, Memory, Observation, Policy } from "../../../src/model/facts/observation.ts";
+import type { RequestedWork } from "../../../src/model/work/request.ts";
 import { readActivity, repeatedError } from "../../../src/node/activity.ts";
-import { diskFault } from "../../../src/rules/node_fit.ts";
-import { restartPreflightRefusal } from "../../../src/rules/s12_restart_preflight.ts";
+import { diskFault } from "../../../src/rules/hosts/node_fit.ts";
+import { restartPreflightRefusal } from "../../../src/rules/hosts/s12_restart_preflight.ts";
 import { isDown } from "../../../src/classify/spares/downtime.ts";
 import { cluster, host, idOf, input, sick, target, view } from "../core_samples.ts";
 

@@ -1,7 +1,7 @@
 /** Quorate takes over a slow start, so that the unit's timeout does not kill a member that loads its data. */
 import assert from "node:assert/strict";
 import type { Input } from "../../../src/classify/input.ts";
-import type { UnitFacts } from "../../../src/model/node.ts";
+import type { UnitFacts } from "../../../src/model/facts/node.ts";
 import { crashed, judge, over, three } from "./judge.ts";
 
 const starting = (restarts: number, active: UnitFacts["active"] = "activating") =>

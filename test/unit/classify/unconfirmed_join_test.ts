@@ -1,7 +1,7 @@
 /** What Quorate does and reports while a node has the mark of a join. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import {
   cluster,
   clusterId,

@@ -3,11 +3,11 @@
  * https://github.com/kubernetes/kubeadm/issues/2997, https://github.com/etcd-io/etcd/issues/13730
  */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import type { Assessment } from "../../../src/model/assessment.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { Assessment } from "../../../src/model/problems/assessment.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import {
   cluster,
   clusterId,

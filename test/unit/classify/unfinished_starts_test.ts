@@ -1,9 +1,9 @@
 /** A member that serves has not converged while its unit is still starting, or has temporary settings. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import type { UnitFacts } from "../../../src/model/node.ts";
-import type { Member } from "../../../src/model/observation.ts";
+import type { UnitFacts } from "../../../src/model/facts/node.ts";
+import type { Member } from "../../../src/model/facts/observation.ts";
 import { systemd } from "../../../src/supervisors/systemd/mod.ts";
 import { cluster, input, target } from "../core_samples.ts";
 

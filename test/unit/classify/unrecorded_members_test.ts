@@ -1,7 +1,7 @@
 /** A healthy member whose identity cannot be recorded. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { cluster, input, place, target } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input, Judge } from "../../../src/classify/input.ts";
-import { memberOn } from "../../../src/model/observation.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
 import { cluster, input, type Over, sick, target } from "../core_samples.ts";
 import { text } from "./judge.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { cluster, input, type Over, target, unreachable } from "../core_samples.ts";
 import { crashed, judge, over, text, three } from "./judge.ts";
 

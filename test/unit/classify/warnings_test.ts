@@ -1,6 +1,6 @@
 /** Which exits of a member are worth a warning. */
 import assert from "node:assert/strict";
-import { warningsOf } from "../../../src/classify/warnings.ts";
+import { warningsOf } from "../../../src/classify/assessment/warnings.ts";
 import { cluster, policy, sick, target } from "../core_samples.ts";
 
 const hold = { token: "t", by: "alice", why: "", cluster: "c", untilMs: 2_000_000 };

@@ -5,10 +5,10 @@ import type { Input, Judge } from "../../../src/classify/input.ts";
 import type { Copies } from "../../../src/classify/advice/copies.ts";
 import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import { cannotStart } from "../../../src/engine/steps/failed_preflight.ts";
-import type { BlockedPath } from "../../../src/model/network.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import { allObjections, eachOf, type Objection, type Refusal } from "../../../src/model/refusal.ts";
-import { unfit } from "../../../src/rules/node_fit.ts";
+import type { BlockedPath } from "../../../src/model/network/network.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import { allObjections, eachOf, type Objection, type Refusal } from "../../../src/model/problems/refusal.ts";
+import { unfit } from "../../../src/rules/hosts/node_fit.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import {
   cluster,

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { approving, awaitsApproval } from "../../../src/model/allowed_work.ts";
-import { waitingText } from "../../../src/model/deferral.ts";
-import type { Policy } from "../../../src/model/observation.ts";
-import { nextOpeningMs } from "../../../src/model/time_window.ts";
+import { approving, awaitsApproval } from "../../../src/model/policy/allowed_work.ts";
+import { waitingText } from "../../../src/model/policy/deferral.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
+import { nextOpeningMs } from "../../../src/model/policy/time_window.ts";
 import type { ServiceTask } from "../../../src/playbook/dsl/task.ts";
 import { restartStep } from "../../../src/playbook/standard/steps.ts";
 import { cluster, empty, host, input, type Over, policy, target, unreachable } from "../core_samples.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nearest } from "../../../src/model/did_you_mean.ts";
+import { nearest } from "../../../src/model/advice/did_you_mean.ts";
 
 Deno.test("a swap of adjacent letters counts as one edit", () => {
   assert.equal(nearest("ectd", ["etcd"]), "etcd");

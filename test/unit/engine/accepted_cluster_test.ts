@@ -4,9 +4,9 @@ import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { viewOf } from "../../../src/engine/view/view.ts";
 import { chooseSource } from "../../../src/features/backup/choose_follower.ts";
 import type { Backups } from "../../../src/features/backup/records.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import { withCopyName } from "../../../src/model/unconfirmed_copy.ts";
-import { notAccepted } from "../../../src/classify/accepted_cluster.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import { withCopyName } from "../../../src/model/policy/unconfirmed_copy.ts";
+import { notAccepted } from "../../../src/classify/assessment/accepted_cluster.ts";
 import { cluster, clusterId, holds, latch, target } from "../core_samples.ts";
 import { type World, world } from "./world.ts";
 

@@ -15,8 +15,8 @@ import {
   voter,
 } from "../../../mod.ts";
 import { applyService } from "../../../src/engine/apply.ts";
-import type { Happening } from "../../../src/model/event.ts";
-import { exitCodeOf } from "../../../src/model/exit_codes.ts";
+import type { Happening } from "../../../src/model/work/event.ts";
+import { exitCodeOf } from "../../../src/model/problems/exit_codes.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";

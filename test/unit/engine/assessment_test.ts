@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { messageOf } from "../../../src/alerts/message.ts";
 import { add, type RunSummary } from "../../../src/alerts/run_summary.ts";
 import { runLoop } from "../../../src/engine/apply.ts";
-import { begin } from "../../../src/engine/run_lock.ts";
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
+import { begin } from "../../../src/engine/locks/run_lock.ts";
+import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
 import { sectionsOf } from "../../../src/report/first_screen.ts";
 import { target } from "../core_samples.ts";
 import { ends, World } from "./world.ts";
-import { assessVerdict } from "../../../src/classify/assess.ts";
+import { assessVerdict } from "../../../src/classify/assessment/assess.ts";
 
 /** n4 and n5 are to join, and no host can resolve the addresses of the `unresolvable` ones. */
 function worldWith(...unresolvable: readonly string[]): World {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { CheckAhead } from "../../../src/engine/steps/check_ahead.ts";
 import { JUST_NOW_MS, viewOf } from "../../../src/engine/view/view.ts";
-import { memberOn } from "../../../src/model/observation.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { configures, type Effect, effect, nothing, starts } from "../../../src/playbook/dsl/effect.ts";
 import { all, healthy, voter } from "../../../src/playbook/dsl/probe.ts";

@@ -1,8 +1,8 @@
 /** An election is reported as a lost quorum only after the service's timeout. */
 import assert from "node:assert/strict";
-import { afterElection } from "../../../src/engine/election.ts";
+import { afterElection } from "../../../src/engine/waits/election.ts";
 import type { View } from "../../../src/engine/view/view.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { cluster, down, input, target } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";

@@ -1,6 +1,6 @@
 /** Tests `forget`: the order of its steps, its locks, and what remains after a failure. */
 import assert from "node:assert/strict";
-import { forgetCluster as forgetOf } from "../../../src/engine/forget.ts";
+import { forgetCluster as forgetOf } from "../../../src/engine/recovery/forget.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";

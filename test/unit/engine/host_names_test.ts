@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { unresolvableAddress } from "../../../src/engine/probes/dns_check.ts";
-import type { Change } from "../../../src/model/change.ts";
-import type { HostNode } from "../../../src/model/node.ts";
-import type { Observation, Target } from "../../../src/model/observation.ts";
+import type { Change } from "../../../src/model/work/change.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
+import type { Observation, Target } from "../../../src/model/facts/observation.ts";
 import { cluster, target } from "../core_samples.ts";
 import { ends, World } from "./world.ts";
 

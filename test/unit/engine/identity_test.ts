@@ -1,11 +1,11 @@
 /** S3, S27: what must be proven before members count as one cluster, and before their first latches. */
 import assert from "node:assert/strict";
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
-import { provenEqual } from "../../../src/model/divergence.ts";
-import type { Fingerprint, NodeFacts, ServiceView } from "../../../src/model/node.ts";
+import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
+import { provenEqual } from "../../../src/model/history/divergence.ts";
+import type { Fingerprint, NodeFacts, ServiceView } from "../../../src/model/facts/node.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { node, nothing, run, sh, step } from "../../../mod.ts";
-import { toEqualLists } from "../../../src/model/member_lists.ts";
+import { toEqualLists } from "../../../src/model/quorum/member_lists.ts";
 import { recorded, target, view } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World, world } from "./world.ts";

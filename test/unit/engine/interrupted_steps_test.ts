@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { anyVoter, fetch, nothing, step } from "../../../mod.ts";
-import type { Reply } from "../../../src/model/fleet.ts";
+import type { Reply } from "../../../src/model/io/fleet.ts";
 import { fakeService } from "../fake_service.ts";
 import { target } from "../core_samples.ts";
 import { ends, exited, hosts, World, world } from "./world.ts";

@@ -13,7 +13,7 @@ import {
   step,
 } from "../../../mod.ts";
 import { lanesOf, stagesOf } from "../../../src/engine/steps/parallel_lanes.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World } from "./world.ts";

@@ -2,8 +2,8 @@
  * A run takes its lease before the first check, verifies it before each effect, and releases it at the end.
  */
 import assert from "node:assert/strict";
-import { type LeaseHold, type Leases, nodeLocksOnly } from "../../../src/engine/lease.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import { type LeaseHold, type Leases, nodeLocksOnly } from "../../../src/engine/locks/lease.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { target } from "../core_samples.ts";
 import { World } from "./world.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { listedEndpoints } from "../../../plugins/kafka-kraft/advertised.ts";
 import { listedAddresses } from "../../../plugins/zookeeper/address.ts";
 import { atListedAddresses } from "../../../src/engine/probes/network_paths.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { cluster, target } from "../core_samples.ts";
 
 const held = cluster(target("n1 n2"), "n1 n2");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { applyService } from "../../../src/engine/apply.ts";
-import { inTurn, type OtherRun } from "../../../src/engine/lock_wait.ts";
+import { inTurn, type OtherRun } from "../../../src/engine/locks/lock_wait.ts";
 import { target } from "../core_samples.ts";
 import { World } from "./world.ts";
 

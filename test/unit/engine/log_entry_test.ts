@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { logEntryOf } from "../../../src/engine/steps/log_entry.ts";
-import type { Fleet } from "../../../src/model/fleet.ts";
+import type { Fleet } from "../../../src/model/io/fleet.ts";
 import { type World, world } from "./world.ts";
 
 /** Applies the world, and returns the lines that its nodes would write. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { compareData } from "../../../src/engine/probes/data_and_network_checks.ts";
 import { viewOf } from "../../../src/engine/view/view.ts";
-import type { Fingerprint } from "../../../src/model/node.ts";
+import type { Fingerprint } from "../../../src/model/facts/node.ts";
 import { world } from "./world.ts";
 
 const HASH: Fingerprint = { at: "revision 1", is: "hash 1" };

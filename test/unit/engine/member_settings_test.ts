@@ -11,18 +11,18 @@ import {
   settingsTable,
 } from "../../../mod.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
-import { outOfSync } from "../../../src/model/assessment.ts";
-import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
-import type { Policy } from "../../../src/model/observation.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
+import { outOfSync } from "../../../src/model/problems/assessment.ts";
+import type { HostNode, NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { assessmentJson } from "../../../src/report/assessment_json.ts";
-import { joinsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
+import { joinsUnlikePeers } from "../../../src/rules/membership/s12_joiner_settings.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { cluster, clusterId, empty, host, input, sick, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World } from "./world.ts";
-import { assessVerdict } from "../../../src/classify/assess.ts";
+import { assessVerdict } from "../../../src/classify/assessment/assess.ts";
 
 type Values = Record<string, string>;
 

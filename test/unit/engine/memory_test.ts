@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
-import { failedOnce, joinTimeLeft, remember, withoutAttempts } from "../../../src/engine/stored_memory.ts";
-import { tryKey } from "../../../src/model/change_key.ts";
-import type { Memory } from "../../../src/model/observation.ts";
+import {
+  failedOnce,
+  joinTimeLeft,
+  remember,
+  withoutAttempts,
+} from "../../../src/engine/memory/stored_memory.ts";
+import { tryKey } from "../../../src/model/work/change_key.ts";
+import type { Memory } from "../../../src/model/facts/observation.ts";
 import { cluster, clusterId, host, idOf, place, sick, target } from "../core_samples.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");

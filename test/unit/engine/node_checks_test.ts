@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { nodeChecks } from "../../../src/engine/view/node_checks.ts";
-import type { Fleet, Reply } from "../../../src/model/fleet.ts";
+import type { Fleet, Reply } from "../../../src/model/io/fleet.ts";
 import { host } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 

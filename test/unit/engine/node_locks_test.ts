@@ -1,6 +1,6 @@
 /** The argument of docs/design/engine.md, checked for every set of locks in small clusters. */
 import assert from "node:assert/strict";
-import { tooFewToLock } from "../../../src/engine/node_locks.ts";
+import { tooFewToLock } from "../../../src/engine/locks/node_locks.ts";
 import { cluster, target, unreachable } from "../core_samples.ts";
 
 interface MemberList {

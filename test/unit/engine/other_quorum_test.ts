@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { effect, node, run, type Service, sh, step } from "../../../mod.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import type { ServingQuorum } from "../../../src/playbook/contract/plugin.ts";
-import { otherQuorumServes } from "../../../src/rules/s03_other_quorum.ts";
+import { otherQuorumServes } from "../../../src/rules/identity/s03_other_quorum.ts";
 import { cluster, clusterId, host, place, recorded, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { hosts, World } from "./world.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Freeze } from "../../../src/classify/input.ts";
 import type { Clock } from "../../../src/engine/clock.ts";
 import { RenewedPeerReports } from "../../../src/engine/view/peer_renewal.ts";
-import type { Tri } from "../../../src/model/tri.ts";
+import type { Tri } from "../../../src/model/facts/tri.ts";
 import { Time } from "../../../src/sim/time.ts";
 import { host, recorded } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

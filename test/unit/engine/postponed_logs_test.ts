@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import type { HostNode } from "../../../mod.ts";
-import { type Disturbance, totalOf } from "../../../src/model/stability.ts";
+import { type Disturbance, totalOf } from "../../../src/model/facts/stability.ts";
 import { world } from "./world.ts";
 
 Deno.test("a repair begins before the logs are read, and its run still counts the elections", async () => {

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { node, preflightOn, run, type Service, sh, step } from "../../../mod.ts";
-import { badOrder } from "../../../src/rules/order.ts";
+import { badOrder } from "../../../src/rules/steps/order.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, World, world } from "./world.ts";

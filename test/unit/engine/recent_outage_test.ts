@@ -1,6 +1,6 @@
 /** S6 after an outage. Source: http://status.serverdensity.com/incidents/mkndjdppmhpf. */
 import assert from "node:assert/strict";
-import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

@@ -4,15 +4,15 @@
  */
 import assert from "node:assert/strict";
 import { effect, fenced, node, nothing, run, type Service, sh, type Step, step } from "../../../mod.ts";
-import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
+import { runRecovery } from "../../../src/engine/recovery/recover_and_restore.ts";
 import {
   type Proposal,
   proposeRecovery,
   recoveryChange,
   type RecoveryMethod,
-} from "../../../src/engine/recovery_proposal.ts";
-import type { ServiceView } from "../../../src/model/node.ts";
-import type { Memory } from "../../../src/model/observation.ts";
+} from "../../../src/engine/recovery/recovery_proposal.ts";
+import type { ServiceView } from "../../../src/model/facts/node.ts";
+import type { Memory } from "../../../src/model/facts/observation.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { StateError } from "../../../src/state/state_error.ts";
 import { clusterId, host, target, view } from "../core_samples.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
-import { checkForReport } from "../../../src/engine/report_check.ts";
+import { checkForReport } from "../../../src/engine/decision/report_check.ts";
 import { target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World } from "./world.ts";

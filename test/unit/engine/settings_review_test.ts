@@ -1,11 +1,11 @@
 /** Which former settings a started member is compared with. */
 import assert from "node:assert/strict";
-import { RunMemory } from "../../../src/engine/run_memory.ts";
-import { awaitSettings } from "../../../src/engine/settings_review.ts";
+import { RunMemory } from "../../../src/engine/memory/run_memory.ts";
+import { awaitSettings } from "../../../src/engine/change/settings_review.ts";
 import { etcdEffective } from "../../../plugins/etcd/settings/inspection.ts";
 import { unplannedDifferences } from "../../../src/rules/reports/changed_settings.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import { memberOn, stepContext } from "../../../src/model/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import { memberOn, stepContext } from "../../../src/model/facts/observation.ts";
 import { cluster, empty, host, sick } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { world } from "./world.ts";

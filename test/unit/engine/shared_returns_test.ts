@@ -1,8 +1,8 @@
 /** Managers tell each other that a member has come back by leaving notes on the nodes. */
 import assert from "node:assert/strict";
 import type { ReturnNotes, ServiceRun } from "../../../src/engine/outside.ts";
-import { shareReturns } from "../../../src/engine/shared_returns.ts";
-import type { Memory } from "../../../src/model/observation.ts";
+import { shareReturns } from "../../../src/engine/memory/shared_returns.ts";
+import type { Memory } from "../../../src/model/facts/observation.ts";
 import { cluster, sick, target, unreachable } from "../core_samples.ts";
 
 const NOW = 1_000_000;

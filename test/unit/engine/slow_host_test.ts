@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { firstAnswer } from "../../../src/cli/first_answers.ts";
 import { viewOf } from "../../../src/engine/view/view.ts";
-import { memberOn } from "../../../src/model/observation.ts";
-import type { Tri } from "../../../src/model/tri.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
+import type { Tri } from "../../../src/model/facts/tri.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { target } from "../core_samples.ts";
 import { hosts, World } from "./world.ts";

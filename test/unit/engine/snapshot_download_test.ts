@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { fetch, node, step } from "../../../mod.ts";
-import type { Happening } from "../../../src/model/event.ts";
+import type { Happening } from "../../../src/model/work/event.ts";
 import { fetchFile } from "../../../src/engine/steps/download.ts";
-import type { Reply } from "../../../src/model/fleet.ts";
+import type { Reply } from "../../../src/model/io/fleet.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, exited, hashing, World } from "./world.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { StableReadings } from "../../../src/engine/view/stable_reading.ts";
-import type { DataFacts } from "../../../src/model/node.ts";
+import type { DataFacts } from "../../../src/model/facts/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 
 Deno.test("a doubtful reading is repeated until the files stop changing, and a lasting one only once", async () => {

@@ -1,6 +1,6 @@
 /** A lock that a lost SSH session of the same manager still holds. */
 import assert from "node:assert/strict";
-import { nodeLocks } from "../../../src/engine/node_locks.ts";
+import { nodeLocks } from "../../../src/engine/locks/node_locks.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { ends, type World, world } from "./world.ts";
 

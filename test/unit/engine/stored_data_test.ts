@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { unfitToRestart } from "../../../src/engine/probes/stored_data.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { restarts } from "../../../src/playbook/dsl/effect.ts";

@@ -1,7 +1,7 @@
 /** Tests how long a step waits for the result of its command. */
 import assert from "node:assert/strict";
 import type { Retry, Service } from "../../../mod.ts";
-import type { Policy } from "../../../src/model/observation.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

@@ -1,9 +1,9 @@
 /** Tests which nodes a check waits for. */
 import assert from "node:assert/strict";
 import type { Checks } from "../../../src/engine/view/node_checks.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Tri } from "../../../src/model/tri.ts";
-import { memberOn } from "../../../src/model/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Tri } from "../../../src/model/facts/tri.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
 import { JUST_NOW_MS, viewOf } from "../../../src/engine/view/view.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { recorded, unreachable } from "../core_samples.ts";

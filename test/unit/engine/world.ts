@@ -3,16 +3,16 @@
  * clock.
  */
 import assert from "node:assert/strict";
-import type { exitCodeOf } from "../../../src/model/exit_codes.ts";
+import type { exitCodeOf } from "../../../src/model/problems/exit_codes.ts";
 import { StateError } from "../../../src/state/state_error.ts";
-import type { Leases } from "../../../src/engine/lease.ts";
+import type { Leases } from "../../../src/engine/locks/lease.ts";
 import type { Outside, ServiceRun } from "../../../src/engine/outside.ts";
 import { applyService } from "../../../src/engine/apply.ts";
-import type { ApplyResult } from "../../../src/engine/run_lock.ts";
-import type { Happening } from "../../../src/model/event.ts";
-import type { Reply, Session, SessionReply } from "../../../src/model/fleet.ts";
-import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/node.ts";
-import type { Memory, Policy, Target } from "../../../src/model/observation.ts";
+import type { ApplyResult } from "../../../src/engine/locks/run_lock.ts";
+import type { Happening } from "../../../src/model/work/event.ts";
+import type { Reply, Session, SessionReply } from "../../../src/model/io/fleet.ts";
+import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/facts/node.ts";
+import type { Memory, Policy, Target } from "../../../src/model/facts/observation.ts";
 import type { Service } from "../../../mod.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { clusterId, place, recorded, target, unreachable, view } from "../core_samples.ts";

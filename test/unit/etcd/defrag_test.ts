@@ -4,7 +4,7 @@ import { defragTasks } from "../../../plugins/etcd/tasks/defrag.ts";
 import { readManifest } from "../../../plugins/etcd/kubeadm/manifest.ts";
 import { MIB } from "../../../plugins/etcd/tasks/space.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
-import { DEFRAG_DEFAULTS, type DefragPolicy } from "../../../src/model/defrag_thresholds.ts";
+import { DEFRAG_DEFAULTS, type DefragPolicy } from "../../../src/model/policy/defrag_thresholds.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
 import type { ServiceTask } from "../../../src/playbook/dsl/task.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";

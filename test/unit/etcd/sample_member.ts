@@ -1,7 +1,7 @@
 /** Samples: the member on n1, and a cluster with a quorum in which the test chooses the facts of n1. */
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Member, Observation } from "../../../src/model/observation.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Member, Observation } from "../../../src/model/facts/observation.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { unreached } from "../../../src/node/parse.ts";
 import { voterOn } from "../members.ts";
 import { n1 } from "../node/host.ts";

@@ -1,10 +1,10 @@
 /** When etcd adds a member although another one is silent. */
 import assert from "node:assert/strict";
 import { silentVoterForbids } from "../../../plugins/etcd/versions/unhealthy_cluster.ts";
-import type { Change } from "../../../src/model/change.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Member, Observation } from "../../../src/model/observation.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { Change } from "../../../src/model/work/change.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Member, Observation } from "../../../src/model/facts/observation.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { hostOf, voterOn } from "../members.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { etcdForbids, versionRules } from "../../../plugins/etcd/versions/rules.ts";
-import type { Change } from "../../../src/model/change.ts";
-import type { Member, Observation } from "../../../src/model/observation.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { Change } from "../../../src/model/work/change.ts";
+import type { Member, Observation } from "../../../src/model/facts/observation.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { unreached } from "../../../src/node/parse.ts";
 import { n1 } from "../node/host.ts";
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";

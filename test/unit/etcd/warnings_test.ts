@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { etcdSettings } from "../../../plugins/etcd/settings/table.ts";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { cluster, input, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { forbidsOf } from "../../../plugins/etcd/forbids.ts";
 import { etcdNotices } from "../../../plugins/etcd/check/warnings.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
-import type { Change } from "../../../src/model/change.ts";
+import type { Change } from "../../../src/model/work/change.ts";
 import { n1, view } from "../node/host.ts";
 import { options, tls } from "./options.ts";
 import { seeing } from "./sample_member.ts";

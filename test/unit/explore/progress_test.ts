@@ -1,7 +1,7 @@
 /** Shows that each of the explorer's checks of Quorate's waits can fail. Quorate's events are scripted. */
 import assert from "node:assert/strict";
-import type { Event, Happening, Outcome } from "../../../src/model/event.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { Event, Happening, Outcome } from "../../../src/model/work/event.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { noWaitIsBlind, runsMakeProgress } from "../../explore/progress.ts";
 
 const at = (run: string, second: number, what: Happening): Event => ({

@@ -4,7 +4,7 @@ import type { Change, GivenSettings, NodeFacts, Observation, Settings } from "qu
 import { brokerCorrections } from "../../../plugins/kafka-kraft/settings/joiner.ts";
 import { CLUSTER_WIDE } from "../../../plugins/kafka-kraft/settings/running.ts";
 import type { KafkaKraftOptions } from "../../../plugins/kafka-kraft/options.ts";
-import { joinsUnlikePeers, runsUnlikePeers } from "../../../src/rules/s12_joiner_settings.ts";
+import { joinsUnlikePeers, runsUnlikePeers } from "../../../src/rules/membership/s12_joiner_settings.ts";
 import { input, target } from "../core_samples.ts";
 import { n4, quorumOf, serviceWith, withFacts } from "./quorum.ts";
 

@@ -1,6 +1,6 @@
 /** Tests leases on an in-memory lease store with a fake clock. */
 import assert from "node:assert/strict";
-import type { LeaseReply } from "../../../src/engine/lease.ts";
+import type { LeaseReply } from "../../../src/engine/locks/lease.ts";
 import type { Clock } from "../../../src/engine/outside.ts";
 import type { Owner } from "../../../src/lease/etcd.ts";
 import { EtcdLeases, type Keeper } from "../../../src/lease/leases.ts";

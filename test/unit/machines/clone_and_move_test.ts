@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { findRetirees } from "../../../src/classify/retire.ts";
-import { findStrandedMembers } from "../../../src/classify/stranded_members.ts";
-import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/node.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import { forbidsSetAside } from "../../../src/rules/s15_set_aside.ts";
+import { findRetirees } from "../../../src/classify/membership/retire.ts";
+import { findStrandedMembers } from "../../../src/classify/repairs/stranded_members.ts";
+import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/facts/node.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { forbidsSetAside } from "../../../src/rules/data/s15_set_aside.ts";
 import { empty, input, masked, sick, target, view } from "../core_samples.ts";
 import { changed, dataDisk, latched, machine, rootDisk, unrecorded } from "./samples.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { withFormerHost } from "../../../src/manager/former_hosts/fleet.ts";
-import type { Fleet } from "../../../src/model/fleet.ts";
+import type { Fleet } from "../../../src/model/io/fleet.ts";
 import { machineIdIn } from "../../../src/node/machine.ts";
 import { readRoster } from "../../../src/node/roster_line.ts";
 

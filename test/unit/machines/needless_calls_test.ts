@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { findExpired } from "../../../src/classify/maintenance.ts";
-import { joinKey } from "../../../src/model/change_key.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Member, Observation, Policy } from "../../../src/model/observation.ts";
-import { needsOperator } from "../../../src/model/refusal.ts";
+import { findExpired } from "../../../src/classify/upkeep/maintenance.ts";
+import { joinKey } from "../../../src/model/work/change_key.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Member, Observation, Policy } from "../../../src/model/facts/observation.ts";
+import { needsOperator } from "../../../src/model/problems/refusal.ts";
 import { clusterId, empty, idOf, input, masked, sick, target, view } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { changed, latched, unrecorded } from "./samples.ts";

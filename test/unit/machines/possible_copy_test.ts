@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import type { HostNode, NodeFacts, PossibleCopy, RecordedMember } from "../../../src/model/node.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import { rosterOf } from "../../../src/model/roster.ts";
+import type { HostNode, NodeFacts, PossibleCopy, RecordedMember } from "../../../src/model/facts/node.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { rosterOf } from "../../../src/model/quorum/roster.ts";
 import { asPossibleCopy, movedData } from "../../../src/observe/moved_data.ts";
 import { observe } from "../../../src/observe/observe.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { empty, input, sick, target, view } from "../core_samples.ts";
 import { changed, latched, machine, unrecorded } from "./samples.ts";
 

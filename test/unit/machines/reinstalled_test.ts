@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Judge } from "../../../src/classify/input.ts";
-import type { HostNode, Machine, NodeFacts } from "../../../src/model/node.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { HostNode, Machine, NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { project } from "../../../src/playbook/projection.ts";
 import { text } from "../classify/judge.ts";

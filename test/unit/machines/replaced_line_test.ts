@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { whyNotReplaced } from "../../../src/classify/replaced_line.ts";
-import type { HostNode, RecordedMember } from "../../../src/model/node.ts";
-import { memberOn, type Observation } from "../../../src/model/observation.ts";
+import { whyNotReplaced } from "../../../src/classify/membership/replaced_line.ts";
+import type { HostNode, RecordedMember } from "../../../src/model/facts/node.ts";
+import { memberOn, type Observation } from "../../../src/model/facts/observation.ts";
 import { project } from "../../../src/playbook/projection.ts";
 import { text } from "../classify/judge.ts";
 import { host, idOf, input, masked, sick, target, unreachable } from "../core_samples.ts";

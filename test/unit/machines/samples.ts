@@ -1,6 +1,6 @@
 /** Sample clusters whose latches have a roster, which records each voter's machine and disks. */
-import type { Machine, MountedDisk, NodeFacts } from "../../../src/model/node.ts";
-import type { Member, Observation } from "../../../src/model/observation.ts";
+import type { Machine, MountedDisk, NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Member, Observation } from "../../../src/model/facts/observation.ts";
 import { project, recount } from "../../../src/playbook/projection.ts";
 import { cluster, place, target } from "../core_samples.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { advise, adviseAll, adviseInOrder, adviseOn } from "../../../src/model/advise.ts";
+import { advise, adviseAll, adviseInOrder, adviseOn } from "../../../src/model/advice/advise.ts";
 
 Deno.test("a step has its condition first, and its place and its reason last", () =>
   assert.equal(

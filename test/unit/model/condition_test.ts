@@ -1,9 +1,9 @@
 /** The alerts and the history must agree on a member's condition, at whichever moment the check finds it. */
 import assert from "node:assert/strict";
 import { clusterState } from "../../../src/features/history/cluster_state.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import { voterFaults } from "../../../src/model/service_state.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { voterFaults } from "../../../src/model/problems/service_state.ts";
 import { facts, observation } from "../report/samples.ts";
 
 const momentsOfCrashLoop: Readonly<Record<string, Partial<NodeFacts>>> = {

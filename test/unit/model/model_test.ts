@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { type Change, subjectOf } from "../../../src/model/change.ts";
-import { exitCodeOf, worstExit } from "../../../src/model/exit_codes.ts";
-import { latchHolds, memberText } from "../../../src/model/observation.ts";
-import { quorumOf, quorumText } from "../../../src/model/quorum.ts";
-import { allTri, anyTri, known, notTri, type Tri } from "../../../src/model/tri.ts";
+import { type Change, subjectOf } from "../../../src/model/work/change.ts";
+import { exitCodeOf, worstExit } from "../../../src/model/problems/exit_codes.ts";
+import { latchHolds, memberText } from "../../../src/model/facts/observation.ts";
+import { quorumOf, quorumText } from "../../../src/model/quorum/quorum.ts";
+import { allTri, anyTri, known, notTri, type Tri } from "../../../src/model/facts/tri.ts";
 import { cluster, clusterId, host, idOf, place, target } from "../core_samples.ts";
 
 Deno.test("quorumOf() counts how many more failures are tolerated", () => {

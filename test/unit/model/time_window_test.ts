@@ -6,7 +6,7 @@ import {
   WINDOW,
   windowLengthMs,
   windowText,
-} from "../../../src/model/time_window.ts";
+} from "../../../src/model/policy/time_window.ts";
 
 const HALF_HOUR_MS = 1_800_000;
 

@@ -1,6 +1,6 @@
 /** Tests when an empty data directory proves that the data is gone, and when it does not. */
 import assert from "node:assert/strict";
-import type { DataPlace } from "../../../src/model/node.ts";
+import type { DataPlace } from "../../../src/model/facts/node.ts";
 import { type FoundPlace, whyNotGone } from "../../../src/node/mount_proof.ts";
 
 interface Disk {

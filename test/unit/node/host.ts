@@ -2,7 +2,7 @@
  * A fake host in one folder. The paths that the shell functions and the node check use are redirected into
  * that folder, and a test's fake programs come first on the PATH.
  */
-import type { HostNode, Identity, ServiceView } from "../../../src/model/node.ts";
+import type { HostNode, Identity, ServiceView } from "../../../src/model/facts/node.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import type { Asks, NodeReading, Service } from "../../../src/playbook/contract/plugin.ts";
 import { systemctlIn } from "./systemctl.ts";

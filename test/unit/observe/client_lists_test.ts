@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { recordClients } from "../../../src/engine/client_review.ts";
+import { recordClients } from "../../../src/engine/change/client_review.ts";
 import type { RunState } from "../../../src/engine/run_state.ts";
-import { MOST_CLIENTS } from "../../../src/model/clients.ts";
+import { MOST_CLIENTS } from "../../../src/model/network/clients.ts";
 import { processIn } from "../../../src/node/client_lists.ts";
 import { afterUpdate } from "../../../src/observe/clients/track.ts";
 import { strandedBy, strandedByRecovery } from "../../../src/rules/clients/s31_last_address.ts";

@@ -1,7 +1,7 @@
 /** A manager that records the clients of a series of imagined checks. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import type { ClientRecord, Connections, ConnectResult } from "../../../src/model/clients.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { ClientRecord, Connections, ConnectResult } from "../../../src/model/network/clients.ts";
 import type { SurveyedUnit } from "../../../src/node/client_units.ts";
 import { trackClients } from "../../../src/observe/clients/track.ts";
 import { strandedBy } from "../../../src/rules/clients/s31_last_address.ts";

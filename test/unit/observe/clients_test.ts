@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import { recordClients } from "../../../src/engine/client_review.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import { recordClients } from "../../../src/engine/change/client_review.ts";
 import type { RunState } from "../../../src/engine/run_state.ts";
-import { MOST_CLIENTS } from "../../../src/model/clients.ts";
-import type { Memory } from "../../../src/model/observation.ts";
+import { MOST_CLIENTS } from "../../../src/model/network/clients.ts";
+import type { Memory } from "../../../src/model/facts/observation.ts";
 import { afterUpdate, trackClients } from "../../../src/observe/clients/track.ts";
 import { strandedBy, strandedByRecovery } from "../../../src/rules/clients/s31_last_address.ts";
 import { cluster, host, input, target } from "../core_samples.ts";

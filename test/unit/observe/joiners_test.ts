@@ -1,11 +1,11 @@
 /** Tests whose word counts while a node joins, and while two quorums serve. */
 import assert from "node:assert/strict";
-import type { JoinRecord } from "../../../src/model/join_record.ts";
-import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/node.ts";
-import { memberOn } from "../../../src/model/observation.ts";
+import type { JoinRecord } from "../../../src/model/quorum/join_record.ts";
+import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/facts/node.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
 import { joinLines, readJoinRecord } from "../../../src/node/join_mark.ts";
 import { observe, rivalLeaders } from "../../../src/observe/observe.ts";
-import { onlyJoinersServe } from "../../../src/rules/s03_joiner.ts";
+import { onlyJoinersServe } from "../../../src/rules/identity/s03_joiner.ts";
 import {
   cluster,
   clusterId,

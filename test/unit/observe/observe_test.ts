@@ -1,8 +1,8 @@
 /** Tests how the facts of all nodes are combined into one observation. */
 import assert from "node:assert/strict";
-import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/node.ts";
-import { memberOn, type Observation } from "../../../src/model/observation.ts";
-import type { Tri } from "../../../src/model/tri.ts";
+import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/facts/node.ts";
+import { memberOn, type Observation } from "../../../src/model/facts/observation.ts";
+import type { Tri } from "../../../src/model/facts/tri.ts";
 import { servesNow } from "../../../src/rules/recovery/s19_split_brain.ts";
 import { observe, type ObservedService, toAskPeers } from "../../../src/observe/observe.ts";
 import {

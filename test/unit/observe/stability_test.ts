@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import {
   type Counters,
   type ElectionTraits,
   type Logged,
   type Stability,
   totalOf,
-} from "../../../src/model/stability.ts";
+} from "../../../src/model/facts/stability.ts";
 import { countDisturbances, logsNeededSince } from "../../../src/observe/stability/count.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { cluster, sick, target, view } from "../core_samples.ts";

@@ -1,7 +1,7 @@
 /** Tests probes. A probe answers yes, no or unknown, and never decides from facts that are only evidence. */
 import assert from "node:assert/strict";
-import type { Member } from "../../../src/model/observation.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { Member } from "../../../src/model/facts/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { memberId, sh } from "../../../src/playbook/dsl/command.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../../src/playbook/dsl/evaluate.ts";
 import * as ask from "../../../src/playbook/dsl/probe.ts";

@@ -1,8 +1,8 @@
 /** Tests which nodes get a new latch after a change. */
 import assert from "node:assert/strict";
-import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { HostNode, NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { unreached } from "../../../src/node/parse.ts";
 import { nodesToLatch } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { hostOf, voterOn } from "../members.ts";

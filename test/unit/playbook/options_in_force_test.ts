@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import { givenBy } from "../../../plugins/zookeeper/settings/given.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Settings } from "../../../src/model/settings.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Settings } from "../../../src/model/settings/settings.ts";
 import { add, node, seenOf, unwell, withNode } from "../zookeeper/lists.ts";
 import { nodes, options } from "../zookeeper/options.ts";
 

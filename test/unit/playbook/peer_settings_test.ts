@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { HostNode } from "../../../src/model/node.ts";
-import type { Settings } from "../../../src/model/settings.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
+import type { Settings } from "../../../src/model/settings/settings.ts";
 import { hostLike, type Peer, sharedSettings } from "../../../src/playbook/checks/peer_settings.ts";
 import { member } from "../etcd/sample_member.ts";
 

@@ -3,9 +3,9 @@
  * names.
  */
 import assert from "node:assert/strict";
-import { nodeLocks } from "../../../src/engine/node_locks.ts";
+import { nodeLocks } from "../../../src/engine/locks/node_locks.ts";
 import { script } from "../../../src/engine/steps/command_text.ts";
-import type { SessionReply } from "../../../src/model/fleet.ts";
+import type { SessionReply } from "../../../src/model/io/fleet.ts";
 import { checkScript } from "../../../src/node/check.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { target } from "../core_samples.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { withoutSecrets } from "../../../src/config/secrets.ts";
-import { storedValue } from "../../../src/model/settings.ts";
+import { storedValue } from "../../../src/model/settings/settings.ts";
 import { type Command, sh, text } from "../../../src/playbook/dsl/command.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { secretValuesIn, withoutSecretSettings } from "../../../src/playbook/dsl/secret_settings.ts";

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { type Asked, type Asks, type RaftService, raftService, secret, sh } from "quorate";
 import { bound } from "../../../src/authoring/testing/subject.ts";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { readRecord } from "../../../src/features/adopt/member_list.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { ServicePlan } from "../../../src/model/plan.ts";
-import type { Request } from "../../../src/model/request.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { ServicePlan } from "../../../src/model/work/plan.ts";
+import type { Request } from "../../../src/model/work/request.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { evaluate } from "../../../src/playbook/dsl/evaluate.ts";

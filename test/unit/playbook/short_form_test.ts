@@ -5,7 +5,7 @@ import metad from "../../../examples/metad/metad.ts";
 import ovsdb from "../../../examples/ovsdb/ovsdb.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
-import type { Member } from "../../../src/model/observation.ts";
+import type { Member } from "../../../src/model/facts/observation.ts";
 import { missingFor } from "../../../src/playbook/contract/missing_functions.ts";
 import { evaluate } from "../../../src/playbook/dsl/evaluate.ts";
 import { socketOf } from "../../../src/playbook/short/endpoints.ts";

@@ -1,7 +1,7 @@
 /** Tests which members a change waits for at its end. */
 import assert from "node:assert/strict";
-import type { Observation } from "../../../src/model/observation.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { waitSettled } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { hostOf, voterOn } from "../members.ts";
 

@@ -10,7 +10,7 @@ import { appFor } from "../../../src/cli/app.ts";
 import { EXIT } from "../../../src/cli/cli.ts";
 import { configFormat } from "../../../src/manager/registry.ts";
 import { configJsonSchema } from "../../../src/config/json_schema.ts";
-import { exitCodeOf } from "../../../src/model/exit_codes.ts";
+import { exitCodeOf } from "../../../src/model/problems/exit_codes.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { matches, nodeFiles, stepIds, textOf } from "./on_nodes.ts";
 
@@ -31,15 +31,15 @@ const printed: Readonly<Record<string, readonly string[]>> = {
   "src/report/hosts_json.ts": ["HostsDocument", "HostStatus", "HostProblem"],
   "src/report/plan_json.ts": ["PlanDocument"],
   "src/features/status/json_and_exit_code.ts": ["StatusDocument", "MemberStatus"],
-  "src/model/event.ts": ["Event", "Happening", "StepName", "Failure", "Outcome"],
-  "src/model/refusal.ts": ["Refusal"],
-  "src/model/quorum.ts": ["Quorum"],
+  "src/model/work/event.ts": ["Event", "Happening", "StepName", "Failure", "Outcome"],
+  "src/model/problems/refusal.ts": ["Refusal"],
+  "src/model/quorum/quorum.ts": ["Quorum"],
   "src/alerts/message.ts": ["Message", "MessageKind"],
 };
 
 /** The modules from which the types of another module inherit fields. */
 const BASES: Readonly<Record<string, readonly string[]>> = {
-  "src/model/refusal.ts": ["src/model/problem.ts"],
+  "src/model/problems/refusal.ts": ["src/model/problems/problem.ts"],
 };
 
 /** Returns the public interface as a map from each name to its parts, such as `plan: --output=json`. */

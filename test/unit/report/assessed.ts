@@ -1,6 +1,6 @@
-import { assessVerdict } from "../../../src/classify/assess.ts";
+import { assessVerdict } from "../../../src/classify/assessment/assess.ts";
 import type { CheckedService } from "../../../src/features/status/json_and_exit_code.ts";
-import type { Verdict } from "../../../src/model/change.ts";
+import type { Verdict } from "../../../src/model/work/change.ts";
 import { input } from "../core_samples.ts";
 
 type Sample = Omit<CheckedService, "assessment"> & { readonly verdict: Verdict };

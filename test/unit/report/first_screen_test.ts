@@ -2,11 +2,11 @@
  * Tests the summary at the top of an outage report, with sample data of hosts that Quorate has never managed.
  */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import { copiesOf } from "../../../src/classify/data_copies.ts";
-import { ASSESSED, type Happening } from "../../../src/model/event.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import { isRefusal } from "../../../src/model/refusal.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import { copiesOf } from "../../../src/classify/no_quorum/data_copies.ts";
+import { ASSESSED, type Happening } from "../../../src/model/work/event.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import { isRefusal } from "../../../src/model/problems/refusal.ts";
 import {
   firstScreen,
   screenBody,

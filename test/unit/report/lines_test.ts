@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { columns, cut, ink, plainText } from "../../../src/report/lines.ts";
 import { bytes, count, lasting } from "../../../src/report/format.ts";
-import { duration } from "../../../src/model/duration.ts";
+import { duration } from "../../../src/model/text/duration.ts";
 
 Deno.test("lines are coloured only if colours are enabled", () => {
   const line = ["a ", ["red", "b"]] as const;

@@ -1,7 +1,7 @@
 /** Tests how the logs of three members become the section `Log` of the first screen. */
 import assert from "node:assert/strict";
 import { diagnosesOf } from "../../../src/features/diagnosis/unhealthy.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { sectionLines } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { quotationsOf } from "../../../src/report/log_section.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { cluster, empty, input, place, sick, target, unreachable } from "../core_samples.ts";

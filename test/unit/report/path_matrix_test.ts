@@ -1,7 +1,7 @@
 /** The findings of a matrix of paths, and which resolution of a name counts as wrong. */
 import assert from "node:assert/strict";
 import { expectedAddress } from "../../../src/engine/probes/path_matrix.ts";
-import type { PathCell, PathMatrix } from "../../../src/model/path_matrix.ts";
+import type { PathCell, PathMatrix } from "../../../src/model/network/path_matrix.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { pathFindings, pathMatrixText } from "../../../src/report/path_matrix.ts";
 

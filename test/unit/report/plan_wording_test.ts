@@ -1,10 +1,10 @@
 /** What a plan says about replacements, joins and several problems. */
 import assert from "node:assert/strict";
 import { node, run, type Service, sh, starts, step } from "../../../mod.ts";
-import { assess } from "../../../src/classify/assess.ts";
-import type { Observation, Target } from "../../../src/model/observation.ts";
-import { generatedText, toolOf } from "../../../src/model/owner.ts";
-import type { Disturbance } from "../../../src/model/stability.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { Observation, Target } from "../../../src/model/facts/observation.ts";
+import { generatedText, toolOf } from "../../../src/model/facts/owner.ts";
+import type { Disturbance } from "../../../src/model/facts/stability.ts";
 import { stabilityOf } from "../../../src/observe/stability/window.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { ink } from "../../../src/report/lines.ts";

@@ -1,10 +1,10 @@
 /** Runs, plans and observations that reports are rendered from. */
-import type { Event, Happening, StepName } from "../../../src/model/event.ts";
-import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
-import type { Observation, Target } from "../../../src/model/observation.ts";
-import type { ServicePlan } from "../../../src/model/plan.ts";
-import { quorumOf } from "../../../src/model/quorum.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import type { Event, Happening, StepName } from "../../../src/model/work/event.ts";
+import type { HostNode, NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Observation, Target } from "../../../src/model/facts/observation.ts";
+import type { ServicePlan } from "../../../src/model/work/plan.ts";
+import { quorumOf } from "../../../src/model/quorum/quorum.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { sampleCluster, sampleNode, samplePolicy } from "../../../src/plan/sample.ts";
 
 export const host = (name: string): HostNode => ({

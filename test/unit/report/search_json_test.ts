@@ -1,8 +1,8 @@
 /** Without a config, the commands in JSON advice repeat the search. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { refusedJson } from "../../../src/cli/refused_adoption.ts";
-import { assessUnmanaged } from "../../../src/classify/before_adoption.ts";
+import { assessUnmanaged } from "../../../src/classify/assessment/before_adoption.ts";
 import { assessmentJson } from "../../../src/report/assessment_json.ts";
 import { cluster, input, target } from "../core_samples.ts";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { NodeFacts, ServiceView } from "../../../src/model/node.ts";
+import type { NodeFacts, ServiceView } from "../../../src/model/facts/node.ts";
 import { samplePolicy } from "../../../src/plan/sample.ts";
 import { refusalBlock } from "../../../src/report/refusal_text.ts";
-import { warningsOf } from "../../../src/classify/warnings.ts";
+import { warningsOf } from "../../../src/classify/assessment/warnings.ts";
 import { warningText } from "../../../src/report/warning_text.ts";
-import type { Refusal } from "../../../src/model/refusal.ts";
+import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
 import { statusText } from "../../../src/features/status/text.ts";
 import { facts, observation, target } from "./samples.ts";

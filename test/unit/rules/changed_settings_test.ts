@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { type EffectiveSettings, settingChanges, settingChangeText } from "../../../src/model/settings.ts";
+import {
+  type EffectiveSettings,
+  settingChanges,
+  settingChangeText,
+} from "../../../src/model/settings/settings.ts";
 import { unplannedDifferences, widerThanPeers } from "../../../src/rules/reports/changed_settings.ts";
 
 const before: EffectiveSettings = {

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import { isInDoubt } from "../../../src/engine/probes/data_and_network_checks.ts";
-import type { Fingerprint } from "../../../src/model/node.ts";
-import { divergenceOf } from "../../../src/model/divergence.ts";
+import type { Fingerprint } from "../../../src/model/facts/node.ts";
+import { divergenceOf } from "../../../src/model/history/divergence.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { backupSource } from "../../../src/playbook/standard/fence_latch_steps.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { diverged, joinsTooEarly, stepCopiesLeaderInDoubt } from "../../../src/rules/s27_diverged.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
+import { diverged, joinsTooEarly, stepCopiesLeaderInDoubt } from "../../../src/rules/data/s27_diverged.ts";
 import { text } from "../classify/judge.ts";
 import { cluster, idOf, input, target, view } from "../core_samples.ts";
 

@@ -3,11 +3,11 @@
  * produces.
  */
 import assert from "node:assert/strict";
-import { type Member, memberOn, type Observation } from "../../../src/model/observation.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import { type Member, memberOn, type Observation } from "../../../src/model/facts/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
-import { forbidsChange } from "../../../src/rules/changes.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsChange } from "../../../src/rules/quorum/changes.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { assumeHealthy, project } from "../../../src/playbook/projection.ts";
 import {
   cluster,

@@ -1,7 +1,7 @@
 /** A config that `init --from` wrote without a quorum, on hosts that have no latches. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { cluster, clusterId, empty, holds, input, target, unreachable } from "../core_samples.ts";
 

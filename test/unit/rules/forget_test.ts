@@ -1,7 +1,7 @@
 /** Tests when `forget` may delete the latches of a cluster. */
 import assert from "node:assert/strict";
-import { judgeForget } from "../../../src/rules/s01_forget.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import { judgeForget } from "../../../src/rules/identity/s01_forget.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import {
   cluster,
   clusterId,

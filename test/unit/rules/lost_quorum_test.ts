@@ -1,7 +1,7 @@
 /** S19: the advice for the operator when the quorum is lost. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import {
   cluster,
   clusterId,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { observe } from "../../../src/observe/observe.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { cluster, clusterId, idOf, target } from "../core_samples.ts";
 
 const three = target("n1 n2 n3");

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { pathsBetween, withoutAlternatives } from "../../../src/engine/probes/network_paths.ts";
 import { sharedSubnet } from "../../../src/engine/probes/port_probe.ts";
-import { endpointIn } from "../../../src/model/endpoint.ts";
-import type { BlockedPath } from "../../../src/model/network.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { endpointIn } from "../../../src/model/network/endpoint.ts";
+import type { BlockedPath } from "../../../src/model/network/network.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { recount } from "../../../src/playbook/projection.ts";
-import { joinBlocked } from "../../../src/rules/s28_network.ts";
+import { joinBlocked } from "../../../src/rules/quorum/s28_network.ts";
 import { crashed } from "../classify/judge.ts";
 import { cluster, idOf, type Over, target } from "../core_samples.ts";
 import { type PathTest, writePathsOf } from "../../../src/engine/probes/write_paths.ts";

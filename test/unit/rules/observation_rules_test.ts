@@ -1,12 +1,12 @@
 /** S1 to S5: what an observation proves. */
 import assert from "node:assert/strict";
-import type { Tri } from "../../../src/model/tri.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import { bootstrapObjections, unrelatedCluster } from "../../../src/rules/s01_bootstrap.ts";
-import { resumeBootstrap } from "../../../src/rules/s01_unfinished_bootstrap.ts";
-import { hasTrustedList, listsDiffer } from "../../../src/model/member_lists.ts";
-import { foreignData, selfContradiction, twoClusters } from "../../../src/rules/s03_identity.ts";
-import { healthOf, isDead } from "../../../src/rules/s05_health.ts";
+import type { Tri } from "../../../src/model/facts/tri.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import { bootstrapObjections, unrelatedCluster } from "../../../src/rules/identity/s01_bootstrap.ts";
+import { resumeBootstrap } from "../../../src/rules/identity/s01_unfinished_bootstrap.ts";
+import { hasTrustedList, listsDiffer } from "../../../src/model/quorum/member_lists.ts";
+import { foreignData, selfContradiction, twoClusters } from "../../../src/rules/identity/s03_identity.ts";
+import { healthOf, isDead } from "../../../src/rules/quorum/s05_health.ts";
 import {
   cluster,
   clusterId,

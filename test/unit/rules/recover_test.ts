@@ -1,13 +1,13 @@
 /** S19: when an operator may recover a cluster, and from which disk. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import type { Reason } from "../../../src/model/reason.ts";
-import type { Latch, NodeFacts } from "../../../src/model/node.ts";
-import { quorate } from "../../../src/model/remedy.ts";
+import type { Reason } from "../../../src/model/problems/reason.ts";
+import type { Latch, NodeFacts } from "../../../src/model/facts/node.ts";
+import { quorate } from "../../../src/model/advice/remedy.ts";
 import type { Surveyed } from "../../../src/playbook/contract/plugin.ts";
 import { statement } from "../../../src/report/recovery_prompt.ts";
 import { plainText } from "../../../src/report/lines.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { whySnapshotIsForeign } from "../../../src/playbook/survey/snapshot_origin.ts";
 import { judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";

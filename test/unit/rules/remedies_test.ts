@@ -1,7 +1,7 @@
 /** Remedies of S1: the edit or command that the advice names, where Quorate would accept it. */
 import assert from "node:assert/strict";
-import { bootstrapObjections } from "../../../src/rules/s01_bootstrap.ts";
-import { changedBootstrapMembers } from "../../../src/rules/s01_unfinished_bootstrap.ts";
+import { bootstrapObjections } from "../../../src/rules/identity/s01_bootstrap.ts";
+import { changedBootstrapMembers } from "../../../src/rules/identity/s01_unfinished_bootstrap.ts";
 import { cluster, clusterId, empty, holds, latch, target } from "../core_samples.ts";
 
 const t = target("n1", "n1");

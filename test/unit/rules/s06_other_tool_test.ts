@@ -1,6 +1,6 @@
 /** S6 while another tool, such as kubeadm, runs on a node. */
 import assert from "node:assert/strict";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { cluster, target } from "../core_samples.ts";
 
 Deno.test("no member is restarted once another tool has started on any node", () => {

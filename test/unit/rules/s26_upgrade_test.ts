@@ -1,6 +1,6 @@
 /** S26: which members block the upgrade of a member. */
 import assert from "node:assert/strict";
-import { forbidsUpgrade } from "../../../src/rules/s26_upgrade.ts";
+import { forbidsUpgrade } from "../../../src/rules/membership/s26_upgrade.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { voterOn } from "../members.ts";
 

@@ -4,9 +4,9 @@ import { storedPositions as etcdPositions } from "../../../plugins/etcd/check/po
 import { storedPositions as kafkaPositions } from "../../../plugins/kafka-kraft/check/position.ts";
 import { storedPositions as zookeeperPositions } from "../../../plugins/zookeeper/check/position.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import type { LatchHistory } from "../../../src/model/position.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import type { LatchHistory } from "../../../src/model/history/position.ts";
 import { readAcceptance } from "../../../src/node/acceptance_mark.ts";
 import { readHistory } from "../../../src/node/history_line.ts";
 import { markedAsGivenUp, rollbackOfHistory, storedHistories } from "../../../src/observe/later_history.ts";

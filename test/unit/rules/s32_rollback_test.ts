@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { committedPosition } from "../../../plugins/etcd/check/position.ts";
 import { logSearch } from "../../../plugins/kafka-kraft/check/position.ts";
-import { assess } from "../../../src/classify/assess.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { doubtAboutNewest } from "../../../src/features/backup/restore_choice.ts";
 import { conflictsWithRestoreAdvice, wasRestoredByHand } from "../../../src/observe/manual_restore.ts";
 import {
@@ -12,8 +12,8 @@ import {
   rollbackOfCluster,
   withClusterId,
 } from "../../../src/observe/position.ts";
-import { selfContradiction } from "../../../src/rules/s03_identity.ts";
-import { rolledBack } from "../../../src/rules/s32_rollback.ts";
+import { selfContradiction } from "../../../src/rules/identity/s03_identity.ts";
+import { rolledBack } from "../../../src/rules/data/s32_rollback.ts";
 import {
   cluster,
   clusterId,

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { FormerHost, NodeFacts } from "../../../src/model/node.ts";
-import { copyMark, formerClusters, type Observation } from "../../../src/model/observation.ts";
-import { judgeSuccession, withLineage } from "../../../src/classify/lineage.ts";
-import type { Lineage, OldCluster, OldHost } from "../../../src/model/old_cluster.ts";
-import { foreignHost } from "../../../src/rules/s33_own_hosts.ts";
-import { isUnconfirmedCopy, nameOfCopy } from "../../../src/model/unconfirmed_copy.ts";
+import type { FormerHost, NodeFacts } from "../../../src/model/facts/node.ts";
+import { copyMark, formerClusters, type Observation } from "../../../src/model/facts/observation.ts";
+import { judgeSuccession, withLineage } from "../../../src/classify/no_quorum/lineage.ts";
+import type { Lineage, OldCluster, OldHost } from "../../../src/model/history/old_cluster.ts";
+import { foreignHost } from "../../../src/rules/identity/s33_own_hosts.ts";
+import { isUnconfirmedCopy, nameOfCopy } from "../../../src/model/policy/unconfirmed_copy.ts";
 import { clusterId, holds, host, idOf, recorded, target, view } from "../core_samples.ts";
 import { changed, latched, unrecorded } from "../machines/samples.ts";
 

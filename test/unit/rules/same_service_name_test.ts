@@ -1,7 +1,7 @@
 /** Two services of one name on the same hosts. */
 import assert from "node:assert/strict";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import { namesake } from "../../../src/rules/s03_namesake.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import { namesake } from "../../../src/rules/identity/s03_namesake.ts";
 import { cluster, clusterId, holds, latch, place, target } from "../core_samples.ts";
 
 const t = target("n1 n2 n3");

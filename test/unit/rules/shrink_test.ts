@@ -1,11 +1,11 @@
 /** A list of fewer than three members removes no healthy voter without a permission (S10). */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { certificateChange } from "../../../src/classify/expired_restart.ts";
+import { certificateChange } from "../../../src/classify/repairs/expired_restart.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { policyObjections } from "../../../src/classify/objections.ts";
-import { approving } from "../../../src/model/allowed_work.ts";
-import type { Policy } from "../../../src/model/observation.ts";
+import { approving } from "../../../src/model/policy/allowed_work.ts";
+import type { Policy } from "../../../src/model/facts/observation.ts";
 import {
   cluster,
   clusterId,

@@ -1,11 +1,11 @@
 /** S18: when the snapshot of a change is postponed or reused. */
 import assert from "node:assert/strict";
-import type { Change } from "../../../src/model/change.ts";
+import type { Change } from "../../../src/model/work/change.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { type Effect, nothing } from "../../../src/playbook/dsl/effect.ts";
 import { fetch, run, type Step, step } from "../../../src/playbook/dsl/step.ts";
 import { node } from "../../../src/playbook/dsl/where.ts";
-import { inOrderAfterRecovery, inRunOrder, isReusable } from "../../../src/rules/s18_snapshot.ts";
+import { inOrderAfterRecovery, inRunOrder, isReusable } from "../../../src/rules/data/s18_snapshot.ts";
 import { cluster, host, idOf, target, unreachable } from "../core_samples.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");

@@ -1,9 +1,9 @@
 /** S24 and S19: a cluster that Quorate cannot see is neither reported as lost nor replaced. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { outageOf } from "../../../src/classify/outage.ts";
+import { outageOf } from "../../../src/classify/no_quorum/outage.ts";
 import { wayOut } from "../../../src/classify/advice/way_out.ts";
-import type { NodeFacts, ServiceView } from "../../../src/model/node.ts";
+import type { NodeFacts, ServiceView } from "../../../src/model/facts/node.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";
@@ -19,7 +19,7 @@ import {
   unreachable,
   view,
 } from "../core_samples.ts";
-import { possibleQuorum } from "../../../src/rules/s24_unknown_quorum.ts";
+import { possibleQuorum } from "../../../src/rules/quorum/s24_unknown_quorum.ts";
 
 type Host = (node: string) => Partial<NodeFacts>;
 const names = ["n1", "n2", "n3"];

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { memberOn } from "../../../src/model/observation.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
 import { stabilityOf } from "../../../src/observe/stability/window.ts";
 import { CERTIFICATES } from "../../../src/playbook/certificates.ts";
-import { waitsForStability } from "../../../src/rules/s30_unstable.ts";
+import { waitsForStability } from "../../../src/rules/quorum/s30_unstable.ts";
 import { cluster, host, input, target } from "../core_samples.ts";
 
 Deno.test("instability holds up a routine task, but not the restart that loads new certificates", () => {

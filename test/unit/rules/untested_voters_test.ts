@@ -1,14 +1,14 @@
 /** A planned stop relies only on voters that can store a write. Source: https://github.com/soabase/exhibitor/issues/131 */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Member, Observation } from "../../../src/model/observation.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
+import type { Member, Observation } from "../../../src/model/facts/observation.ts";
 import { readDisk } from "../../../src/node/disk_and_clock.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
 import type { Asked } from "../../../src/playbook/contract/plugin.ts";
 import { advised } from "../../../src/classify/advice/refusal_advice.ts";
-import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { forbidsEffect } from "../../../src/rules/steps/effects.ts";
 import { cluster, idOf, input, recorded, sick, target, unreachable, view } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { beforeItsName } from "../../../plugins/zookeeper/adopt/ensemble_name.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import type { ServiceView } from "../../../src/model/node.ts";
+import type { ServiceView } from "../../../src/model/facts/node.ts";
 import { cluster, input, target } from "../core_samples.ts";
 import { view } from "../node/host.ts";
 import { options } from "./options.ts";

@@ -1,10 +1,10 @@
 /** What the rules advise for the causes that the ZooKeeper plugin names. */
 import assert from "node:assert/strict";
-import { assess } from "../../../src/classify/assess.ts";
+import { assess } from "../../../src/classify/assessment/assess.ts";
 import { assessmentJson } from "../../../src/report/assessment_json.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { wayOut } from "../../../src/classify/advice/way_out.ts";
-import type { NodeFacts, Notice } from "../../../src/model/node.ts";
+import type { NodeFacts, Notice } from "../../../src/model/facts/node.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { statement } from "../../../src/report/recovery_prompt.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";

@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { listOfLeader, listToJoin, SERVERS } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { latesOf } from "../../../src/playbook/dsl/command.ts";
-import { forbidsChange } from "../../../src/rules/changes.ts";
+import { forbidsChange } from "../../../src/rules/quorum/changes.ts";
 import {
   add,
   detail,

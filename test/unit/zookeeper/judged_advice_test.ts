@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import { confByHand } from "../../../plugins/zookeeper/static/advice.ts";
-import { assessAdvice } from "../../../src/classify/assess.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import { assessAdvice } from "../../../src/classify/assessment/assess.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { input, view } from "../core_samples.ts";
 import { detail, options, seenOf, target, unwell, withNode } from "./lists.ts";
 import { nodes } from "./options.ts";

@@ -8,11 +8,11 @@ import { givenBy } from "../../../plugins/zookeeper/settings/given.ts";
 import { choose } from "../../../src/classify/choose.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { isChangeOf } from "../../../src/classify/input.ts";
-import { findLatchesAndSettings } from "../../../src/classify/settings_drift.ts";
-import type { Change } from "../../../src/model/change.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import { eachOf } from "../../../src/model/refusal.ts";
-import type { Settings } from "../../../src/model/settings.ts";
+import { findLatchesAndSettings } from "../../../src/classify/upkeep/settings_drift.ts";
+import type { Change } from "../../../src/model/work/change.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { eachOf } from "../../../src/model/problems/refusal.ts";
+import type { Settings } from "../../../src/model/settings/settings.ts";
 import { cluster, input, target } from "../core_samples.ts";
 import * as lists from "./lists.ts";
 import {

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import type { Change, KeptSnapshot } from "../../../src/model/change.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import { badOrder } from "../../../src/rules/order.ts";
+import type { Change, KeptSnapshot } from "../../../src/model/work/change.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import { badOrder } from "../../../src/rules/steps/order.ts";
 import {
   commandsOf,
   detail,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { keysToJoin } from "../../../plugins/zookeeper/configure_steps.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import type { Observation } from "../../../src/model/observation.ts";
-import type { Settings } from "../../../src/model/settings.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
+import type { Settings } from "../../../src/model/settings/settings.ts";
 import { node, seenOf, withNode } from "./lists.ts";
 import { nodes, options } from "./options.ts";
 

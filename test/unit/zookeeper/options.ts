@@ -1,5 +1,5 @@
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import type { HostNode } from "../../../src/model/node.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 
 export const options: ZooKeeperOptions = {

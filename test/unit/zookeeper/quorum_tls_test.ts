@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { cutOff, toJoin } from "../../../plugins/zookeeper/settings/quorum_tls.ts";
-import type { Change } from "../../../src/model/change.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Change } from "../../../src/model/work/change.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { detail, memberOf, node, options, seenOf, setting, why, withNode } from "./lists.ts";
 
 const ON = { sslQuorum: "true", portUnification: "false", "ssl.quorum.keyStore.location": "/etc/zk/own.pem" };

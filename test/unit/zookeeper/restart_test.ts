@@ -7,7 +7,7 @@ import type { NodeReader } from "../../../src/playbook/contract/node_reader.ts";
 import { cluster, target } from "../core_samples.ts";
 import { flawOf, flawOfStoredData } from "../../../plugins/zookeeper/history/restart.ts";
 import { mayHaveStaleRecords } from "../../../plugins/zookeeper/settings/forced_snapshots.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { type Disk, filesOf, log, record, snapshot, zeros, zxidOf } from "./data_files.ts";
 

@@ -1,7 +1,7 @@
 /** The list that a static server gets after it has lost its zoo.cfg. */
 import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { joining, list, memberOf, node, options, seenOf, stepsOf, unwell, why, withNode } from "./lists.ts";
 import { nodes } from "./options.ts";

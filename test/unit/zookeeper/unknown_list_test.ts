@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { zookeeperForecast } from "../../../plugins/zookeeper/settings/forecast.ts";
 import { unknownListForbidsFence } from "../../../plugins/zookeeper/static/quorum_cost.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Observation } from "../../../src/model/facts/observation.ts";
 import {
   detail,
   joining,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
-import { requestedTask } from "../../../src/classify/requests.ts";
-import { memberOn } from "../../../src/model/observation.ts";
-import { eachOf } from "../../../src/model/refusal.ts";
+import { requestedTask } from "../../../src/classify/upkeep/requests.ts";
+import { memberOn } from "../../../src/model/facts/observation.ts";
+import { eachOf } from "../../../src/model/problems/refusal.ts";
 import { cluster, target } from "../core_samples.ts";
 import { options } from "./options.ts";
 

@@ -2,7 +2,7 @@
  * Finds the keys of `options.env` that differ in a member's config file.
  *
  * An operator may have edited the file since `init` copied its values into the config. So a key is applied only if it is ordered
- * (src/rules/settings_to_apply.ts), and the core reports the others. The member's URLs and its TLS files are not
+ * (src/rules/policy/settings_to_apply.ts), and the core reports the others. The member's URLs and its TLS files are not
  * compared.
  *
  * @module

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Bottleneck, MeasuredRate, Rates } from "../../../model/diagnosis.ts";
+import type { Bottleneck, MeasuredRate, Rates } from "../../../model/problems/diagnosis.ts";
 import { rateText } from "../../../report/rates_text.ts";
 import {
   isLossy,

@@ -8,9 +8,9 @@
  */
 import { askOn } from "../../../engine/view/node_checks.ts";
 import type { ServiceRun } from "../../../engine/outside.ts";
-import type { Rates } from "../../../model/diagnosis.ts";
-import type { HostNode } from "../../../model/node.ts";
-import { memberOn, type Observation } from "../../../model/observation.ts";
+import type { Rates } from "../../../model/problems/diagnosis.ts";
+import type { HostNode } from "../../../model/facts/node.ts";
+import { memberOn, type Observation } from "../../../model/facts/observation.ts";
 import { placedOn } from "../../../playbook/contract/placement.ts";
 import { quote, terse } from "../../../playbook/dsl/render.ts";
 import { canonicalIp, isLoopbackAddress } from "../../../playbook/formats/ip_address.ts";

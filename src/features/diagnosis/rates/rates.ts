@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Resource } from "../../../model/diagnosis.ts";
+import type { Resource } from "../../../model/problems/diagnosis.ts";
 
 export interface Rate {
   readonly resource: Resource;

@@ -9,12 +9,12 @@
 import { peerPathsOf } from "../../../engine/probes/path_matrix.ts";
 import { askerOf } from "../../../engine/probes/port_probe.ts";
 import type { ServiceRun } from "../../../engine/outside.ts";
-import { advise } from "../../../model/advise.ts";
-import { hostAndPort } from "../../../model/endpoint.ts";
-import type { Path } from "../../../model/network.ts";
-import type { NodeFacts } from "../../../model/node.ts";
-import type { Observation } from "../../../model/observation.ts";
-import type { FailedTest } from "../../../model/problem.ts";
+import { advise } from "../../../model/advice/advise.ts";
+import { hostAndPort } from "../../../model/network/endpoint.ts";
+import type { Path } from "../../../model/network/network.ts";
+import type { NodeFacts } from "../../../model/facts/node.ts";
+import type { Observation } from "../../../model/facts/observation.ts";
+import type { FailedTest } from "../../../model/problems/problem.ts";
 import { shortened } from "../../../node/last_error.ts";
 import { lastErrorOf } from "../../../playbook/checks/answers.ts";
 import { placedOn } from "../../../playbook/contract/placement.ts";

@@ -5,12 +5,12 @@
  */
 import { measurePaths } from "../../../engine/probes/path_matrix.ts";
 import type { ServiceRun } from "../../../engine/outside.ts";
-import type { Diagnosis, DiagnosisFinding } from "../../../model/diagnosis.ts";
-import { hasMoved, movedText } from "../../../model/member_process.ts";
-import type { Path } from "../../../model/network.ts";
-import { memberOn, type Observation } from "../../../model/observation.ts";
-import type { PathMatrix, TestedNetwork } from "../../../model/path_matrix.ts";
-import { type FailedTest, nodesOf } from "../../../model/problem.ts";
+import type { Diagnosis, DiagnosisFinding } from "../../../model/problems/diagnosis.ts";
+import { hasMoved, movedText } from "../../../model/facts/member_process.ts";
+import type { Path } from "../../../model/network/network.ts";
+import { memberOn, type Observation } from "../../../model/facts/observation.ts";
+import type { PathMatrix, TestedNetwork } from "../../../model/network/path_matrix.ts";
+import { type FailedTest, nodesOf } from "../../../model/problems/problem.ts";
 import { pathFindings } from "../../../report/path_matrix.ts";
 import { hasLostAddress } from "../lost_address.ts";
 import { handshakeProblems, testHandshakes } from "./handshakes.ts";

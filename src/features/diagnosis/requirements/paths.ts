@@ -3,18 +3,18 @@
  *
  * @module
  */
-import type { AdviceText } from "../../../model/advice_text.ts";
-import { type AdviceStep, advise, adviseAll } from "../../../model/advise.ts";
-import { nameAdvice } from "../../../model/network.ts";
-import type { Observation } from "../../../model/observation.ts";
+import type { AdviceText } from "../../../model/advice/advice_text.ts";
+import { type AdviceStep, advise, adviseAll } from "../../../model/advice/advise.ts";
+import { nameAdvice } from "../../../model/network/network.ts";
+import type { Observation } from "../../../model/facts/observation.ts";
 import {
   faultOf,
   PATH_FAULTS,
   type PathCell,
   type PathFault,
   type PathMatrix,
-} from "../../../model/path_matrix.ts";
-import type { FailedTest } from "../../../model/problem.ts";
+} from "../../../model/network/path_matrix.ts";
+import type { FailedTest } from "../../../model/problems/problem.ts";
 import { pathFindings } from "../../../report/path_matrix.ts";
 
 const listOf = <Item>(items: readonly Item[], text: (item: Item) => string | number): string =>

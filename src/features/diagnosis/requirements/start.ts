@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { AdviceText } from "../../../model/advice_text.ts";
-import { type AdviceStep, advise } from "../../../model/advise.ts";
-import type { StartObstacle } from "../../../model/diagnosis.ts";
+import type { AdviceText } from "../../../model/advice/advice_text.ts";
+import { type AdviceStep, advise } from "../../../model/advice/advise.ts";
+import type { StartObstacle } from "../../../model/problems/diagnosis.ts";
 import { type Fact, MISSING } from "../fact.ts";
 import { type Gathered, sectionsOf } from "../gather.ts";
 import { barredFiles, missingFile } from "../named_files.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { advise, adviseOn } from "../../../model/advise.ts";
-import type { Diagnosis } from "../../../model/diagnosis.ts";
-import { shapeOf } from "../../../model/log_text.ts";
-import type { FailedTest } from "../../../model/problem.ts";
+import { advise, adviseOn } from "../../../model/advice/advise.ts";
+import type { Diagnosis } from "../../../model/problems/diagnosis.ts";
+import { shapeOf } from "../../../model/text/log_text.ts";
+import type { FailedTest } from "../../../model/problems/problem.ts";
 
 /** Members whose obstacles differ only in their own names and in numbers share one cause. */
 export function startProblems(diagnoses: readonly Diagnosis[]): readonly FailedTest[] {

@@ -5,7 +5,7 @@
  * @module
  */
 import { scaleUtc } from "d3-scale";
-import { duration } from "../../../model/duration.ts";
+import { duration } from "../../../model/text/duration.ts";
 import { escaped } from "../../../report/html.ts";
 import type { History, MemberSpan, Period, QuorumSpan, TimelineMark } from "../../history/types.ts";
 

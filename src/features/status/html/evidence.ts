@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Diagnosis, DiagnosisFinding } from "../../../model/diagnosis.ts";
-import { cellOf, faultOf, isAnswered, type PathMatrix } from "../../../model/path_matrix.ts";
+import type { Diagnosis, DiagnosisFinding } from "../../../model/problems/diagnosis.ts";
+import { cellOf, faultOf, isAnswered, type PathMatrix } from "../../../model/network/path_matrix.ts";
 import { escaped, spanHtml } from "../../../report/html.ts";
 import { pathCellText, pathFindings } from "../../../report/path_matrix.ts";
 import type { CheckedService } from "../json_and_exit_code.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { faultOf } from "../../../model/path_matrix.ts";
+import { faultOf } from "../../../model/network/path_matrix.ts";
 import { availabilityLine } from "../../../report/first_screen.ts";
 import { count } from "../../../report/format.ts";
 import { escaped, lineHtml, spanHtml } from "../../../report/html.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Audit } from "../../../model/audit.ts";
+import type { Audit } from "../../../model/problems/audit.ts";
 import { firstScreenHtml } from "../../../report/first_screen_html.ts";
 import { escaped, factsHtml, spanHtml, withCode } from "../../../report/html.ts";
 import { isGoodNews, warningText } from "../../../report/warning_text.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { duration } from "../../../model/duration.ts";
+import { duration } from "../../../model/text/duration.ts";
 import { incidentLength } from "../../history/incident_length.ts";
 import { count } from "../../../report/format.ts";
 import { escaped, spanHtml, withCode } from "../../../report/html.ts";

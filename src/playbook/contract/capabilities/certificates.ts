@@ -1,4 +1,4 @@
-import type { HostNode, NodeFacts } from "../../../model/node.ts";
+import type { HostNode, NodeFacts } from "../../../model/facts/node.ts";
 import type { Command } from "../../dsl/command.ts";
 
 /** Describes the PEM files of a service, so that Quorate can list them and, with `issue`, keep them valid. */

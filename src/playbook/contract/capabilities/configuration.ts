@@ -1,9 +1,9 @@
-import type { Change } from "../../../model/change.ts";
-import type { HostNode, NodeFacts, RecordedMember } from "../../../model/node.ts";
-import type { Member, Observation } from "../../../model/observation.ts";
-import type { Joiner } from "../../../model/joiner_settings.ts";
-import type { Settings } from "../../../model/settings.ts";
-import type { SettingsTable } from "../../../model/settings_table.ts";
+import type { Change } from "../../../model/work/change.ts";
+import type { HostNode, NodeFacts, RecordedMember } from "../../../model/facts/node.ts";
+import type { Member, Observation } from "../../../model/facts/observation.ts";
+import type { Joiner } from "../../../model/settings/joiner_settings.ts";
+import type { Settings } from "../../../model/settings/settings.ts";
+import type { SettingsTable } from "../../../model/settings/settings_table.ts";
 import type { Asks } from "../asks.ts";
 
 /** Keeps the settings of members in line with the config. */

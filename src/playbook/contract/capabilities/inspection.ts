@@ -1,10 +1,10 @@
 import type { NodeReader } from "../node_reader.ts";
-import type { AdviceText } from "../../../model/advice_text.ts";
-import type { Fingerprint, HostNode, NodeFacts, Notice, RecordedMember } from "../../../model/node.ts";
-import type { Observation } from "../../../model/observation.ts";
-import type { ElectionTraits } from "../../../model/stability.ts";
-import type { Position } from "../../../model/position.ts";
-import type { Tri } from "../../../model/tri.ts";
+import type { AdviceText } from "../../../model/advice/advice_text.ts";
+import type { Fingerprint, HostNode, NodeFacts, Notice, RecordedMember } from "../../../model/facts/node.ts";
+import type { Observation } from "../../../model/facts/observation.ts";
+import type { ElectionTraits } from "../../../model/facts/stability.ts";
+import type { Position } from "../../../model/history/position.ts";
+import type { Tri } from "../../../model/facts/tri.ts";
 import type { Command } from "../../dsl/command.ts";
 import type { Asked, Asks } from "../asks.ts";
 

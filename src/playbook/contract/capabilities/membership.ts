@@ -1,7 +1,13 @@
-import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../../../model/node.ts";
-import type { Member, Observation } from "../../../model/observation.ts";
-import type { Refusal } from "../../../model/refusal.ts";
-import type { Tri } from "../../../model/tri.ts";
+import type {
+  HostNode,
+  Identity,
+  NodeFacts,
+  RecordedMember,
+  ServiceView,
+} from "../../../model/facts/node.ts";
+import type { Member, Observation } from "../../../model/facts/observation.ts";
+import type { Refusal } from "../../../model/problems/refusal.ts";
+import type { Tri } from "../../../model/facts/tri.ts";
 import type { Command } from "../../dsl/command.ts";
 import type { Asks } from "../asks.ts";
 import type { Version } from "../../formats/version.ts";

@@ -1,13 +1,13 @@
-import type { AdviceText } from "../../../model/advice_text.ts";
-import type { HostNode, LogEnd, NodeFacts, RecordedMember } from "../../../model/node.ts";
-import type { Objection } from "../../../model/refusal.ts";
+import type { AdviceText } from "../../../model/advice/advice_text.ts";
+import type { HostNode, LogEnd, NodeFacts, RecordedMember } from "../../../model/facts/node.ts";
+import type { Objection } from "../../../model/problems/refusal.ts";
 import type { Asks } from "../asks.ts";
 import type { NodeReader } from "../node_reader.ts";
 import type { SnapshotSight } from "../snapshot.ts";
-import type { Observation } from "../../../model/observation.ts";
-import type { Tri } from "../../../model/tri.ts";
+import type { Observation } from "../../../model/facts/observation.ts";
+import type { Tri } from "../../../model/facts/tri.ts";
 import type { Command } from "../../dsl/command.ts";
-import type { Beginning } from "../../../model/change.ts";
+import type { Beginning } from "../../../model/work/change.ts";
 
 /** Brings a service back after it has lost its quorum for good (S19). */
 export interface RecoveryCapability {

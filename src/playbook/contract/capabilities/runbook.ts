@@ -1,5 +1,5 @@
-import type { HostNode } from "../../../model/node.ts";
-import type { Observation } from "../../../model/observation.ts";
+import type { HostNode } from "../../../model/facts/node.ts";
+import type { Observation } from "../../../model/facts/observation.ts";
 import type { Late } from "../../dsl/command.ts";
 import type { Probe } from "../../dsl/probe.ts";
 

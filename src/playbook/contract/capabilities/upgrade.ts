@@ -1,7 +1,7 @@
-import type { Change, VersionChange } from "../../../model/change.ts";
-import type { HostNode, NodeFacts } from "../../../model/node.ts";
-import type { Observation } from "../../../model/observation.ts";
-import type { Refusal } from "../../../model/refusal.ts";
+import type { Change, VersionChange } from "../../../model/work/change.ts";
+import type { HostNode, NodeFacts } from "../../../model/facts/node.ts";
+import type { Observation } from "../../../model/facts/observation.ts";
+import type { Refusal } from "../../../model/problems/refusal.ts";
 import type { Step } from "../../dsl/step.ts";
 
 /** Moves members to the `version:` of the config. */

@@ -1,10 +1,10 @@
 /** Test helper: runs the backup job with real files, a simulated clock and a simulated cluster. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import type { SnapshotFile } from "../../../../src/model/store.ts";
-import type { Deleting, Happening } from "../../../../src/model/event.ts";
+import type { SnapshotFile } from "../../../../src/model/io/store.ts";
+import type { Deleting, Happening } from "../../../../src/model/work/event.ts";
 import { noRoomText, roomIn } from "../../../../src/features/backup/disk_room.ts";
-import type { BackupPolicy } from "../../../../src/model/backup_policy.ts";
+import type { BackupPolicy } from "../../../../src/model/policy/backup_policy.ts";
 import { listCopies } from "../../../../src/features/backup/copies.ts";
 import type { Contents } from "../../../../src/features/backup/rebuilt_cluster.ts";
 import { runBackups } from "../../../../src/features/backup/run.ts";

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { backupsForbid } from "../../../../src/engine/probes/backups_check.ts";
 import { applyService } from "../../../../src/engine/apply.ts";
-import { checkReadOnly } from "../../../../src/engine/read_only_check.ts";
-import { bootstrapDespiteBackups } from "../../../../src/rules/s01_backups.ts";
-import { confirmationOf } from "../../../../src/model/existing_backups.ts";
+import { checkReadOnly } from "../../../../src/engine/decision/read_only_check.ts";
+import { bootstrapDespiteBackups } from "../../../../src/rules/identity/s01_backups.ts";
+import { confirmationOf } from "../../../../src/model/history/existing_backups.ts";
 import { listCopies } from "../../../../src/features/backup/copies.ts";
 import { existingBackups } from "../../../../src/features/backup/search_before_bootstrap.ts";
 import type { Contents } from "../../../../src/features/backup/rebuilt_cluster.ts";

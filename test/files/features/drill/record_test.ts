@@ -6,7 +6,7 @@ import {
   withOpenFailures,
   writeDrillRecord,
 } from "../../../../src/features/drill/record.ts";
-import { type Drill, type DrillCheck, verdictOf } from "../../../../src/model/drill.ts";
+import { type Drill, type DrillCheck, verdictOf } from "../../../../src/model/policy/drill.ts";
 
 const HOUR = 3_600_000;
 const WEEK = 168 * HOUR;

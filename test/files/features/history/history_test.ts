@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { commandLine } from "../../../../src/features/history/origin.ts";
 import type { History } from "../../../../src/features/history/types.ts";
-import { settingChangeText } from "../../../../src/model/settings.ts";
+import { settingChangeText } from "../../../../src/model/settings/settings.ts";
 import { announceWatch } from "../../../../src/state/watch_presence.ts";
 import { servicePaths } from "../../../../src/state/paths.ts";
 import { tempFolder } from "../../../unit/temp_folder.ts";

@@ -6,11 +6,11 @@ import { readHistory } from "../../../../src/features/history/read.ts";
 import { HistoryRecorder } from "../../../../src/features/history/recorder.ts";
 import type { History } from "../../../../src/features/history/types.ts";
 import { configFormat } from "../../../../src/manager/registry.ts";
-import type { Happening } from "../../../../src/model/event.ts";
-import type { NodeFacts } from "../../../../src/model/node.ts";
-import type { Member, Observation } from "../../../../src/model/observation.ts";
-import { quorumOf } from "../../../../src/model/quorum.ts";
-import type { Refusal } from "../../../../src/model/refusal.ts";
+import type { Happening } from "../../../../src/model/work/event.ts";
+import type { NodeFacts } from "../../../../src/model/facts/node.ts";
+import type { Member, Observation } from "../../../../src/model/facts/observation.ts";
+import { quorumOf } from "../../../../src/model/quorum/quorum.ts";
+import type { Refusal } from "../../../../src/model/problems/refusal.ts";
 import { sampleCluster } from "../../../../src/plan/sample.ts";
 
 export const START_MS = Date.parse("2026-01-31T03:00:00Z");

@@ -1,6 +1,6 @@
 /** When a run repeats the readiness checks. */
 import assert from "node:assert/strict";
-import type { ReadinessResult } from "../../../../src/model/readiness.ts";
+import type { ReadinessResult } from "../../../../src/model/problems/readiness.ts";
 import {
   isDue,
   readReadiness,

@@ -7,7 +7,7 @@ import { clock, compose, type Composed } from "../../../../src/manager/compose.t
 import { Manager } from "../../../../src/manager/manager.ts";
 import type { Work } from "../../../../src/features/job.ts";
 import { configFormat, loadPlugins } from "../../../../src/manager/registry.ts";
-import type { Fleet, Reply } from "../../../../src/model/fleet.ts";
+import type { Fleet, Reply } from "../../../../src/model/io/fleet.ts";
 import { limit } from "../../../../src/ssh/limit.ts";
 import { runPasses } from "../../../../src/manager/watch/passes.ts";
 

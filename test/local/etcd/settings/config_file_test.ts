@@ -6,7 +6,7 @@ import { editCommand } from "../../../../plugins/etcd/settings/config_file/edit.
 import { printedSettings, settingsIn } from "../../../../plugins/etcd/settings/config_file/read.ts";
 import { inEffect } from "../../../../plugins/etcd/settings/effective.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
-import type { Settings } from "../../../../src/model/settings.ts";
+import type { Settings } from "../../../../src/model/settings/settings.ts";
 import { shellFor } from "../../../../src/node/shell.ts";
 import { renderCommand } from "../../../../src/playbook/dsl/render.ts";
 import { Host } from "../../../unit/node/host.ts";

@@ -4,7 +4,7 @@ import { withGateway } from "../../../../plugins/etcd/check/gateway.ts";
 import { etcdNotices } from "../../../../plugins/etcd/check/warnings.ts";
 import { ownSettings } from "../../../../plugins/etcd/settings/desired_settings.ts";
 import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
-import type { HostNode } from "../../../../src/model/node.ts";
+import type { HostNode } from "../../../../src/model/facts/node.ts";
 import { shadowed } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";

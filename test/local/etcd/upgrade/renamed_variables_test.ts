@@ -6,7 +6,7 @@ import { ownSettings } from "../../../../plugins/etcd/settings/desired_settings.
 import { rejectedBy } from "../../../../plugins/etcd/versions/settings.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import type { Version } from "../../../../src/playbook/formats/version.ts";
-import { memberOn } from "../../../../src/model/observation.ts";
+import { memberOn } from "../../../../src/model/facts/observation.ts";
 import { shellFor } from "../../../../src/node/shell.ts";
 import { renderCommand } from "../../../../src/playbook/dsl/render.ts";
 import { Host } from "../../../unit/node/host.ts";

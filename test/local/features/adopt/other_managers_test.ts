@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { adopt, type Adopting } from "../../../../src/features/adopt/adopt.ts";
 import { loadPlugins, plugins } from "../../../../src/manager/registry.ts";
-import type { Fleet } from "../../../../src/model/fleet.ts";
+import type { Fleet } from "../../../../src/model/io/fleet.ts";
 import { discoveryOf } from "../../../../src/playbook/checks/remarks.ts";
 import { Host } from "../../../unit/node/host.ts";
 

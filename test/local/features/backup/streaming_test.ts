@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { until } from "../../../hosts/process.ts";
 import { downloadCopy, listCopies } from "../../../../src/features/backup/copies.ts";
 import { localBackups, readRecord } from "../../../../src/features/backup/records.ts";
-import type { SnapshotFile } from "../../../../src/model/store.ts";
+import type { SnapshotFile } from "../../../../src/model/io/store.ts";
 import { manager } from "../../../files/features/backup/manager.ts";
 import { error, store } from "./s3_mock.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { peerAddressesOf } from "../../../../src/features/certs/peer_addresses.ts";
-import type { Reply } from "../../../../src/model/fleet.ts";
-import type { HostNode } from "../../../../src/model/node.ts";
+import type { Reply } from "../../../../src/model/io/fleet.ts";
+import type { HostNode } from "../../../../src/model/facts/node.ts";
 
 const hostNode = (name: string): HostNode => ({ name, host: name, address: `${name}.example`, labels: {} });
 

@@ -1,6 +1,6 @@
 /** Several scripts in one command, with a real shell. */
 import assert from "node:assert/strict";
-import type { Fleet, Reply } from "../../../../src/model/fleet.ts";
+import type { Fleet, Reply } from "../../../../src/model/io/fleet.ts";
 import { runInTurn } from "../../../../src/engine/probes/batch.ts";
 
 /** A fleet that runs scripts in a local shell. A script that kills the shell is reported as a timeout. */

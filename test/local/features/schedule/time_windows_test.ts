@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { here } from "../../../../src/manager/local_exec.ts";
-import { windowLengthMs, zoneOffset } from "../../../../src/model/time_window.ts";
+import { windowLengthMs, zoneOffset } from "../../../../src/model/policy/time_window.ts";
 import { localMachine } from "../../../../src/features/schedule/protection.ts";
 import { protectionsOf } from "../../../../src/manager/protections.ts";
 import { CRON_FILE } from "../../../../src/features/schedule/cron.ts";

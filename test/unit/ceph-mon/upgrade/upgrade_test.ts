@@ -1,7 +1,7 @@
 /** Tests which monitors are upgraded to another Ceph release, by which steps, and what blocks an upgrade. */
 import assert from "node:assert/strict";
 import { cephMon } from "../../../../plugins/ceph-mon/mod.ts";
-import type { Observation, Policy } from "../../../../src/model/observation.ts";
+import type { Observation, Policy } from "../../../../src/model/facts/observation.ts";
 import { classify } from "../../../../src/classify/classify.ts";
 import { cephOptions } from "../../../sim/subject.ts";
 import { text } from "../../classify/judge.ts";

@@ -9,10 +9,10 @@ import { type EtcdSettings, keyOf, UNREAD } from "../../../../plugins/etcd/setti
 import { toWrite } from "../../../../plugins/etcd/settings/own_files.ts";
 import { etcdSettings } from "../../../../plugins/etcd/settings/table.ts";
 import { otherTokenKind } from "../../../../plugins/etcd/settings/token_kind.ts";
-import { requirementsOf } from "../../../../src/model/joiner_settings.ts";
-import type { HostNode, NodeFacts } from "../../../../src/model/node.ts";
-import type { Observation } from "../../../../src/model/observation.ts";
-import type { ConfiguredSetting } from "../../../../src/model/settings.ts";
+import { requirementsOf } from "../../../../src/model/settings/joiner_settings.ts";
+import type { HostNode, NodeFacts } from "../../../../src/model/facts/node.ts";
+import type { Observation } from "../../../../src/model/facts/observation.ts";
+import type { ConfiguredSetting } from "../../../../src/model/settings/settings.ts";
 import { unreached } from "../../../../src/node/parse.ts";
 import { voterOn } from "../../members.ts";
 import { answered } from "../../node/host.ts";

@@ -4,7 +4,7 @@ import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
 import { type SettingsContext, settingsToJoin } from "../../../../plugins/etcd/settings/member_settings.ts";
 import type { EtcdSettings } from "../../../../plugins/etcd/settings/sources.ts";
 import { unknownListenAddress } from "../../../../plugins/etcd/settings/unknown_listen_address.ts";
-import type { HostNode, NodeFacts } from "../../../../src/model/node.ts";
+import type { HostNode, NodeFacts } from "../../../../src/model/facts/node.ts";
 import { unreached } from "../../../../src/node/parse.ts";
 import { options } from "../options.ts";
 import { member, seeing } from "../sample_member.ts";

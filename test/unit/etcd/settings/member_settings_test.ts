@@ -8,8 +8,8 @@ import {
   settingsToJoin,
 } from "../../../../plugins/etcd/settings/member_settings.ts";
 import type { EtcdSettings } from "../../../../plugins/etcd/settings/sources.ts";
-import type { HostNode } from "../../../../src/model/node.ts";
-import type { Member } from "../../../../src/model/observation.ts";
+import type { HostNode } from "../../../../src/model/facts/node.ts";
+import type { Member } from "../../../../src/model/facts/observation.ts";
 import { unreached } from "../../../../src/node/parse.ts";
 import { options } from "../options.ts";
 import { member, seeing } from "../sample_member.ts";

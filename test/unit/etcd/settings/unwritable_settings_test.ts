@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { unwritableSettings } from "../../../../plugins/etcd/settings/unwritable_settings.ts";
-import type { Change } from "../../../../src/model/change.ts";
-import type { NodeFacts } from "../../../../src/model/node.ts";
+import type { Change } from "../../../../src/model/work/change.ts";
+import type { NodeFacts } from "../../../../src/model/facts/node.ts";
 import { n1 } from "../../node/host.ts";
 import { options } from "../options.ts";
 import { seeing } from "../sample_member.ts";

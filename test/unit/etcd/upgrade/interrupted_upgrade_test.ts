@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { classify } from "../../../../src/classify/classify.ts";
-import type { Policy } from "../../../../src/model/observation.ts";
+import type { Policy } from "../../../../src/model/facts/observation.ts";
 import { text } from "../../classify/judge.ts";
 import { cluster, input, type Over, target } from "../../core_samples.ts";
 import { options } from "../options.ts";

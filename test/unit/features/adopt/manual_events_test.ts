@@ -4,7 +4,7 @@ import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../../plugins/zookeeper/options.ts";
 import type { Judge } from "../../../../src/classify/input.ts";
 import { manualEvents } from "../../../../src/features/adopt/manual_events.ts";
-import type { Observation } from "../../../../src/model/observation.ts";
+import type { Observation } from "../../../../src/model/facts/observation.ts";
 import { input, sick, target, view } from "../../core_samples.ts";
 import { options as etcdOptions } from "../../etcd/options.ts";
 import { changed, machine, unrecorded } from "../../machines/samples.ts";

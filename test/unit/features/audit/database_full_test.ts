@@ -5,8 +5,8 @@ import { databaseFull } from "../../../../src/features/audit/limits.ts";
 import type { Management } from "../../../../src/features/audit/situation.ts";
 import type { Outside } from "../../../../src/engine/outside.ts";
 import { clock } from "../../../../src/manager/compose.ts";
-import { DEFRAG_DEFAULTS } from "../../../../src/model/defrag_thresholds.ts";
-import type { NodeFacts } from "../../../../src/model/node.ts";
+import { DEFRAG_DEFAULTS } from "../../../../src/model/policy/defrag_thresholds.ts";
+import type { NodeFacts } from "../../../../src/model/facts/node.ts";
 import { sampleCluster } from "../../../../src/plan/sample.ts";
 import { bound } from "../../../../src/authoring/testing/subject.ts";
 

@@ -4,7 +4,7 @@ import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { bound } from "../../../../src/authoring/testing/subject.ts";
 import type { Outside } from "../../../../src/engine/outside.ts";
 import { auditText } from "../../../../src/features/audit/report.ts";
-import { pathAdvice, quorumOver } from "../../../../src/model/network.ts";
+import { pathAdvice, quorumOver } from "../../../../src/model/network/network.ts";
 import { ink } from "../../../../src/report/lines.ts";
 import type { Rule } from "../../../../src/rules/rule.ts";
 import { patchDay } from "../../../../src/features/audit/host_restarts.ts";
@@ -18,7 +18,7 @@ import {
   replaceResult,
 } from "../../../../src/features/readiness/rule_checks.ts";
 import { clock } from "../../../../src/manager/compose.ts";
-import type { Observation } from "../../../../src/model/observation.ts";
+import type { Observation } from "../../../../src/model/facts/observation.ts";
 import { sampleCluster } from "../../../../src/plan/sample.ts";
 import { rules } from "../../../../src/rules/rules.ts";
 import { steadyAudit } from "./steady_audit.ts";

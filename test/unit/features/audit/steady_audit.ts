@@ -1,7 +1,7 @@
-import { assessVerdict } from "../../../../src/classify/assess.ts";
+import { assessVerdict } from "../../../../src/classify/assessment/assess.ts";
 import { auditOf } from "../../../../src/features/audit/audit.ts";
 import type { AuditInput } from "../../../../src/features/audit/situation.ts";
-import type { Audit } from "../../../../src/model/audit.ts";
+import type { Audit } from "../../../../src/model/problems/audit.ts";
 import { situationOf } from "../../../../src/engine/decision/situation.ts";
 
 /** The audit of a service for which no change is due. */

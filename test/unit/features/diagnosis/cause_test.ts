@@ -1,7 +1,7 @@
 /** Tests the short cause on the first screen of `status`, which is derived from the answers of hosts. */
 import assert from "node:assert/strict";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
-import type { Observation } from "../../../../src/model/observation.ts";
+import type { Observation } from "../../../../src/model/facts/observation.ts";
 import { probableCause } from "../../../../src/report/cause.ts";
 import { type Answers, documentOf, journal, nodes, runOf, settings } from "./answers.ts";
 

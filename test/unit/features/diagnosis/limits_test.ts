@@ -1,9 +1,9 @@
 /** Tests the next action for a member whose error names a limit. */
 import assert from "node:assert/strict";
-import { assess } from "../../../../src/classify/assess.ts";
+import { assess } from "../../../../src/classify/assessment/assess.ts";
 import { reachedLimit } from "../../../../src/features/diagnosis/limits.ts";
 import { startProblems } from "../../../../src/features/diagnosis/requirements/start_problems.ts";
-import type { Observation } from "../../../../src/model/observation.ts";
+import type { Observation } from "../../../../src/model/facts/observation.ts";
 import { firstScreen } from "../../../../src/report/first_screen.ts";
 import { ink } from "../../../../src/report/lines.ts";
 import { cluster, clusterId, holds, input, latch, sick, target, unreachable } from "../../core_samples.ts";

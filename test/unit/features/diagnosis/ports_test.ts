@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { withRequiredPorts } from "../../../../src/engine/probes/closed_ports.ts";
 import type { ServiceRun } from "../../../../src/engine/outside.ts";
 import { pathProblems } from "../../../../src/features/diagnosis/requirements/paths.ts";
-import type { Observation } from "../../../../src/model/observation.ts";
-import type { PathCell } from "../../../../src/model/path_matrix.ts";
+import type { Observation } from "../../../../src/model/facts/observation.ts";
+import type { PathCell } from "../../../../src/model/network/path_matrix.ts";
 import { nodes } from "./answers.ts";
 
 const QUORUM_PORT = 2888;

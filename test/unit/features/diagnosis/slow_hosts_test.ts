@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { unlistedText } from "../../../../src/cli/explain_node.ts";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
-import type { Observation } from "../../../../src/model/observation.ts";
+import type { Observation } from "../../../../src/model/facts/observation.ts";
 import { diagnosisSummary, diagnosisText } from "../../../../src/report/diagnosis_text.ts";
 import { documentOf, nodes, runOf } from "./answers.ts";
 

@@ -1,9 +1,9 @@
 /** Tests the advice for three members that fail to start for the same reason. */
 import assert from "node:assert/strict";
-import { assess } from "../../../../src/classify/assess.ts";
+import { assess } from "../../../../src/classify/assessment/assess.ts";
 import { startProblems } from "../../../../src/features/diagnosis/requirements/start_problems.ts";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
-import type { NodeFacts } from "../../../../src/model/node.ts";
+import type { NodeFacts } from "../../../../src/model/facts/node.ts";
 import { cluster, clusterId, holds, input, latch, target } from "../../core_samples.ts";
 import { type Answers, documentOf, journal, nodes, runOf, settings } from "./answers.ts";
 

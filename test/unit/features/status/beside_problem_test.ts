@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { CheckedService } from "../../../../src/features/status/json_and_exit_code.ts";
 import { schedulerFacts } from "../../../../src/features/status/protections.ts";
 import { statusParts } from "../../../../src/features/status/text.ts";
-import { broken, working } from "../../../../src/model/protection.ts";
+import { broken, working } from "../../../../src/model/problems/protection.ts";
 import { fiveMembers } from "../../report/fleet_samples.ts";
 
 const withProblem = (checked: CheckedService): CheckedService => ({

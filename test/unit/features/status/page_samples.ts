@@ -8,7 +8,7 @@ import type {
 } from "../../../../src/features/history/types.ts";
 import type { CheckedService } from "../../../../src/features/status/json_and_exit_code.ts";
 import type { StatusPage } from "../../../../src/features/status/page.ts";
-import type { PathMatrix } from "../../../../src/model/path_matrix.ts";
+import type { PathMatrix } from "../../../../src/model/network/path_matrix.ts";
 import { samplePolicy } from "../../../../src/plan/sample.ts";
 import { fiveMembers, hostilePage } from "../../report/fleet_samples.ts";
 import { assessed } from "../../report/assessed.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
 import { ownSettings } from "../../../../plugins/zookeeper/settings/drift.ts";
 import type { Step } from "../../../../mod.ts";
-import type { Memory, Policy, Target } from "../../../../src/model/observation.ts";
+import type { Memory, Policy, Target } from "../../../../src/model/facts/observation.ts";
 import { classify } from "../../../../src/classify/classify.ts";
 import { zookeeperOptions } from "../../../sim/subject.ts";
 import { cluster, input, type Over, target, view } from "../../core_samples.ts";

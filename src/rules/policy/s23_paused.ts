@@ -1,0 +1,114 @@
+/**
+ * S23: with `paused: true`, Quorate checks a service but does not change it. `readOnly:` does the same for a set-up that Quorate cannot
+ * change safely. `upgrade: { pause: before-last }` stops an upgrade before its last member, and `after-first`
+ * after its first. Until then the upgrade can be given up
+ * by putting the former binaries back.
+ *
+ * @module
+ */
+import { type AdviceStep, advise } from "../../model/advice/advise.ts";
+import type { Change, VersionChange } from "../../model/work/change.ts";
+import { deferral } from "../../model/policy/deferral.ts";
+import { CHANGING_MEMBERS } from "../../model/advice/manual_work.ts";
+import { memberText, type Observation, type Target, voters } from "../../model/facts/observation.ts";
+import type { Refusal } from "../../model/problems/refusal.ts";
+
+/** The refusal while the service is paused. A read-only service counts as paused. */
+export function paused(target: Target): Refusal | undefined {
+  if (target.policy.readOnly !== undefined) return readOnly(target);
+  if (!target.policy.paused) return undefined;
+  return {
+    rule: "S23",
+    evidence: `${target.service} differs from the config, but is paused (policy.paused: true)`,
+    unblock: advise({ to: "allow changes again", set: "paused: false" }),
+    reason: { kind: "paused" },
+    remedies: [{ do: "set", key: "policy.paused", value: false }],
+  };
+}
+
+/** The refusal for a read-only service. Unlike a pause, it also applies to an operator's requests and to a recovery. */
+export function readOnly({ service, policy }: Target, change?: Change): Refusal | undefined {
+  if (policy.readOnly === undefined) return undefined;
+  const firstStep = change?.case === "repairCrashed" && !change.stalled
+    ? advise({
+      start: `the service on ${change.node.name} by hand, with the data that it last used in this cluster`,
+    })
+    : advise({ note: "the change has to be made by hand" }, CHANGING_MEMBERS);
+  return {
+    rule: "S23",
+    evidence:
+      `Quorate does not change ${service}, because the service is set to read-only: ${policy.readOnly}`,
+    unblock: advise(
+      firstStep,
+      { to: "let Quorate make changes", fix: "the cause that policy.readOnly gives" },
+      "andThen",
+      { removeKey: "that setting" },
+    ),
+    firstStep,
+    reason: { kind: "readOnly" },
+  };
+}
+
+/** Why the last member is not upgraded yet, or undefined. */
+export function pausedBefore(
+  { policy, version = "" }: Pick<Target, "policy" | "version">,
+  { node, from, to, last, noWayBack }: VersionChange,
+): Refusal | undefined {
+  if (last !== true || policy.upgrade?.pause !== "before-last") return undefined;
+  // With `noWayBack`, an earlier upgrade has already passed the point of no return.
+  return {
+    rule: "S23",
+    evidence: `${node.name} is the last member that runs ${from}. ` +
+      (noWayBack
+        ? `Once it is upgraded to ${to}, no new member can join with version ${from} (policy.upgrade.pause)`
+        : `Its upgrade to ${to} is the point of no return: afterwards, Quorate cannot put version ${from} back ` +
+          "(policy.upgrade.pause)"),
+    unblock: advise(
+      {
+        if: `${to} works well on the other members`,
+        do: advise(pinVersionAdvice(to, version), "and", { unset: ["`pause:`", "policy.upgrade"] }),
+      },
+      { note: `the next run upgrades ${node.name}` },
+      !noWayBack &&
+        {
+          to: "abandon the upgrade",
+          set: `\`version:\` to ${from}, and \`downgrade: true\` under policy.upgrade`,
+        },
+    ),
+    reason: { kind: "upgradePaused", node: node.name, version: to },
+  };
+}
+
+/** Makes an upgrade wait once one member, the canary, has the new version. `pending`: the members that still need it. */
+export function pausedAfterFirst(
+  { policy, version = "" }: Pick<Target, "policy" | "version">,
+  seen: Observation,
+  pending: readonly VersionChange[],
+): Refusal | undefined {
+  const [next] = pending;
+  const canaries = voters(seen).filter(({ id }) => pending.every(({ member }) => member.id !== id));
+  if (policy.upgrade?.pause !== "after-first" || next === undefined || canaries.length === 0) {
+    return undefined;
+  }
+  const names = canaries.map(memberText).join(", ");
+  return deferral(
+    {
+      work: `the upgrade of ${pending.map(({ node }) => node.name).sort().join(", ")} to ${next.to}`,
+      by: "canary",
+    },
+    `while ${names} tests it, until you remove policy.upgrade.pause`,
+    advise({
+      if: `${next.to} works well on ${names}`,
+      do: advise(pinVersionAdvice(next.to, version), "and", { unset: ["`pause:`", "policy.upgrade"] }),
+    }),
+  );
+}
+
+/**
+ * The advice to set `version:` to an intermediate version. Once `pause:` is removed, a run would otherwise continue to
+ * the config's version, through further irreversible upgrades.
+ */
+function pinVersionAdvice(to: string, version: string): AdviceStep | false {
+  const minorVersion = to.split(".").slice(0, 2).join(".");
+  return !`${version}.`.startsWith(`${minorVersion}.`) && { set: `\`version:\` to "${minorVersion}"` };
+}

@@ -229,7 +229,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: PluginDefin
     const { optionsInForce } = plugin;
     return optionsInForce === undefined || !areOptionsOf(plugin.options, options)
       ? bindTo(options)
-      : withOptionsInForce(bindTo(options), (inForce) => bindTo(optionsInForce(options, inForce)));
+      : withOptionsInForce(bindTo(options), to.nodes, (inForce) => bindTo(optionsInForce(options, inForce)));
   },
 });
 

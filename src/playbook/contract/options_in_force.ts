@@ -27,10 +27,16 @@ export interface InForce {
 }
 
 /** `bindTo` binds the plugin to the options in force. */
-export function withOptionsInForce(service: Service, bindTo: (inForce: InForce) => Service): Service {
+export function withOptionsInForce(
+  service: Service,
+  nodes: readonly HostNode[],
+  bindTo: (inForce: InForce) => Service,
+): Service {
   const { joiner, writes, neededFirst, nodeTests } = service;
   const on = (node: HostNode | undefined, seen: Observation): Service =>
-    node !== undefined && seen.settingsWait ? bindTo(inForceOn(service, node, seen)) : service;
+    node !== undefined && seen.settingsWait && hasEdit(service, nodes, seen)
+      ? bindTo(inForceOn(service, node, seen))
+      : service;
   const of = (change: Change, seen: Observation): Service => on(nodeToConfigure(change), seen);
   const joinTests: NodeTest = {
     when: "join",
@@ -45,6 +51,23 @@ export function withOptionsInForce(service: Service, bindTo: (inForce: InForce) 
     ...neededFirst && { neededFirst: (change, seen) => of(change, seen).neededFirst?.(change, seen) ?? [] },
     ...nodeTests && { nodeTests: [...nodeTests.filter(({ when }) => when !== "join"), joinTests] },
   };
+}
+
+/** Whether an approval would change the settings of a voter. Otherwise the config's settings are only meant for joiners. */
+function hasEdit(service: Service, nodes: readonly HostNode[], seen: Observation): boolean {
+  return nodes.some((node) => {
+    const member = memberOn(seen, node.name);
+    const facts = seen.nodes[node.name];
+    if (member?.role !== "voter" || !facts?.reached) return false;
+    const configured = service.configured?.(node) ?? {};
+    const ordered = Object.entries(configured).map(([name, value]) => [name, { value, state: "ordered" }]);
+    const approved = {
+      ...seen,
+      configured: { ...seen.configured, [node.name]: Object.fromEntries(ordered) },
+    };
+    const { settings, shared } = service.drift(facts, node, member, approved);
+    return Object.keys(settings).some((key) => !shared || key in configured);
+  });
 }
 
 /** The node that a join or a start may configure. A `repairConfig` names its settings itself. */

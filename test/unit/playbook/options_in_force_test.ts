@@ -11,14 +11,24 @@ const MEMBER = { dataDir: options.dataDir, tickTime: "2000", initLimit: "10", sy
 const BLANK = { settings: {}, details: { noConfig: true } };
 
 /** The values that a join of this node writes for the edited keys, if its peers have `inForce`. */
-function written(edit: Settings, inForce: Settings, name: string, own: Partial<NodeFacts>, waits = true) {
+function written(
+  edit: Settings,
+  inForce: Settings,
+  name: string,
+  own: Partial<NodeFacts>,
+  { waits = true, configureMembers = true } = {},
+) {
   const settings = { ...MEMBER, ...inForce };
   const peers = ["n1", "n2", "n3"].reduce(
     (seen, peer) => withNode(seen, peer, { settings, running: givenBy(options.unit, settings) }),
     name === "n3" ? unwell(seenOf([1, 2, 3]), "3") : seenOf([1, 2, 3]),
   );
   const seen = { ...withNode(peers, name, own), ...waits && { settingsWait: true as const } };
-  const service = zookeeper.bind({ name: "kv", options: { ...options, settings: edit }, nodes });
+  const service = zookeeper.bind({
+    name: "kv",
+    options: { ...options, settings: edit, configureMembers },
+    nodes,
+  });
   const all = service.writes?.(add(name), node(name), seen) ?? {};
   return Object.keys(edit).map((key) => all[key]);
 }
@@ -26,7 +36,7 @@ function written(edit: Settings, inForce: Settings, name: string, own: Partial<N
 Deno.test("a new host gets its peers' values for a waiting edit, and the edit once it is let through", () => {
   const edit = { maxClientCnxns: "1", snapCount: "7" };
   assert.deepEqual(written(edit, { maxClientCnxns: "90" }, "n4", BLANK), ["90", undefined]);
-  assert.deepEqual(written(edit, { maxClientCnxns: "90" }, "n4", BLANK, false), ["1", "7"]);
+  assert.deepEqual(written(edit, { maxClientCnxns: "90" }, "n4", BLANK, { waits: false }), ["1", "7"]);
 });
 
 Deno.test("a new host gets neither its peers' paths, TLS settings and secrets, nor the waiting ones", () => {
@@ -48,4 +58,9 @@ Deno.test("a member keeps the values of its own node", () => {
   const own = { settings: { ...MEMBER, maxClientCnxns: "70" }, details: { listed: "server.3=n3" } };
   const edit = { maxClientCnxns: "1", snapCount: "7" };
   assert.deepEqual(written(edit, { maxClientCnxns: "90" }, "n3", own), ["70", undefined]);
+});
+
+Deno.test("settings that are only meant for joiners are no edit that waits", () => {
+  const forJoiners = { "autopurge.purgeInterval": "3" };
+  assert.deepEqual(written(forJoiners, {}, "n4", BLANK, { configureMembers: false }), ["3"]);
 });

@@ -42,6 +42,8 @@ export function settingsWait(situation: Situation): boolean {
       ? []
       : [{ case: "repairConfig", member, node, settings: {}, latchOnly: false }];
   });
+  // A joiner may need an edited setting before the other members can be restarted for it.
+  if (target.policy.approved?.includes("settings") && target.policy.cutOff === undefined) return false;
   return restarts.length > 0 &&
     restarts.every((restart) => holdOn(situation, restart) !== undefined || mayBeVetoed(situation, restart));
 }

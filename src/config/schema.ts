@@ -127,7 +127,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
       ),
       minMembers: setting(
         integer(1, 2),
-        "Let unattended runs shrink the cluster to this many members: 1 or 2. Default: they remove no healthy voter for a list of fewer than three.",
+        "Let unattended runs shrink the cluster to this many members: 1 or 2. Default: they remove no voter for a list of fewer than three.",
       ),
       moveAll: setting(flag, "Allow a change that replaces every member.", false),
       stopDependents: setting(

@@ -75,7 +75,7 @@ const memory = object({
   usualVoters: v.nullish(v.pipe(v.number(), v.integer())),
   configSince: v.optional(object({ digest: v.string(), serial: finite })),
   leaving: v.optional(list),
-  rejoining: v.optional(object({ nodes: list, voters: v.number() })),
+  rejoining: v.optional(object({ nodes: list, voters: finite, afterPlan: finite })),
   versions: v.nullish(recordOf(v.string())),
   unconfirmedRemoval: v.nullish(numbersExcept("member")),
   replaced: v.optional(list),

@@ -283,8 +283,12 @@ export interface Memory {
   readonly configSince?: { readonly digest: string; readonly serial: number };
   /** The voters, by node or else by id, that were seen healthy while the config no longer listed them. */
   readonly leaving?: readonly string[];
-  /** The nodes whose repairs take them out of the member list, and the number of voters before that. */
-  readonly rejoining?: { readonly nodes: readonly string[]; readonly voters: number };
+  /** The nodes whose repairs take them out of the member list, the number of voters before that, and the serial number of the last finished plan. */
+  readonly rejoining?: {
+    readonly nodes: readonly string[];
+    readonly voters: number;
+    readonly afterPlan: number;
+  };
   /** By node: the version that its member last ran. Only recorded while `policy.upgrade.pause` is set. */
   readonly versions?: Readonly<Record<string, string>>;
   /** The wall-clock time of each recent replacement by a spare. */

@@ -33,11 +33,26 @@ export const isRejoining = (situation: Situation, node: string): boolean =>
 
 /** The number of voters before the repair of this node began. 0 if nothing shows such a repair. */
 function sizeWith({ seen, memory: { rejoining } }: Situation, node: string): number {
-  if (rejoining?.nodes.includes(node)) return rejoining.voters;
+  if (rejoining?.nodes.includes(node) && isCurrent(rejoining, seen)) return rejoining.voters;
   if (memberOn(seen, node) === undefined && !hasLostData(seen, node)) return 0;
   const sizes = voters(seen).map((voter) => seen.nodes[voter.node ?? ""]?.latch)
     .map((one) => typeof one === "object" && one.voters.includes(node) ? one.voters.length : 0);
   return Math.max(0, ...sizes);
+}
+
+/** Another manager may have changed the members on purpose since: it has finished a plan, or removed a further voter. */
+function isCurrent(
+  { nodes, voters, afterPlan }: NonNullable<Memory["rejoining"]>,
+  seen: Observation,
+): boolean {
+  const missing = nodes.filter((node) => !hasVote(seen, node)).length;
+  return afterPlan === lastFinishedPlan(seen) && countVoters(seen) + missing >= voters;
+}
+
+function lastFinishedPlan(seen: Observation): number {
+  const plan = recordedPlan(seen);
+  if (plan === undefined) return 0;
+  return plan.isFinished && plan.withdrawnBy === undefined ? plan.serial : plan.serial - 1;
 }
 
 /** A removal that was interrupted leaves the same traces, so they do not count if a plan removes the node. */
@@ -56,7 +71,12 @@ export function withRejoining(input: Situation & Pick<RuleInput, "target">, chan
   if (!takesVoterOut && !isRejoining(input, node)) return memory;
   const { nodes = [], voters = 0 } = memory.rejoining ?? {};
   const size = Math.max(voters, countVoters(seen), sizeWith(input, node));
-  return { ...memory, rejoining: { nodes: [...new Set([...nodes, node])], voters: size } };
+  const rejoining = {
+    nodes: [...new Set([...nodes, node])],
+    voters: size,
+    afterPlan: lastFinishedPlan(seen),
+  };
+  return { ...memory, rejoining };
 }
 
 /** The node that stays in force although the change takes it out, or cleans it up. */

@@ -11,6 +11,7 @@
 import type { ApprovedPlan } from "../../model/policy/approval_record.ts";
 import { objectsOf, recordedPlan } from "../../model/policy/approved_plan.ts";
 import type { Change } from "../../model/work/change.ts";
+import type { HostNode } from "../../model/facts/node.ts";
 import { type Member, memberOn, type Memory, type Target, voters } from "../../model/facts/observation.ts";
 import type { RuleInput } from "../rule.ts";
 
@@ -65,13 +66,15 @@ export function undoesPlan(situation: Situation, change: Change): boolean {
   const plan = planOfOtherConfig(situation);
   if (plan === undefined) return false;
   const isOlder = newerPlan(situation) !== undefined;
+  const isNewHost = ({ name }: HostNode): boolean =>
+    target.spares?.some((spare) => spare.name === name) || !objectsOf(plan.work, "remove").includes(name);
   switch (change.case) {
     case "add":
       return (isOlder || hasFormerMembers(target, plan)) && returnsRemoved(situation, plan, change.node.name);
     case "remove":
     case "replace":
-      // A spare for a dead voter restores the cluster, whichever plan has added that voter.
-      if (change.case === "replace" && target.spares?.includes(change.node)) return false;
+      // A successor for a dead voter restores the cluster, unless the plan has removed that very node.
+      if (change.case === "replace" && change.dead && isNewHost(change.node)) return false;
       return (isOlder || hasFormerMembers(target, plan)) && removesJoiner(situation, plan, change.member);
     case "repairConfig": {
       const isOwnRestart = !change.latchOnly && change.why === undefined;

@@ -51,7 +51,7 @@ Deno.test("with the default policy, an edit replaces a failed member at once", (
 });
 
 Deno.test("an interrupted repair is finished on the node that is in force", () => {
-  const rejoining = { nodes: ["n3"], voters: 3 };
+  const rejoining = { nodes: ["n3"], voters: 3, afterPlan: 0 };
   assert.equal(next("n1 n2 n4", "n1 n2", REPAIRS, {}, { rejoining }), "add n3");
   const own = latch({ clusterId, memberId: "former" });
   const { n1, n2 } = situation(three, "n1 n2", {}).seen.nodes;
@@ -99,4 +99,31 @@ Deno.test("a failed member gets edited settings outside the window only after it
   });
   assert.equal(verdict(crashed("n3"), failed("the quota is too small")), "repairConfig n3");
   assert.equal(verdict(crashed("n3"), failed()), "repairCrashed n3");
+});
+
+Deno.test("a remembered repair adds no member that another manager has since removed on purpose", () => {
+  const ofN5 = { nodes: ["n5"], voters: 5, afterPlan: 0 };
+  assert.equal(next(three, three, REPAIRS, {}, { rejoining: ofN5 }), "steady");
+
+  const rejoining = { nodes: ["n4"], voters: 4, afterPlan: 0 };
+  assert.equal(next(three, three, REPAIRS, {}, { rejoining }), "add n4");
+  const plan = { id: "1", serial: 1, clusterId, configDigest: "", work: ["remove n4"], isFinished: true };
+  const recorded = {
+    nodes: Object.fromEntries(three.split(" ").map((node) => [node, { approvedPlan: plan }])),
+  };
+  assert.equal(next(three, three, REPAIRS, recorded, { rejoining }), "steady");
+});
+
+Deno.test("a lost host that an earlier plan has added is replaced like any other", () => {
+  const approvedPlan = {
+    id: "1",
+    serial: 1,
+    clusterId,
+    configDigest: "old",
+    work: ["join n3"],
+    isFinished: true,
+  };
+  const { members, nodes } = over(["n3"], unreachable);
+  const facts = { members, nodes: { ...nodes, n1: { approvedPlan }, n2: { approvedPlan } } } as Over;
+  assert.equal(next("n1 n2 n4", three, WINDOW, facts), "replace n3→n4 dead");
 });

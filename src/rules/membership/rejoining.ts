@@ -55,10 +55,13 @@ function lastFinishedPlan(seen: Observation): number {
   return plan.isFinished && plan.withdrawnBy === undefined ? plan.serial : plan.serial - 1;
 }
 
-/** A removal that was interrupted leaves the same traces, so they do not count if a plan removes the node. */
+/**
+ * The interrupted removal of a wiped member leaves the same traces, so they do not count if a plan removes the node. Nor
+ * does `blank` data, which every removed Ceph monitor has.
+ */
 function hasLostData(seen: Observation, node: string): boolean {
   const { latch, data } = seen.nodes[node] ?? {};
-  return typeof latch === "object" && latch.clusterId === seen.clusterId && data?.state !== "present" &&
+  return typeof latch === "object" && latch.clusterId === seen.clusterId && data?.state === "empty" &&
     !recordedPlan(seen)?.work.includes(`remove ${node}`);
 }
 

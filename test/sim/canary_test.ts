@@ -150,8 +150,16 @@ Deno.test("a playbook's `notNow` holds a planned change back before its first st
   assert.equal(scene.nodesWith("3.5.33").length, 3);
 
   powerOff(scene.world, scene.world.host("n3"), 86_400_000, 86_400_000);
-  await scene.apply({ desired });
-  assert.ok(scene.changes.includes("replace"), "the replacement of a dead member is a repair");
+  assert.equal(await scene.apply({ desired }), "refused");
+  assert.equal(scene.changes.join(), "", "the loss of the host does not let the waiting edit through");
+});
+
+Deno.test("`notNow` does not hold back an edit that replaces a host after its loss", async () => {
+  const scene = await sceneWith(importing);
+  await scene.apply();
+  powerOff(scene.world, scene.world.host("n3"), 86_400_000, 86_400_000);
+  await scene.apply({ desired: withN4(scene) });
+  assert.ok(scene.changes.includes("replace"));
 });
 
 Deno.test("`notNow` also holds back the restarts that a planned change needs first", async () => {

@@ -3,7 +3,7 @@
 # ENDPOINTS SECONDS ARGUMENT…: runs etcdctl. It rejects a setting that is both a flag and a variable, and the node's credentials
 # are variables. So everything is passed in variables, except the timeouts, which it reads only from flags. ETCDCTL_API lets
 # etcdctl 3.3 answer too, so that Quorate can report that version.
-# Reads: etcd_is_plain (from etcd_listens); etcd_nobody (from etcd_learner).
+# Reads: etcd_nobody (from etcd_learner).
 etcd_ctl() (
 	set -a
 	etcd_credentials || exit
@@ -13,7 +13,7 @@ etcd_ctl() (
 	# shellcheck disable=SC2034
 	GOGC=400
 	# Before TLS is on, the node may not have these files yet.
-	[ -z "${etcd_is_plain-}" ] || unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
+	case $1 in *s://*) ;; http:*) unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY ;; esac
 	unset ETCDCTL_WRITE_OUT ETCDCTL_HEX ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT
 	seconds=$2 quorate_credentials='ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY'
 	shift 2

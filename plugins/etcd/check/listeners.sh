@@ -9,7 +9,7 @@ etcd_listens() {
 	# Quorate has yet to turn TLS on (settings/tls_transition.ts), which it does through the environment file.
 	case ${etcd_turns_on-}:$etcd_config:$etcd_urls in
 	*https:*) ;;
-	yes::*) ! grep -q '^[[:space:]]*ETCD_LISTEN_CLIENT_URLS' env.out || etcd_endpoint=http:${3#https:} etcd_is_plain=yes ;;
+	yes::*) ! grep -q '^[[:space:]]*ETCD_LISTEN_CLIENT_URLS' env.out || etcd_endpoint=http:${3#https:} ;;
 	esac
 	! etcd_listens_as_advertised "$1" || return 0
 	case ,$etcd_urls in *"//$1:$2"* | *"//[$1]:$2"* | *"//0.0.0.0:$2"* | *"//[::]:$2"*) return ;; esac

@@ -54,7 +54,7 @@ export function unwritableSettings(
       // With a signer, `apply` issues the certificates first.
       const isIssued = options.tls?.issue !== undefined && change.case !== "restore";
       const why = sharedName(node, options, seen) ?? startsAsProxy(node, options, seen) ??
-        (isIssued ? undefined : withoutCertificate(node, seen)) ??
+        (isIssued || options.tls === undefined ? undefined : withoutCertificate(node, seen)) ??
         (change.case === "bootstrap" ? obstacleToBootstrap(node, options, settings) : undefined);
       if (why === undefined) return undefined;
       const { what, ...text } = why;

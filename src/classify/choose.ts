@@ -62,6 +62,12 @@ const isHold = (finding: Finding): boolean => finding.kind === "refusal" && hold
  */
 function askRules(input: Input, change: Change): readonly Finding[] {
   const objections = objectionsTo(input, change);
+  // A restart that waits anyway must not advise an operator to accept its risk while a member is down.
+  const isDegraded = input.seen.members.some(({ health }) => health !== "healthy");
+  if (objections.length > 0 && isDegraded && change.case === "repairConfig" && isPlannedWork(input, change)) {
+    const holds = policyObjections(input, change).map(refused).filter((one) => holdsBack(input, change, one));
+    if (holds.length > 0) return holds;
+  }
   if (objections[0]?.passes) return objections.map((objection) => wait(objection.evidence, plain(objection)));
   if (objections.length > 0) return objections.map(plain).map(refused);
   const ofPolicy = policyObjections(input, change);

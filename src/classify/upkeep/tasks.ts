@@ -16,6 +16,8 @@ import { alarms } from "../../rules/reports/refused_writes_and_alarms.ts";
 import { retryBackoff } from "../../rules/steps/retry_backoff.ts";
 import { dueUnless, type Finding, hostNode, type Input, refused } from "../input.ts";
 import { nodeObjection } from "../objections.ts";
+import { CERTIFICATES, filesOf } from "../../playbook/certificates.ts";
+import { driftOf } from "./settings_drift.ts";
 
 const checkFailed = (task: string, node: string, error: string): Refusal => ({
   rule: "playbook",
@@ -69,6 +71,7 @@ function taskOn(input: Input, task: ServiceTask, member: Member, isSettled: bool
   const completedMs = (taskName: string): number => Math.max(...completionsOf(memory, taskName));
   const lastMs = task.once ? completedMs(name) : memory.done?.[tryKey(change)] ?? -Infinity;
   if (isDone(task, lastMs, wallMs)) return undefined;
+  if (name === CERTIFICATES && lacksTlsSettings(input, member)) return undefined;
   const error = host.taskErrors?.[name];
   if (error !== undefined) return refused(checkFailed(name, node.name, error));
 
@@ -93,6 +96,17 @@ function taskOn(input: Input, task: ServiceTask, member: Member, isSettled: bool
   const limit = disturbs ? policy.repairTries : Infinity;
   const refusal = isRequested ? undefined : retryBackoff(memory, tryKey(change), limit, wallMs);
   return dueUnless(refusal, { ...change, why, disturbs, ...cures && { cures } });
+}
+
+/** A restart would load no file that the member's settings do not name yet. The change of those settings loads them. */
+function lacksTlsSettings(input: Input, member: Member): boolean {
+  return driftOf(input, member).some(({ node, settings }) => {
+    const { certificates } = { ...input.judge, ...input.judge.placeOn?.(node) };
+    const present = input.seen.nodes[node.name]?.settings ?? {};
+    return Object.entries(settings).some(([key, path]) =>
+      present[key] !== path && certificates !== undefined && filesOf(certificates).includes(path)
+    );
+  });
 }
 
 function isDone({ requestedMs, everyMs }: ServiceTask, lastMs: number, wallMs: number): boolean {

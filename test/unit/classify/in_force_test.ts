@@ -5,6 +5,9 @@ import { decide } from "../../../src/classify/decide.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { withLeavingVoters } from "../../../src/classify/in_force.ts";
 import type { Memory, Policy } from "../../../src/model/facts/observation.ts";
+import type { HostNode } from "../../../src/model/facts/node.ts";
+import type { Settings } from "../../../src/model/settings/settings.ts";
+import { restartStep } from "../../../src/playbook/standard/steps.ts";
 import { cluster, clusterId, empty, input, latch, type Over, target, unreachable } from "../core_samples.ts";
 import { crashed, hosts, over, text, three } from "./judge.ts";
 
@@ -126,4 +129,26 @@ Deno.test("a lost host that an earlier plan has added is replaced like any other
   const { members, nodes } = over(["n3"], unreachable);
   const facts = { members, nodes: { ...nodes, n1: { approvedPlan }, n2: { approvedPlan } } } as Over;
   assert.equal(next("n1 n2 n4", three, WINDOW, facts), "replace n3→n4 dead");
+});
+
+Deno.test("a restart that waits adds no safety advice while a member is down", () => {
+  const edited = judgeWith({ drift: () => ({ settings: { QUOTA: "1" } }) });
+  assert.match(next(three, three, WINDOW, over(["n3"], unreachable), {}, edited), /^refused S4( S23)+$/);
+});
+
+Deno.test("no member is restarted for certificates that only a waiting edit would make it use", () => {
+  const certificates = { leaves: [{ cert: "/tls.crt", key: "/tls.key", ca: "/ca.crt" }] } as never;
+  const renewal = {
+    name: "certificates",
+    everyMs: 1,
+    due: () => "it has not loaded its new TLS files",
+    steps: ({ node }: { node: HostNode }) => [restartStep(node, { service: "kv", unit: "kv.service" })],
+  };
+  const withDrift = (settings: Settings): string =>
+    next(three, three, WINDOW, {}, {}, {
+      ...judgeWith({ certificates, drift: () => ({ settings }) }),
+      tasks: [renewal],
+    });
+  assert.equal(withDrift({ CERT: "/tls.crt" }), "steady");
+  assert.equal(withDrift({ QUOTA: "1" }), "task certificates on n2");
 });

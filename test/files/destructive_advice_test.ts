@@ -53,7 +53,7 @@ const HARMLESS: readonly (readonly [RegExp, reason: string])[] = [
 ];
 
 /** These do not advise: they have the help, the simulator, and the text that custom plugins may still import. */
-const NO_ADVICE = /^src\/(sim|cli\/help|cli\/check_on_hosts)\/|^src\/model\/manual_work\.ts$/;
+const NO_ADVICE = /^src\/(sim|cli\/help|cli\/check_on_hosts)\/|^src\/model\/advice\/manual_work\.ts$/;
 
 /** Comments and the titles of steps are not advice. */
 const withoutTitles = (source: string): string => source.replace(/\btitle:\s+.*|^\s*(\/?\*|\/\/|#).*/gm, "");
@@ -140,17 +140,17 @@ const COMPUTED = [
   "plugins/zookeeper/adopt/unsupported.ts: settings.initLimit", // Chooses two settings.
   "plugins/zookeeper/manual_advice.ts: command", // The callers of `inShell` are searched.
   "src/classify/repairs/data_fault.ts: systemctl", // Acts on a unit.
-  "src/classify/upkeep/maintenance.ts: end", // Ends a maintenance.
   "src/classify/repairs/reinstalled.ts: systemctl", // Acts on a unit.
+  "src/classify/upkeep/maintenance.ts: end", // Ends a maintenance.
   "src/features/diagnosis/requirements/handshakes.ts: service.shell", // Not a step.
   "src/playbook/checks/without_unit.ts: members.flatMap", // Saves and replaces the variables, and restarts the member.
   "src/rules/clients/reports.ts: command", // Restarts a client.
-  "src/rules/hosts/node_fit.ts: enable", // Acts on a unit.
-  "src/rules/hosts/node_fit.ts: systemctl",
-  "src/rules/recovery/s19_recover_not_needed.ts: commandText", // A Quorate command.
-  "src/rules/quorum/s24_unknown_quorum.ts: restart", // Acts on a unit.
   "src/rules/data/s27_diverged.ts: disable",
   "src/rules/data/s27_stored_histories.ts: disable",
+  "src/rules/hosts/node_fit.ts: enable", // Acts on a unit.
+  "src/rules/hosts/node_fit.ts: systemctl",
+  "src/rules/quorum/s24_unknown_quorum.ts: restart", // Acts on a unit.
+  "src/rules/recovery/s19_recover_not_needed.ts: commandText", // A Quorate command.
   "src/supervisors/container/adoption.ts: cli", // Only the name of a program.
 ];
 

@@ -1,5 +1,6 @@
 /** Checks that the generated pages in docs/ are up to date, and that links, citations and examples are valid. */
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
 import { existsSync } from "node:fs";
 import { pages } from "../../scripts/docs.ts";
 import { cases } from "../../src/cli/help/explain_cases.ts";
@@ -36,16 +37,15 @@ Deno.test("the manual marks exactly those rules as never reported that no refusa
   const said = new Set(
     [
       "src/rules",
-      "src/rules/clients",
       "src/classify",
       "src/engine",
       "src/observe",
       "src/plan",
       "plugins/etcd",
     ].flatMap((folder) =>
-      [...Deno.readDirSync(new URL(folder, root))].filter((e) => e.name.endsWith(".ts")).flatMap((e) =>
-        [...read(`${folder}/${e.name}`).matchAll(/"(S\d+)"/g)].map(([, name]) => name)
-      )
+      readdirSync(new URL(folder, root), { recursive: true, encoding: "utf8" }).filter((file) =>
+        file.endsWith(".ts")
+      ).flatMap((file) => [...read(`${folder}/${file}`).matchAll(/"(S\d+)"/g)].map(([, name]) => name))
     ),
   );
   const numbered = ruleNames.filter((name) => /^S\d/.test(name));

@@ -115,7 +115,10 @@ Deno.test("the node's own address goes before localhost, which a certificate may
 
 Deno.test("the options' credentials override the node's, and variables that would break etcdctl are dropped", async () => {
   await using host = new EtcdHost(healthy);
-  await host.run();
+  await host.start({
+    ETCD_DATA_DIR: host.path("data"),
+    ETCD_LISTEN_CLIENT_URLS: `https://127.0.0.1:${host.port}`,
+  });
   const ctlEnv = host.write(
     "etc/ctl.env",
     "ETCDCTL_USER=root:pw\nETCDCTL_CERT=/own.crt\nETCDCTL_WRITE_OUT=table\nETCDCTL_API=2\nETCDCTL_ENDPOINTS=http://evil:1\n",
@@ -123,8 +126,15 @@ Deno.test("the options' credentials override the node's, and variables that woul
   await host.look({ ...host.options(), tls, ctlEnv });
   assert.match(
     host.lines()[0] ?? "",
-    new RegExp(`3 http://127.0.0.1:${host.port} root:pw /pki/ca.crt /own.crt $`),
+    new RegExp(`3 https://127.0.0.1:${host.port} root:pw /pki/ca.crt /own.crt $`),
   );
+});
+
+Deno.test("a plain endpoint is queried without the certificates, which the node may not have yet", async () => {
+  await using host = new EtcdHost(healthy);
+  await host.run();
+  await host.look({ ...host.options(), tls });
+  assert.match(host.lines()[0] ?? "", new RegExp(`3 http://127.0.0.1:${host.port} +$`));
 });
 
 Deno.test("an unreadable credentials file is reported, and etcd is not queried", async () => {

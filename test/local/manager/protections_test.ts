@@ -102,7 +102,8 @@ Deno.test("spares are broken if one is dead or none is left, but not while one i
     await spares("n4", replaced),
     "broken: no spare is left; the spare n4 stands in for n2, which is down",
   );
-  assert.equal(await spares("n4", cluster(kv, "n1 n3 n4")), "working: n2 ready");
+  const returned = cluster(kv, "n1 n3 n4", { nodes: { n2: { fenced: "yes" } } });
+  assert.equal(await spares("n4", returned), "working: n2 ready");
 });
 
 Deno.test("a failed readiness check counts for one protection, and not while a member has its own incident", async () => {

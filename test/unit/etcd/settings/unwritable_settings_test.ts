@@ -3,7 +3,7 @@ import { unwritableSettings } from "../../../../plugins/etcd/settings/unwritable
 import type { Change } from "../../../../src/model/work/change.ts";
 import type { NodeFacts } from "../../../../src/model/facts/node.ts";
 import { n1 } from "../../node/host.ts";
-import { options } from "../options.ts";
+import { options, tls } from "../options.ts";
 import { seeing } from "../sample_member.ts";
 
 const add: Change = { case: "add", node: n1 };
@@ -19,11 +19,15 @@ Deno.test("a node joins whatever form its settings have", () => {
   );
   assert.equal(on({ "--config-file": "/etc/e.yaml" }), undefined);
   assert.equal(on({ unread: "/etc/default/etcd" }), undefined);
+});
+
+Deno.test("a node needs its certificate to join, unless TLS is not in force yet", () => {
+  const seen = seeing({ settings: {}, details: { noCertificate: "/pki/n.crt" } });
   assert.match(
-    unwritableSettings(options, add, seeing({ settings: {}, details: { noCertificate: "/pki/n.crt" } }))
-      ?.evidence ?? "",
+    unwritableSettings({ ...options, tls }, add, seen)?.evidence ?? "",
     /^n1 has no certificate \/pki\/n\.crt/,
   );
+  assert.equal(unwritableSettings(options, add, seen), undefined);
 });
 
 Deno.test("a node that would start as a proxy does not join, unless its release ignores that setting", () => {

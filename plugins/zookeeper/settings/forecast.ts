@@ -30,7 +30,7 @@ function settingsAfter(options: ZooKeeperOptions, { node, facts, change, before 
 
 function detailsAfter(
   options: ZooKeeperOptions,
-  { facts, change, before, after }: PlannedStart,
+  { node, facts, change, before, after }: PlannedStart,
 ): ZooKeeperDetails {
   // After its start, the server has a zoo.cfg and runs with it.
   const { restartDue: _restartDue, noConfig: _noConfig, takesNoClients, ...details } = detailsOf(facts);
@@ -39,7 +39,8 @@ function detailsAfter(
   const list = listText(after.members);
   const getsConf = change.case === "repairConfig" && allowsConf(change.settings[WORDS]);
   if (getsConf) return { ...details, rejectsConf: undefined, written: list, running: list };
-  const getsRecordedList = change.case === "repairConfig" && details.servers === list;
+  const rejoins = change.case === "repairWiped" && change.node.name === node.name;
+  const getsRecordedList = rejoins || (change.case === "repairConfig" && details.servers === list);
   if (getsRecordedList) return { ...details, written: list, running: list };
   // As the leader, it did not report its list.
   if (takesNoClients) return { ...details, running: details.written };

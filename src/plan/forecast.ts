@@ -10,6 +10,7 @@ import { memberOn, type Observation } from "../model/facts/observation.ts";
 import type { RequestedWork } from "../model/work/request.ts";
 import { withMaintenance } from "../observe/maintenance.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
+import { subjectNodeOf } from "../playbook/contract/per_node_steps.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
 /** `known` has the nodes whose settings the plugin has forecast. */
@@ -64,4 +65,15 @@ export function afterMarks(seen: Observation, work: RequestedWork | undefined): 
   });
   const members = seen.members.map(({ maintenance: _, ...member }) => member);
   return withMaintenance({ ...seen, members, nodes: Object.fromEntries(nodes) });
+}
+
+/** A change confirms only the join of its own node, although it writes the latches of the other voters too. */
+export function withOpenJoins(before: Observation, change: Change, after: Observation): Observation {
+  const nodes = Object.entries(after.nodes).map(([name, facts]) => {
+    const { join } = before.nodes[name] ?? {};
+    const isOpen = join !== undefined && name !== subjectNodeOf(change) &&
+      memberOn(after, name) !== undefined;
+    return [name, isOpen ? { ...facts, join } : facts];
+  });
+  return { ...after, nodes: Object.fromEntries(nodes) };
 }

@@ -15,7 +15,7 @@ import { badOrder } from "../rules/steps/order.ts";
 import { concerns, type Refusal, withMore } from "../model/problems/refusal.ts";
 import type { Request } from "../model/work/request.ts";
 import { runsAgain } from "./step_expectations.ts";
-import { afterMarks, afterStarts } from "./forecast.ts";
+import { afterMarks, afterStarts, withOpenJoins } from "./forecast.ts";
 import { repetitionOf } from "./repetition.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
@@ -103,7 +103,7 @@ export function planService(
       removals = { ...removals, done: removals.done + 1 };
       mayAwaitWindow = false;
     }
-    const next = change.case === "restart" ? runsAgain(after) : after;
+    const next = change.case === "restart" ? runsAgain(after) : withOpenJoins(seen, change, after);
     restarted ||= change.case === "restart";
     if (next === undefined) break;
     const expected = afterStarts(service, started, change, seen, next);

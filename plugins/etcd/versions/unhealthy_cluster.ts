@@ -26,7 +26,7 @@ const MAJORITY_SUFFICES_SINCE: Readonly<Record<number, Version>> = { 305: [3, 5,
 /** Refuses a join that etcd would reject because a voter does not answer. */
 export function silentVoterForbids(change: Change, seen: Observation): Refusal | undefined {
   const remaining = votersAtRegistration(change, seen);
-  const silent = remaining?.find((m) => isSilent(m, seen));
+  const silent = remaining?.find((m) => isSilent(m, seen, change));
   if (remaining === undefined || silent === undefined) return undefined;
   const active = remaining.filter((m) => m.health !== "unhealthy");
   const needed = active.some(acceptsMajority) ? quorumOf(remaining.length + 1, 0).needed : remaining.length;
@@ -63,13 +63,13 @@ function votersAtRegistration(change: Change, seen: Observation): readonly Membe
 /**
  * Whether the member is down, and will not be repaired first: its host is unreachable, or it stays stopped
  * with its data, as with a disabled unit. Quorate would already have started a member that can start, and a
- * wiped member rejoins.
+ * wiped member rejoins. An `add` comes after all repairs, so it is only chosen if that rejoin is held back.
  */
-function isSilent(member: Member, seen: Observation): boolean {
+function isSilent(member: Member, seen: Observation, change: Change): boolean {
   const facts = seen.nodes[member.node ?? ""];
   // A member in a restart loop counts as stopped, even while its process runs.
   const isStopped = (facts?.process === "no" || facts?.unit.active === "activating") &&
-    facts.data.state === "present";
+    (facts.data.state === "present" || change.case === "add");
   return member.health === "unhealthy" && (facts?.reached !== true || isStopped);
 }
 

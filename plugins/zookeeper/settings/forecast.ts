@@ -44,9 +44,10 @@ function detailsAfter(
   if (getsRecordedList) return { ...details, written: list, running: list };
   // As the leader, it did not report its list.
   if (takesNoClients) return { ...details, running: details.written };
-  if (change.case !== "repairCrashed" || details.written === undefined) return details;
+  const keepsFile = ["repairCrashed", "upgrade", "downgrade"].includes(change.case);
+  if (!keepsFile || details.written === undefined) return details;
 
-  // A crashed server starts with the list in its zoo.cfg. Only the other servers have reported what `/quorate` records.
+  // The server starts with the list in its zoo.cfg. Only the other servers have reported what `/quorate` records.
   const restarted = { ...details, running: details.written };
   const isListRecorded = Object.values(before.nodes).some((other) => detailsOf(other).servers === list);
   return isListRecorded ? { ...restarted, servers: list } : restarted;

@@ -324,7 +324,7 @@ export type { SnapshotBytes } from "./src/model/io/store.ts";
 export type { Supervisor, SupervisorCapabilities, UnitReading } from "./src/playbook/contract/supervisor.ts";
 
 // Facts about nodes, members and changes.
-export type { Beginning, Case, Change, Changes, Due, KeptSnapshot } from "./src/model/work/change.ts";
+export type { Beginning, Case, Change, Changes, Due, KeptSnapshot } from "./src/model/runs/change.ts";
 export type { DefragPolicy } from "./src/model/policy/defrag_thresholds.ts";
 export type {
   DataFacts,

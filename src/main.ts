@@ -45,7 +45,7 @@ const WRITING = [
 ];
 /** `explain` connects only for a node. For a case it runs the config's playbook, which has no reason to write. */
 const explainsNode = Deno.args.includes("explain") &&
-  !Deno.args.some((await import("./model/work/change.ts")).isCase);
+  !Deno.args.some((await import("./model/runs/change.ts")).isCase);
 const checksOnHosts = Deno.args.includes("check") && Deno.args.some((word) => /^--on(=|$)/.test(word));
 if (!explainsNode && !checksOnHosts && !Deno.args.some((word) => WRITING.includes(word))) {
   Deno.permissions.revokeSync({ name: "write" });

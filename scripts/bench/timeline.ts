@@ -5,7 +5,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { labUp } from "../../test/hosts/mod.ts";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import { type Operation, walk } from "./chain.ts";
 import type { Cost } from "./client.ts";
 import { applyBy, configure, quorateOf, warmTree } from "./manager.ts";

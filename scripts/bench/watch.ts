@@ -5,7 +5,7 @@
  */
 import { type Lab, type Running, until } from "../../test/hosts/mod.ts";
 import { within } from "../../test/hosts/process.ts";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import { peakOf } from "./client.ts";
 
 const LIMIT_MS = 300_000;

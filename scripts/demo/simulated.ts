@@ -11,7 +11,7 @@ import { targetsOf } from "../../src/config/targets.ts";
 import { applyService } from "../../src/engine/apply.ts";
 import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import { exitCodeOf } from "../../src/model/problems/exit_codes.ts";
 import type { Target } from "../../src/model/facts/observation.ts";
 import { planService } from "../../src/plan/plan.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { cases } from "../../src/cli/help/explain_cases.ts";
-import { type Case, isCase } from "../../src/model/work/change.ts";
+import { type Case, isCase } from "../../src/model/runs/change.ts";
 import { code } from "./markdown.ts";
 import { builtInTables, listsOf } from "./tables.ts";
 

@@ -5,8 +5,8 @@
  * @module
  */
 import { summaryOf } from "../model/problems/diagnosis.ts";
-import type { Assessed } from "../model/work/event.ts";
-import { errorOf } from "../model/work/failure.ts";
+import type { Assessed } from "../model/runs/event.ts";
+import { errorOf } from "../model/runs/failure.ts";
 import { nodesOf, type Problem } from "../model/problems/problem.ts";
 import type { ProtectionProblem } from "../model/problems/protection.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";

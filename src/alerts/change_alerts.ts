@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NamedChange } from "../model/work/change.ts";
+import type { NamedChange } from "../model/runs/change.ts";
 import { EXPIRY_TASK } from "../model/policy/maintenance.ts";
 import type { AlertOptions } from "./alert_options.ts";
 import { isUpgradePause } from "../report/headline.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Diagnosis } from "../model/problems/diagnosis.ts";
-import type { Failure, Outcome } from "../model/work/event.ts";
+import type { Failure, Outcome } from "../model/runs/event.ts";
 import type { Problem } from "../model/problems/problem.ts";
 import type { Protection, ProtectionName } from "../model/problems/protection.ts";
 import type { Refusal } from "../model/problems/refusal.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { caseNames } from "../model/work/change.ts";
+import { caseNames } from "../model/runs/change.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
-import type { Outcome } from "../model/work/event.ts";
+import type { Outcome } from "../model/runs/event.ts";
 import type { BackupStatus } from "../model/policy/backup_policy.ts";
 import { matchesConfig, type RunSummary } from "./run_summary.ts";
 import { preconditionsOf } from "../model/problems/refusal.ts";

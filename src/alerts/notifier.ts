@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import type { Receivers } from "../config/alerts.ts";
 import type { Config } from "../config/config.ts";
 import { reasonOf } from "../state/state_error.ts";
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 import type { Policy } from "../model/facts/observation.ts";
 import { add, interimOf, type RunSummary } from "./run_summary.ts";
 import { type AbandonedIncidents, endAbandoned } from "./abandoned_incidents.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NamedChange } from "../model/work/change.ts";
+import type { NamedChange } from "../model/runs/change.ts";
 import { keyOf } from "../model/problems/refusal.ts";
 import type { Protection } from "../model/problems/protection.ts";
 import type { AlertOptions } from "./alert_options.ts";

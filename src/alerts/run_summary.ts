@@ -4,7 +4,7 @@
  * @module
  */
 import { advise } from "../model/advice/advise.ts";
-import { type NamedChange, nameIn } from "../model/work/change.ts";
+import { type NamedChange, nameIn } from "../model/runs/change.ts";
 import type { Diagnosis } from "../model/problems/diagnosis.ts";
 import {
   ASSESSED,
@@ -13,7 +13,7 @@ import {
   type Failure,
   outageAfter,
   type Outcome,
-} from "../model/work/event.ts";
+} from "../model/runs/event.ts";
 import type { Quorum } from "../model/quorum/quorum.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 import type { Protection, SpareUse } from "../model/problems/protection.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import * as v from "valibot";
-import type { NamedChange } from "../model/work/change.ts";
+import type { NamedChange } from "../model/runs/change.ts";
 import { type AlertChannel, type AlertIncident, type Incidents, only, SERVICE } from "./incident.ts";
 import type { RecordedOutage } from "./outage.ts";
 import type { MissedChanges } from "./undelivered.ts";

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { changeTitle, type NamedChange } from "../model/work/change.ts";
+import { changeTitle, type NamedChange } from "../model/runs/change.ts";
 import { summaryOf } from "../model/problems/diagnosis.ts";
 import { duration } from "../model/text/duration.ts";
-import type { Assessed } from "../model/work/event.ts";
-import { errorOf } from "../model/work/failure.ts";
+import type { Assessed } from "../model/runs/event.ts";
+import { errorOf } from "../model/runs/failure.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import { sectionsOf } from "../report/first_screen.ts";
 import { headlineOf, isRecovery, isUpgradePause, remedySentence, situationOf } from "../report/headline.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../model/work/change.ts";
-import { tryKey } from "../model/work/change_key.ts";
+import type { Change, Verdict } from "../model/runs/change.ts";
+import { tryKey } from "../model/runs/change_key.ts";
 import { holdsPlannedWork, verdictOf } from "../model/policy/deferral.ts";
 import { distinct, eachOf, plain, type Refusal } from "../model/problems/refusal.ts";
 import { isPlannedWork } from "../rules/policy/planned_work.ts";

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { stoppedIn, type Verdict } from "../model/work/change.ts";
+import { stoppedIn, type Verdict } from "../model/runs/change.ts";
 import { showsNoQuorum } from "../model/facts/observation.ts";
 import { keyOf, preconditionsOf, type Refusal } from "../model/problems/refusal.ts";
-import { type ExclusiveRequest, isExclusive } from "../model/work/request.ts";
+import { type ExclusiveRequest, isExclusive } from "../model/runs/request.ts";
 import { withUnconfirmedConfig } from "../rules/policy/cut_off_config.ts";
 import { lacksRootEverywhere } from "../rules/hosts/node_fit.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";

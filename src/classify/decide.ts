@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { refusalsOf, type Verdict } from "../model/work/change.ts";
+import { refusalsOf, type Verdict } from "../model/runs/change.ts";
 import type { Notice } from "../model/facts/node.ts";
 import { asProposed } from "../model/facts/observation.ts";
 import { distinct, type Refusal } from "../model/problems/refusal.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type ExclusiveRequest, isExclusive } from "../model/work/request.ts";
+import { type ExclusiveRequest, isExclusive } from "../model/runs/request.ts";
 import { findMembership } from "./membership/add_remove_replace.ts";
 import { findUnfinishedBootstrap } from "./no_quorum/bootstrap.ts";
 import { isHeldBack } from "./choose.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Change, provisionedBy } from "../model/work/change.ts";
+import { type Change, provisionedBy } from "../model/runs/change.ts";
 import { holdsPlannedWork } from "../model/policy/deferral.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import {

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { Case, Change } from "../model/work/change.ts";
+import type { Case, Change } from "../model/runs/change.ts";
 import type { HostNode, NodeFacts } from "../model/facts/node.ts";
 import type { Member, Memory, Observation, Removals, Target } from "../model/facts/observation.ts";
 import type { Objection, Refusal } from "../model/problems/refusal.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import type { Drift, Service, Upgrade } from "../playbook/contract/plugin.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { retryBackoff } from "../rules/steps/retry_backoff.ts";
-import type { Exclusions } from "../model/work/exclusions.ts";
+import type { Exclusions } from "../model/runs/exclusions.ts";
 import type { Assumptions } from "../rules/rule.ts";
 
 /** The part of a plugin's service that `classify` needs. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Change, subjectOf } from "../model/work/change.ts";
+import { type Change, subjectOf } from "../model/runs/change.ts";
 import type { HostNode, NodeFacts } from "../model/facts/node.ts";
 import type { Member } from "../model/facts/observation.ts";
 import {

@@ -5,7 +5,7 @@
  */
 import { reasonOf } from "../config/find_file.ts";
 import { openSnapshot } from "../state/snapshot_file.ts";
-import type { PlannedChange } from "../model/work/plan.ts";
+import type { PlannedChange } from "../model/runs/plan.ts";
 import { checksumLine, type ProgramFile } from "../playbook/standard/install_source.ts";
 import type { Line } from "../report/lines.ts";
 import type { Chosen } from "../config/config.ts";

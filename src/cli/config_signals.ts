@@ -11,7 +11,7 @@ import { readableParts } from "../config/readable_parts.ts";
 import { cutOffRefusalOf } from "../manager/accepted_config.ts";
 import { clock } from "../manager/compose.ts";
 import type { Manager } from "../manager/manager.ts";
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 import { type ServiceState, stateAtCheck } from "../model/problems/service_state.ts";
 import { pathExists } from "../state/path_exists.ts";

@@ -19,7 +19,7 @@ import { checkForReport } from "../engine/decision/report_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
 import { fleetWithSecrets } from "../manager/secrets/delivery.ts";
 import { configFormat, plugins } from "../manager/registry.ts";
-import type { ServicePlan } from "../model/work/plan.ts";
+import type { ServicePlan } from "../model/runs/plan.ts";
 import type { Readiness } from "../model/problems/readiness.ts";
 import { planService } from "../plan/plan.ts";
 import type { Wishes } from "../playbook/contract/adopt.ts";

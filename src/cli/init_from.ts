@@ -11,7 +11,7 @@ import { checkNotes } from "../features/adopt/notes.ts";
 import { manualEventLines, remarkLines } from "../features/adopt/report.ts";
 import { assessRemark } from "../classify/assessment/before_adoption.ts";
 import { examine } from "../manager/examination/examine.ts";
-import { subjectOf } from "../model/work/change.ts";
+import { subjectOf } from "../model/runs/change.ts";
 import type { SetupProblem } from "../playbook/contract/adopt.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { configSummary } from "../report/config_summary.ts";

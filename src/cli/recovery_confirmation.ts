@@ -20,7 +20,7 @@ import { hasSigner } from "../features/certs/job.ts";
 import type { Work } from "../features/job.ts";
 import { compose, type Composed, type Composition } from "../manager/compose.ts";
 import { duration } from "../model/text/duration.ts";
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 import { exitCodeOf } from "../model/problems/exit_codes.ts";
 import { type Observation, replacedClusters } from "../model/facts/observation.ts";
 import { distinct, type Refusal } from "../model/problems/refusal.ts";

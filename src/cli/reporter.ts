@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 import { ndjson } from "../report/json.ts";
 import type { Line } from "../report/lines.ts";
 import type { ScreenOptions } from "../report/first_screen.ts";

@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import type { Chosen } from "../config/config.ts";
 import { cutOffRefusal } from "../model/policy/cut_off_config.ts";
 import type { HostNode } from "../model/facts/node.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import { operator } from "../features/history/origin.ts";
 import type { Requester } from "../features/requester.ts";
 import type { AcceptingOperator } from "../manager/accepted_risks.ts";

@@ -11,16 +11,16 @@ import {
   refusalsOf,
   subjectOf,
   type Verdict,
-} from "../model/work/change.ts";
-import { completedKey, SAME_CHANGE_LIMIT } from "../model/work/change_key.ts";
+} from "../model/runs/change.ts";
+import { completedKey, SAME_CHANGE_LIMIT } from "../model/runs/change_key.ts";
 import { waitingText } from "../model/policy/deferral.ts";
-import type { Failure, Happening } from "../model/work/event.ts";
-import { errorOf } from "../model/work/failure.ts";
+import type { Failure, Happening } from "../model/runs/event.ts";
+import { errorOf } from "../model/runs/failure.ts";
 import { exitedAgainText } from "../model/facts/member_process.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { type Observation, takesPart } from "../model/facts/observation.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
-import { isExclusive } from "../model/work/request.ts";
+import { isExclusive } from "../model/runs/request.ts";
 import { dismissHooks, retryHooks } from "./change/failed_hooks.ts";
 import { Observer } from "./decision/observer.ts";
 import { makeChange } from "./change/one_change.ts";
@@ -38,7 +38,7 @@ import { stabilize } from "./waits/stabilize.ts";
 import { failedOnce, withoutAttempts, withoutFailures } from "./memory/stored_memory.ts";
 import { recordClients, reportClients } from "./change/client_review.ts";
 import type { DecisionResult } from "../classify/decide.ts";
-import { afterProvision } from "../model/work/exclusions.ts";
+import { afterProvision } from "../model/runs/exclusions.ts";
 
 /**
  * Brings one service in line with its config, as far as is safe now. A problem on a node is returned as an outcome,

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { FailedHooks } from "../model/work/failed_hook.ts";
+import type { FailedHooks } from "../model/runs/failed_hook.ts";
 import type { Fleet, Reply } from "../model/io/fleet.ts";
 import type { BackupStatus } from "../model/policy/backup_policy.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 import type { Disturbance } from "../model/facts/stability.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import type { Acceptances } from "../model/problems/risk.ts";
 import type { Member, Observation, Target } from "../model/facts/observation.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import { advise } from "../model/advice/advise.ts";
-import type { Verdict } from "../model/work/change.ts";
-import type { Happening } from "../model/work/event.ts";
+import type { Verdict } from "../model/runs/change.ts";
+import type { Happening } from "../model/runs/event.ts";
 import type { Observation } from "../model/facts/observation.ts";
 import { eachOf, type Refusal } from "../model/problems/refusal.ts";
 import type { Lease } from "./locks/lease.ts";

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { SAME_CHANGE_LIMIT } from "../model/work/change_key.ts";
+import { SAME_CHANGE_LIMIT } from "../model/runs/change_key.ts";
 import type { HostNode } from "../model/facts/node.ts";
-import { type Happening, outageAfter, type SideEffect } from "../model/work/event.ts";
+import { type Happening, outageAfter, type SideEffect } from "../model/runs/event.ts";
 import type { Observation } from "../model/facts/observation.ts";
-import { isExclusive, type Request } from "../model/work/request.ts";
+import { isExclusive, type Request } from "../model/runs/request.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { notAccepted } from "../classify/assessment/accepted_cluster.ts";
 import { type View, viewOf } from "./view/view.ts";

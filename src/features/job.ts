@@ -8,7 +8,7 @@
 import type { Config } from "../config/config.ts";
 import type { Clock, ServiceRun } from "../engine/outside.ts";
 import type { ApplyResult } from "../engine/locks/run_lock.ts";
-import type { Event, Happening } from "../model/work/event.ts";
+import type { Event, Happening } from "../model/runs/event.ts";
 import type { Policy } from "../model/facts/observation.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 import type { Requester } from "./requester.ts";

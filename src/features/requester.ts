@@ -5,7 +5,7 @@
  */
 import type { ServiceRun } from "../engine/outside.ts";
 import type { HostWorkEnd } from "../engine/steps/host_work.ts";
-import type { HostWork, Request } from "../model/work/request.ts";
+import type { HostWork, Request } from "../model/runs/request.ts";
 
 /** What planned work needs of the process that does it. */
 export interface Requester<R extends ServiceRun = ServiceRun> {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { caseTraits, isCase } from "../model/work/change.ts";
+import { caseTraits, isCase } from "../model/runs/change.ts";
 import { acceptedText, alertAccepted } from "../alerts/accepted_risk.ts";
 import type { Work } from "../features/job.ts";
 import type { Refusal } from "../model/problems/refusal.ts";

@@ -8,7 +8,7 @@ import { observedEvent } from "../engine/view/observed_event.ts";
 import { viewOf } from "../engine/view/view.ts";
 import { inTime, LIMIT_MS } from "../features/diagnosis/time_limit.ts";
 import type { Job, JobPass, Work } from "../features/job.ts";
-import type { Happening } from "../model/work/event.ts";
+import type { Happening } from "../model/runs/event.ts";
 import { stateAtCheck } from "../model/problems/service_state.ts";
 
 const withLastCheck = (work: Work, { stop }: JobPass): Work => async (run, emit) => {

@@ -7,7 +7,7 @@
 import { observedEvent } from "../engine/view/observed_event.ts";
 import { checkReadOnly } from "../engine/decision/read_only_check.ts";
 import { type ApplyResult, begin, type End } from "../engine/locks/run_lock.ts";
-import type { Happening } from "../model/work/event.ts";
+import type { Happening } from "../model/runs/event.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 import type { Composition } from "./compose.ts";
 import { examine } from "./examination/examine.ts";

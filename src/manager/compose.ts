@@ -8,7 +8,7 @@ import { targetIn } from "../config/targets.ts";
 import type { Clock, Outside } from "../engine/outside.ts";
 import type { Fleet } from "../model/io/fleet.ts";
 import type { Observation } from "../model/facts/observation.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import { askOn, type Checks, nodeChecks, peerAsker } from "../engine/view/node_checks.ts";
 import { RenewedPeerReports } from "../engine/view/peer_renewal.ts";
 import { fileStore } from "../state/store.ts";

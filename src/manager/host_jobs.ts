@@ -5,7 +5,7 @@
  */
 import type { Chosen } from "../config/config.ts";
 import type { HostPass } from "../features/job.ts";
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 import { worstExit } from "../model/problems/exit_codes.ts";
 import { clock } from "./compose.ts";
 import { jobs } from "./jobs.ts";

@@ -6,7 +6,7 @@
  */
 import type { Signals } from "../alerts/notifier.ts";
 import type { Clock } from "../engine/outside.ts";
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 
 /**
  * How long a run goes on before its interim metrics and alerts are sent. Most runs end sooner, and then report

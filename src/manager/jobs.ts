@@ -12,7 +12,7 @@ import { drillJob } from "../features/drill/job.ts";
 import type { ConfiguredRun, Job } from "../features/job.ts";
 import { rebootJob } from "../features/maintenance/job.ts";
 import { readinessJob } from "../features/readiness/job.ts";
-import type { Happening } from "../model/work/event.ts";
+import type { Happening } from "../model/runs/event.ts";
 import { checkAfterChangeJob } from "./check_after_change.ts";
 import { diagnosisJob } from "./examination/after_run.ts";
 

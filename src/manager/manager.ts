@@ -7,9 +7,9 @@
 import { applyWithJobs, jobs } from "./jobs.ts";
 import type { Config } from "../config/config.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
-import { type Event, type Happening, withAllPreconditions } from "../model/work/event.ts";
+import { type Event, type Happening, withAllPreconditions } from "../model/runs/event.ts";
 import { exitCodeOf, worstExit } from "../model/problems/exit_codes.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import { isUnconfirmedCopy } from "../model/policy/unconfirmed_copy.ts";
 import { changeWatch } from "../state/file_stamp.ts";
 import { messageOf, StateError } from "../state/state_error.ts";

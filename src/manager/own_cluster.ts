@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../model/work/event.ts";
+import type { Happening } from "../model/runs/event.ts";
 import type { Work } from "../features/job.ts";
 import { formerClusters, type Observation, originalClusters } from "../model/facts/observation.ts";
 import type { Store } from "../model/io/store.ts";

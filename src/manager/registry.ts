@@ -20,7 +20,7 @@ import { rebootSection } from "../features/maintenance/config.ts";
 import { DEFRAG_DEFAULTS } from "../model/policy/defrag_thresholds.ts";
 import { memberOn, type Target } from "../model/facts/observation.ts";
 import { approvedBy, approving } from "../model/policy/allowed_work.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { Cases } from "../playbook/dsl/playbook.ts";
 import type { Service } from "../playbook/contract/plugin.ts";

@@ -8,7 +8,7 @@ import { inTurn, otherRunText, type Patience } from "../engine/locks/lock_wait.t
 import { type HostWorkEnd, runHostWork } from "../engine/steps/host_work.ts";
 import type { Requester } from "../features/requester.ts";
 import { exitCodeOf } from "../model/problems/exit_codes.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import { type AcceptingOperator, passAccepting } from "./accepted_risks.ts";
 import type { Composition } from "./compose.ts";
 import type { Manager } from "./manager.ts";

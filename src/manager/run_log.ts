@@ -6,7 +6,7 @@
 import { origin } from "../features/history/origin.ts";
 import { HistoryRecorder } from "../features/history/recorder.ts";
 import type { JobPass } from "../features/job.ts";
-import type { Event, Happening } from "../model/work/event.ts";
+import type { Event, Happening } from "../model/runs/event.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { messageOf, reasonOf } from "../state/state_error.ts";
 import { clock, type Composition } from "./compose.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { Target } from "../model/facts/observation.ts";
 import type { Service, StepContext } from "../playbook/contract/plugin.ts";
 import type { Step } from "../playbook/dsl/step.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Case } from "../model/work/change.ts";
+import type { Case } from "../model/runs/change.ts";
 import type { Target } from "../model/facts/observation.ts";
-import type { ServicePlan } from "../model/work/plan.ts";
+import type { ServicePlan } from "../model/runs/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { ofTasks, sampleCase } from "./sample.ts";
 import { planChange } from "./steps.ts";

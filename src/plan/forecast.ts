@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { HostNode, NodeFacts } from "../model/facts/node.ts";
 import { memberOn, type Observation } from "../model/facts/observation.ts";
-import type { RequestedWork } from "../model/work/request.ts";
+import type { RequestedWork } from "../model/runs/request.ts";
 import { withMaintenance } from "../observe/maintenance.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import { subjectNodeOf } from "../playbook/contract/per_node_steps.ts";

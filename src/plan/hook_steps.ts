@@ -8,9 +8,9 @@
  * @module
  */
 import { memberOrNone, requestedTask } from "../classify/upkeep/requests.ts";
-import { type Change, changeTitle, namedChange, subjectOf } from "../model/work/change.ts";
-import { hookSubjectOf } from "../model/work/failed_hook.ts";
-import type { HookCall } from "../model/work/hook_call.ts";
+import { type Change, changeTitle, namedChange, subjectOf } from "../model/runs/change.ts";
+import { hookSubjectOf } from "../model/runs/failed_hook.ts";
+import type { HookCall } from "../model/runs/hook_call.ts";
 import { type Member, memberOn, type Observation } from "../model/facts/observation.ts";
 import { numberedId } from "../playbook/contract/node_tests.ts";
 import { subjectNodeOf } from "../playbook/contract/per_node_steps.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { type Observation, voters } from "../model/facts/observation.ts";
 import { JOIN_MARK, joinLines } from "../node/join_mark.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import type { Observation } from "../model/facts/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";

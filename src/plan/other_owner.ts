@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import { memberOn, type Observation } from "../model/facts/observation.ts";
 import { type Generated, generatedOn, generatedText, toolOf } from "../model/facts/owner.ts";
 import { settingChanges } from "../model/settings/settings.ts";

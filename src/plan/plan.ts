@@ -5,15 +5,15 @@
  */
 import type { Judge } from "../classify/input.ts";
 import { fulfilsRebuild } from "../classify/repairs/rebuild_request.ts";
-import { provisionedBy, refusalsOf } from "../model/work/change.ts";
+import { provisionedBy, refusalsOf } from "../model/runs/change.ts";
 import { memberById, stepContext, type Target, voters } from "../model/facts/observation.ts";
-import type { CheckResult, PlannedChange, ServicePlan } from "../model/work/plan.ts";
+import type { CheckResult, PlannedChange, ServicePlan } from "../model/runs/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { refusalOf } from "../playbook/dsl/refused.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { badOrder } from "../rules/steps/order.ts";
 import { concerns, type Refusal, withMore } from "../model/problems/refusal.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import { runsAgain } from "./step_expectations.ts";
 import { afterMarks, afterStarts, withOpenJoins } from "./forecast.ts";
 import { repetitionOf } from "./repetition.ts";
@@ -25,7 +25,7 @@ import { strandedBy } from "../rules/clients/s31_last_address.ts";
 import { withRejoining } from "../rules/membership/rejoining.ts";
 import { decide, type DecisionResult } from "../classify/decide.ts";
 import { imagine } from "../classify/imagine.ts";
-import { afterProvision } from "../model/work/exclusions.ts";
+import { afterProvision } from "../model/runs/exclusions.ts";
 import { inWindow, removalsIn } from "../rules/membership/s09_removal_limit.ts";
 
 /** The limit for a playbook that never converges. It is enough to move nine members to TLS and through four versions. */

@@ -9,7 +9,7 @@ import { advise } from "../model/advice/advise.ts";
 import type { Provision } from "../model/network/inventory.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { memberOn, type Observation } from "../model/facts/observation.ts";
-import type { ProvisionWork } from "../model/work/request.ts";
+import type { ProvisionWork } from "../model/runs/request.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";

@@ -4,10 +4,10 @@
  * @module
  */
 import { advise } from "../model/advice/advise.ts";
-import { type Change, subjectOf } from "../model/work/change.ts";
-import { completedKey, SAME_CHANGE_LIMIT } from "../model/work/change_key.ts";
+import { type Change, subjectOf } from "../model/runs/change.ts";
+import { completedKey, SAME_CHANGE_LIMIT } from "../model/runs/change_key.ts";
 import { memberOn, type Observation } from "../model/facts/observation.ts";
-import type { PlannedChange } from "../model/work/plan.ts";
+import type { PlannedChange } from "../model/runs/plan.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 
 interface Repetition {

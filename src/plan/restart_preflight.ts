@@ -10,7 +10,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { memberOn, type Observation } from "../model/facts/observation.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { advise } from "../model/advice/advise.ts";
-import type { Case, Change } from "../model/work/change.ts";
+import type { Case, Change } from "../model/runs/change.ts";
 import type { HostNode, Latch, NodeFacts } from "../model/facts/node.ts";
 import type { Member, Observation, Policy, Target } from "../model/facts/observation.ts";
 import { quorumOf } from "../model/quorum/quorum.ts";

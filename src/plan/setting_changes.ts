@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { Observation } from "../model/facts/observation.ts";
 import { type SettingChange, settingChanges } from "../model/settings/settings.ts";
 import type { Service } from "../playbook/contract/plugin.ts";

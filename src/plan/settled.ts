@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { Member } from "../model/facts/observation.ts";
 import type { Drift } from "../playbook/contract/plugin.ts";
 import type { Step } from "../playbook/dsl/step.ts";

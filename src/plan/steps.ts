@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { type Observation, stepContext, type Target } from "../model/facts/observation.ts";
-import type { PlannedChange, PlannedStep } from "../model/work/plan.ts";
+import type { PlannedChange, PlannedStep } from "../model/runs/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { evaluate } from "../playbook/dsl/evaluate.ts";

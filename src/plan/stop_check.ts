@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { Observation } from "../model/facts/observation.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
 import { hostOf } from "../playbook/dsl/effect_traits.ts";

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { type Member, memberOn, type Observation, takesPart, voters } from "../model/facts/observation.ts";
 import { isStillCounted } from "../model/quorum/quorum_without.ts";

@@ -6,7 +6,7 @@
  */
 import type { AdviceText } from "../model/advice/advice_text.ts";
 import { advise } from "../model/advice/advise.ts";
-import type { NamedChange } from "../model/work/change.ts";
+import type { NamedChange } from "../model/runs/change.ts";
 import type { Quorum } from "../model/quorum/quorum.ts";
 import { gistOf, needsOperator, type Refusal, RULED_OUT } from "../model/problems/refusal.ts";
 import { sentence } from "./sentence.ts";

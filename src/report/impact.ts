@@ -12,7 +12,7 @@ import {
   stepContext,
   type Target,
 } from "../model/facts/observation.ts";
-import type { PlanApproval, PlannedStep, ServicePlan } from "../model/work/plan.ts";
+import type { PlanApproval, PlannedStep, ServicePlan } from "../model/runs/plan.ts";
 import type { Quorum } from "../model/quorum/quorum.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { stops } from "../plan/restart_preflight.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { changeTitle } from "../model/work/change.ts";
+import { changeTitle } from "../model/runs/change.ts";
 import type { JournalRun } from "../state/journal_reader.ts";
-import { type Event, isRoutineDeletion } from "../model/work/event.ts";
+import { type Event, isRoutineDeletion } from "../model/runs/event.ts";
 import { lasting } from "./format.ts";
 import { labelOf } from "./headline.ts";
 import { needsOperator } from "../model/problems/refusal.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 
 const safe = (_key: string, value: unknown): unknown => typeof value === "bigint" ? value.toString() : value;
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { headlineOf, isPause, marginOf, remedySentence, rulesOf } from "./headline.ts";
-import { ASSESSED, type Event, type SideEffect } from "../model/work/event.ts";
+import { ASSESSED, type Event, type SideEffect } from "../model/runs/event.ts";
 import type { Quorum } from "../model/quorum/quorum.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 import { count } from "./format.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import { workText } from "../model/policy/approved_plan.ts";
-import { completedKey } from "../model/work/change_key.ts";
-import type { PlannedChange } from "../model/work/plan.ts";
+import { completedKey } from "../model/runs/change_key.ts";
+import type { PlannedChange } from "../model/runs/plan.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line } from "./lines.ts";
 import { changeText } from "./plan_change_block.ts";

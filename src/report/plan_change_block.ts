@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { type Change, changeTitle, namedChange } from "../model/work/change.ts";
+import { type Change, changeTitle, namedChange } from "../model/runs/change.ts";
 import { memberText } from "../model/facts/observation.ts";
-import type { PlannedChange, PlannedStep } from "../model/work/plan.ts";
+import type { PlannedChange, PlannedStep } from "../model/runs/plan.ts";
 import type { Quorum } from "../model/quorum/quorum.ts";
 import { settingChangeText } from "../model/settings/settings.ts";
 import { count, failures, placeText } from "./format.ts";

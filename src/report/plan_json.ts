@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
-import type { PlannedChange, PlannedStep } from "../model/work/plan.ts";
+import type { Change } from "../model/runs/change.ts";
+import type { PlannedChange, PlannedStep } from "../model/runs/plan.ts";
 import { type AssessmentJson, assessmentJson } from "./assessment_json.ts";
 import type { ShownPlan } from "./impact.ts";
 import { heldChanges } from "./plan_approval.ts";

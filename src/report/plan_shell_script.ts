@@ -5,9 +5,9 @@
  */
 import { labelOf } from "./headline.ts";
 import { ENVIRONMENT } from "../model/io/environment.ts";
-import { subjectOf } from "../model/work/change.ts";
+import { subjectOf } from "../model/runs/change.ts";
 import type { HostNode } from "../model/facts/node.ts";
-import type { PlannedStep, ServicePlan } from "../model/work/plan.ts";
+import type { PlannedStep, ServicePlan } from "../model/runs/plan.ts";
 import { quorumLine, votersText } from "./format.ts";
 
 /** The head of the script. The steps must run on different hosts, so the script exits at once if it is run as a whole. */

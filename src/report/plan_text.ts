@@ -8,7 +8,7 @@ import { waitingText } from "../model/policy/deferral.ts";
 import { windowText } from "../model/policy/time_window.ts";
 import { screenBody, type ScreenOptions } from "./first_screen.ts";
 import { headlineOf, problemText } from "./headline.ts";
-import type { ServicePlan } from "../model/work/plan.ts";
+import type { ServicePlan } from "../model/runs/plan.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import { acceptanceLines, refusalBlock } from "./refusal_text.ts";
 import { approvalText, heldChanges } from "./plan_approval.ts";

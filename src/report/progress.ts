@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../model/work/event.ts";
+import type { Happening } from "../model/runs/event.ts";
 import { bytes } from "./format.ts";
 import { duration } from "../model/text/duration.ts";
 

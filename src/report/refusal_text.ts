@@ -4,7 +4,7 @@
  * @module
  */
 import { labelOf } from "./headline.ts";
-import type { Failure } from "../model/work/event.ts";
+import type { Failure } from "../model/runs/event.ts";
 import { needsOperator, type Refusal } from "../model/problems/refusal.ts";
 import { hang, type Line } from "./lines.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { duration } from "../model/text/duration.ts";
-import { ASSESSED, type Event } from "../model/work/event.ts";
+import { ASSESSED, type Event } from "../model/runs/event.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/problems/refusal.ts";
 import { firstScreen, type ScreenOptions } from "./first_screen.ts";
 import { count } from "./format.ts";

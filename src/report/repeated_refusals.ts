@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 import { lasting } from "./format.ts";
 import type { Line } from "./lines.ts";
 

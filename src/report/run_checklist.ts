@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { changeTitle } from "../model/work/change.ts";
-import type { Event } from "../model/work/event.ts";
+import { changeTitle } from "../model/runs/change.ts";
+import type { Event } from "../model/runs/event.ts";
 import {
   asciiSigns,
   type ChecklistRow,

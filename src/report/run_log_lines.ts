@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { changeTitle, type NamedChange } from "../model/work/change.ts";
-import { type Deleting, type Event, isRoutineDeletion, type StepName } from "../model/work/event.ts";
+import { changeTitle, type NamedChange } from "../model/runs/change.ts";
+import { type Deleting, type Event, isRoutineDeletion, type StepName } from "../model/runs/event.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { headlineOf, isRecovery, problemText } from "./headline.ts";
 import { type Course, lastLine } from "./last_line.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 import { cut, ink, type Line, widthOf } from "./lines.ts";
 import type { Live, Size } from "./run_checklist.ts";
 

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
-import { exclusionOf } from "../model/work/exclusions.ts";
+import type { Change } from "../model/runs/change.ts";
+import { exclusionOf } from "../model/runs/exclusions.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import { memberOn, type Observation } from "../model/facts/observation.ts";
 import { allObjections, concerns, eachOf, type Objection } from "../model/problems/refusal.ts";
-import { asRestart } from "../model/work/task_as_restart.ts";
+import { asRestart } from "../model/runs/task_as_restart.ts";
 import type { RuleInput } from "./rule.ts";
 
 type Asking = Pick<RuleInput, "seen" | "judge" | "request" | "exclusions" | "assumed">;

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { Change } from "../model/work/change.ts";
+import type { Change } from "../model/runs/change.ts";
 import type { HostNode, NodeFacts } from "../model/facts/node.ts";
 import type { Member, Memory, Observation, Removals, Target } from "../model/facts/observation.ts";
 import type { Objection, Refusal } from "../model/problems/refusal.ts";
-import type { Request } from "../model/work/request.ts";
+import type { Request } from "../model/runs/request.ts";
 import type { RiskName } from "../model/problems/risk.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { JointRestart } from "../playbook/dsl/effect.ts";
-import type { Exclusions } from "../model/work/exclusions.ts";
+import type { Exclusions } from "../model/runs/exclusions.ts";
 
 /**
  * The part of Quorate that carries out a change.

@@ -13,7 +13,7 @@ import {
   type SuccessionJudge,
 } from "../engine/recovery/recovery_proposal.ts";
 import type { ApplyResult } from "../engine/locks/run_lock.ts";
-import type { Happening } from "../model/work/event.ts";
+import type { Happening } from "../model/runs/event.ts";
 
 /** The advice that the simulated operator follows. No random fault destroys all data, so `restore` and `forget` are never needed. */
 export const simulatedCommands: readonly string[] = ["apply", "rebuild", "recover"];

@@ -24,8 +24,8 @@ import type { Random } from "./random.ts";
 import { exited, SimSession, unreachable } from "./session.ts";
 import type { World } from "./world.ts";
 import { told } from "./story.ts";
-import type { Case } from "../model/work/change.ts";
-import type { Happening } from "../model/work/event.ts";
+import type { Case } from "../model/runs/change.ts";
+import type { Happening } from "../model/runs/event.ts";
 
 const CONNECT_MS = 3_000;
 const lucks = {

@@ -6,7 +6,7 @@
  * @module
  */
 import { advise } from "../model/advice/advise.ts";
-import type { Outcome } from "../model/work/event.ts";
+import type { Outcome } from "../model/runs/event.ts";
 import { keyOf, preconditionsOf, type Refusal } from "../model/problems/refusal.ts";
 import { quorate, type Remedy } from "../model/advice/remedy.ts";
 import { simulatedCommands, valuesOf } from "./command_line.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../model/work/event.ts";
+import type { Happening } from "../model/runs/event.ts";
 import type { Refusal } from "../model/problems/refusal.ts";
 
 export class RunEvents {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Happening, Outcome } from "../model/work/event.ts";
+import type { Happening, Outcome } from "../model/runs/event.ts";
 import type { HostNode } from "../model/facts/node.ts";
 import type { Target } from "../model/facts/observation.ts";
 import { keyOf, type Refusal } from "../model/problems/refusal.ts";

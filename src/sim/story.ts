@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../model/work/event.ts";
+import type { Happening } from "../model/runs/event.ts";
 
 /** The line of an event, unless the trace omits it. */
 export const told = (happening: Happening): string | undefined => {

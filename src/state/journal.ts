@@ -5,7 +5,7 @@
  * @module
  */
 import { dirname } from "node:path";
-import type { Event } from "../model/work/event.ts";
+import type { Event } from "../model/runs/event.ts";
 import { statePaths } from "./paths.ts";
 
 interface Journal {

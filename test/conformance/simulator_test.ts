@@ -1,7 +1,7 @@
 /** Every plugin passes every scenario in the simulator. `-- --long` plays more seeds. */
 import assert from "node:assert/strict";
 import { etcdVersion } from "../hosts/mod.ts";
-import { caseNames } from "../../src/model/work/change.ts";
+import { caseNames } from "../../src/model/runs/change.ts";
 import { versions } from "../../src/sim/etcd/versions.ts";
 import { long } from "../lab/scope.ts";
 import { etcdAdapter, needsAllVoters } from "./adapters/etcd.ts";

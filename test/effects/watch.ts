@@ -14,7 +14,7 @@ import {
 import { applyService } from "../../src/engine/apply.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import { planChange } from "../../src/plan/steps.ts";
 import type { Effect } from "../../src/playbook/dsl/effect.ts";
 

@@ -4,7 +4,7 @@ import { parse, stringify } from "yaml";
 import { builtExecutable } from "../hosts/executable.ts";
 import { etcdArchive, until } from "../hosts/mod.ts";
 import { provide } from "../hosts/setup.ts";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import { Site } from "../lab/kit.ts";
 import { THREE } from "../lab/managed.ts";
 import { furtherTest, releaseTest } from "../lab/scope.ts";

@@ -8,7 +8,7 @@ import type { Lab, Running } from "../hosts/mod.ts";
 import { exists } from "../hosts/place.ts";
 import { within } from "../hosts/process.ts";
 import type { Message } from "../../src/alerts/message.ts";
-import type { Event, Outcome } from "../../src/model/work/event.ts";
+import type { Event, Outcome } from "../../src/model/runs/event.ts";
 import type { Refusal } from "../../src/model/problems/refusal.ts";
 import { environment, writeSshConfig } from "../lab/managed.ts";
 import { Violation } from "./findings.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import { Violation } from "./findings.ts";
 import type { Write } from "./witness.ts";
 

@@ -13,7 +13,7 @@ import { sampleConfig } from "../../src/config/init_template.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { targetIn } from "../../src/config/targets.ts";
 import { configFormat, loadPlugins, plugins, serviceOf } from "../../src/manager/registry.ts";
-import { caseNames } from "../../src/model/work/change.ts";
+import { caseNames } from "../../src/model/runs/change.ts";
 import type { SettingsTable } from "../../src/model/settings/settings_table.ts";
 import { planChange } from "../../src/plan/steps.ts";
 import { sourceFiles } from "./source_files.ts";

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { until } from "../hosts/mod.ts";
 import { ceph } from "../hosts/ceph/witness.ts";
 import { cephMonShell } from "../../plugins/ceph-mon/shell.ts";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { type Running, until } from "../hosts/mod.ts";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import { Crash, eventsOf, type Goal } from "./crash.ts";
 import { Site } from "./kit.ts";
 import { THREE } from "./managed.ts";

@@ -6,7 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { type Running, until } from "../hosts/mod.ts";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import type { Managed, Ran } from "./managed.ts";
 import { reportFigures } from "../figures.ts";
 

@@ -1,6 +1,6 @@
 /** Defragmentation and the alarm NOSPACE on real hosts. `DEFRAG_MB` sets the size of the last database. */
 import assert from "node:assert/strict";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import { Site } from "./kit.ts";
 import { fill, withSignals } from "./backup_defrag_kit.ts";
 import { furtherTest, rotating } from "./scope.ts";

@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { stringify } from "yaml";
 import { builtExecutable } from "../hosts/executable.ts";
 import { type Lab, type Running, until } from "../hosts/mod.ts";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import { Random } from "../../src/sim/random.ts";
 import { eventsOf } from "./crash.ts";
 import { Site } from "./kit.ts";

@@ -6,7 +6,7 @@ import { debianPackages } from "../hosts/packages.ts";
 import { sh, until } from "../hosts/process.ts";
 import { metricsText, updated } from "../../src/alerts/metrics.ts";
 import { add, type RunSummary } from "../../src/alerts/run_summary.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import { quorumOf } from "../../src/model/quorum/quorum.ts";
 import { broken, type Protection, working } from "../../src/model/problems/protection.ts";
 import { hostDown, runWith } from "../unit/alerts/receiver.ts";

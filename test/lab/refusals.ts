@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import type { Event } from "../../src/model/work/event.ts";
+import type { Event } from "../../src/model/runs/event.ts";
 import type { Reason } from "../../src/model/problems/reason.ts";
 import type { Ran } from "../drivers/driver.ts";
 

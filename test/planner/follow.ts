@@ -1,9 +1,9 @@
 /** Applies Quorate's real decisions to a small model cluster until they end, as the engine would. */
 import { classify } from "../../src/classify/classify.ts";
-import { type Change, subjectOf, type Verdict } from "../../src/model/work/change.ts";
+import { type Change, subjectOf, type Verdict } from "../../src/model/runs/change.ts";
 import { memberById, type Memory, type Observation, type Target } from "../../src/model/facts/observation.ts";
 import { keyOf, type Refusal } from "../../src/model/problems/refusal.ts";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import { failedOnce, remember } from "../../src/engine/memory/stored_memory.ts";
 import { cannotStart } from "../../src/engine/steps/failed_preflight.ts";
 import { evaluate } from "../../src/playbook/dsl/evaluate.ts";
@@ -17,7 +17,7 @@ import { input } from "../unit/core_samples.ts";
 import { Retries } from "./retries.ts";
 import type { Outcome, SmallWorld } from "./small_world.ts";
 import type { Recorded } from "./spot.ts";
-import { excluding, type Exclusions, unfitNodeIn } from "../../src/model/work/exclusions.ts";
+import { excluding, type Exclusions, unfitNodeIn } from "../../src/model/runs/exclusions.ts";
 
 /** The maximum number of changes in a run, and of runs in a case. */
 const MOST_CHANGES = 24;

@@ -3,8 +3,8 @@
  * may be retried forever, but only rarely, only after it was reported to an operator, and without lowering
  * the fault tolerance.
  */
-import type { Change } from "../../src/model/work/change.ts";
-import { tryKey } from "../../src/model/work/change_key.ts";
+import type { Change } from "../../src/model/runs/change.ts";
+import { tryKey } from "../../src/model/runs/change_key.ts";
 import { needsOperator, type Refusal } from "../../src/model/problems/refusal.ts";
 
 const LEAST_PAUSE_MS = 600_000;

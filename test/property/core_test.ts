@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import fc from "../fast_check.ts";
 import { classify } from "../../src/classify/classify.ts";
 import type { Input } from "../../src/classify/input.ts";
-import type { Change } from "../../src/model/work/change.ts";
+import type { Change } from "../../src/model/runs/change.ts";
 import type {
   Aside,
   HostNode,

@@ -1,10 +1,10 @@
 /** Builds a fault-free fleet from a seed, and records what its plan says and what a run then does. */
 import { applyService } from "../../src/engine/apply.ts";
 import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
-import { subjectOf } from "../../src/model/work/change.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import { subjectOf } from "../../src/model/runs/change.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import type { HostNode } from "../../src/model/facts/node.ts";
-import type { ServicePlan } from "../../src/model/work/plan.ts";
+import type { ServicePlan } from "../../src/model/runs/plan.ts";
 import type { Target } from "../../src/model/facts/observation.ts";
 import type { Refusal } from "../../src/model/problems/refusal.ts";
 import { planService } from "../../src/plan/plan.ts";

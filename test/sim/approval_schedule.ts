@@ -10,7 +10,7 @@ import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
 import type { HostNode } from "../../src/model/facts/node.ts";
 import type { Policy, Target } from "../../src/model/facts/observation.ts";
 import { needsOperator } from "../../src/model/problems/refusal.ts";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import { nextOpeningMs } from "../../src/model/policy/time_window.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { switchOff, wipe } from "../../src/sim/faults/random_faults.ts";

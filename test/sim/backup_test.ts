@@ -6,7 +6,7 @@ import { planBackup } from "../../src/features/backup/dry_run.ts";
 import { type Backups, localBackups } from "../../src/features/backup/records.ts";
 import { type DownloadHooks, takeBackup } from "../../src/features/backup/take.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import { Run, SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { SimulatedService } from "../../src/sim/scenario.ts";

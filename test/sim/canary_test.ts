@@ -1,7 +1,7 @@
 /** An upgrade that pauses after its first member, repairs during that pause, and a playbook that makes changes wait. */
 import assert from "node:assert/strict";
 import { etcd, etcdPlaybook } from "../../plugins/etcd/mod.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import type { Target } from "../../src/model/facts/observation.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { withHooks } from "../../src/playbook/dsl/hooks.ts";

@@ -1,6 +1,6 @@
 /** Deterministic replays of situations that the search over generated configs has found. */
 import assert from "node:assert/strict";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import type { Refusal } from "../../src/model/problems/refusal.ts";
 import { removeMonitor } from "../../src/sim/ceph/commands.ts";
 import { Ceph } from "../../src/sim/ceph/model.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { applyService } from "../../src/engine/apply.ts";
 import type { PathQuery, PathResult } from "../../src/engine/probes/port_probe.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import { diverge, setFirewall } from "../../src/sim/faults/lasting_faults.ts";
 import { wipe } from "../../src/sim/faults/random_faults.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";

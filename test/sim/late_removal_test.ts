@@ -1,7 +1,7 @@
 /** A removal cannot be undone, so a path that fails during the steps before it must be found in time. */
 import assert from "node:assert/strict";
 import { applyService } from "../../src/engine/apply.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";

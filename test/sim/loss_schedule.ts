@@ -17,7 +17,7 @@ import {
 } from "../../src/engine/recovery/recovery_proposal.ts";
 import type { ApplyResult } from "../../src/engine/locks/run_lock.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import type { HostNode } from "../../src/model/facts/node.ts";
 import type { Target } from "../../src/model/facts/observation.ts";
 import { quorumOf } from "../../src/model/quorum/quorum.ts";

@@ -4,7 +4,7 @@
  * `deno run -A test/sim/maintenance_schedule.ts SERVICE FIRST LAST` plays a range.
  */
 import { runHostWork } from "../../src/engine/steps/host_work.ts";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { SimulatedService } from "../../src/sim/scenario.ts";

@@ -11,9 +11,9 @@ import { takeBackup } from "../../src/features/backup/take.ts";
 // Import this module early, because the audit loads it on demand and simulated time would run out meanwhile.
 import "../../src/features/diagnosis/diagnose.ts";
 import { checkReadiness } from "../../src/features/readiness/readiness.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import type { Refusal } from "../../src/model/problems/refusal.ts";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import { Acceptances } from "../../src/model/problems/risk.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { judgeRestore } from "../../src/rules/recovery/s19_restore.ts";

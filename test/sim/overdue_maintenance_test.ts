@@ -1,7 +1,7 @@
 /** A maintenance without an end needs an operator after its time, and keeps its member stopped. One with an end expires. */
 import assert from "node:assert/strict";
 import type { Refusal } from "../../src/model/problems/refusal.ts";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import { maintenanceLines } from "../../src/node/maintenance_mark.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";

@@ -2,8 +2,8 @@
  * A joiner elects itself, in each model, while managers are killed at random. `deno test -A FILE -- SEEDS` plays more seeds.
  */
 import assert from "node:assert/strict";
-import type { Happening } from "../../src/model/work/event.ts";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import { erase } from "../../src/sim/host.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";

@@ -4,9 +4,9 @@
  */
 import { applyService } from "../../src/engine/apply.ts";
 import { checkReadOnly } from "../../src/engine/decision/read_only_check.ts";
-import { subjectOf as changed } from "../../src/model/work/change.ts";
+import { subjectOf as changed } from "../../src/model/runs/change.ts";
 import type { HostNode } from "../../src/model/facts/node.ts";
-import type { ServicePlan } from "../../src/model/work/plan.ts";
+import type { ServicePlan } from "../../src/model/runs/plan.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { wipe } from "../../src/sim/faults/random_faults.ts";
 import type { Host } from "../../src/sim/host.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { HostNode } from "../../src/model/facts/node.ts";
 import type { Policy } from "../../src/model/facts/observation.ts";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";

@@ -5,9 +5,9 @@
  */
 import { applyService } from "../../src/engine/apply.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
-import type { Happening, Outcome } from "../../src/model/work/event.ts";
+import type { Happening, Outcome } from "../../src/model/runs/event.ts";
 import type { Target } from "../../src/model/facts/observation.ts";
-import { toRebuild } from "../../src/model/work/request.ts";
+import { toRebuild } from "../../src/model/runs/request.ts";
 import { Run, type SimulatedManager } from "../../src/sim/manager.ts";
 import type { Random } from "../../src/sim/random.ts";
 import type { World } from "../../src/sim/world.ts";

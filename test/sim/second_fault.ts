@@ -5,7 +5,7 @@
  * @module
  */
 import type { Outside } from "../../src/engine/outside.ts";
-import type { Happening } from "../../src/model/work/event.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
 import type { Target } from "../../src/model/facts/observation.ts";
 import { wipe } from "../../src/sim/faults/random_faults.ts";
 import { applyService } from "../../src/engine/apply.ts";

@@ -1,7 +1,7 @@
 /** A planned stop after which the others hold no quorum is undone: by the same run, or by the next one. */
 import assert from "node:assert/strict";
-import type { Happening } from "../../src/model/work/event.ts";
-import type { Request } from "../../src/model/work/request.ts";
+import type { Happening } from "../../src/model/runs/event.ts";
+import type { Request } from "../../src/model/runs/request.ts";
 import { SimulatedManager } from "../../src/sim/manager.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import { Random } from "../../src/sim/random.ts";

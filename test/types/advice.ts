@@ -6,7 +6,7 @@ import type { Action, Obstacle } from "../../src/classify/advice/candidate.ts";
 import type { Compiled } from "../../src/model/advice/advice_text.ts";
 import { advise } from "../../src/model/advice/advise.ts";
 import { decide } from "../../src/model/advice/decision.ts";
-import type { Failure } from "../../src/model/work/event.ts";
+import type { Failure } from "../../src/model/runs/event.ts";
 import type { ManualEffect } from "../../src/model/advice/manual_work.ts";
 import type { Notice } from "../../src/model/problems/notice.ts";
 import type { FailedTest } from "../../src/model/problems/problem.ts";

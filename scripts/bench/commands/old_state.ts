@@ -4,7 +4,7 @@
  * @module
  */
 import { gunzipSync } from "node:zlib";
-import type { Event } from "../../../src/model/work/event.ts";
+import type { Event } from "../../../src/model/runs/event.ts";
 import { statePaths } from "../../../src/state/paths.ts";
 import { cluster, CRASHED, Night, OUTAGE } from "../../../test/files/features/history/kit.ts";
 

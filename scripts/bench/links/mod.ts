@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Event } from "../../../src/model/work/event.ts";
+import type { Event } from "../../../src/model/runs/event.ts";
 import { type Cost, cost } from "../client.ts";
 import { acceptsChanges, Cluster } from "../cluster.ts";
 import { inject } from "../faults.ts";

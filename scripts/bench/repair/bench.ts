@@ -7,7 +7,7 @@
 import { fileURLToPath } from "node:url";
 import { exists } from "../../../test/hosts/place.ts";
 import { until, within } from "../../../test/hosts/process.ts";
-import type { Event } from "../../../src/model/work/event.ts";
+import type { Event } from "../../../src/model/runs/event.ts";
 import type { Writer } from "../../../test/drivers/writer.ts";
 import { THREE } from "../../../test/lab/managed.ts";
 import { FAULTS, inject, type Kind } from "../faults.ts";

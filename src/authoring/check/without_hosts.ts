@@ -9,7 +9,7 @@
  */
 import { dirname } from "node:path";
 import type { ConfigProblem } from "../../config/config.ts";
-import { caseNames } from "../../model/work/change.ts";
+import { caseNames } from "../../model/runs/change.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { recordedTemplates } from "../load/call_sites.ts";
 import type { Modules } from "../load/modules.ts";

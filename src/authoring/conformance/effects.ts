@@ -7,7 +7,7 @@
 import { viewOf } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { About, Fleet, Reply, Session } from "../../model/io/fleet.ts";
-import type { Outcome } from "../../model/work/event.ts";
+import type { Outcome } from "../../model/runs/event.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { project } from "../../playbook/projection.ts";

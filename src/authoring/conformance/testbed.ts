@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { WatchedChange } from "./effects.ts";
 
 /** The keys of a service in the config, besides its plugin and its members. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { neededCases } from "../../model/work/change.ts";
+import { neededCases } from "../../model/runs/change.ts";
 import type { ConfigProblem, OwnFiles, OwnPlaybook, OwnPlugin } from "../../config/config.ts";
 import { optionsSchema } from "../../config/options.ts";
 import type { OptionSpec } from "../../playbook/contract/options.ts";

@@ -8,7 +8,7 @@ import type { ConfigProblem } from "../../config/config.ts";
 import { asAdvice } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { isPromise } from "../../playbook/dsl/malformed.ts";
 import type { Service, StepContext } from "../../playbook/contract/plugin.ts";
 import { NOTHING_KNOWN } from "../empty_reading.ts";

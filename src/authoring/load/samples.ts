@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Case, Change } from "../../model/work/change.ts";
+import type { Case, Change } from "../../model/runs/change.ts";
 import type { Target } from "../../model/facts/observation.ts";
-import { CERTIFICATE_STEPS, type HostWork, type RequestedWork } from "../../model/work/request.ts";
+import { CERTIFICATE_STEPS, type HostWork, type RequestedWork } from "../../model/runs/request.ts";
 import { ofTasks, type Sample, sampleCase, samplesOf } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { step, wait } from "../../playbook/dsl/step.ts";

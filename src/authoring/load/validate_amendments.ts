@@ -5,7 +5,7 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
-import { type Case, caseNames, type Changes, isCase } from "../../model/work/change.ts";
+import { type Case, caseNames, type Changes, isCase } from "../../model/runs/change.ts";
 import { nearest } from "../../model/advice/did_you_mean.ts";
 import type { Target } from "../../model/facts/observation.ts";
 import { samplesOf } from "../../plan/sample.ts";

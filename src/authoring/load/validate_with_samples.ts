@@ -5,7 +5,7 @@
  * @module
  */
 import type { ConfigProblem } from "../../config/config.ts";
-import { type Case, caseNames, type Changes } from "../../model/work/change.ts";
+import { type Case, caseNames, type Changes } from "../../model/runs/change.ts";
 import type { Observation, Target } from "../../model/facts/observation.ts";
 import { samplesOf } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";

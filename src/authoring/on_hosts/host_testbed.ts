@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { nodeChecks } from "../../engine/view/node_checks.ts";
 import { viewOf } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Event } from "../../model/work/event.ts";
+import type { Event } from "../../model/runs/event.ts";
 import type { Fleet } from "../../model/io/fleet.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import { type Command, sh } from "../../playbook/dsl/command.ts";

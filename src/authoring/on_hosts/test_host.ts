@@ -7,7 +7,7 @@ import type { ServiceConfig } from "../../config/config.ts";
 import { askOn, nodeChecks } from "../../engine/view/node_checks.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { lockForTests, runTestStep } from "../../engine/steps/test_step.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { Session } from "../../model/io/fleet.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";

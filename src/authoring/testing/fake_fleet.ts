@@ -7,8 +7,8 @@
  */
 import { applyService } from "../../engine/apply.ts";
 import type { Outside } from "../../engine/outside.ts";
-import type { Happening, Outcome } from "../../model/work/event.ts";
-import type { FailedHook } from "../../model/work/failed_hook.ts";
+import type { Happening, Outcome } from "../../model/runs/event.ts";
+import type { FailedHook } from "../../model/runs/failed_hook.ts";
 import type { About, Reply, SessionReply } from "../../model/io/fleet.ts";
 import type { NodeFacts, RecordedMember } from "../../model/facts/node.ts";
 import type { Memory, Target } from "../../model/facts/observation.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Case } from "../../model/work/change.ts";
-import type { PlannedStep } from "../../model/work/plan.ts";
+import type { Case } from "../../model/runs/change.ts";
+import type { PlannedStep } from "../../model/runs/plan.ts";
 import type { Quorum } from "../../model/quorum/quorum.ts";
 import { ofTasks, samplesOf } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";

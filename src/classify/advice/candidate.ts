@@ -4,7 +4,7 @@
  * @module
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { Trouble } from "../../model/io/fleet.ts";
 import type { Aside, DataPlace, NodeFacts } from "../../model/facts/node.ts";
 import type { UnlistedCluster } from "../../model/history/old_cluster.ts";

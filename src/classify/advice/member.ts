@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
-import { caseKey, namedBy } from "../../model/work/change_key.ts";
+import type { Change } from "../../model/runs/change.ts";
+import { caseKey, namedBy } from "../../model/runs/change_key.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { type Member, memberById, memberOn } from "../../model/facts/observation.ts";
 import {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import { type FailedTest, nodesOf, type Problem } from "../../model/problems/problem.ts";
 import { needsOperator, type Refusal } from "../../model/problems/refusal.ts";
 import type { Way } from "../../model/advice/way.ts";

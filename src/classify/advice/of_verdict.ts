@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../../model/work/change.ts";
-import { tryKey } from "../../model/work/change_key.ts";
+import type { Change, Verdict } from "../../model/runs/change.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
 import type { Problem } from "../../model/problems/problem.ts";
 import { distinct, isRefusal, type Refusal } from "../../model/problems/refusal.ts";
 import { alarms } from "../../rules/reports/refused_writes_and_alarms.ts";

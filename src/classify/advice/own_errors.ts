@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { ownErrorOf } from "../../model/facts/member_process.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { Precondition } from "../../model/advice/precondition.ts";

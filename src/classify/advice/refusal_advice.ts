@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import { adviceOf, keyOf, needsOperator, type Refusal } from "../../model/problems/refusal.ts";
 import type { Remedy } from "../../model/advice/remedy.ts";
 import { type ClosedWay, startsNewCluster } from "../../model/advice/way.ts";

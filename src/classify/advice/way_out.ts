@@ -6,7 +6,7 @@
  */
 import { causesIn } from "../../model/problems/causes.ts";
 import { toRenew } from "../../model/facts/certificate_expiry.ts";
-import type { Case, Change, Verdict } from "../../model/work/change.ts";
+import type { Case, Change, Verdict } from "../../model/runs/change.ts";
 import { hasExitedSilently, hasFailed, hasMoved, logsDamage } from "../../model/facts/member_process.ts";
 import type { Reason } from "../../model/problems/reason.ts";
 import { needsOperator, type Refusal } from "../../model/problems/refusal.ts";

@@ -6,7 +6,7 @@
  */
 import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
 import { causesIn } from "../../model/problems/causes.ts";
-import { type Change, changeTitle, namedChange, stoppedIn } from "../../model/work/change.ts";
+import { type Change, changeTitle, namedChange, stoppedIn } from "../../model/runs/change.ts";
 import { commandText } from "../../model/advice/command_line.ts";
 import { findCause } from "../../model/problems/diagnosis.ts";
 import { durationText } from "../../model/text/duration.ts";

@@ -6,7 +6,7 @@
  */
 import type { Assessment, Availability, Warning } from "../../model/problems/assessment.ts";
 import { causesIn } from "../../model/problems/causes.ts";
-import type { Change, Verdict } from "../../model/work/change.ts";
+import type { Change, Verdict } from "../../model/runs/change.ts";
 import {
   hasFailed,
   loggedDamageText,

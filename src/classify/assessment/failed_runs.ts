@@ -5,10 +5,10 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { changeTitle, type NamedChange, namedChange, type Verdict } from "../../model/work/change.ts";
-import { namedBy } from "../../model/work/change_key.ts";
-import type { Event } from "../../model/work/event.ts";
-import { errorOf } from "../../model/work/failure.ts";
+import { changeTitle, type NamedChange, namedChange, type Verdict } from "../../model/runs/change.ts";
+import { namedBy } from "../../model/runs/change_key.ts";
+import type { Event } from "../../model/runs/event.ts";
+import { errorOf } from "../../model/runs/failure.ts";
 import { nodesOf, type Problem } from "../../model/problems/problem.ts";
 import { spanText } from "../../model/problems/protection.ts";
 import { keyOf, needsOperator, type Refusal } from "../../model/problems/refusal.ts";

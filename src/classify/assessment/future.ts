@@ -4,7 +4,7 @@
  * @module
  */
 import { hasFailed } from "../../model/facts/member_process.ts";
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import { project } from "../../playbook/projection.ts";
 import { isFrozen } from "../../rules/quorum/s24_unknown_quorum.ts";
 import type { Input, Judge } from "../input.ts";

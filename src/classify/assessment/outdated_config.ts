@@ -11,7 +11,7 @@
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import { endpointIn } from "../../model/network/endpoint.ts";
 import { type Member, memberOn, voters } from "../../model/facts/observation.ts";
 import { nodesOf, type Problem } from "../../model/problems/problem.ts";

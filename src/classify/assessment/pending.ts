@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Change, type Changes, stoppedIn } from "../../model/work/change.ts";
+import { type Change, type Changes, stoppedIn } from "../../model/runs/change.ts";
 import { conditionOf, isDown } from "../../model/facts/member_process.ts";
 import { memberText } from "../../model/facts/observation.ts";
 import { originalOf } from "../../rules/data/s15_clone.ts";

@@ -7,7 +7,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { type Member, memberOn, neverStarted, takesPart, voters } from "../../model/facts/observation.ts";
 import { eachOf, type Objection, type Refusal } from "../../model/problems/refusal.ts";
@@ -32,7 +32,7 @@ import { removal, replacement } from "./removal.ts";
 import { diagnosisOf } from "../repairs/stalled.ts";
 import { isJoining } from "./unfinished_joins.ts";
 import { serviceObjection } from "../../rules/plugin_objection.ts";
-import { joinExclusionOf } from "../../model/work/exclusions.ts";
+import { joinExclusionOf } from "../../model/runs/exclusions.ts";
 
 /** The nodes that are to join, by their state. */
 interface Joiners {

@@ -8,7 +8,7 @@ import { advise } from "../../model/advice/advise.ts";
 import { whoseData } from "../../model/advice/decision.ts";
 import { markAside } from "../../model/advice/procedures.ts";
 import { formerClusters } from "../../model/facts/observation.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { allObjections, needsOperator, type Refusal } from "../../model/problems/refusal.ts";
 import { toFindData, toIdentifyHolder, toReadFiles } from "../../model/advice/usual_advice.ts";
@@ -19,7 +19,7 @@ import { backoff, type Input } from "../input.ts";
 import { nodeObjection } from "../objections.ts";
 import { despiteProvision, provisionFailed, provisionReason } from "./provision.ts";
 import { mayBeCopy } from "../../rules/identity/s03_possible_copy.ts";
-import { joinExclusionOf } from "../../model/work/exclusions.ts";
+import { joinExclusionOf } from "../../model/runs/exclusions.ts";
 
 /** Every reason why this node must not join now. */
 export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {

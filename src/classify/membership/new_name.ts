@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { tryKey } from "../../model/work/change_key.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
 import { firstName, generationOf, nextName } from "../../model/quorum/member_name.ts";
 import type { HostNode, RosterEntry } from "../../model/facts/node.ts";
 import type { Member } from "../../model/facts/observation.ts";

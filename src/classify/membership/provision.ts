@@ -6,14 +6,14 @@
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import type { Change } from "../../model/runs/change.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { hostnameOf } from "../../model/network/inventory.ts";
 import { holdsPlannedWork } from "../../model/policy/deferral.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { type Member, memberOn } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
-import { PROVISION } from "../../model/work/request.ts";
+import { PROVISION } from "../../model/runs/request.ts";
 import { SEE_STATUS } from "../../model/advice/usual_advice.ts";
 import { full, heldByPerson } from "../../rules/hosts/node_fit.ts";
 import { RETRY } from "../../rules/steps/retry_backoff.ts";
@@ -22,7 +22,7 @@ import { backoff, due, type Finding, hostNode, type Input, refused } from "../in
 import { installerId, inventoryOf } from "./inventory.ts";
 import { memberOrNone, requestedTask } from "../upkeep/requests.ts";
 import { serviceObjection } from "../../rules/plugin_objection.ts";
-import { joinExclusionOf } from "../../model/work/exclusions.ts";
+import { joinExclusionOf } from "../../model/runs/exclusions.ts";
 
 /**
  * The pause after a successful `provision` command. Without it, a command that does not supply what the node lacks

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import type { HostNode, Identity, NodeFacts } from "../../model/facts/node.ts";
 import { formerClusters, memberOn } from "../../model/facts/observation.ts";
 import { inMaintenance } from "../../rules/hosts/node_fit.ts";

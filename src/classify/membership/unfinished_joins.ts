@@ -4,7 +4,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { type Member, memberOn, neverStarted } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

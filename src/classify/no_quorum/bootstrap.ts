@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
 import { type Member, neverStarted } from "../../model/facts/observation.ts";
 import { distinct, type Refusal } from "../../model/problems/refusal.ts";

@@ -8,8 +8,8 @@
  */
 import { advise } from "../../model/advice/advise.ts";
 import { causesIn } from "../../model/problems/causes.ts";
-import type { Verdict } from "../../model/work/change.ts";
-import { failedChanges, namedBy } from "../../model/work/change_key.ts";
+import type { Verdict } from "../../model/runs/change.ts";
+import { failedChanges, namedBy } from "../../model/runs/change_key.ts";
 import { findCause } from "../../model/problems/diagnosis.ts";
 import { type LeaderLimit, leaderLimitText, limitOnAll } from "../../model/quorum/eligible_leaders.ts";
 import { serves } from "../../model/quorum/member_lists.ts";

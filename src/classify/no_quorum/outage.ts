@@ -5,7 +5,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { stoppedIn, type Verdict } from "../../model/work/change.ts";
+import { stoppedIn, type Verdict } from "../../model/runs/change.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { quorumOf } from "../../model/quorum/quorum.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Change, KeptSnapshot } from "../../model/work/change.ts";
+import type { Change, KeptSnapshot } from "../../model/runs/change.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
 import type { Observation, Target } from "../../model/facts/observation.ts";
 import { distinct, plain, type Refusal } from "../../model/problems/refusal.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
 import { type Member, voters } from "../../model/facts/observation.ts";
 import { plain } from "../../model/problems/refusal.ts";

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import type { Member } from "../../model/facts/observation.ts";
 import { allObjections, eachOf, type Objection, type Refusal } from "../../model/problems/refusal.ts";
-import { toRebuild } from "../../model/work/request.ts";
+import { toRebuild } from "../../model/runs/request.ts";
 import { project } from "../../playbook/projection.ts";
 import { heldByPerson } from "../../rules/hosts/node_fit.ts";
 import { whileDiverged } from "../../rules/data/s27_diverged.ts";

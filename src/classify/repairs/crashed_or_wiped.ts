@@ -5,12 +5,12 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { isStarting, keepsFailingToStart } from "../../model/facts/member_process.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { type Member, memberText, neverStarted, type Observation } from "../../model/facts/observation.ts";
 import { allObjections, type Refusal } from "../../model/problems/refusal.ts";
-import { toRebuild } from "../../model/work/request.ts";
+import { toRebuild } from "../../model/runs/request.ts";
 import { fixAndRetry } from "../../model/advice/usual_advice.ts";
 import { isFullyChecked } from "../../rules/hosts/node_fit.ts";
 import { RETRY } from "../../rules/steps/retry_backoff.ts";
@@ -36,7 +36,7 @@ import { cannotRepair, cannotStartAgain } from "./start_objection.ts";
 import { beforeRejoin } from "./before_rejoin.ts";
 import { reinstallationOf } from "./reinstalled.ts";
 import { mayBeCopy } from "../../rules/identity/s03_possible_copy.ts";
-import { exclusionOf } from "../../model/work/exclusions.ts";
+import { exclusionOf } from "../../model/runs/exclusions.ts";
 
 export function findRepairs(input: Input): readonly Finding[] {
   return input.seen.members.filter((member) => needsRepair(input, member))

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { retryBackoff } from "../../rules/steps/retry_backoff.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { hasMarks } from "../../model/history/latch_history.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
 import { type Member, type Observation, takesPart, voters } from "../../model/facts/observation.ts";

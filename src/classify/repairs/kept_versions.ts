@@ -12,8 +12,8 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
-import { tryKey } from "../../model/work/change_key.ts";
+import type { Change } from "../../model/runs/change.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
 import type { Memory, Observation, Target } from "../../model/facts/observation.ts";
 import { compareVersions, versionsIn, versionText } from "../../playbook/formats/version.ts";
 import { isPlannedWork } from "../../rules/policy/planned_work.ts";

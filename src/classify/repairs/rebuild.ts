@@ -5,12 +5,12 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { damageError, hasMoved, ownErrorOf } from "../../model/facts/member_process.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { type Member, memberOn } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
-import { toRebuild } from "../../model/work/request.ts";
+import { toRebuild } from "../../model/runs/request.ts";
 import { dataStays } from "../../rules/data/s15_unproven_damage.ts";
 import { dataOwner } from "./data_fault.ts";
 import { backoff, due, type Finding, hostNode, type Input, isDesired, refused } from "../input.ts";
@@ -18,7 +18,7 @@ import { nodeObjection, objectionsToRunning } from "../objections.ts";
 import { provisionReason } from "../membership/provision.ts";
 import { hasPackageDefault } from "./reinstalled.ts";
 import { serviceObjection } from "../../rules/plugin_objection.ts";
-import { exclusionOf } from "../../model/work/exclusions.ts";
+import { exclusionOf } from "../../model/runs/exclusions.ts";
 
 /** The refusal if recent tests of this member's data have not proven any damage. */
 export function unprovenDamage(input: Input, member: Member, node: HostNode): Refusal | undefined {

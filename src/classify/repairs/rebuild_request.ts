@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { caseTraits, type Change } from "../../model/work/change.ts";
+import { caseTraits, type Change } from "../../model/runs/change.ts";
 import { runsWithoutData } from "../../model/facts/node.ts";
 import type { Observation } from "../../model/facts/observation.ts";
-import type { Request } from "../../model/work/request.ts";
+import type { Request } from "../../model/runs/request.ts";
 
 /** Whether a request to rebuild ends with this change. Once its data is gone, the member is repaired like any other. */
 export function fulfilsRebuild(request: Request | undefined, change: Change, seen: Observation): boolean {

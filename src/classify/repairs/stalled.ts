@@ -7,7 +7,7 @@
 import type { Statement } from "../../model/advice/advice_steps.ts";
 import { advise } from "../../model/advice/advise.ts";
 import { expiredOn } from "../../model/facts/certificate_expiry.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { findCause } from "../../model/problems/diagnosis.ts";
 import { durationText } from "../../model/text/duration.ts";
 import { isStarting } from "../../model/facts/member_process.ts";

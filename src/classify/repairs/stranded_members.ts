@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { type Member, memberById, neverStarted, voters } from "../../model/facts/observation.ts";
 import { isSameMachine, recordedEntries } from "../../model/quorum/roster.ts";
@@ -31,7 +31,7 @@ import { removal } from "../membership/removal.ts";
 import { cannotStartAgain } from "./start_objection.ts";
 import { copyText } from "../../rules/identity/s03_possible_copy.ts";
 import { serviceObjection } from "../../rules/plugin_objection.ts";
-import { joinExclusionOf } from "../../model/work/exclusions.ts";
+import { joinExclusionOf } from "../../model/runs/exclusions.ts";
 
 export function findStrandedMembers(input: Input): readonly Finding[] {
   // Only a service that can assign new ids can remove a member and add its node again without an operator.

@@ -4,7 +4,7 @@
  * @module
  */
 import { allows } from "../../model/policy/allowed_work.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn } from "../../model/facts/observation.ts";
 import { allObjections, concerns, keyOf, needsOperator, type Refusal } from "../../model/problems/refusal.ts";

@@ -9,12 +9,12 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Verdict } from "../../model/work/change.ts";
-import { namedBy } from "../../model/work/change_key.ts";
+import type { Verdict } from "../../model/runs/change.ts";
+import { namedBy } from "../../model/runs/change_key.ts";
 import type { HostNode, Notice } from "../../model/facts/node.ts";
 import { hasUntrustedHostKey } from "../../model/problems/problem.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
-import { toRebuild } from "../../model/work/request.ts";
+import { toRebuild } from "../../model/runs/request.ts";
 import { unrelatedCluster } from "../../rules/identity/s01_bootstrap.ts";
 import type { Input } from "../input.ts";
 import { decideSpare, type SpareDecision } from "./choice.ts";

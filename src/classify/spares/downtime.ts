@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { isStarting, keepsFailingToStart } from "../../model/facts/member_process.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, type Memory, neverStarted, type Target } from "../../model/facts/observation.ts";

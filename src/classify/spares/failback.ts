@@ -4,7 +4,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import { memberOn, type Memory } from "../../model/facts/observation.ts";
 import { eachOf, type Refusal } from "../../model/problems/refusal.ts";
 import type { Input } from "../input.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Change, provisionedBy } from "../../model/work/change.ts";
+import { type Change, provisionedBy } from "../../model/runs/change.ts";
 import { decide } from "../decide.ts";
 import type { Input } from "../input.ts";
 import { snapshotLeadMs } from "./downtime.ts";

@@ -5,8 +5,8 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Verdict } from "../../model/work/change.ts";
-import { namedBy, tryKey } from "../../model/work/change_key.ts";
+import type { Verdict } from "../../model/runs/change.ts";
+import { namedBy, tryKey } from "../../model/runs/change_key.ts";
 import { EXPIRY_TASK, type Hold, holdText } from "../../model/policy/maintenance.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberById, memberOn, voters } from "../../model/facts/observation.ts";
@@ -14,7 +14,7 @@ import { quorumOf } from "../../model/quorum/quorum.ts";
 import type { Reason } from "../../model/problems/reason.ts";
 import { allObjections, type Refusal } from "../../model/problems/refusal.ts";
 import { quorate } from "../../model/advice/remedy.ts";
-import type { Request } from "../../model/work/request.ts";
+import type { Request } from "../../model/runs/request.ts";
 import { holdersIn } from "../../observe/maintenance.ts";
 import { isFullyChecked } from "../../rules/hosts/node_fit.ts";
 import { due, type Finding, hostNode, type Input, isChangeOf, isDesired, refused } from "../input.ts";

@@ -16,11 +16,11 @@ import {
   settingsWork,
   taskWork,
 } from "../../model/policy/approved_plan.ts";
-import { tryKey } from "../../model/work/change_key.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, voters } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
-import type { PlanRequest } from "../../model/work/request.ts";
+import type { PlanRequest } from "../../model/runs/request.ts";
 import { isListed } from "../../rules/policy/approved_work.ts";
 import { isPlannedWork } from "../../rules/policy/planned_work.ts";
 import { planDiffers } from "../../rules/policy/s23_approved_plan.ts";

@@ -17,7 +17,7 @@ import {
   recordedPlan,
   workText,
 } from "../../model/policy/approved_plan.ts";
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import { deferral, verdictOf } from "../../model/policy/deferral.ts";
 import { memberById, memberOn, memberText, voters } from "../../model/facts/observation.ts";
 import { nodesOf } from "../../model/problems/problem.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { caseKey } from "../../model/work/change_key.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { surplus } from "../../model/history/old_data.ts";
 import { isCurrent } from "../../rules/data/s14_prune.ts";
 import { backoff, dueUnless, type Finding, type Input } from "../input.ts";

@@ -5,8 +5,8 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Changes } from "../../model/work/change.ts";
-import { completionsOf, tryKey } from "../../model/work/change_key.ts";
+import type { Changes } from "../../model/runs/change.ts";
+import { completionsOf, tryKey } from "../../model/runs/change_key.ts";
 import { leaderLimitOf } from "../../model/quorum/eligible_leaders.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import {
@@ -18,7 +18,7 @@ import {
 } from "../../model/facts/observation.ts";
 import { quorumText } from "../../model/quorum/quorum.ts";
 import { allObjections, type Refusal } from "../../model/problems/refusal.ts";
-import type { RequestedWork } from "../../model/work/request.ts";
+import type { RequestedWork } from "../../model/runs/request.ts";
 import { unlessAccepted } from "../../rules/policy/accepted_risks.ts";
 import { heldByPerson } from "../../rules/hosts/node_fit.ts";
 import { due, dueUnless, type Finding, hostNode, type Input, refused } from "../input.ts";

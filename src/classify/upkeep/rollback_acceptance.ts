@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { caseKey, completionsOf } from "../../model/work/change_key.ts";
+import { caseKey, completionsOf } from "../../model/runs/change_key.ts";
 import type { Identity } from "../../model/facts/node.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import { ACCEPT_ROLLBACK } from "../../model/history/position.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Change, Changes } from "../../model/work/change.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import type { Change, Changes } from "../../model/runs/change.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { hasCurrentHistory } from "../../model/history/latch_history.ts";
 import { latchHolds, type Member, voters } from "../../model/facts/observation.ts";
 import { MIN_MEMBERS } from "../../model/quorum/quorum.ts";

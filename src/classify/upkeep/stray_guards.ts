@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { tryKey } from "../../model/work/change_key.ts";
-import { isExclusive } from "../../model/work/request.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
+import { isExclusive } from "../../model/runs/request.ts";
 import { strayGuardText } from "../../rules/hosts/foreign_unit.ts";
 import { backoff, dueUnless, type Finding, type Input } from "../input.ts";
 import { pauseObjections } from "../objections.ts";

@@ -5,11 +5,11 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
-import { completionsOf, tryKey } from "../../model/work/change_key.ts";
+import type { Change } from "../../model/runs/change.ts";
+import { completionsOf, tryKey } from "../../model/runs/change_key.ts";
 import type { Member, Memory } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
-import type { Request } from "../../model/work/request.ts";
+import type { Request } from "../../model/runs/request.ts";
 import { quiet } from "../../playbook/dsl/effect_traits.ts";
 import type { ServiceTask } from "../../playbook/dsl/task.ts";
 import { alarms } from "../../rules/reports/refused_writes_and_alarms.ts";

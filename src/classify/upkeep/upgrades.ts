@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
-import { tryKey } from "../../model/work/change_key.ts";
+import type { Change } from "../../model/runs/change.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
 import { allObjections, allPlain } from "../../model/problems/refusal.ts";
 import type { Upgrade } from "../../playbook/contract/plugin.ts";
 import { leaderToTheEnd } from "../../rules/membership/s11_leader_last.ts";

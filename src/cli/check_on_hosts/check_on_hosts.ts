@@ -24,7 +24,7 @@ import { HostFailure, TestHost } from "../../authoring/on_hosts/test_host.ts";
 import type { Chosen, NodeConfig } from "../../config/config.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { compose } from "../../manager/compose.ts";
-import type { Event, Happening } from "../../model/work/event.ts";
+import type { Event, Happening } from "../../model/runs/event.ts";
 import { plain } from "../../report/run_log_lines.ts";
 import { messageOf } from "../../state/state_error.ts";
 import {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Invoked, TestInvocation } from "../../authoring/on_hosts/host_testbed.ts";
-import type { Event } from "../../model/work/event.ts";
+import type { Event } from "../../model/runs/event.ts";
 import type { Cli, Stream } from "../cli.ts";
 import { runLine } from "../main.ts";
 import type { ProcessSignals } from "../process/process_env.ts";

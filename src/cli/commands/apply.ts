@@ -8,7 +8,7 @@ import type { Config } from "../../config/config.ts";
 import { applyWithJobs } from "../../manager/jobs.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/locks/lock_wait.ts";
 import { checkWithoutWaiting } from "../../engine/decision/read_only_check.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import { exitCodeOf, worstExit } from "../../model/problems/exit_codes.ts";
 import { duration } from "../../model/text/duration.ts";
 import { type Cli, EXIT, isVerbose, stateDir, viaSshLine } from "../cli.ts";
@@ -37,7 +37,7 @@ import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
 import { type PlanFlag, planFlag, withPlanId } from "../plan_flag.ts";
 import { command } from "../command.ts";
 import type { Work } from "../../features/job.ts";
-import { type Request, toRebuild } from "../../model/work/request.ts";
+import { type Request, toRebuild } from "../../model/runs/request.ts";
 
 type ApplyFlags = RunFlags & AllowFlag & PlanFlag & AcceptFlag & {
   /** `jitter` and `deadline` are in milliseconds. */

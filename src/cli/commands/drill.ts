@@ -10,7 +10,7 @@ import { compose } from "../../manager/compose.ts";
 import { concludeDrill, drillWork } from "../../features/drill/run.ts";
 import { requesterOf } from "../../manager/requests.ts";
 import type { Drill } from "../../model/policy/drill.ts";
-import type { Event } from "../../model/work/event.ts";
+import type { Event } from "../../model/runs/event.ts";
 import { exitCodeOf } from "../../model/problems/exit_codes.ts";
 import { type DrillReport, drillReport, drillText } from "../../features/drill/report.ts";
 import { jsonText } from "../../report/json.ts";

@@ -9,7 +9,7 @@ import type { Chosen } from "../../config/config.ts";
 import { candidates } from "../../config/find_file.ts";
 import { sampleConfig } from "../../config/init_template.ts";
 import { parseConfig } from "../../config/read.ts";
-import { isCase, subjectOf } from "../../model/work/change.ts";
+import { isCase, subjectOf } from "../../model/runs/change.ts";
 import { explainCase } from "../../plan/explain.ts";
 import { blank } from "../../report/lines.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";

@@ -7,7 +7,7 @@ import type { Damaged } from "../../state/journal_files.ts";
 import { followJournal } from "../../state/journal_follower.ts";
 import { type JournalRun, readJournal, runsSince } from "../../state/journal_reader.ts";
 import { durationHint, millis } from "../../model/text/duration.ts";
-import type { Event } from "../../model/work/event.ts";
+import type { Event } from "../../model/runs/event.ts";
 import { ndjson } from "../../report/json.ts";
 import { gistOfRun, journalList, journalText, runHeading } from "../../report/journal_text.ts";
 import { blank, type Line } from "../../report/lines.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { MaintainedHost, whyNot, withRequest } from "../../features/maintenance/host.ts";
-import type { HostWork } from "../../model/work/request.ts";
+import type { HostWork } from "../../model/runs/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { duration } from "../../model/text/duration.ts";
 import { type Cli, EXIT, UsageError } from "../cli.ts";

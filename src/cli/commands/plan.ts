@@ -5,10 +5,10 @@
  */
 import { withCertificates } from "../../features/certs/job.ts";
 import { approvalOf } from "../../engine/decision/plan_approval.ts";
-import type { Request } from "../../model/work/request.ts";
+import type { Request } from "../../model/runs/request.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/problems/exit_codes.ts";
-import type { ServicePlan } from "../../model/work/plan.ts";
+import type { ServicePlan } from "../../model/runs/plan.ts";
 import { planService } from "../../plan/plan.ts";
 import { type ShownPlan, withApproval, withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";

@@ -5,7 +5,7 @@
  */
 import { checkWithoutWaiting } from "../../engine/decision/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { subjectOf } from "../../model/work/change.ts";
+import { subjectOf } from "../../model/runs/change.ts";
 import { exitCodeOf } from "../../model/problems/exit_codes.ts";
 import { memberText } from "../../model/facts/observation.ts";
 import { duration } from "../../model/text/duration.ts";
@@ -15,7 +15,7 @@ import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { services, time } from "../flags.ts";
 import { asApplyWould } from "../../manager/own_cluster.ts";
-import type { CheckResult } from "../../model/work/plan.ts";
+import type { CheckResult } from "../../model/runs/plan.ts";
 
 type WaitFlags = GlobalFlags & { readonly timeout?: number };
 

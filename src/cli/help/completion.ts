@@ -6,7 +6,7 @@
 import { proposeCompletions } from "@stricli/core";
 import { appFor } from "../app.ts";
 import { commandAt, normalise } from "../argv.ts";
-import { isCase } from "../../model/work/change.ts";
+import { isCase } from "../../model/runs/change.ts";
 import { cases } from "./explain_cases.ts";
 import type { Cli } from "../cli.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Case } from "../../model/work/change.ts";
+import type { Case } from "../../model/runs/change.ts";
 
 interface CaseDescription {
   readonly when: string;

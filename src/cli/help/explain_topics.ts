@@ -9,7 +9,7 @@ import procedures from "../../../docs/procedures.md" with { type: "text" };
 import refusals from "../../../docs/refusals.md" with { type: "text" };
 import { nearest } from "../../model/advice/did_you_mean.ts";
 import { type Part, reference } from "../../config/reference.ts";
-import { caseNames } from "../../model/work/change.ts";
+import { caseNames } from "../../model/runs/change.ts";
 import { PROCEDURES } from "../../model/advice/advice_steps.ts";
 import { ruleNames } from "../../model/problems/refusal.ts";
 import { blank, type Line } from "../../report/lines.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../../model/work/change.ts";
+import type { Change, Verdict } from "../../model/runs/change.ts";
 import { type Client, type ClientRecord, isAboutClients } from "../../model/network/clients.ts";
-import type { Assessed } from "../../model/work/event.ts";
+import type { Assessed } from "../../model/runs/event.ts";
 import type { Observation, Target } from "../../model/facts/observation.ts";
 import { configOn, isConfigUntested } from "../../observe/clients/configs.ts";
 import { listsAll } from "../../observe/clients/running_list.ts";

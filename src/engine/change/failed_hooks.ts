@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { awaitsItsChange, hookText, isBackInService, isObsolete } from "../../model/work/failed_hook.ts";
-import type { HookCall } from "../../model/work/hook_call.ts";
+import { awaitsItsChange, hookText, isBackInService, isObsolete } from "../../model/runs/failed_hook.ts";
+import type { HookCall } from "../../model/runs/hook_call.ts";
 import { stepContext } from "../../model/facts/observation.ts";
 import { hookChange } from "../../plan/hook_steps.ts";
 import { stepsFor } from "../../plan/requests.ts";

@@ -5,9 +5,9 @@
  */
 import { afterTask } from "../../classify/upkeep/tasks.ts";
 import { fulfilsRebuild } from "../../classify/repairs/rebuild_request.ts";
-import { type Change, isUnattendedRebuild, namedChange, subjectOf } from "../../model/work/change.ts";
-import { tryKey } from "../../model/work/change_key.ts";
-import type { Failure } from "../../model/work/event.ts";
+import { type Change, isUnattendedRebuild, namedChange, subjectOf } from "../../model/runs/change.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
+import type { Failure } from "../../model/runs/event.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { arranged } from "../../plan/additions.ts";

@@ -14,9 +14,9 @@
  *
  * @module
  */
-import { backoffMs } from "../../model/work/backoff.ts";
-import type { Change } from "../../model/work/change.ts";
-import type { Happening } from "../../model/work/event.ts";
+import { backoffMs } from "../../model/runs/backoff.ts";
+import type { Change } from "../../model/runs/change.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import {
   type FailedHook,
   hookText,
@@ -25,7 +25,7 @@ import {
   isTrueNow,
   memberOfHook,
   outstandingText,
-} from "../../model/work/failed_hook.ts";
+} from "../../model/runs/failed_hook.ts";
 import { type Observation, stepContext } from "../../model/facts/observation.ts";
 import { hookChange, hookSteps } from "../../plan/hook_steps.ts";
 import { declaredEffects } from "./one_change.ts";

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { type Change, changeTitle, namedChange } from "../../model/work/change.ts";
+import { type Change, changeTitle, namedChange } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { EffectiveSettings, SettingChange, SettingsRecord } from "../../model/settings/settings.ts";

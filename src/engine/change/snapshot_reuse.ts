@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Case, Change } from "../../model/work/change.ts";
-import { tryKey } from "../../model/work/change_key.ts";
+import type { Case, Change } from "../../model/runs/change.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
 import { type Observation, voters } from "../../model/facts/observation.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { isRecent, isReusable, snapshotStepsIn, standardSnapshotIn } from "../../rules/data/s18_snapshot.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Input } from "../../classify/input.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { stepsFor } from "../../plan/requests.ts";
 import { snapshotStepsIn } from "../../rules/data/s18_snapshot.ts";
 import { upcomingProvision, upcomingReplacement } from "../../classify/spares/upcoming.ts";

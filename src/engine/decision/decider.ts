@@ -9,8 +9,8 @@
 import { decide, type DecisionResult, resolve } from "../../classify/decide.ts";
 import { imagine } from "../../classify/imagine.ts";
 import type { Input } from "../../classify/input.ts";
-import type { Verdict } from "../../model/work/change.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Verdict } from "../../model/runs/change.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { Notice } from "../../model/facts/node.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { withMore } from "../../model/problems/refusal.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Change, disturbs } from "../../model/work/change.ts";
-import { excluding, type Exclusions, unfitNodeIn } from "../../model/work/exclusions.ts";
+import { type Change, disturbs } from "../../model/runs/change.ts";
+import { excluding, type Exclusions, unfitNodeIn } from "../../model/runs/exclusions.ts";
 import type { HostNode, Notice } from "../../model/facts/node.ts";
 import { memberById, type Observation } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

@@ -5,7 +5,7 @@
  */
 import { assessVerdict, standingProblems } from "../../classify/assessment/assess.ts";
 import { outageOf } from "../../classify/no_quorum/outage.ts";
-import type { Assessed } from "../../model/work/event.ts";
+import type { Assessed } from "../../model/runs/event.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { electionLimitMs } from "../../observe/election_limits.ts";
 import { withFlapping } from "../../rules/quorum/s06_recent_outage.ts";

@@ -22,7 +22,7 @@ import {
   settingsWork,
   taskWork,
 } from "../../model/policy/approved_plan.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import {
   memberOn,
   type Memory,
@@ -30,7 +30,7 @@ import {
   type Target,
   voters,
 } from "../../model/facts/observation.ts";
-import type { PlanApproval, PlannedChange } from "../../model/work/plan.ts";
+import type { PlanApproval, PlannedChange } from "../../model/runs/plan.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { covers, isListed, isPlaybookTask, workOf } from "../../rules/policy/approved_work.ts";
 import { isPlannedWork } from "../../rules/policy/planned_work.ts";

@@ -4,11 +4,11 @@
  * @module
  */
 import type { Input } from "../../classify/input.ts";
-import { tryKey } from "../../model/work/change_key.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
 import type { BlockedPath } from "../../model/network/network.ts";
 import type { Notice } from "../../model/facts/node.ts";
 import { memberOn, type Observation, stepContext } from "../../model/facts/observation.ts";
-import type { CheckResult } from "../../model/work/plan.ts";
+import type { CheckResult } from "../../model/runs/plan.ts";
 import { flappingNotices, withFlapping } from "../../rules/quorum/s06_recent_outage.ts";
 import { arranged } from "../../plan/additions.ts";
 import { backupStatusOf } from "../probes/backups_check.ts";

@@ -11,7 +11,7 @@ import {
   type Observation,
   voters,
 } from "../../model/facts/observation.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { type Input, isDesired } from "../../classify/input.ts";
 import { namesIn } from "../../playbook/contract/capabilities/configuration.ts";

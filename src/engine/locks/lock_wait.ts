@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { Store } from "../../model/io/store.ts";
 import { type ApplyResult, LOCAL_HOLDER } from "./run_lock.ts";
 import type { ServiceRun } from "../outside.ts";

@@ -10,7 +10,7 @@ import {
   type Happening,
   type Outcome,
   type SideEffect,
-} from "../../model/work/event.ts";
+} from "../../model/runs/event.ts";
 import { type Lease, nodeLocksOnly } from "./lease.ts";
 import type { ServiceRun } from "../outside.ts";
 import { StateError } from "../../state/state_error.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { memberOn, type Memory, type Observation, type Target } from "../../model/facts/observation.ts";
 import { storedValue, type WrittenSetting } from "../../model/settings/settings.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { caseTraits, type Change } from "../../model/work/change.ts";
-import { joinKey, namedBy, tryKey } from "../../model/work/change_key.ts";
-import type { Failure } from "../../model/work/event.ts";
-import { errorOf } from "../../model/work/failure.ts";
+import { caseTraits, type Change } from "../../model/runs/change.ts";
+import { joinKey, namedBy, tryKey } from "../../model/runs/change_key.ts";
+import type { Failure } from "../../model/runs/event.ts";
+import { errorOf } from "../../model/runs/failure.ts";
 import { MIN_MEMBERS } from "../../model/quorum/quorum.ts";
-import { PROVISION } from "../../model/work/request.ts";
+import { PROVISION } from "../../model/runs/request.ts";
 import { isRejoining } from "../../rules/membership/rejoining.ts";
 import { shortened } from "../../node/last_error.ts";
 import {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../../model/work/change.ts";
+import type { Change, Verdict } from "../../model/runs/change.ts";
 import type { BackupStatus } from "../../model/policy/backup_policy.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { ServiceRun } from "../outside.ts";
 import { checkNetwork } from "./data_and_network_checks.ts";

@@ -7,7 +7,7 @@
  */
 import { fitted } from "../../classify/advice/host_state.ts";
 import { numbered, numberedAdvice } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, type Observation, stepContext } from "../../model/facts/observation.ts";
 import { concerns, eachOf, plain, type Refusal, withMore } from "../../model/problems/refusal.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { type Change, changeTitle, disturbs, namedChange, subjectOf } from "../../model/work/change.ts";
+import { type Change, changeTitle, disturbs, namedChange, subjectOf } from "../../model/runs/change.ts";
 import { deferral } from "../../model/policy/deferral.ts";
 import { type Memory, type Observation, stepContext } from "../../model/facts/observation.ts";
 import { allObjections, needsOperator, type Refusal } from "../../model/problems/refusal.ts";

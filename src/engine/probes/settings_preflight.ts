@@ -8,7 +8,7 @@
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
 import { nearest } from "../../model/advice/did_you_mean.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

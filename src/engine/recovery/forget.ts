@@ -5,8 +5,8 @@
  * @module
  */
 import { objectionsToRunning } from "../../classify/objections.ts";
-import { type Change, subjectOf } from "../../model/work/change.ts";
-import type { Happening } from "../../model/work/event.ts";
+import { type Change, subjectOf } from "../../model/runs/change.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { type Observation, stepContext } from "../../model/facts/observation.ts";
 import { distinct, plain, type Refusal } from "../../model/problems/refusal.ts";

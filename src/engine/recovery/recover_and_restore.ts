@@ -10,8 +10,8 @@
  */
 import { outageIn } from "../../classify/no_quorum/outage.ts";
 import { approving, workKinds } from "../../model/policy/allowed_work.ts";
-import { subjectOf } from "../../model/work/change.ts";
-import type { Happening, StepName } from "../../model/work/event.ts";
+import { subjectOf } from "../../model/runs/change.ts";
+import type { Happening, StepName } from "../../model/runs/event.ts";
 import { hasFailed } from "../../model/facts/member_process.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { type Observation, stepContext } from "../../model/facts/observation.ts";

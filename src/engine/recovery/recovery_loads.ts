@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { LoadStep } from "../../plan/load_steps.ts";
 import type { Service, Surveyed } from "../../playbook/contract/plugin.ts";
 import { type ChangeEnd, runSteps } from "../steps/runner.ts";

@@ -4,13 +4,13 @@
  * @module
  */
 import { afterStopOf, judgeNewCluster, lacksCertificate } from "../../classify/no_quorum/recovery.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { strandingText } from "../../model/network/client_text.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
 import { withLineage } from "../../classify/no_quorum/lineage.ts";
 import type { Observation } from "../../model/facts/observation.ts";
-import type { PlannedChange, PlannedStep } from "../../model/work/plan.ts";
+import type { PlannedChange, PlannedStep } from "../../model/runs/plan.ts";
 import { distinct, type Refusal } from "../../model/problems/refusal.ts";
 import { planChange } from "../../plan/steps.ts";
 import type { Consequences, Surveyed } from "../../playbook/contract/plugin.ts";

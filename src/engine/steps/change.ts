@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type NamedChange, nameIn } from "../../model/work/change.ts";
+import { type NamedChange, nameIn } from "../../model/runs/change.ts";
 import { type Step, titleOf } from "../../playbook/dsl/step.ts";
 import { type ChangeEnd, runSteps } from "./runner.ts";
 import type { Execution } from "./step_context.ts";

@@ -6,7 +6,7 @@
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
 import { findCause } from "../../model/problems/diagnosis.ts";
-import type { Failure } from "../../model/work/event.ts";
+import type { Failure } from "../../model/runs/event.ts";
 import type { Reply } from "../../model/io/fleet.ts";
 import { FROM_CURRENT_STATE, toReach } from "../../model/advice/usual_advice.ts";
 import { shortened } from "../../node/last_error.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { StepName } from "../../model/work/event.ts";
+import type { StepName } from "../../model/runs/event.ts";
 import type { Reply, Session } from "../../model/io/fleet.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { expectedElectionMs } from "../../observe/election_limits.ts";

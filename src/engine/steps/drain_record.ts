@@ -5,8 +5,8 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { isBackInService } from "../../model/work/failed_hook.ts";
-import type { HookCall } from "../../model/work/hook_call.ts";
+import { isBackInService } from "../../model/runs/failed_hook.ts";
+import type { HookCall } from "../../model/runs/hook_call.ts";
 import { stepContext } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { hookSteps } from "../../plan/hook_steps.ts";

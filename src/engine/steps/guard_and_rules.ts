@@ -6,7 +6,7 @@
 import { advise } from "../../model/advice/advise.ts";
 import { memberById, memberOn, type Observation } from "../../model/facts/observation.ts";
 import { allPlain, type Objection, type Refusal } from "../../model/problems/refusal.ts";
-import { toRebuild } from "../../model/work/request.ts";
+import { toRebuild } from "../../model/runs/request.ts";
 import type { Tri } from "../../model/facts/tri.ts";
 import { SEE_STATUS } from "../../model/advice/usual_advice.ts";
 import { REBUILD_ELECTION_MS, STEP_ELECTION_MS } from "../../observe/election_limits.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type FailedHook, hookText, memberOfHook, type Repeat } from "../../model/work/failed_hook.ts";
-import type { HookCall } from "../../model/work/hook_call.ts";
+import { type FailedHook, hookText, memberOfHook, type Repeat } from "../../model/runs/failed_hook.ts";
+import type { HookCall } from "../../model/runs/hook_call.ts";
 import { type Observation, stepContext } from "../../model/facts/observation.ts";
 import { hookSteps } from "../../plan/hook_steps.ts";
 import { quiet, votesByItself } from "../../playbook/dsl/effect_traits.ts";

@@ -5,12 +5,12 @@
  * @module
  */
 import { objectionsToRunning } from "../../classify/objections.ts";
-import { subjectOf } from "../../model/work/change.ts";
-import type { Happening } from "../../model/work/event.ts";
+import { subjectOf } from "../../model/runs/change.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { Fleet, Reply, Session } from "../../model/io/fleet.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { stepContext } from "../../model/facts/observation.ts";
-import type { HostWork } from "../../model/work/request.ts";
+import type { HostWork } from "../../model/runs/request.ts";
 import { hostChange, stepsFor } from "../../plan/requests.ts";
 import { badOrder } from "../../rules/steps/order.ts";
 import { needsLocks } from "../../rules/quorum/s06_maintenance.ts";

@@ -10,7 +10,7 @@
 import { outageOf } from "../../classify/no_quorum/outage.ts";
 import { silentMember } from "../../classify/repairs/crashed_or_wiped.ts";
 import { advised } from "../../classify/advice/refusal_advice.ts";
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import {
   type Member,

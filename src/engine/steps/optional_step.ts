@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Failure, StepName } from "../../model/work/event.ts";
-import { errorOf } from "../../model/work/failure.ts";
+import type { Failure, StepName } from "../../model/runs/event.ts";
+import { errorOf } from "../../model/runs/failure.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import type { Execution, Skipped, StepEnd } from "./step_context.ts";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { StepName } from "../../model/work/event.ts";
+import type { StepName } from "../../model/runs/event.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { quiet, sideBySide, touchesVotes } from "../../playbook/dsl/effect_traits.ts";
 import { baseId, type Step, titleOf } from "../../playbook/dsl/step.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { StepName } from "../../model/work/event.ts";
+import type { StepName } from "../../model/runs/event.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import type { Execution } from "./step_context.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { StepName } from "../../model/work/event.ts";
+import type { StepName } from "../../model/runs/event.ts";
 import type { Reply } from "../../model/io/fleet.ts";
 import { REBOOT_MARK } from "../../rules/quorum/s06_pending_reboot.ts";
 import type { Execution, StepEnd } from "./step_context.ts";

@@ -5,9 +5,9 @@
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
-import type { Failure } from "../../model/work/event.ts";
-import { hookText } from "../../model/work/failed_hook.ts";
-import type { HookCall } from "../../model/work/hook_call.ts";
+import type { Failure } from "../../model/runs/event.ts";
+import { hookText } from "../../model/runs/failed_hook.ts";
+import type { HookCall } from "../../model/runs/hook_call.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { type Observation, stepContext } from "../../model/facts/observation.ts";
 import { ELECTION_AFTER_UNDO_MS, PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";

@@ -6,7 +6,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Failure, StepName } from "../../model/work/event.ts";
+import type { Failure, StepName } from "../../model/runs/event.ts";
 import type { Reply } from "../../model/io/fleet.ts";
 import { FROM_CURRENT_STATE } from "../../model/advice/usual_advice.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Session } from "../../model/io/fleet.ts";
-import type { Failure, Happening } from "../../model/work/event.ts";
+import type { Failure, Happening } from "../../model/runs/event.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Memory, Observation, UndeclaredEffect } from "../../model/facts/observation.ts";
 import type { Lease } from "../locks/lease.ts";

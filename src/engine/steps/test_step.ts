@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { Fleet, SessionReply } from "../../model/io/fleet.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { Command } from "../../playbook/dsl/command.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { StepName } from "../../model/work/event.ts";
+import type { StepName } from "../../model/runs/event.ts";
 import { memberById, memberOn, type Observation } from "../../model/facts/observation.ts";
 import { FROM_CURRENT_STATE } from "../../model/advice/usual_advice.ts";
 import { PLANNED_ELECTION_MS } from "../../observe/election_limits.ts";

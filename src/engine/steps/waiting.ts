@@ -9,7 +9,7 @@ import { causesIn } from "../../model/problems/causes.ts";
 import { progressMark } from "../../classify/repairs/progress.ts";
 import { diagnosisOf } from "../../classify/repairs/stalled.ts";
 import { startNeverEnds } from "../../classify/repairs/unfinished_starts.ts";
-import type { Failure, StepName } from "../../model/work/event.ts";
+import type { Failure, StepName } from "../../model/runs/event.ts";
 import { isStarting } from "../../model/facts/member_process.ts";
 import { memberOn, type Observation, type Policy } from "../../model/facts/observation.ts";
 import type { Stall } from "../../model/facts/proof.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Verdict } from "../../model/work/change.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Verdict } from "../../model/runs/change.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import { type Observation, type Target, voters } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { memberHealth, voterFaults } from "../../model/problems/service_state.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Trouble } from "../../model/io/fleet.ts";
-import type { ServicePlan } from "../../model/work/plan.ts";
+import type { ServicePlan } from "../../model/runs/plan.ts";
 import { failuresIn, type Readiness } from "../../model/problems/readiness.ts";
 import { hasGeneratedFiles, ownerProblems } from "../../observe/other_owner.ts";
 import type { SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { changeTitle, namedChange } from "../../model/work/change.ts";
-import type { ServicePlan } from "../../model/work/plan.ts";
+import { changeTitle, namedChange } from "../../model/runs/change.ts";
+import type { ServicePlan } from "../../model/runs/plan.ts";
 
 /** Whether a plan changes only latches and refuses nothing, as the first plan of an adopted cluster must. */
 export const onlyLatches = ({ changes, refusals }: ServicePlan): boolean =>

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ServicePlan } from "../../model/work/plan.ts";
+import type { ServicePlan } from "../../model/runs/plan.ts";
 import type { SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 
 /** Possible names of a host, the best first. */

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Notice } from "../../model/facts/node.ts";
-import type { ServicePlan } from "../../model/work/plan.ts";
+import type { ServicePlan } from "../../model/runs/plan.ts";
 import type { Problem } from "../../model/problems/problem.ts";
 import type { Readiness } from "../../model/problems/readiness.ts";
 import { forCluster } from "../../playbook/checks/discovery.ts";

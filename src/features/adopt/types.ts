@@ -5,7 +5,7 @@
  */
 import type { Fleet } from "../../model/io/fleet.ts";
 import type { Observation } from "../../model/facts/observation.ts";
-import type { ServicePlan } from "../../model/work/plan.ts";
+import type { ServicePlan } from "../../model/runs/plan.ts";
 import type { Readiness } from "../../model/problems/readiness.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Discovery, SetupObstacle, SetupProblem } from "../../playbook/contract/adopt.ts";

@@ -12,7 +12,7 @@ import {
   type AuditRow,
   type DataCopy,
 } from "../../model/problems/audit.ts";
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { ownerProblems } from "../../observe/other_owner.ts";
 import { voters } from "../../model/facts/observation.ts";

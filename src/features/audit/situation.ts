@@ -9,7 +9,7 @@ import type { AuditFinding } from "../../model/problems/audit.ts";
 import type { Drill } from "../../model/policy/drill.ts";
 import type { NodeFacts } from "../../model/facts/node.ts";
 import { memberOn } from "../../model/facts/observation.ts";
-import type { CheckResult } from "../../model/work/plan.ts";
+import type { CheckResult } from "../../model/runs/plan.ts";
 import { type Emergency, problemsIn, type Readiness } from "../../model/problems/readiness.ts";
 import type { Problem } from "../../model/problems/problem.ts";
 import { type Outlook, outlookOn } from "../../playbook/contract/node_tests.ts";

@@ -6,7 +6,7 @@
 import { clusterObjections, nodeObjection, objectionsToRunning } from "../../classify/objections.ts";
 import type { View } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Changes } from "../../model/work/change.ts";
+import type { Changes } from "../../model/runs/change.ts";
 import { type Member, type Observation, type Target, voters } from "../../model/facts/observation.ts";
 import { plain, type Refusal } from "../../model/problems/refusal.ts";
 import { SEE_STATUS } from "../../model/advice/usual_advice.ts";

@@ -5,7 +5,7 @@
  */
 import pTimeout from "p-timeout";
 import type { CopyTarget } from "../../model/policy/backup_policy.ts";
-import type { Deleting } from "../../model/work/event.ts";
+import type { Deleting } from "../../model/runs/event.ts";
 import { type HashedPrefix, runningHash } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { type Chunks, measured, pulled } from "./chunks.ts";

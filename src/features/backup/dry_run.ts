@@ -5,7 +5,7 @@
  */
 import { viewOf } from "../../engine/view/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { PlannedStep, ServicePlan } from "../../model/work/plan.ts";
+import type { PlannedStep, ServicePlan } from "../../model/runs/plan.ts";
 import { planChange } from "../../plan/steps.ts";
 import { type Backups, writableTargets } from "./records.ts";
 import { chooseSource } from "./choose_follower.ts";

@@ -8,7 +8,7 @@
  * @module
  */
 import { join } from "node:path";
-import type { Deleting } from "../../model/work/event.ts";
+import type { Deleting } from "../../model/runs/event.ts";
 import { bytesFreedBy, roomIn, SHORT_RETENTION } from "./disk_room.ts";
 import { lastTakenFirst, type Manifest, nameIn } from "./manifest.ts";
 import { type Backups, localBackups, manifestPath, snapshotPath, writeManifest } from "./records.ts";

@@ -5,7 +5,7 @@
  */
 import type { Clock } from "../../engine/outside.ts";
 import type { CopyTarget } from "../../model/policy/backup_policy.ts";
-import type { Deleting } from "../../model/work/event.ts";
+import type { Deleting } from "../../model/runs/event.ts";
 import { storeCopy } from "./copies.ts";
 import type { Manifest } from "./manifest.ts";
 import { type BackupProgress, type Backups, snapshotPath } from "./records.ts";

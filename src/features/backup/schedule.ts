@@ -4,7 +4,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { backoffMs } from "../../model/work/backoff.ts";
+import { backoffMs } from "../../model/runs/backoff.ts";
 import { type BackupStatus, type CopyTarget, undecidedTargets } from "../../model/policy/backup_policy.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { type Manifest, takenMs } from "./manifest.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CheckResult } from "../../model/work/plan.ts";
+import type { CheckResult } from "../../model/runs/plan.ts";
 import type { ShownPlan } from "../../report/impact.ts";
 import type { Job } from "../job.ts";
 import type { CertificateRun, ManagedRun } from "./situation.ts";

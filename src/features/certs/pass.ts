@@ -17,7 +17,7 @@ import { runChange } from "../../engine/steps/change.ts";
 import { failureText } from "../../engine/steps/runner.ts";
 import { type Execution, whyInterrupted } from "../../engine/steps/step_context.ts";
 import { advise } from "../../model/advice/advise.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberText, type Observation } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

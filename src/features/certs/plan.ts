@@ -4,7 +4,7 @@
  * @module
  */
 import { type Observation, showsNoQuorum } from "../../model/facts/observation.ts";
-import type { CheckResult, PlannedStep, ServicePlan } from "../../model/work/plan.ts";
+import type { CheckResult, PlannedStep, ServicePlan } from "../../model/runs/plan.ts";
 import { eachOf, keyOf } from "../../model/problems/refusal.ts";
 import { planStep } from "../../plan/steps.ts";
 import { CERTIFICATES } from "../../playbook/certificates.ts";

@@ -8,7 +8,7 @@ import { runLoop } from "../../engine/apply.ts";
 import type { RecoveryMethod } from "../../engine/recovery/recovery_proposal.ts";
 import { type ApplyResult, begin, type End } from "../../engine/locks/run_lock.ts";
 import { approving } from "../../model/policy/allowed_work.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import { guarded } from "./change_guard.ts";
 import { dueOn, dueText } from "./due.ts";
 import { CertificatePass } from "./pass.ts";

@@ -9,9 +9,9 @@ import { advise } from "../../model/advice/advise.ts";
 import { withoutBackupTask } from "../backup/shown_in_plan.ts";
 import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
 import type { BackupRun } from "../backup/records.ts";
-import { changeTitle } from "../../model/work/change.ts";
+import { changeTitle } from "../../model/runs/change.ts";
 import { type DrillCheck, verdictOf } from "../../model/policy/drill.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import {
   memberOn,
   memberText,
@@ -19,9 +19,9 @@ import {
   stepContext,
   voters,
 } from "../../model/facts/observation.ts";
-import type { CheckResult } from "../../model/work/plan.ts";
+import type { CheckResult } from "../../model/runs/plan.ts";
 import { quorumText } from "../../model/quorum/quorum.ts";
-import type { Request } from "../../model/work/request.ts";
+import type { Request } from "../../model/runs/request.ts";
 import { DRILL_AGAIN, failed, passed, type TestResult, timed, unproven } from "./test_run.ts";
 
 interface LiveRun {

@@ -10,7 +10,7 @@ import { testHarmless } from "./harmless.ts";
 import { readDrillRecord, withOpenFailures, writeDrillRecord } from "./record.ts";
 import { whyStopped } from "../../engine/steps/step_context.ts";
 import { type Drill, verdictOf } from "../../model/policy/drill.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import { exitCodeOf } from "../../model/problems/exit_codes.ts";
 import { drillReport, drillText } from "./report.ts";
 import { ink } from "../../report/lines.ts";

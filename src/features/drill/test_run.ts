@@ -12,7 +12,7 @@ import type { Locks } from "../../engine/locks/node_locks.ts";
 import { runChange } from "../../engine/steps/change.ts";
 import type { BackupRun } from "../backup/records.ts";
 import type { DrillCheck, DrillPart } from "../../model/policy/drill.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 

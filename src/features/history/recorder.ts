@@ -4,8 +4,8 @@
  * @module
  */
 import type { Config } from "../../config/config.ts";
-import { changeTitle } from "../../model/work/change.ts";
-import type { Event } from "../../model/work/event.ts";
+import { changeTitle } from "../../model/runs/change.ts";
+import type { Event } from "../../model/runs/event.ts";
 import type { Observation, Target } from "../../model/facts/observation.ts";
 import { needsOperator, type Refusal } from "../../model/problems/refusal.ts";
 import type { Disturbance } from "../../model/facts/stability.ts";

@@ -10,7 +10,7 @@ import {
   isOverdue,
   isRepeated,
   outstandingText,
-} from "../../model/work/failed_hook.ts";
+} from "../../model/runs/failed_hook.ts";
 import {
   broken,
   notConfigured,

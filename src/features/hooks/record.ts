@@ -4,7 +4,7 @@
  * @module
  */
 import * as v from "valibot";
-import type { FailedHook, FailedHooks } from "../../model/work/failed_hook.ts";
+import type { FailedHook, FailedHooks } from "../../model/runs/failed_hook.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
 import { StateError } from "../../state/state_error.ts";

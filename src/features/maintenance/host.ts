@@ -13,7 +13,7 @@ import { exitCodeOf, worstExit } from "../../model/problems/exit_codes.ts";
 import type { Reply } from "../../model/io/fleet.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn } from "../../model/facts/observation.ts";
-import type { HostWork, Request } from "../../model/work/request.ts";
+import type { HostWork, Request } from "../../model/runs/request.ts";
 import shell from "./host.sh" with { type: "text" };
 
 export type Maintain = Omit<Request<"maintain">, "do" | "node">;

@@ -8,7 +8,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { backoffMs } from "../../model/work/backoff.ts";
+import { backoffMs } from "../../model/runs/backoff.ts";
 import { exitCodeOf } from "../../model/problems/exit_codes.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Requester } from "../requester.ts";

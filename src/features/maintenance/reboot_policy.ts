@@ -7,7 +7,7 @@
 import { checkReadOnly } from "../../engine/decision/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { advise } from "../../model/advice/advise.ts";
-import type { Event } from "../../model/work/event.ts";
+import type { Event } from "../../model/runs/event.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { inTimeWindow } from "../../model/policy/time_window.ts";
 import { hostsOf, type MaintainedHost } from "./host.ts";

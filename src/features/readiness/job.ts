@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import type { Checks } from "../../engine/view/node_checks.ts";
 import { viewOf } from "../../engine/view/view.ts";
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { failuresIn } from "../../model/problems/readiness.ts";
 import {

@@ -7,7 +7,7 @@
 import type { Input } from "../../classify/input.ts";
 import { advise } from "../../model/advice/advise.ts";
 import { approving } from "../../model/policy/allowed_work.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { quorumOver } from "../../model/network/network.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { Member, Observation } from "../../model/facts/observation.ts";

@@ -5,7 +5,7 @@
  */
 import type { Unsent } from "../../alerts/sent_format.ts";
 import type { Assessment } from "../../model/problems/assessment.ts";
-import type { Verdict } from "../../model/work/change.ts";
+import type { Verdict } from "../../model/runs/change.ts";
 import type { Diagnosis } from "../../model/problems/diagnosis.ts";
 import { exitCodeOf } from "../../model/problems/exit_codes.ts";
 import type { BlockedPath } from "../../model/network/network.ts";

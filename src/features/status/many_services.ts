@@ -5,7 +5,7 @@
  */
 import { waitingText } from "../../model/policy/deferral.ts";
 import { outOfSync, type Warning } from "../../model/problems/assessment.ts";
-import { failedChanges } from "../../model/work/change_key.ts";
+import { failedChanges } from "../../model/runs/change_key.ts";
 import { problemsIn } from "../../model/problems/readiness.ts";
 import { blank, hang, type Line, type Span, type Style } from "../../report/lines.ts";
 import type { ScreenOptions } from "../../report/first_screen.ts";

@@ -6,7 +6,7 @@
 import { outOfSync } from "../../model/problems/assessment.ts";
 import { firstScreen, type ScreenOptions } from "../../report/first_screen.ts";
 import { expiriesIn } from "../../model/facts/certificate_expiry.ts";
-import { changeTitle, namedChange } from "../../model/work/change.ts";
+import { changeTitle, namedChange } from "../../model/runs/change.ts";
 import type { BackupStatus } from "../../model/policy/backup_policy.ts";
 import { waitingText } from "../../model/policy/deferral.ts";
 import { windowText } from "../../model/policy/time_window.ts";

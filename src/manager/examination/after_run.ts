@@ -12,7 +12,7 @@ import type { ConfiguredRun, Job, JobPass, Work } from "../../features/job.ts";
 import { statesCause } from "../../model/problems/causes.ts";
 import { nodesOf } from "../../model/problems/problem.ts";
 import { type Diagnosis, SUMMARY_LINES } from "../../model/problems/diagnosis.ts";
-import { ASSESSED, type Assessed, type Failure, type Happening } from "../../model/work/event.ts";
+import { ASSESSED, type Assessed, type Failure, type Happening } from "../../model/runs/event.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { DecisionResult } from "../../classify/decide.ts";
 import { Decider } from "../../engine/decision/decider.ts";

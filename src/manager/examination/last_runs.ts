@@ -8,7 +8,7 @@ import { type FailedRuns, failedRunsIn, lastRefusalsIn } from "../../classify/as
 import { configChanges, configValues } from "../../features/history/config_changes.ts";
 import { readLastCheck } from "../../features/history/files.ts";
 import { waitingText } from "../../model/policy/deferral.ts";
-import type { Event } from "../../model/work/event.ts";
+import type { Event } from "../../model/runs/event.ts";
 import { stampOf } from "../../state/file_stamp.ts";
 import { type JournalRun, readJournal } from "../../state/journal_reader.ts";
 import { lockFile } from "../../state/lock_file.ts";
@@ -16,7 +16,7 @@ import { servicePaths, statePaths } from "../../state/paths.ts";
 import { StateError } from "../../state/state_error.ts";
 import type { Composition } from "../compose.ts";
 import { type ManagedHere, scheduledDirOf } from "./obstacles.ts";
-import type { CheckResult } from "../../model/work/plan.ts";
+import type { CheckResult } from "../../model/runs/plan.ts";
 
 export interface LastRuns {
   readonly failedRuns: FailedRuns | undefined;

@@ -7,7 +7,7 @@ import { assessUnmanaged } from "../../classify/assessment/before_adoption.ts";
 import type { Checked } from "../../engine/decision/read_only_check.ts";
 import type { Refused } from "../../features/adopt/adopt.ts";
 import type { UnmanagedCluster } from "../../features/adopt/report.ts";
-import type { ServicePlan } from "../../model/work/plan.ts";
+import type { ServicePlan } from "../../model/runs/plan.ts";
 import { nodesOf } from "../../model/problems/problem.ts";
 import type { Composition } from "../compose.ts";
 import { examine } from "./examine.ts";

@@ -7,7 +7,7 @@
 import { clock } from "../compose.ts";
 import type { Manager } from "../manager.ts";
 import type { Work } from "../../features/job.ts";
-import { ASSESSED } from "../../model/work/event.ts";
+import { ASSESSED } from "../../model/runs/event.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { beginProof } from "./early_proof.ts";
 import { ExitTrigger } from "./exit_trigger.ts";

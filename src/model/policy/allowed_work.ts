@@ -4,7 +4,7 @@
  * @module
  */
 import type { Refusal } from "../problems/refusal.ts";
-import { isExclusive, type Request } from "../work/request.ts";
+import { isExclusive, type Request } from "../runs/request.ts";
 
 export const workKinds = [
   "restart",

@@ -4,7 +4,7 @@
  * @module
  */
 import type { AdviceText } from "../advice/advice_text.ts";
-import type { Verdict } from "../work/change.ts";
+import type { Verdict } from "../runs/change.ts";
 import type { Reason } from "../problems/reason.ts";
 import { eachOf, type Refusal } from "../problems/refusal.ts";
 

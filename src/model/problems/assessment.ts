@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Verdict } from "../work/change.ts";
+import type { Verdict } from "../runs/change.ts";
 import type { Notice } from "../facts/node.ts";
 import type { AdvisedProblem, Problem } from "./problem.ts";
 import type { Refusal } from "./refusal.ts";

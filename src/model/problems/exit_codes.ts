@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Outcome } from "../work/event.ts";
+import type { Outcome } from "../runs/event.ts";
 
 export const exitCodeOf: Readonly<Record<Outcome, number>> = {
   steady: 0,

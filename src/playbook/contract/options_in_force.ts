@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, type Observation, voters } from "../../model/facts/observation.ts";
 import { mayBeSecret } from "../../model/text/secret.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { type AllOptions, differsByNode, optionsOn } from "./node_options.ts";
 import type { Options } from "./options.ts";
 import type { Binding, Plugin } from "./define_plugin.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { refuse, type Step, step as makeStep } from "../dsl/step.ts";
 

@@ -6,7 +6,7 @@
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import type { Launch } from "./launch.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { Provision } from "../../model/network/inventory.ts";
 import type {
   Fingerprint,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CompletedChange } from "../../model/work/hook_call.ts";
+import type { CompletedChange } from "../../model/runs/hook_call.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Case } from "../../model/work/change.ts";
-import { memberOfHook } from "../../model/work/failed_hook.ts";
-import type { HookCall } from "../../model/work/hook_call.ts";
+import type { Case } from "../../model/runs/change.ts";
+import { memberOfHook } from "../../model/runs/failed_hook.ts";
+import type { HookCall } from "../../model/runs/hook_call.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { noList } from "./malformed.ts";
 import type {

@@ -15,8 +15,8 @@ import {
   type Due,
   type LaterCase,
   neededCases,
-} from "../../model/work/change.ts";
-import type { HookCall } from "../../model/work/hook_call.ts";
+} from "../../model/runs/change.ts";
+import type { HookCall } from "../../model/runs/hook_call.ts";
 import type { CaseContext, LeaveFacts } from "./case_context.ts";
 import { interrupts } from "./effect_traits.ts";
 import { made, noList, NoSteps } from "./malformed.ts";

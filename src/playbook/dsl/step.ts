@@ -4,7 +4,7 @@
  * @module
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
-import type { HookCall } from "../../model/work/hook_call.ts";
+import type { HookCall } from "../../model/runs/hook_call.ts";
 import type { Refusal, RuleName } from "../../model/problems/refusal.ts";
 import { SEE_STATUS } from "../../model/advice/usual_advice.ts";
 import type { Command } from "./command.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Changes, Due } from "../../model/work/change.ts";
+import type { Changes, Due } from "../../model/runs/change.ts";
 import { millis } from "../../model/text/duration.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import type { Member, Observation } from "../../model/facts/observation.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import type { HostNode } from "../../model/facts/node.ts";
-import type { CertificateStepId, HostWork } from "../../model/work/request.ts";
+import type { CertificateStepId, HostWork } from "../../model/runs/request.ts";
 import { sh } from "../dsl/command.ts";
 import { run, type Step, step } from "../dsl/step.ts";
 import { node as onNode } from "../dsl/where.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Case, Change } from "../../model/work/change.ts";
+import type { Case, Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { formerClusters, type Member } from "../../model/facts/observation.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";

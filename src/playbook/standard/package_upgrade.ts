@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Changes } from "../../model/work/change.ts";
+import type { Changes } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { OptionsSpec } from "../contract/options.ts";
 import type { Command } from "../dsl/command.ts";

@@ -7,7 +7,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Due } from "../../model/work/change.ts";
+import type { Due } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { Member } from "../../model/facts/observation.ts";
 import { given, refuse, step } from "../dsl/step.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Beginning, KeptSnapshot } from "../../model/work/change.ts";
+import type { Beginning, KeptSnapshot } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import { type Command, sh } from "../dsl/command.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Case, caseNames, type LaterCase, neededCases } from "../../model/work/change.ts";
+import { type Case, caseNames, type LaterCase, neededCases } from "../../model/runs/change.ts";
 import type { Options } from "../contract/options.ts";
 import { type CaseContext, type Cases, type CaseSteps, type Facts, overrideIf } from "../dsl/playbook.ts";
 import { type AnyPhase, type Order, stepsOfPhases, withCase } from "./table_steps.ts";

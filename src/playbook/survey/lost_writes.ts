@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Beginning } from "../../model/work/change.ts";
+import type { Beginning } from "../../model/runs/change.ts";
 import { meetsEveryMajority } from "../../model/quorum/quorum.ts";
 import type { Consequences, Surveyed } from "../contract/capabilities/recovery.ts";
 import type { FromDisk } from "./source.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import {
   type Client,
   type ClientRecord,

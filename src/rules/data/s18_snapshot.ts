@@ -15,7 +15,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { Memory, Observation } from "../../model/facts/observation.ts";
 import type { Step } from "../../playbook/dsl/step.ts";

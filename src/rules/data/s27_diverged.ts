@@ -18,7 +18,7 @@
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
 import { dataAside, followProcedure } from "../../model/advice/procedures.ts";
-import { caseTraits, type Change } from "../../model/work/change.ts";
+import { caseTraits, type Change } from "../../model/runs/change.ts";
 import {
   type Member,
   memberById,

@@ -10,7 +10,7 @@
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode, NodeFacts } from "../../model/facts/node.ts";
 import { formerClusters, memberOn, type Observation, takesPart } from "../../model/facts/observation.ts";
 import { ACCEPT_ROLLBACK, type Rollback } from "../../model/history/position.ts";

@@ -6,7 +6,7 @@
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise, adviseOn } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { holdText } from "../../model/policy/maintenance.ts";
 import type { HostNode, NodeFacts, WriteFault } from "../../model/facts/node.ts";
 import type { Observation } from "../../model/facts/observation.ts";

@@ -6,7 +6,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { serves } from "../../model/quorum/member_lists.ts";
 import type { NodeFacts, PossibleCopy } from "../../model/facts/node.ts";
 import { memberById, type Observation } from "../../model/facts/observation.ts";

@@ -9,7 +9,7 @@
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { firstName } from "../../model/quorum/member_name.ts";
 import type { Machine, MountedDisk, RosterEntry } from "../../model/facts/node.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

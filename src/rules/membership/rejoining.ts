@@ -8,7 +8,7 @@
  * @module
  */
 import { recordedPlan } from "../../model/policy/approved_plan.ts";
-import type { Change, Changes } from "../../model/work/change.ts";
+import type { Change, Changes } from "../../model/runs/change.ts";
 import {
   memberOn,
   type Memory,

@@ -7,7 +7,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { joinKey } from "../../model/work/change_key.ts";
+import { joinKey } from "../../model/runs/change_key.ts";
 import { type Member, memberText, type Memory, type Observation } from "../../model/facts/observation.ts";
 import type { Objection, Refusal } from "../../model/problems/refusal.ts";
 

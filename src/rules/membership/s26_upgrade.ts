@@ -21,7 +21,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { VersionChange } from "../../model/work/change.ts";
+import type { VersionChange } from "../../model/runs/change.ts";
 import { memberText, neverStarted, type Observation, voters } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { planToApply, settingsWork, taskWork } from "../../model/policy/approved_plan.ts";
-import { type Change, type Changes, provisionedBy } from "../../model/work/change.ts";
+import { type Change, type Changes, provisionedBy } from "../../model/runs/change.ts";
 import { memberText, type Target } from "../../model/facts/observation.ts";
 import { inTimeWindow } from "../../model/policy/time_window.ts";
 import type { RuleInput } from "../rule.ts";

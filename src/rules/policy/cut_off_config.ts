@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../../model/work/change.ts";
+import type { Change, Verdict } from "../../model/runs/change.ts";
 import { type CutOffConfig, cutOffRefusal, isAboutCutOff } from "../../model/policy/cut_off_config.ts";
 import type { Target } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

@@ -11,8 +11,8 @@
  * @module
  */
 import { expiriesIn } from "../../model/facts/certificate_expiry.ts";
-import type { Change, Changes } from "../../model/work/change.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import type { Change, Changes } from "../../model/runs/change.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import {
   type Member,

@@ -12,7 +12,7 @@
  */
 import { advise } from "../../model/advice/advise.ts";
 import { approvedBy } from "../../model/policy/allowed_work.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import {
   type Member,
   memberText,

@@ -6,7 +6,7 @@
  */
 import { advise } from "../../model/advice/advise.ts";
 import { allows, type WorkKind } from "../../model/policy/allowed_work.ts";
-import { type Change, changeTitle, namedChange } from "../../model/work/change.ts";
+import { type Change, changeTitle, namedChange } from "../../model/runs/change.ts";
 import type { Target } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { quorate } from "../../model/advice/remedy.ts";

@@ -5,7 +5,7 @@
  */
 import { advise } from "../../model/advice/advise.ts";
 import { planOfRun } from "../../model/policy/approved_plan.ts";
-import { type Change, changeTitle, namedChange } from "../../model/work/change.ts";
+import { type Change, changeTitle, namedChange } from "../../model/runs/change.ts";
 import { deferral } from "../../model/policy/deferral.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { isInApprovedPlan } from "./approved_work.ts";

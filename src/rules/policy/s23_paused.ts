@@ -7,7 +7,7 @@
  * @module
  */
 import { type AdviceStep, advise } from "../../model/advice/advise.ts";
-import type { Change, VersionChange } from "../../model/work/change.ts";
+import type { Change, VersionChange } from "../../model/runs/change.ts";
 import { deferral } from "../../model/policy/deferral.ts";
 import { CHANGING_MEMBERS } from "../../model/advice/manual_work.ts";
 import { memberText, type Observation, type Target, voters } from "../../model/facts/observation.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { type Change, changeTitle, namedChange, provisionedBy } from "../../model/work/change.ts";
+import { type Change, changeTitle, namedChange, provisionedBy } from "../../model/runs/change.ts";
 import { deferral } from "../../model/policy/deferral.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { inTimeWindow, nextOpeningMs, windowText } from "../../model/policy/time_window.ts";

@@ -10,7 +10,7 @@
  */
 import type { ApprovedPlan } from "../../model/policy/approval_record.ts";
 import { objectsOf, recordedPlan } from "../../model/policy/approved_plan.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { type Member, memberOn, type Memory, type Target, voters } from "../../model/facts/observation.ts";
 import type { RuleInput } from "../rule.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import { type WorkKind, workKinds } from "../../model/policy/allowed_work.ts";
-import type { Change, Changes } from "../../model/work/change.ts";
-import { caseKey } from "../../model/work/change_key.ts";
+import type { Change, Changes } from "../../model/runs/change.ts";
+import { caseKey } from "../../model/runs/change_key.ts";
 import { EXPIRY_TASK } from "../../model/policy/maintenance.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { memberOn, neverStarted } from "../../model/facts/observation.ts";

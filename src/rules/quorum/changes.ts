@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import { allObjections, eachOf, type Objection, type Refusal } from "../../model/problems/refusal.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";

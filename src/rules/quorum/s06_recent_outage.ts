@@ -7,7 +7,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { type Change, disturbs } from "../../model/work/change.ts";
+import { type Change, disturbs } from "../../model/runs/change.ts";
 import type { NodeFacts, Notice } from "../../model/facts/node.ts";
 import {
   type Member,

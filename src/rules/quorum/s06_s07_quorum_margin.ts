@@ -11,7 +11,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { leaderLimitOf, leaderLimitText, toGainLeader } from "../../model/quorum/eligible_leaders.ts";
 import { quorumOver } from "../../model/network/network.ts";
 import {

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Change, subjectOf } from "../../model/work/change.ts";
+import { type Change, subjectOf } from "../../model/runs/change.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { SEE_STATUS } from "../../model/advice/usual_advice.ts";
 import type { RuleInput } from "../rule.ts";

@@ -9,7 +9,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import {
   type BlockedPath,
   effectOfPathAdvice,

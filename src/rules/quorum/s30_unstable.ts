@@ -12,7 +12,7 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { type Change, changeTitle, disturbs, namedChange } from "../../model/work/change.ts";
+import { type Change, changeTitle, disturbs, namedChange } from "../../model/runs/change.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import {

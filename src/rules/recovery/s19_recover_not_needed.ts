@@ -8,7 +8,7 @@
 import { advise } from "../../model/advice/advise.ts";
 import { causesIn } from "../../model/problems/causes.ts";
 import { toRenew } from "../../model/facts/certificate_expiry.ts";
-import { failedChanges } from "../../model/work/change_key.ts";
+import { failedChanges } from "../../model/runs/change_key.ts";
 import { commandText, commandWords } from "../../model/advice/command_line.ts";
 import { limitOnAll } from "../../model/quorum/eligible_leaders.ts";
 import { hasFailed, hasMoved, logsDamage, ownErrorOf } from "../../model/facts/member_process.ts";

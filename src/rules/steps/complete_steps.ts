@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import { memberOn, type Observation } from "../../model/facts/observation.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";

@@ -5,13 +5,13 @@
  * @module
  */
 import { advise } from "../../model/advice/advise.ts";
-import { backoffMs } from "../../model/work/backoff.ts";
-import type { Case } from "../../model/work/change.ts";
-import { namedBy } from "../../model/work/change_key.ts";
+import { backoffMs } from "../../model/runs/backoff.ts";
+import type { Case } from "../../model/runs/change.ts";
+import { namedBy } from "../../model/runs/change_key.ts";
 import type { Attempts, Memory } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { quorate, type Remedy } from "../../model/advice/remedy.ts";
-import { PROVISION } from "../../model/work/request.ts";
+import { PROVISION } from "../../model/runs/request.ts";
 
 /** The remedy that retries the failed changes at once. */
 export const RETRY: Remedy = quorate("apply", "--retry");

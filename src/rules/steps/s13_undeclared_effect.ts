@@ -8,8 +8,8 @@
  */
 import type { AdviceText } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
-import type { Change } from "../../model/work/change.ts";
-import { tryKey } from "../../model/work/change_key.ts";
+import type { Change } from "../../model/runs/change.ts";
+import { tryKey } from "../../model/runs/change_key.ts";
 import { EXPIRY_TASK } from "../../model/policy/maintenance.ts";
 import type { RecordedMember } from "../../model/facts/node.ts";
 import {
@@ -21,7 +21,7 @@ import {
 } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import { quorate } from "../../model/advice/remedy.ts";
-import { isExclusive, type Request } from "../../model/work/request.ts";
+import { isExclusive, type Request } from "../../model/runs/request.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { hostOf, quiet } from "../../playbook/dsl/effect_traits.ts";
 import type { RuleInput } from "../rule.ts";

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Case } from "../../model/work/change.ts";
+import type { Case } from "../../model/runs/change.ts";
 import type { Target } from "../../model/facts/observation.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { changesMembership, irreversible } from "../../playbook/dsl/effect_traits.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening } from "../../model/work/event.ts";
+import type { Happening } from "../../model/runs/event.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 import type { EditedConfig } from "./config_edits.ts";

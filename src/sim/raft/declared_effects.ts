@@ -11,7 +11,7 @@
  *
  * @module
  */
-import type { Case, Change } from "../../model/work/change.ts";
+import type { Case, Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/facts/observation.ts";
 import type { Settings } from "../../model/settings/settings.ts";

@@ -10,7 +10,7 @@
 import { type AdviceText, asAdvice } from "../../model/advice/advice_text.ts";
 import { advise } from "../../model/advice/advise.ts";
 import { oneAtATime } from "../../model/advice/manual_work.ts";
-import type { Change } from "../../model/work/change.ts";
+import type { Change } from "../../model/runs/change.ts";
 import type { HostNode } from "../../model/facts/node.ts";
 import type { Observation } from "../../model/facts/observation.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";

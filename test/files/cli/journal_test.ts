@@ -1,7 +1,7 @@
 /** `quorate journal`: the period, and the folding of routine backups. */
 import assert from "node:assert/strict";
 import { timeOf } from "../../../src/cli/commands/journal.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { fileJournal } from "../../../src/state/journal.ts";
 import { emptyFolder } from "./run.ts";
 

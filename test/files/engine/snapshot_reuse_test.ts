@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { anyVoter, fetch, nothing, run, sh, step } from "../../../mod.ts";
 import { RunMemory } from "../../../src/engine/memory/run_memory.ts";
 import { snapshotOfEarlierTry } from "../../../src/engine/change/snapshot_reuse.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { memberOn } from "../../../src/model/facts/observation.ts";
 import { listSnapshots } from "../../../src/state/snapshots.ts";
 import { fileStore } from "../../../src/state/store.ts";

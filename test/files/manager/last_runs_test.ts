@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Composition } from "../../../src/manager/compose.ts";
 import { examine } from "../../../src/manager/examination/examine.ts";
-import { ASSESSED, type Event } from "../../../src/model/work/event.ts";
+import { ASSESSED, type Event } from "../../../src/model/runs/event.ts";
 import type { Policy } from "../../../src/model/facts/observation.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { firstScreen } from "../../../src/report/first_screen.ts";

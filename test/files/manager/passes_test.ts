@@ -1,7 +1,7 @@
 /** A manager runs many passes, and keeps only its connections from one pass to the next. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import type { Event } from "../../../src/model/work/event.ts";
+import type { Event } from "../../../src/model/runs/event.ts";
 import { compose, type Composition } from "../../../src/manager/compose.ts";
 import { Manager } from "../../../src/manager/manager.ts";
 import { configFormat } from "../../../src/manager/registry.ts";

@@ -7,7 +7,7 @@ import { bound } from "../../../src/authoring/testing/subject.ts";
 import { stagesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import { playbookSources } from "../../../src/manager/playbook_sources.ts";
 import { loadPlugins, plugins } from "../../../src/manager/registry.ts";
-import { caseNames } from "../../../src/model/work/change.ts";
+import { caseNames } from "../../../src/model/runs/change.ts";
 import { sampleCase, samplesOf } from "../../../src/plan/sample.ts";
 import { planChange } from "../../../src/plan/steps.ts";
 import { baseId } from "../../../src/playbook/dsl/step.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { type Live, liveList } from "../../../src/report/run_checklist.ts";
 import { golden } from "./golden.ts";

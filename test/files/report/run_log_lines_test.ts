@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { plain } from "../../../src/report/run_log_lines.ts";

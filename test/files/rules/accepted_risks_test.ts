@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { subjectOf } from "../../../src/model/work/change.ts";
+import { subjectOf } from "../../../src/model/runs/change.ts";
 import type { Observation } from "../../../src/model/facts/observation.ts";
 import { Acceptances, ruleKinds } from "../../../src/model/problems/risk.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";

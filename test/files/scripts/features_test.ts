@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { releaseStages } from "../../../scripts/test/jobs.ts";
 import { keyOf } from "../../../src/authoring/conformance/scenarios.ts";
 import { groups } from "../../../src/cli/help/groups.ts";
-import { caseNames } from "../../../src/model/work/change.ts";
+import { caseNames } from "../../../src/model/runs/change.ts";
 import { lives } from "../../conformance/lives.ts";
 
 const textOf = (path: string): string => Deno.readTextFileSync(new URL(`../../../${path}`, import.meta.url));

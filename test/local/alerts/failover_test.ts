@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Message } from "../../../src/alerts/message.ts";
 import { signals } from "../../../src/alerts/notifier.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { broken, type Protection } from "../../../src/model/problems/protection.ts";
 import { hostDown } from "../../unit/alerts/receiver.ts";
 import { events, runs } from "../../unit/report/samples.ts";

@@ -7,8 +7,8 @@ import { requestsOf } from "../../../src/alerts/slack_pagerduty_alertmanager.ts"
 import { testMessage } from "../../../src/alerts/message.ts";
 import { openSentRecord } from "../../../src/alerts/sent_record.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
-import { type Change, namedChange } from "../../../src/model/work/change.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
+import { type Change, namedChange } from "../../../src/model/runs/change.ts";
 import { reportStart } from "../../../src/engine/steps/change.ts";
 import { host } from "../../unit/core_samples.ts";
 import { runs } from "../../unit/report/samples.ts";

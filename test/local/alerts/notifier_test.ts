@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import type { Alerts } from "../../../src/config/config.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import type { Message } from "../../../src/alerts/message.ts";
 import { type Signalled, signals } from "../../../src/alerts/notifier.ts";

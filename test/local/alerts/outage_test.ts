@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Message } from "../../../src/alerts/message.ts";
 import { signals } from "../../../src/alerts/notifier.ts";
 import { withInterimSignals } from "../../../src/manager/interim_signals.ts";
-import type { Happening, Outcome } from "../../../src/model/work/event.ts";
+import type { Happening, Outcome } from "../../../src/model/runs/event.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";
 

@@ -4,7 +4,7 @@ import type { Message } from "../../../src/alerts/message.ts";
 import { signals } from "../../../src/alerts/notifier.ts";
 import { missingFiles } from "../../../src/config/local_files.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { configFormat } from "../../files/config/plugins.ts";
 import { hostDown } from "../../unit/alerts/receiver.ts";

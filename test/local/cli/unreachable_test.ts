@@ -1,6 +1,6 @@
 /** Tests the output of the commands when no node answers. Everything except the hosts is real. */
 import assert from "node:assert/strict";
-import type { Event } from "../../../src/model/work/event.ts";
+import type { Event } from "../../../src/model/runs/event.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 
 withConfig.test("status exits with 0 even if hosts are unreachable, and its JSON has the documented shape", async ({ run, dir }) => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readEtcd } from "../../../plugins/etcd/check/read.ts";
 import { layoutProblem, unmovableData } from "../../../plugins/etcd/settings/nested_data.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { RecordedMember } from "../../../src/model/facts/node.ts";
 import { askScript, checkScript, withoutElectionWait } from "../../../src/node/check.ts";
 import { readAsks, readCheck } from "../../../src/node/parse.ts";

@@ -1,6 +1,6 @@
 /** What an operator reads first: the size of `status`, the last line of a run, the runbook, and the status page. */
 import assert from "node:assert/strict";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { any, leader, member, not, probeText, recorded, voter } from "../../../src/playbook/dsl/probe.ts";
 import { refusalBlock } from "../../../src/report/refusal_text.ts";
 import { fleetText } from "../../../src/features/status/many_services.ts";

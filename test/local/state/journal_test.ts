@@ -5,7 +5,7 @@ import { followJournal } from "../../../src/state/journal_follower.ts";
 import { readJournal, runsSince } from "../../../src/state/journal_reader.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { gistOfRun, journalList } from "../../../src/report/journal_text.ts";
-import type { Event, Happening } from "../../../src/model/work/event.ts";
+import type { Event, Happening } from "../../../src/model/runs/event.ts";
 import { StateError } from "../../../src/state/state_error.ts";
 import { events, runs } from "../../unit/report/samples.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";

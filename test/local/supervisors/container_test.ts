@@ -1,7 +1,7 @@
 /** The supervisor of containers, against stand-ins for systemctl and podman. `test/fleets/podman` has the real ones. */
 import assert from "node:assert/strict";
 import { preambleFor } from "../../../src/node/shell.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import { alsoInContainers } from "../../../src/supervisors/container/adoption.ts";
 import { inContainer } from "../../../src/supervisors/container/mod.ts";
 import { cluster, target } from "../../unit/core_samples.ts";

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { userInfo } from "node:os";
 import { readProperties } from "../../../plugins/zookeeper/check/member_list.ts";
 import { not, running } from "../../../mod.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";

@@ -11,7 +11,7 @@ import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
-import { caseNames, type Change } from "../../../src/model/work/change.ts";
+import { caseNames, type Change } from "../../../src/model/runs/change.ts";
 import { type Observation, stepContext, type Target } from "../../../src/model/facts/observation.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { withFinalWait } from "../../../src/plan/final_wait.ts";

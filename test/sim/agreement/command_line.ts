@@ -11,7 +11,7 @@ import { parseConfig } from "../../../src/config/read.ts";
 import type { Outside } from "../../../src/engine/outside.ts";
 import { configFormat, loadPlugins } from "../../../src/manager/registry.ts";
 import { simulationFor } from "../../../src/manager/simulator_models.ts";
-import type { Event } from "../../../src/model/work/event.ts";
+import type { Event } from "../../../src/model/runs/event.ts";
 import { valuesOf } from "../../../src/sim/command_line.ts";
 import { Run, SimulatedManager } from "../../../src/sim/manager.ts";
 import type { Random } from "../../../src/sim/random.ts";

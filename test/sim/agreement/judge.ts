@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Event } from "../../../src/model/work/event.ts";
+import type { Event } from "../../../src/model/runs/event.ts";
 import { invariants } from "./invariants.ts";
 import { Site } from "./load.ts";
 import {

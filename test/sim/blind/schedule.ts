@@ -14,7 +14,7 @@ import {
   restoreChange,
   survey,
 } from "../../../src/engine/recovery/recovery_proposal.ts";
-import type { Happening, Outcome } from "../../../src/model/work/event.ts";
+import type { Happening, Outcome } from "../../../src/model/runs/event.ts";
 import type { Target } from "../../../src/model/facts/observation.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";

@@ -8,7 +8,7 @@ import { outageOf } from "../../../src/classify/no_quorum/outage.ts";
 import { wayOut } from "../../../src/classify/advice/way_out.ts";
 import { copiesOf } from "../../../src/classify/no_quorum/data_copies.ts";
 import { statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
-import type { Verdict } from "../../../src/model/work/change.ts";
+import type { Verdict } from "../../../src/model/runs/change.ts";
 import type { Surveyed } from "../../../src/playbook/contract/plugin.ts";
 import type { Statements } from "./judge.ts";
 import { assessed } from "../../unit/report/assessed.ts";

@@ -6,7 +6,7 @@
 import { runRecovery } from "../../../src/engine/recovery/recover_and_restore.ts";
 import { type RecoveryMethod, restoreChange } from "../../../src/engine/recovery/recovery_proposal.ts";
 import type { StoredBackups } from "../../../src/model/history/stored_backups.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import type { HostNode } from "../../../src/model/facts/node.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";

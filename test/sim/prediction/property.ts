@@ -7,8 +7,8 @@
  * `deno run -A test/sim/prediction/property.ts SERVICE FIRST [LAST]` plays a range of seeds.
  */
 import { checkReadOnly } from "../../../src/engine/decision/read_only_check.ts";
-import { changeTitle, namedChange } from "../../../src/model/work/change.ts";
-import type { ServicePlan } from "../../../src/model/work/plan.ts";
+import { changeTitle, namedChange } from "../../../src/model/runs/change.ts";
+import type { ServicePlan } from "../../../src/model/runs/plan.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { switchOff, wipe } from "../../../src/sim/faults/random_faults.ts";

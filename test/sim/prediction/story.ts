@@ -1,6 +1,6 @@
 /** Generates what `plan` and `apply` both begin with: a cluster, an edit of its config, a policy, and a stored memory. */
 import { workKinds } from "../../../src/model/policy/allowed_work.ts";
-import { caseKey } from "../../../src/model/work/change_key.ts";
+import { caseKey } from "../../../src/model/runs/change_key.ts";
 import type { Memory, Policy } from "../../../src/model/facts/observation.ts";
 import { Random } from "../../../src/sim/random.ts";
 

@@ -3,7 +3,7 @@ import { dueAlerts } from "../../../src/alerts/due_alerts.ts";
 import { whyWithheld } from "../../../src/alerts/heartbeat_alarm.ts";
 import type { SentRecord } from "../../../src/alerts/sent_format.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { hostDown, summaryOf } from "./receiver.ts";
 

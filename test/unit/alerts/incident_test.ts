@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as v from "valibot";
-import type { Failure, Happening } from "../../../src/model/work/event.ts";
+import type { Failure, Happening } from "../../../src/model/runs/event.ts";
 import type { Trouble } from "../../../src/model/io/fleet.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { signals } from "../../../src/alerts/notifier.ts";
 import { add, type RunSummary } from "../../../src/alerts/run_summary.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { events } from "../report/samples.ts";

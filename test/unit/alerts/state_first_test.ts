@@ -4,7 +4,7 @@ import { joined, messageOf } from "../../../src/alerts/message.ts";
 import { add, type RunSummary } from "../../../src/alerts/run_summary.ts";
 import { observedEvent } from "../../../src/engine/view/observed_event.ts";
 import { pageHeadline } from "../../../src/features/status/headline.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import type { Member } from "../../../src/model/facts/member.ts";
 import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import type { Observation } from "../../../src/model/facts/observation.ts";

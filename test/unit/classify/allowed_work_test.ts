@@ -4,8 +4,8 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import { approvedBy, approving, type WorkKind, workKinds } from "../../../src/model/policy/allowed_work.ts";
-import type { Verdict } from "../../../src/model/work/change.ts";
-import type { Request } from "../../../src/model/work/request.ts";
+import type { Verdict } from "../../../src/model/runs/change.ts";
+import type { Request } from "../../../src/model/runs/request.ts";
 import { withSpares } from "../../../src/classify/spares/desired.ts";
 import { cluster, down, empty, host, input, type Over, sick, target, unreachable } from "../core_samples.ts";
 import { crashed, hosts, judge, over, text, three } from "./judge.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { sh } from "../../../mod.ts";
 import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { classify } from "../../../src/classify/classify.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import type { Member, Policy } from "../../../src/model/facts/observation.ts";
 import {

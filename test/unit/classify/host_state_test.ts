@@ -7,7 +7,7 @@ import { assess } from "../../../src/classify/assessment/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { statesCause, withoutGuesses } from "../../../src/model/problems/causes.ts";
-import { caseKey } from "../../../src/model/work/change_key.ts";
+import { caseKey } from "../../../src/model/runs/change_key.ts";
 import type { Trouble } from "../../../src/model/io/fleet.ts";
 import type { NodeFacts, UnitFacts } from "../../../src/model/facts/node.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";

@@ -1,7 +1,7 @@
 /** Formats each verdict as one line, for assertions. */
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { subjectOf, type Verdict } from "../../../src/model/work/change.ts";
+import { subjectOf, type Verdict } from "../../../src/model/runs/change.ts";
 import { cluster, down, input, type Over, rulesOf, sick, target } from "../core_samples.ts";
 
 export const hosts = "n1 n2 n3 n4 n5 n6";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { subjectOf } from "../../../src/model/work/change.ts";
+import { subjectOf } from "../../../src/model/runs/change.ts";
 import type { Memory, Observation, Target } from "../../../src/model/facts/observation.ts";
 import { cluster, clusterId, down, input, sick, target } from "../core_samples.ts";
 

@@ -15,7 +15,7 @@ import {
   voter,
 } from "../../../mod.ts";
 import { applyService } from "../../../src/engine/apply.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { exitCodeOf } from "../../../src/model/problems/exit_codes.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { type Hooks, management, node, nothing, run, sh, type Step, step, stepsOf, withHooks } from "quorate";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { hooksState } from "../../../src/features/hooks/protection.ts";
-import { caseNames } from "../../../src/model/work/change.ts";
+import { caseNames } from "../../../src/model/runs/change.ts";
 import {
   type FailedHook,
   type FailedHooks,
   hookText,
   isObsolete,
   isOverdue,
-} from "../../../src/model/work/failed_hook.ts";
+} from "../../../src/model/runs/failed_hook.ts";
 import { restarts } from "../../../src/playbook/dsl/effect.ts";
 import { isCases } from "../../../src/playbook/dsl/playbook.ts";
 import { cluster } from "../core_samples.ts";

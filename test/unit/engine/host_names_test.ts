@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { unresolvableAddress } from "../../../src/engine/probes/dns_check.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { HostNode } from "../../../src/model/facts/node.ts";
 import type { Observation, Target } from "../../../src/model/facts/observation.ts";
 import { cluster, target } from "../core_samples.ts";

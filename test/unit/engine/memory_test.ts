@@ -5,7 +5,7 @@ import {
   remember,
   withoutAttempts,
 } from "../../../src/engine/memory/stored_memory.ts";
-import { tryKey } from "../../../src/model/work/change_key.ts";
+import { tryKey } from "../../../src/model/runs/change_key.ts";
 import type { Memory } from "../../../src/model/facts/observation.ts";
 import { cluster, clusterId, host, idOf, place, sick, target } from "../core_samples.ts";
 

@@ -1,7 +1,7 @@
 /** Long steps show their progress. */
 import assert from "node:assert/strict";
 import { followCopies } from "../../../src/engine/steps/progress.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { nothing } from "../../../src/playbook/dsl/effect.ts";
 import { run, step } from "../../../src/playbook/dsl/step.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { fetch, node, step } from "../../../mod.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import { fetchFile } from "../../../src/engine/steps/download.ts";
 import type { Reply } from "../../../src/model/io/fleet.ts";
 import { host, target } from "../core_samples.ts";

@@ -9,7 +9,7 @@ import type { Leases } from "../../../src/engine/locks/lease.ts";
 import type { Outside, ServiceRun } from "../../../src/engine/outside.ts";
 import { applyService } from "../../../src/engine/apply.ts";
 import type { ApplyResult } from "../../../src/engine/locks/run_lock.ts";
-import type { Happening } from "../../../src/model/work/event.ts";
+import type { Happening } from "../../../src/model/runs/event.ts";
 import type { Reply, Session, SessionReply } from "../../../src/model/io/fleet.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/facts/node.ts";
 import type { Memory, Policy, Target } from "../../../src/model/facts/observation.ts";

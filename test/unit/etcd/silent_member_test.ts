@@ -1,7 +1,7 @@
 /** When etcd adds a member although another one is silent. */
 import assert from "node:assert/strict";
 import { silentVoterForbids } from "../../../plugins/etcd/versions/unhealthy_cluster.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import type { Member, Observation } from "../../../src/model/facts/observation.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";

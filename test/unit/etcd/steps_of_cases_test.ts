@@ -4,7 +4,7 @@ import { must, not, running, type Service, type Step, step } from "../../../mod.
 import { quorumHeld } from "../../../mod.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { needsOperator } from "../../../src/model/problems/refusal.ts";
-import type { Case } from "../../../src/model/work/change.ts";
+import type { Case } from "../../../src/model/runs/change.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { forbidsEffect } from "../../../src/rules/steps/effects.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { etcdForbids, versionRules } from "../../../plugins/etcd/versions/rules.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { Member, Observation } from "../../../src/model/facts/observation.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { unreached } from "../../../src/node/parse.ts";

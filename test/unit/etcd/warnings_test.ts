@@ -6,7 +6,7 @@ import { fakeService } from "../fake_service.ts";
 import { forbidsOf } from "../../../plugins/etcd/forbids.ts";
 import { etcdNotices } from "../../../plugins/etcd/check/warnings.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import { n1, view } from "../node/host.ts";
 import { options, tls } from "./options.ts";
 import { seeing } from "./sample_member.ts";

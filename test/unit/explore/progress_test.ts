@@ -1,6 +1,6 @@
 /** Shows that each of the explorer's checks of Quorate's waits can fail. Quorate's events are scripted. */
 import assert from "node:assert/strict";
-import type { Event, Happening, Outcome } from "../../../src/model/work/event.ts";
+import type { Event, Happening, Outcome } from "../../../src/model/runs/event.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import { noWaitIsBlind, runsMakeProgress } from "../../explore/progress.ts";
 

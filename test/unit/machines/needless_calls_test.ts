@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { findExpired } from "../../../src/classify/upkeep/maintenance.ts";
-import { joinKey } from "../../../src/model/work/change_key.ts";
+import { joinKey } from "../../../src/model/runs/change_key.ts";
 import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import type { Member, Observation, Policy } from "../../../src/model/facts/observation.ts";
 import { needsOperator } from "../../../src/model/problems/refusal.ts";

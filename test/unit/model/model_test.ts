@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Change, subjectOf } from "../../../src/model/work/change.ts";
+import { type Change, subjectOf } from "../../../src/model/runs/change.ts";
 import { exitCodeOf, worstExit } from "../../../src/model/problems/exit_codes.ts";
 import { latchHolds, memberText } from "../../../src/model/facts/observation.ts";
 import { quorumOf, quorumText } from "../../../src/model/quorum/quorum.ts";

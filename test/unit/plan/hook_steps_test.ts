@@ -5,7 +5,7 @@ import { etcd, etcdPlaybook } from "quorate/plugins/etcd";
 import { planCase } from "quorate/testing";
 import { variantsOf } from "../../../src/authoring/load/samples.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
-import { caseNames, type Change } from "../../../src/model/work/change.ts";
+import { caseNames, type Change } from "../../../src/model/runs/change.ts";
 import { type Observation, stepContext } from "../../../src/model/facts/observation.ts";
 import { withCopyName } from "../../../src/model/policy/unconfirmed_copy.ts";
 import { stepsFor } from "../../../src/plan/requests.ts";

@@ -1,8 +1,8 @@
 /** Plans: the change that runs now, and what is expected to follow. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { type Case, type Change, subjectOf } from "../../../src/model/work/change.ts";
-import type { ServicePlan } from "../../../src/model/work/plan.ts";
+import { type Case, type Change, subjectOf } from "../../../src/model/runs/change.ts";
+import type { ServicePlan } from "../../../src/model/runs/plan.ts";
 import { explainCase } from "../../../src/plan/explain.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { planChange } from "../../../src/plan/steps.ts";

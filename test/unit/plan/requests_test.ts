@@ -4,8 +4,8 @@ import { extend, node, nothing, restarts, run, sh, step } from "../../../mod.ts"
 import { etcd, etcdPlaybook } from "../../../plugins/etcd/mod.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { requestedRebuild } from "../../../src/classify/repairs/rebuild.ts";
-import { subjectOf } from "../../../src/model/work/change.ts";
-import type { Request } from "../../../src/model/work/request.ts";
+import { subjectOf } from "../../../src/model/runs/change.ts";
+import type { Request } from "../../../src/model/runs/request.ts";
 import { afterMarks } from "../../../src/plan/forecast.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { stepsFor } from "../../../src/plan/requests.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import { type Member, memberOn, stepContext } from "../../../src/model/facts/observation.ts";
 import { stopConfirmationMs } from "../../../src/observe/election_limits.ts";
 import { withStopConfirmation } from "../../../src/plan/stop_confirmation.ts";

@@ -1,5 +1,5 @@
 /** What a release leaves on nodes, and the step ids that playbooks extend. */
-import { caseNames } from "../../../src/model/work/change.ts";
+import { caseNames } from "../../../src/model/runs/change.ts";
 import { loadPlugins, plugins } from "../../../src/manager/registry.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { planCase } from "../../../src/authoring/testing/plan_case.ts";

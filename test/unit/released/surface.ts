@@ -31,7 +31,7 @@ const printed: Readonly<Record<string, readonly string[]>> = {
   "src/report/hosts_json.ts": ["HostsDocument", "HostStatus", "HostProblem"],
   "src/report/plan_json.ts": ["PlanDocument"],
   "src/features/status/json_and_exit_code.ts": ["StatusDocument", "MemberStatus"],
-  "src/model/work/event.ts": ["Event", "Happening", "StepName", "Failure", "Outcome"],
+  "src/model/runs/event.ts": ["Event", "Happening", "StepName", "Failure", "Outcome"],
   "src/model/problems/refusal.ts": ["Refusal"],
   "src/model/quorum/quorum.ts": ["Quorum"],
   "src/alerts/message.ts": ["Message", "MessageKind"],

@@ -1,6 +1,6 @@
 import { assessVerdict } from "../../../src/classify/assessment/assess.ts";
 import type { CheckedService } from "../../../src/features/status/json_and_exit_code.ts";
-import type { Verdict } from "../../../src/model/work/change.ts";
+import type { Verdict } from "../../../src/model/runs/change.ts";
 import { input } from "../core_samples.ts";
 
 type Sample = Omit<CheckedService, "assessment"> & { readonly verdict: Verdict };

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { assess } from "../../../src/classify/assessment/assess.ts";
 import { copiesOf } from "../../../src/classify/no_quorum/data_copies.ts";
-import { ASSESSED, type Happening } from "../../../src/model/work/event.ts";
+import { ASSESSED, type Happening } from "../../../src/model/runs/event.ts";
 import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import { isRefusal } from "../../../src/model/problems/refusal.ts";
 import {

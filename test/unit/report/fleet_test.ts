@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Verdict } from "../../../src/model/work/change.ts";
+import type { Verdict } from "../../../src/model/runs/change.ts";
 import { byUrgency, fleetText, type StatusResult } from "../../../src/features/status/many_services.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { planText } from "../../../src/report/plan_text.ts";

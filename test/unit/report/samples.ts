@@ -1,8 +1,8 @@
 /** Runs, plans and observations that reports are rendered from. */
-import type { Event, Happening, StepName } from "../../../src/model/work/event.ts";
+import type { Event, Happening, StepName } from "../../../src/model/runs/event.ts";
 import type { HostNode, NodeFacts } from "../../../src/model/facts/node.ts";
 import type { Observation, Target } from "../../../src/model/facts/observation.ts";
-import type { ServicePlan } from "../../../src/model/work/plan.ts";
+import type { ServicePlan } from "../../../src/model/runs/plan.ts";
 import { quorumOf } from "../../../src/model/quorum/quorum.ts";
 import type { Refusal } from "../../../src/model/problems/refusal.ts";
 import { sampleCluster, sampleNode, samplePolicy } from "../../../src/plan/sample.ts";

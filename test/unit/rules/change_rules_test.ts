@@ -14,7 +14,7 @@ import { surplus } from "../../../src/model/history/old_data.ts";
 import { forbidsSetAside } from "../../../src/rules/data/s15_set_aside.ts";
 import { cannotFence } from "../../../src/rules/membership/s17_unfenced.ts";
 import { paused } from "../../../src/rules/policy/s23_paused.ts";
-import { backoffMs } from "../../../src/model/work/backoff.ts";
+import { backoffMs } from "../../../src/model/runs/backoff.ts";
 import { retryBackoff } from "../../../src/rules/steps/retry_backoff.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { type Effect, effect, nothing, setsAside, starts } from "../../../src/playbook/dsl/effect.ts";

@@ -1,6 +1,6 @@
 /** S18: when the snapshot of a change is postponed or reused. */
 import assert from "node:assert/strict";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { type Effect, nothing } from "../../../src/playbook/dsl/effect.ts";
 import { fetch, run, type Step, step } from "../../../src/playbook/dsl/step.ts";

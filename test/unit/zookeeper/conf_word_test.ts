@@ -5,7 +5,7 @@ import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { choose } from "../../../src/classify/choose.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { due } from "../../../src/classify/input.ts";
-import type { Change, Verdict } from "../../../src/model/work/change.ts";
+import type { Change, Verdict } from "../../../src/model/runs/change.ts";
 import { type Observation, voters } from "../../../src/model/facts/observation.ts";
 import { input, view } from "../core_samples.ts";
 import {

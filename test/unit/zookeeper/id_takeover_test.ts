@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { vacated } from "../../../plugins/zookeeper/static/server_list.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { Member, Observation } from "../../../src/model/facts/observation.ts";
 import { badOrder } from "../../../src/rules/steps/order.ts";
 import { recount } from "../../../src/playbook/projection.ts";

@@ -1,6 +1,6 @@
 /** A setting that would keep a server out, or let a minority lead, is refused by its name. */
 import assert from "node:assert/strict";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { Observation } from "../../../src/model/facts/observation.ts";
 import type { Settings } from "../../../src/model/settings/settings.ts";
 import { add, detail, memberOf, node, remove, seenOf, setting, unwell, why } from "./lists.ts";

@@ -9,7 +9,7 @@ import { choose } from "../../../src/classify/choose.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { isChangeOf } from "../../../src/classify/input.ts";
 import { findLatchesAndSettings } from "../../../src/classify/upkeep/settings_drift.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { Observation } from "../../../src/model/facts/observation.ts";
 import { eachOf } from "../../../src/model/problems/refusal.ts";
 import type { Settings } from "../../../src/model/settings/settings.ts";

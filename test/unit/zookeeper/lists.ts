@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { NodeFacts } from "../../../src/model/facts/node.ts";
 import type { Member, Observation, Target } from "../../../src/model/facts/observation.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import type { Change, KeptSnapshot } from "../../../src/model/work/change.ts";
+import type { Change, KeptSnapshot } from "../../../src/model/runs/change.ts";
 import type { Observation } from "../../../src/model/facts/observation.ts";
 import { badOrder } from "../../../src/rules/steps/order.ts";
 import {

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { cutOff, toJoin } from "../../../plugins/zookeeper/settings/quorum_tls.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import type { Observation } from "../../../src/model/facts/observation.ts";
 import { detail, memberOf, node, options, seenOf, setting, why, withNode } from "./lists.ts";
 

@@ -7,7 +7,7 @@ import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { firstSettings, zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
-import type { Change } from "../../../src/model/work/change.ts";
+import type { Change } from "../../../src/model/runs/change.ts";
 import { type Observation, stepContext } from "../../../src/model/facts/observation.ts";
 import { explainCase } from "../../../src/plan/explain.ts";
 import { withImpacts } from "../../../src/report/impact.ts";

@@ -1,4 +1,4 @@
-import type { Change } from "../../../model/work/change.ts";
+import type { Change } from "../../../model/runs/change.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../model/facts/node.ts";
 import type { Member, Observation } from "../../../model/facts/observation.ts";
 import type { Joiner } from "../../../model/settings/joiner_settings.ts";

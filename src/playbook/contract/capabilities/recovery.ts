@@ -7,7 +7,7 @@ import type { SnapshotSight } from "../snapshot.ts";
 import type { Observation } from "../../../model/facts/observation.ts";
 import type { Tri } from "../../../model/facts/tri.ts";
 import type { Command } from "../../dsl/command.ts";
-import type { Beginning } from "../../../model/work/change.ts";
+import type { Beginning } from "../../../model/runs/change.ts";
 
 /** Brings a service back after it has lost its quorum for good (S19). */
 export interface RecoveryCapability {

@@ -1,4 +1,4 @@
-import type { Change, VersionChange } from "../../../model/work/change.ts";
+import type { Change, VersionChange } from "../../../model/runs/change.ts";
 import type { HostNode, NodeFacts } from "../../../model/facts/node.ts";
 import type { Observation } from "../../../model/facts/observation.ts";
 import type { Refusal } from "../../../model/problems/refusal.ts";

@@ -10,7 +10,7 @@ import { bind, configFormat, plugins } from "../../../../src/manager/registry.ts
 import { own, rehearsed } from "../../../../src/authoring/extensions.ts";
 import { validate } from "../../../../src/cli/commands/validate.ts";
 import { loadConfig } from "../../../../src/config/find_file.ts";
-import { caseNames } from "../../../../src/model/work/change.ts";
+import { caseNames } from "../../../../src/model/runs/change.ts";
 import { sampleCluster, samplesOf } from "../../../../src/plan/sample.ts";
 import { planService } from "../../../../src/plan/plan.ts";
 import { host, target } from "../../../unit/core_samples.ts";

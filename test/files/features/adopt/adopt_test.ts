@@ -10,7 +10,7 @@ import type { Fleet, Reply, Trouble } from "../../../../src/model/io/fleet.ts";
 import type { ServiceView } from "../../../../src/model/facts/node.ts";
 import type { Member, Observation } from "../../../../src/model/facts/observation.ts";
 import type { Readiness } from "../../../../src/model/problems/readiness.ts";
-import type { ServicePlan } from "../../../../src/model/work/plan.ts";
+import type { ServicePlan } from "../../../../src/model/runs/plan.ts";
 import type { Surveyed } from "../../../../src/playbook/contract/plugin.ts";
 import { discoveryOf, stopOn } from "../../../../src/playbook/checks/remarks.ts";
 import { assessUnmanaged } from "../../../../src/classify/assessment/before_adoption.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import type { SnapshotFile } from "../../../../src/model/io/store.ts";
-import type { Deleting, Happening } from "../../../../src/model/work/event.ts";
+import type { Deleting, Happening } from "../../../../src/model/runs/event.ts";
 import { noRoomText, roomIn } from "../../../../src/features/backup/disk_room.ts";
 import type { BackupPolicy } from "../../../../src/model/policy/backup_policy.ts";
 import { listCopies } from "../../../../src/features/backup/copies.ts";

@@ -6,7 +6,7 @@ import { readHistory } from "../../../../src/features/history/read.ts";
 import { HistoryRecorder } from "../../../../src/features/history/recorder.ts";
 import type { History } from "../../../../src/features/history/types.ts";
 import { configFormat } from "../../../../src/manager/registry.ts";
-import type { Happening } from "../../../../src/model/work/event.ts";
+import type { Happening } from "../../../../src/model/runs/event.ts";
 import type { NodeFacts } from "../../../../src/model/facts/node.ts";
 import type { Member, Observation } from "../../../../src/model/facts/observation.ts";
 import { quorumOf } from "../../../../src/model/quorum/quorum.ts";

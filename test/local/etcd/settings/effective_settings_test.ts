@@ -5,7 +5,7 @@ import { inEffect } from "../../../../plugins/etcd/settings/effective.ts";
 import type { EtcdSettings } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { ignoredBy, rejectedBy } from "../../../../plugins/etcd/versions/settings.ts";
-import type { Change } from "../../../../src/model/work/change.ts";
+import type { Change } from "../../../../src/model/runs/change.ts";
 import { n1 } from "../../../unit/node/host.ts";
 import { assignmentsIn } from "../../../../plugins/etcd/check/read_settings.ts";
 import { printedSettings } from "../../../../plugins/etcd/settings/config_file/read.ts";

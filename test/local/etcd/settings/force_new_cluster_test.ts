@@ -12,7 +12,7 @@ import {
   UNREAD,
 } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
-import type { Change } from "../../../../src/model/work/change.ts";
+import type { Change } from "../../../../src/model/runs/change.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
 import { Host, n1 } from "../../../unit/node/host.ts";
 import { EtcdHost } from "../host.ts";

@@ -1,6 +1,6 @@
 /** Tests when an upgrade step can restore the previous binary, and when it cannot. */
 import assert from "node:assert/strict";
-import type { Change } from "../../../../src/model/work/change.ts";
+import type { Change } from "../../../../src/model/runs/change.ts";
 import { memberOn } from "../../../../src/model/facts/observation.ts";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { evaluate } from "../../../../src/playbook/dsl/evaluate.ts";

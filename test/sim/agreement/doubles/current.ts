@@ -5,7 +5,7 @@
  */
 import type { Message } from "../../../../src/alerts/message.ts";
 import type { Outside } from "../../../../src/engine/outside.ts";
-import type { Event } from "../../../../src/model/work/event.ts";
+import type { Event } from "../../../../src/model/runs/event.ts";
 import type { Service } from "../../../../src/playbook/contract/plugin.ts";
 
 export interface Environment {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { unwritableSettings } from "../../../../plugins/etcd/settings/unwritable_settings.ts";
-import type { Change } from "../../../../src/model/work/change.ts";
+import type { Change } from "../../../../src/model/runs/change.ts";
 import type { NodeFacts } from "../../../../src/model/facts/node.ts";
 import { n1 } from "../../node/host.ts";
 import { options, tls } from "../options.ts";

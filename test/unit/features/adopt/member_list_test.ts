@@ -1,7 +1,7 @@
 /** Tests when an adoption checks the hosts again. */
 import assert from "node:assert/strict";
 import { planWithRetries } from "../../../../src/features/adopt/member_list.ts";
-import type { ServicePlan } from "../../../../src/model/work/plan.ts";
+import type { ServicePlan } from "../../../../src/model/runs/plan.ts";
 import type { Discovery } from "../../../../src/playbook/contract/adopt.ts";
 import { cluster, target } from "../../core_samples.ts";
 

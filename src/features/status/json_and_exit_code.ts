@@ -18,7 +18,8 @@ import {
   type Target,
 } from "../../model/facts/observation.ts";
 import type { PathMatrix } from "../../model/network/path_matrix.ts";
-import { failuresIn, type Readiness, type ReadinessResult } from "../../model/problems/readiness.ts";
+import type { Readiness, ReadinessResult } from "../../model/problems/readiness.ts";
+import { type Urgency, urgencyOf } from "../../model/problems/urgency.ts";
 import type { Refusal } from "../../model/problems/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../../model/problems/protection.ts";
 import { type AssessmentJson, assessmentJson } from "../../report/assessment_json.ts";
@@ -56,6 +57,8 @@ export interface StatusDocument {
     readonly plugin: string;
     readonly quorum: Observation["state"];
     readonly case: string;
+    /** How urgent the state is. It decides the exit code of `--check`. */
+    readonly urgency: Urgency;
     readonly assessment: AssessmentJson;
     readonly members: readonly MemberStatus[];
     readonly nodes: readonly {
@@ -168,6 +171,7 @@ function serviceStatus(checked: CheckedService): StatusDocument["services"][numb
     plugin,
     quorum: seen.state,
     case: caseOf(assessment.verdict),
+    urgency: urgencyOf(checked),
     assessment: assessmentJson(assessment),
     members: membersOf(target, seen, uptimes),
     nodes: target.nodes.map(({ name }) => {
@@ -308,21 +312,15 @@ function measuresOf(
   };
 }
 
-/**
- * The exit code of `status --check`. Routine work that is due does not count as a problem, but a broken protection
- * of the config does.
- */
-export function checkCode({ assessment: { severity }, protections = [], readiness }: CheckedService): number {
-  if (severity === "outage") return exitCodeOf.quorumLost;
-  if (
-    severity === "needsOperator" ||
-    protections.some(({ state, isDefault }) => state === "broken" && !isDefault)
-  ) {
-    return exitCodeOf.refused;
-  }
-  if (severity !== "none") return exitCodeOf.unfinished;
-  return failuresIn(readiness).length > 0 ? exitCodeOf.refused : exitCodeOf.steady;
-}
+const CHECK_CODES: Readonly<Record<Urgency, number>> = {
+  clientsAffected: exitCodeOf.quorumLost,
+  needsOperator: exitCodeOf.refused,
+  automatic: exitCodeOf.unfinished,
+  none: exitCodeOf.steady,
+};
+
+/** The exit code of `status --check`. */
+export const checkCode = (checked: CheckedService): number => CHECK_CODES[urgencyOf(checked)];
 
 /** The state of the unit on a node. A masked unit is shown as masked, whatever it is doing. */
 export function unitText(facts: NodeFacts | undefined): string {

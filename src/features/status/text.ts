@@ -13,6 +13,7 @@ import { windowText } from "../../model/policy/time_window.ts";
 import { memberOn } from "../../model/facts/observation.ts";
 import { meetsEveryMajority } from "../../model/quorum/quorum.ts";
 import { failuresIn, problemsIn } from "../../model/problems/readiness.ts";
+import { URGENCY_TEXT, urgencyOf } from "../../model/problems/urgency.ts";
 import { emergencyNames } from "../readiness/problems.ts";
 import type { Warning } from "../../model/problems/assessment.ts";
 import { votersOf } from "../../model/quorum/voters.ts";
@@ -121,11 +122,12 @@ function stateFact(checked: CheckedService): Span {
     }
     case "wait":
       return ["yellow", `${state}; waiting: ${verdict.why}`];
-    case "refused":
-      if (checked.assessment.severity === "waiting") {
-        return ["cyan", `${state}; waiting; no operator is needed`];
-      }
-      return ["yellow", `${state}; an operator is needed`];
+    case "refused": {
+      const urgency = urgencyOf(checked);
+      return urgency === "automatic"
+        ? ["cyan", `${state}; waiting; ${URGENCY_TEXT[urgency]}`]
+        : ["yellow", `${state}; ${URGENCY_TEXT.needsOperator}`];
+    }
     case "quorumLost":
       return ["red", state];
   }

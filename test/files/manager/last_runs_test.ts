@@ -1,6 +1,7 @@
 /** What the reports show after runs that have failed. The runs are real, and write a real journal. */
 import assert from "node:assert/strict";
 import type { Composition } from "../../../src/manager/compose.ts";
+import { urgencyOf } from "../../../src/model/problems/urgency.ts";
 import { examine } from "../../../src/manager/examination/examine.ts";
 import { ASSESSED, type Event } from "../../../src/model/runs/event.ts";
 import type { Policy } from "../../../src/model/facts/observation.ts";
@@ -87,7 +88,7 @@ Deno.test("the first screen says why, how often and since when the due change ha
   assert.match(screen, /3 runs have failed to remove n3 since \S+ \S+ UTC, the last one 0 s ago/);
   assert.match(screen, /Next Fix that error on the management node\. Then run: quorate apply kv/);
   const { assessment, verdict } = await site.examine();
-  assert.equal(assessment.severity, "needsOperator");
+  assert.equal(urgencyOf({ assessment }), "needsOperator");
   assert.equal(verdict.kind, "change", "the next run still tries the change");
 });
 
@@ -171,7 +172,7 @@ Deno.test("a change that has failed is reported while it waits for its next wind
   Deno.writeTextFileSync(lock, "");
   Deno.utimeSync(lock, later, later);
   assert.match(await site.screen(), /ticket is not approved.* 1 run has failed .* Next Fix that error/);
-  assert.equal((await site.examine()).assessment.severity, "none");
+  assert.equal(urgencyOf(await site.examine()), "none");
 });
 
 Deno.test("a due backup hides no failure from a plan", async () => {

@@ -94,7 +94,7 @@ Deno.test("the status page escapes all text from configs, nodes and the journal"
 withConfig.test("status prints a page, exits with 0 unless it checks, and a quiet plan prints problems", async ({ run }) => {
   await run("apply");
   const page = await run("status", "-o", "html");
-  assert.deepEqual([page.code, (await run("status", "--check")).code], [0, 3]);
+  assert.deepEqual([page.code, (await run("status", "--check")).code], [0, 4]);
   assert.match(page.out, /^<!doctype html>[^]*no host can be reached[^]*Timeline[^]*refused/);
   assert.match((await run("plan", "-q")).out, /no host can be reached[^]*\nPlan: no changes/);
 });

@@ -1,5 +1,6 @@
 /** A member that serves has not converged while its unit is still starting, or has temporary settings. */
 import assert from "node:assert/strict";
+import { urgencyOf } from "../../../src/model/problems/urgency.ts";
 import { assess } from "../../../src/classify/assessment/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { UnitFacts } from "../../../src/model/facts/node.ts";
@@ -29,10 +30,14 @@ const units = [
 
 for (const { unit, properties, what } of units) {
   Deno.test(`assess() waits for a healthy member whose unit ${unit}, and then needs an operator`, () => {
-    assert.equal(assess({ ...withUnit(properties), mayWait: true }).severity, "waiting");
-    const { severity, problems } = assess({ ...withUnit(properties), mayWait: false });
-    assert.equal(severity, "needsOperator");
-    assert.deepEqual(problems.map(({ reason }) => reason), [{ kind: "unsupported", what, node: "n2" }]);
+    assert.equal(urgencyOf({ assessment: assess({ ...withUnit(properties), mayWait: true }) }), "automatic");
+    const assessment = assess({ ...withUnit(properties), mayWait: false });
+    assert.equal(urgencyOf({ assessment }), "needsOperator");
+    assert.deepEqual(assessment.problems.map(({ reason }) => reason), [{
+      kind: "unsupported",
+      what,
+      node: "n2",
+    }]);
   });
 }
 

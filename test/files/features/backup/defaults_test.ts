@@ -7,6 +7,7 @@ import { mayBeTemporary } from "../../../../src/features/backup/default_backups.
 import { backupsOf } from "../../../../src/features/backup/paths_of_service.ts";
 import { localBackups, snapshotPath, writableTargets } from "../../../../src/features/backup/records.ts";
 import { backupsState } from "../../../../src/features/backup/protection.ts";
+import { fiveMembers } from "../../../unit/report/fleet_samples.ts";
 import { checkCode, type CheckedService } from "../../../../src/features/status/json_and_exit_code.ts";
 import { undecidedCopies } from "../../../../src/features/backup/schedule.ts";
 import { configFormat } from "../../../../src/manager/registry.ts";
@@ -73,7 +74,7 @@ Deno.test("a default backup that fails is a warning, and a problem only after a 
   const state = backupsState(
     { backups: m.backups, backupStatus: m.schedule } as unknown as Parameters<typeof backupsState>[0],
   );
-  const checked = { assessment: { severity: "none" }, protections: [{ name: "backups", ...state }] };
+  const checked = { assessment: fiveMembers.assessment, protections: [{ name: "backups", ...state }] };
   assert.deepEqual([state.state, checkCode(checked as unknown as CheckedService)], ["broken", 0]);
   m.world.nowMs += HOUR;
   await m.run();

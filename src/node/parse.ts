@@ -134,6 +134,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...readTaskChecks(asks),
     ...readAcceptance(asks.acceptance?.out),
     ...readApproval(asks.approval?.out),
+    ...(asks.pause && { pauseMark: asks.pause.code === 0 ? asks.pause.out : "" }),
     ...readJoinRecord(asks.witnesses?.out),
     ...(asks.maintenance && { maintenanceMark: readMaintenance(asks.maintenance, document.timeMs) }),
     ...(asks["no-room"] && { noRoomIn: asks["no-room"].out }),

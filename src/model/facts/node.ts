@@ -374,6 +374,8 @@ export interface NodeFacts {
   readonly boot?: string;
   /** This node's copy of the mark `maintenance`, by the node that each entry is about. */
   readonly maintenanceMark?: Readonly<Record<string, MaintenanceEntry>>;
+  /** The text of this node's mark `pause`. Empty if the mark exists, but cannot be read. */
+  readonly pauseMark?: string;
   /** This node's copy of the mark `approval`. */
   readonly approvedPlan?: ApprovedPlan;
   /** The serial number of the last accepted rollback, from the node's mark `accepted` (S32). */

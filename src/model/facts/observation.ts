@@ -10,6 +10,7 @@ import type { CutOffConfig } from "../policy/cut_off_config.ts";
 import type { DefragPolicy } from "../policy/defrag_thresholds.ts";
 import type { DrillPolicy } from "../policy/drill.ts";
 import type { Maintenance } from "../policy/maintenance.ts";
+import type { StatedPause } from "../policy/pause.ts";
 import type { BlockedPath, Path } from "../network/network.ts";
 import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
 import type { Replacement, UnlistedCluster } from "../history/old_cluster.ts";
@@ -164,7 +165,10 @@ export interface Policy {
   readonly drill?: DrillPolicy;
   /** `policy.reboot`. If omitted, no host is rebooted automatically. */
   readonly reboot?: { readonly window: string };
+  /** `policy.paused` of the config. In the input of a decision, it is also set by `pause`. */
   readonly paused: boolean;
+  /** The pause of `maintain --pause`. Only `withStatedPause` sets it. */
+  readonly pause?: StatedPause;
   /** The kinds of work that may happen without an operator (S23). If omitted, all kinds may. */
   readonly allow?: readonly WorkKind[];
   /** The kinds of work that an operator has approved for this run with `--allow`. */

@@ -1,131 +1,136 @@
 /**
- * `status` of many services: those that need an operator first, then one line for each healthy one, and a summary.
+ * `status` of many services: one line for each, the most urgent first, and then the details of those with a problem.
  *
  * @module
  */
 import { waitingText } from "../../model/policy/deferral.ts";
-import { outOfSync, type Warning } from "../../model/problems/assessment.ts";
-import { failedChanges } from "../../model/runs/change_key.ts";
+import type { Warning } from "../../model/problems/assessment.ts";
 import { problemsIn } from "../../model/problems/readiness.ts";
-import { blank, hang, type Line, type Span, type Style } from "../../report/lines.ts";
+import { URGENCIES, type Urgency, URGENCY_TEXT, urgencyOf } from "../../model/problems/urgency.ts";
+import { changeTitle, namedChange } from "../../model/runs/change.ts";
+import {
+  blank,
+  columns,
+  cut,
+  hang,
+  type Line,
+  plainText,
+  type Span,
+  type Style,
+} from "../../report/lines.ts";
 import type { ScreenOptions } from "../../report/first_screen.ts";
 import { isGoodNews } from "../../report/warning_text.ts";
 import type { CheckedService } from "./json_and_exit_code.ts";
 import { brokenIn } from "./protections.ts";
-import { statusText } from "./text.ts";
-import { count, votersText } from "../../report/format.ts";
+import { statusParts, statusText } from "./text.ts";
+import { count } from "../../report/format.ts";
 
 /** The result of a service's check, or why the check has failed. */
 export type StatusResult = CheckedService | { readonly service: string; readonly failed: string };
 
-/** The states of a service, the most urgent first. */
-const URGENCY = [
-  "quorum lost",
-  "failed",
-  "blocked",
-  "with a problem",
-  "with a broken protection",
-  "waiting",
-  "with changes pending",
-  "in sync",
-] as const;
-type Urgency = typeof URGENCY[number];
-const style: Readonly<Record<Urgency, Style>> = {
-  "quorum lost": "red",
-  failed: "red",
-  blocked: "yellow",
-  "with a problem": "yellow",
-  "with a broken protection": "yellow",
-  waiting: "yellow",
-  "with changes pending": "cyan",
-  "in sync": "green",
+const STYLE: Readonly<Record<Urgency, Style>> = {
+  clientsAffected: "red",
+  needsOperator: "yellow",
+  automatic: "cyan",
+  none: "green",
 };
 
-const urgencyOf = (result: StatusResult): Urgency => {
-  if ("failed" in result) return "failed";
-  const { assessment: { verdict, outage, standing }, memory } = result;
-  if (outage !== undefined) return "quorum lost";
-  const unlessBroken = (calm: Urgency): Urgency =>
-    brokenIn(result).length > 0 ? "with a broken protection" : calm;
-  switch (verdict.kind) {
-    case "quorumLost":
-      return "quorum lost";
-    case "refused":
-      return result.assessment.severity === "waiting" ? unlessBroken("waiting") : "blocked";
-    case "wait":
-      return unlessBroken("waiting");
-    case "change":
-      // If a pending change has already failed, report the service as failed.
-      if (result.assessment.lastFailure !== undefined) return "failed";
-      return failedChanges(memory ?? {}).length > 0 ? "failed" : unlessBroken("with changes pending");
-    case "steady":
-      if (standing.length > 0 || outOfSync(result.assessment)) return "with a problem";
-      return unlessBroken(waitingText(result.assessment.verdict) ? "waiting" : "in sync");
-  }
-};
+/** The details have the whole text. */
+const NOTE_COLUMNS = 56;
+
+const urgencyOfResult = (result: StatusResult): Urgency =>
+  "failed" in result ? "needsOperator" : urgencyOf(result);
 
 /** Sorts the services, the most urgent first. Services of equal urgency keep their order. */
-export const byUrgency = (services: readonly StatusResult[]): readonly StatusResult[] =>
-  URGENCY.flatMap((urgency) => services.filter((result) => urgencyOf(result) === urgency));
+export function byUrgency(services: readonly StatusResult[]): readonly StatusResult[] {
+  const groups = Map.groupBy(services, urgencyOfResult);
+  return URGENCIES.flatMap((urgency) => groups.get(urgency) ?? []);
+}
 
 export const serviceNameOf = (result: StatusResult): string =>
   "failed" in result ? result.service : result.seen.service;
 
-/** The service's state, such as "quorum lost", in its color. */
-export const urgencySpan = (result: StatusResult): Span => [style[urgencyOf(result)], urgencyOf(result)];
+/** The service's urgency, such as "an operator is needed", in its color. */
+export function urgencySpan(result: StatusResult): Span {
+  const urgency = urgencyOfResult(result);
+  return [STYLE[urgency], URGENCY_TEXT[urgency]];
+}
 
-const warningsIn = ({ assessment }: CheckedService): readonly Warning[] =>
-  assessment.warnings.filter((warning) => !warning.minor && !isGoodNews(warning));
+const warningsIn = (checked: CheckedService): readonly Warning[] =>
+  statusParts(checked, false).warnings.filter((warning) => !isGoodNews(warning));
 
-/**
- * Whether one line says enough about this service. A notice about a version does not count: it is the same for a whole
- * fleet, and `status SERVICE` shows it.
- */
-export function isUneventful(result: StatusResult): boolean {
-  if ("failed" in result || urgencyOf(result) !== "in sync") return false;
-  const { assessment, target, unsent = [], readiness } = result;
-  if (assessment.problems.length > 0 || target.policy.paused || unsent.length > 0) return false;
-  const isReady = problemsIn(readiness).every((problem) => problem.result === "unsupported");
-  return isReady && warningsIn(result).every(({ code }) => code === "version");
+/** What is wrong with the service, the worst first. A warning is no problem, because it may last for good. */
+function problemTexts(result: StatusResult): readonly string[] {
+  if ("failed" in result) return ["could not be checked"];
+  const { assessment, readiness, unsent = [] } = result;
+  const { verdict } = assessment;
+  const isPending = verdict.kind === "change" && urgencyOf(result) !== "none";
+  return [
+    ...[...assessment.problems, ...brokenIn(result)].map(({ evidence }) => evidence),
+    ...isPending ? [`pending: ${changeTitle(namedChange(verdict.change))}`] : [],
+    ...problemsIn(readiness).some(({ result }) => result !== "unsupported") ? ["a repair may fail"] : [],
+    ...unsent.length > 0 ? ["alerts are not sent"] : [],
+  ];
+}
+
+const hasProblem = (result: StatusResult): boolean =>
+  urgencyOfResult(result) !== "none" || problemTexts(result).length > 0;
+
+/** What holds back the work on a service. */
+function holdsOf({ target: { policy }, assessment: { verdict } }: CheckedService): readonly string[] {
+  const waiting = verdict.kind === "steady" ? waitingText(verdict) : undefined;
+  return [
+    ...policy.paused ? ["paused"] : [],
+    ...policy.readOnly === undefined ? [] : ["read-only"],
+    ...waiting === undefined ? [] : [waiting],
+  ];
 }
 
 /**
- * Formats the status of all services, with a summary if there are several. `verbose` also shows the steady services in
- * full.
+ * Whether the status page has nothing to add to the service's row. A notice about a version does not count, because it
+ * is the same for a whole fleet.
  */
+export const isUneventful = (result: StatusResult): boolean =>
+  !("failed" in result) && !hasProblem(result) && holdsOf(result).length === 0 &&
+  warningsIn(result).every(({ code }) => code === "version");
+
+/** Formats the status of all services. `verbose` also shows the details of those without a problem. */
 export function fleetText(services: readonly StatusResult[], options: ScreenOptions = {}): readonly Line[] {
   const isFleet = services.length > 1;
-  const blocks: (readonly Line[])[] = isFleet ? [[summary(services)]] : [];
-  const briefLines: Line[] = [];
-  for (const result of byUrgency(services)) {
-    if ("failed" in result) blocks.push(failedText(result));
-    else if (isFleet && !options.verbose && isUneventful(result)) briefLines.push(briefLine(result));
-    else blocks.push(statusText(result, options));
-  }
-  if (briefLines.length > 0) blocks.push(briefLines);
+  const sorted = byUrgency(services);
+  const details = sorted.filter((result) => !isFleet || options.verbose || hasProblem(result))
+    .map((result) => "failed" in result ? failedText(result) : statusText(result, options));
+  const blocks = isFleet
+    ? [columns([HEADER, ...sorted.map(rowOf)]), [summary(services)], ...details]
+    : details;
   return blocks.flatMap((block) => [blank, ...block]).slice(1);
 }
 
-function briefLine(checked: CheckedService): Line {
-  const notices = warningsIn(checked).length;
+const HEADER = ["SERVICE", "STATE", "VOTERS", "NOTE"].map((title): Span => ["dim", title]);
+
+function rowOf(result: StatusResult): readonly Span[] {
+  const start = [["bold", serviceNameOf(result)], urgencySpan(result)] as const;
+  const problem = problemTexts(result).slice(0, 1);
+  if ("failed" in result) return [...start, "?", ...problem];
+  const { healthy, voters } = result.seen.quorum;
+  const warnings = warningsIn(result).length;
+  const notes = [...holdsOf(result), ...problem, ...warnings > 0 ? [count(warnings, "warning")] : []];
+  const isKnown = result.assessment.availability !== "unknown";
   return [
-    ["bold", `${checked.seen.service} (${checked.plugin}): `],
-    ["green", "in sync"],
-    `, ${votersText(checked.seen.quorum)}`,
-    ["yellow", notices === 0 ? "" : `, ${count(notices, "notice")} about its version`],
+    ...start,
+    isKnown ? `${healthy} of ${voters}` : "?",
+    plainText(cut([notes.join("; ")], NOTE_COLUMNS)),
   ];
 }
 
-/** The summary line, such as "3 services: 1 quorum lost, 2 in sync". */
+/** The summary line, such as "3 services: an operator is needed for 1, nothing to do for 2". */
 export function summary(services: readonly StatusResult[]): Line {
-  const parts = URGENCY.flatMap((urgency) => {
-    const total = services.filter((result) => urgencyOf(result) === urgency).length;
-    return total === 0 ? [] : [[style[urgency], `${total} ${urgency}`] as const];
-  });
-  return [
-    `${count(services.length, "service")}: `,
-    ...parts.flatMap((part, index) => index === 0 ? [part] : [", ", part]),
-  ];
+  const groups = Map.groupBy(byUrgency(services), urgencyOfResult);
+  const parts = [...groups].map(([urgency, { length }]): Span => [
+    STYLE[urgency],
+    `${URGENCY_TEXT[urgency]} for ${length}`,
+  ]);
+  return [`${count(services.length, "service")}: `, ...parts.flatMap((part) => [", ", part]).slice(1)];
 }
 
 const failedText = ({ service, failed }: { readonly service: string; readonly failed: string }) => [

@@ -33,7 +33,7 @@ emptyFolder.test("the manual's commands for a folder of configs run as written",
     assert.equal(program, "quorate");
     const { code, out, err } = await run(...args);
     codes.push(code);
-    if (args[0] === "status") assert.match(out, /^2 services: 2 blocked\n/);
+    if (args[0] === "status") assert.match(out, /^SERVICE .*\n.*\n.*\n\n2 services: /);
     if (args[0] === "validate") assert.equal(err, "");
   }
   assert.deepEqual(codes, [0, 3, 0]);

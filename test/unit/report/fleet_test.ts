@@ -6,18 +6,16 @@ import { planText } from "../../../src/report/plan_text.ts";
 import { facts, host, observation, refusal, target } from "./samples.ts";
 import { assessed } from "./assessed.ts";
 
-const one = (service: string, verdict: Verdict, tries = 0): StatusResult => (assessed({
+const one = (service: string, verdict: Verdict): StatusResult => (assessed({
   plugin: "etcd",
   target,
   seen: { ...observation(), service },
   verdict,
-  memory: { attempts: tries === 0 ? {} : { "repairCrashed:n2": { count: tries, lastMs: 0 } } },
 }));
 const change: Verdict = { kind: "change", change: { case: "add", node: host("n4") } };
 const results: readonly StatusResult[] = [
   one("well", { kind: "steady" }),
   one("pending", change),
-  one("tried", change, 2),
   one("refused", { kind: "refused", refusals: [refusal] }),
   { service: "unread", failed: "The memory is damaged" },
   one("lost", { kind: "quorumLost", lost: [], refusal }),
@@ -28,24 +26,44 @@ const text = (all: readonly StatusResult[], verbose = false) => fleetText(all, {
 Deno.test("status lists the most urgent service first", () => {
   assert.deepEqual(byUrgency(results).map((g) => "failed" in g ? g.service : g.seen.service), [
     "lost",
-    "tried",
-    "unread",
     "refused",
+    "unread",
     "pending",
     "well",
     "fine",
   ]);
 });
 
-Deno.test("status prints one summary line and one line for each healthy service, unless it is verbose", () => {
+const detailsIn = (lines: readonly string[]) => lines.flatMap((line) => /^(\w+): /.exec(line)?.[1] ?? []);
+
+Deno.test("status begins with one line for each service, and a summary", () => {
   const lines = text(results);
-  assert.equal(
-    lines[0],
-    "7 services: 1 quorum lost, 2 failed, 1 blocked, 1 with changes pending, 2 in sync",
-  );
-  assert.match(lines.at(-1) ?? "", /^fine \(etcd\): in sync, /);
-  assert.equal(lines.filter((l) => l.startsWith("well (etcd)")).length, 1);
-  assert.ok(text(results, true).length > lines.length + 10, "in full");
+  assert.deepEqual(lines.slice(0, 7).map((line) => line.split(/ {2,}/, 2)), [
+    ["SERVICE", "STATE"],
+    ["lost", "clients are affected"],
+    ["refused", "an operator is needed"],
+    ["unread", "an operator is needed"],
+    ["pending", "no operator is needed"],
+    ["well", "nothing to do"],
+    ["fine", "nothing to do"],
+  ]);
+  assert.match(lines[8] ?? "", /^6 services: clients are affected for 1, .*, nothing to do for 2$/);
+});
+
+Deno.test("status prints the details only of services with a problem, unless it is verbose", () => {
+  assert.deepEqual(detailsIn(text(results)), ["lost", "refused", "unread", "pending"]);
+  assert.deepEqual(detailsIn(text(results, true)).slice(4), ["well", "fine"]);
+});
+
+Deno.test("the line of a paused service says so", () => {
+  const paused = { ...target, policy: { ...target.policy, paused: true } };
+  const service = assessed({
+    plugin: "etcd",
+    target: paused,
+    seen: observation(),
+    verdict: { kind: "steady" },
+  });
+  assert.match(text([service, one("well", { kind: "steady" })])[1] ?? "", /^metadata .* paused/);
 });
 
 Deno.test("status shows a single service in full, without a summary line", () => {
@@ -54,12 +72,13 @@ Deno.test("status shows a single service in full, without a summary line", () =>
   assert.ok(lines.length > 5 && lines.at(-1) !== "");
 });
 
-Deno.test("a notice about a version is counted in the line of a steady service, and shown by a plan", () => {
+Deno.test("a warning is only counted in the line of a steady service, and shown by a plan", () => {
   const notice = { code: "version", text: "etcd 3.5.2 may lose writes" } as const;
   const seen = observation({ nodes: { n1: facts("n1", { notices: [notice] }) } });
   const steady: Verdict = { kind: "steady" };
   const lines = text([one("well", steady), assessed({ plugin: "etcd", target, seen, verdict: steady })]);
-  assert.match(lines.at(-1) ?? "", /: in sync, .*, 1 notice about its version$/);
+  assert.match(lines[2] ?? "", /^metadata +nothing to do .* 1 warning$/);
+  assert.deepEqual(detailsIn(lines), []);
   const plan = { name: "metadata", plugin: "etcd", case: "steady", seen, changes: [], refusals: [] };
   const { assessment } = assessed({ plugin: "etcd", target, seen, verdict: steady });
   assert.equal(planText({ ...plan, assessment }).map(plainText).at(-1), "  ! n1: etcd 3.5.2 may lose writes");
